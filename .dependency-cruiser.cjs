@@ -41,7 +41,10 @@ function layerRules(folder) {
     name: 'layers',
     comment: `${folder}/${name} may import only the layers below it.`,
     from: { path: pattern(name), pathNot: tests },
-    to: { path: `^${folder}/`, pathNot: names.filter((other) => other === name || rank(other) < rank(name)).map(pattern) },
+    to: {
+      path: `^${folder}/`,
+      pathNot: names.filter((other) => other === name || rank(other) < rank(name)).map(pattern),
+    },
   }));
   return [...rules, ...subfolders.flatMap((name) => layerRules(`${folder}/${name}`))];
 }
@@ -49,7 +52,8 @@ function layerRules(folder) {
 const boundaryRules = [
   {
     name: 'not-resolved',
-    comment: 'An unresolved import escapes every other rule. aws-lambda has types only, and lockkeeper/* is this package.',
+    comment:
+      'An unresolved import escapes every other rule. aws-lambda has types only, and lockkeeper/* is this package.',
     from: {},
     to: { couldNotResolve: true, pathNot: '^(aws-lambda$|lockkeeper/)' },
   },
@@ -75,7 +79,10 @@ const boundaryRules = [
     name: 'no-engine-in-adapters',
     comment: 'An adapter knows the Op contract and gets everything else as arguments.',
     from: { path: '^shared/adapters/', pathNot: tests },
-    to: { path: '^shared/', pathNot: '^shared/(adapters|errors|input|json|redact|yaml|ports|secrets|plan|policy|iac|model/(config|iac|op))/' },
+    to: {
+      path: '^shared/',
+      pathNot: '^shared/(adapters|errors|input|json|redact|yaml|ports|secrets|plan|policy|iac|model/(config|iac|op))/',
+    },
   },
   {
     name: 'no-adapters-in-simulator',
@@ -91,7 +98,8 @@ const boundaryRules = [
   },
   {
     name: 'small-webhooks',
-    comment: 'A webhook verifies, records and queues. Its bundle must not reach adapters, the engine, renderers or the CDK.',
+    comment:
+      'A webhook verifies, records and queues. Its bundle must not reach adapters, the engine, renderers or the CDK.',
     from: { path: '^functions/(github-webhook|slack-interaction)/', pathNot: tests },
     to: { path: ['^shared/(adapters|engine|render)/', '^infra/'], reachable: true },
   },

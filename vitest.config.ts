@@ -14,13 +14,18 @@ if (!coverage) process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '
 const published = [
   { find: /^lockkeeper\/adapter$/, replacement: join(import.meta.dirname, 'shared/adapters/kit.ts') },
   { find: /^lockkeeper\/adapter\/contract$/, replacement: join(import.meta.dirname, 'infra/adapter-testing/kit.ts') },
-  { find: /^lockkeeper\/adapter\/example$/, replacement: join(import.meta.dirname, 'infra/adapter-testing/memory/note.ts') },
+  {
+    find: /^lockkeeper\/adapter\/example$/,
+    replacement: join(import.meta.dirname, 'infra/adapter-testing/memory/note.ts'),
+  },
 ];
 
 /** Ends a test that hangs. It must never be reached by a passing test, even on a slow, loaded machine. */
 const hangGuardMs = 1_200_000;
 
-const isolated = new Set(testFiles.filter((file) => needsOwnProcess(file, readFileSync(join(import.meta.dirname, file), 'utf8'))));
+const isolated = new Set(
+  testFiles.filter((file) => needsOwnProcess(file, readFileSync(join(import.meta.dirname, file), 'utf8'))),
+);
 
 /** Node.js loads the sources faster than Vite does, and simulations produce mostly short-lived objects, which a large young generation suits. */
 const sharedProcess = {
@@ -33,8 +38,18 @@ const sharedProcess = {
 function projectsOf(suite: Suite): TestProjectInlineConfiguration[] {
   const files = testFiles.filter((file) => suiteOf(file) === suite);
   return [
-    { extends: true, test: { name: `${suite}:isolated`, include: files.filter((file) => isolated.has(file)), globalSetup: ['test/e2e/built.ts'] } },
-    { extends: true, test: { name: `${suite}:shared`, include: files.filter((file) => !isolated.has(file)), ...sharedProcess } },
+    {
+      extends: true,
+      test: {
+        name: `${suite}:isolated`,
+        include: files.filter((file) => isolated.has(file)),
+        globalSetup: ['test/e2e/built.ts'],
+      },
+    },
+    {
+      extends: true,
+      test: { name: `${suite}:shared`, include: files.filter((file) => !isolated.has(file)), ...sharedProcess },
+    },
   ];
 }
 

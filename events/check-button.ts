@@ -2,7 +2,9 @@
  * A check run button. `question` is a tag for one approval request and `digest` is the short plan digest. A click on a stale page therefore
  * cannot decide a newer request, even for the same plan.
  */
-export type CheckButton = { readonly verb: 'approve' | 'reject'; readonly digest: string; readonly question: string } | { readonly verb: 'reconcile' };
+export type CheckButton =
+  | { readonly verb: 'approve' | 'reject'; readonly digest: string; readonly question: string }
+  | { readonly verb: 'reconcile' };
 
 const letters = { approve: 'a', reject: 'r' } as const;
 

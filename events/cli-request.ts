@@ -36,19 +36,45 @@ export const runRequest = commandRecord
     path: ['freeze'],
     error: 'is required for the freeze intent and not allowed otherwise',
   })
-  .refine(({ intent, restore }) => restore === undefined || intent === 'undo', { path: ['restore'], error: 'requires the undo intent' })
-  .refine(({ intent, to }) => (intent === 'move') === (to !== undefined), { path: ['to'], error: 'is required for the move intent and not allowed otherwise' })
-  .refine(({ to, as, only }) => as === undefined || (to !== undefined && only !== undefined), { path: ['as'], error: 'requires a move of one line' })
-  .refine(({ intent, confirmed }) => confirmed || (intent !== 'forget' && intent !== 'move'), { path: ['confirmed'], error: 'is required for this intent' })
-  .refine(({ intent, orphans }) => orphans === undefined || intent === 'forget', { path: ['orphans'], error: 'requires the forget intent' })
+  .refine(({ intent, restore }) => restore === undefined || intent === 'undo', {
+    path: ['restore'],
+    error: 'requires the undo intent',
+  })
+  .refine(({ intent, to }) => (intent === 'move') === (to !== undefined), {
+    path: ['to'],
+    error: 'is required for the move intent and not allowed otherwise',
+  })
+  .refine(({ to, as, only }) => as === undefined || (to !== undefined && only !== undefined), {
+    path: ['as'],
+    error: 'requires a move of one line',
+  })
+  .refine(({ intent, confirmed }) => confirmed || (intent !== 'forget' && intent !== 'move'), {
+    path: ['confirmed'],
+    error: 'is required for this intent',
+  })
+  .refine(({ intent, orphans }) => orphans === undefined || intent === 'forget', {
+    path: ['orphans'],
+    error: 'requires the forget intent',
+  })
   // A plan needs no mapped caller, so it must not carry an override.
-  .refine(({ intent, said }) => said === undefined || intent === 'apply', { path: ['said'], error: 'requires the apply intent' });
+  .refine(({ intent, said }) => said === undefined || intent === 'apply', {
+    path: ['said'],
+    error: 'requires the apply intent',
+  });
 export type RunRequest = z.infer<typeof runRequest>;
 
-export const retireRequest = z.strictObject({ requestId, repository: retireCommand.shape.repository.shape.id, action: retireCommand.shape.action });
+export const retireRequest = z.strictObject({
+  requestId,
+  repository: retireCommand.shape.repository.shape.id,
+  action: retireCommand.shape.action,
+});
 export type RetireRequest = z.infer<typeof retireRequest>;
 
-const approvalRequest = { run: z.string().regex(/^[\w-]{1,128}$/), q: z.int().min(1), digest: z.string().regex(/^[0-9a-f]{64}$/) };
+const approvalRequest = {
+  run: z.string().regex(/^[\w-]{1,128}$/),
+  q: z.int().min(1),
+  digest: z.string().regex(/^[0-9a-f]{64}$/),
+};
 
 export const decideRequest = z.discriminatedUnion('action', [
   z.strictObject({ action: z.enum(['approve', 'reject']), requestId, ...approvalRequest }),

@@ -23,7 +23,21 @@ export const commandRecord = z.strictObject({
   format: z.literal([1, 2, 3]),
   kind: z.literal('command'),
   id: z.string().regex(/^command:[0-9A-Za-z]{20,64}$/),
-  intent: z.enum(['plan', 'apply', 'destroy', 'prune', 'recover', 'retry', 'cancel', 'undo', 'freeze', 'unfreeze', 'drift', 'forget', 'move']),
+  intent: z.enum([
+    'plan',
+    'apply',
+    'destroy',
+    'prune',
+    'recover',
+    'retry',
+    'cancel',
+    'undo',
+    'freeze',
+    'unfreeze',
+    'drift',
+    'forget',
+    'move',
+  ]),
   /** The run that `retry` runs again, `cancel` stops, or `undo` undoes. */
   again: name.optional(),
   /** With `undo`: also restore the values that run updated. */

@@ -21,10 +21,19 @@ it.each([
   ['/lockkeeper undo --Restore $ sorry', { wished: { verb: 'undo', of: id, restore: true } }],
   ['/lockkeeper PRUNE --ALL thanks', { prune: { all: true } }],
   ["/lockkeeper Recreate Db it's stale", { said: { verb: 'recreate', line: 'Db' } }],
-  ['/lockkeeper accept db UNTIL 7d a test --env qa', { said: { verb: 'accept', line: 'db', until: '7d', reason: 'a test' }, only: { env: 'qa' } }],
-  ['/lockkeeper accept db --until 7d --reason "a test"', { said: { verb: 'accept', line: 'db', until: '7d', reason: 'a test' } }],
+  [
+    '/lockkeeper accept db UNTIL 7d a test --env qa',
+    { said: { verb: 'accept', line: 'db', until: '7d', reason: 'a test' }, only: { env: 'qa' } },
+  ],
+  [
+    '/lockkeeper accept db --until 7d --reason "a test"',
+    { said: { verb: 'accept', line: 'db', until: '7d', reason: 'a test' } },
+  ],
   ['/lockkeeper forget db please', { handover: { verb: 'forget', line: 'db' } }],
-  ['/lockkeeper forget --all --orphans --env=staging\r\nbecause', { handover: { verb: 'forget', all: true, orphans: true, env: 'staging' } }],
+  [
+    '/lockkeeper forget --all --orphans --env=staging\r\nbecause',
+    { handover: { verb: 'forget', all: true, orphans: true, env: 'staging' } },
+  ],
   [
     "/lockkeeper move --to 'my plans/data.yaml' db --as store --plan shop",
     { handover: { verb: 'move', line: 'db', to: 'my plans/data.yaml', as: 'store', plan: 'shop' } },
@@ -57,12 +66,16 @@ it.each([
   expect(commandOf(body)).toEqual({ unclear: expect.objectContaining({ why }) });
 });
 
-it.each(['forget', 'forget db --to x', 'forget db --plan', 'move db', 'move db --to --all', 'move --all --to x --as y'])(
-  'keeps no argument of the invalid /lockkeeper %s',
-  (text) => {
-    expect(commandOf(`/lockkeeper ${text}`)).toEqual({ handover: { verb: text.split(' ')[0] } });
-  },
-);
+it.each([
+  'forget',
+  'forget db --to x',
+  'forget db --plan',
+  'move db',
+  'move db --to --all',
+  'move --all --to x --as y',
+])('keeps no argument of the invalid /lockkeeper %s', (text) => {
+  expect(commandOf(`/lockkeeper ${text}`)).toEqual({ handover: { verb: text.split(' ')[0] } });
+});
 
 it.each([
   'please /lockkeeper forget db',

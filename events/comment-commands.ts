@@ -48,11 +48,14 @@ export function parseComment(body: string): ParsedComment | undefined {
   const verb = bare(first).toLowerCase();
   if (['', 'help', '--help', '-h'].includes(verb)) return unclear('help');
   if (!flagsOf.has(verb)) return unclear('verb');
-  if (line.place === 'mention' || (line.place === 'later' && !harmlessVerbs.includes(verb))) return unclear('place', verb);
+  if (line.place === 'mention' || (line.place === 'later' && !harmlessVerbs.includes(verb)))
+    return unclear('place', verb);
   return verb === 'reject' ? parseRejection(rest, line) : { ...parseArguments(verb, rest), more: line.more };
 }
 
-const unclear = (why: Unclear['why'], verb?: string): ParsedComment => ({ command: { unclear: { why, ...(verb && { verb }) } } });
+const unclear = (why: Unclear['why'], verb?: string): ParsedComment => ({
+  command: { unclear: { why, ...(verb && { verb }) } },
+});
 
 /** Removes the backticks and punctuation around a word. */
 const bare = (word: string): string => /^[`(]*(.*?)[`).,:;!]{0,8}$/s.exec(word)?.[1] ?? word;
@@ -62,7 +65,9 @@ const isId = (word: string): boolean => /^[0-9a-f]{12,64}$/i.test(bare(word));
 /** Reads a digest or run id prefix. Before other text, a short one could be a word such as `a` or `added`. */
 function idOf([first = '', ...others]: readonly string[]): string | undefined {
   const word = bare(first).toLowerCase();
-  return isId(word) || (/^[0-9a-f]{1,64}$/.test(word) && (others.length === 0 || /^(?=.*\d).{6}/.test(word))) ? word : undefined;
+  return isId(word) || (/^[0-9a-f]{1,64}$/.test(word) && (others.length === 0 || /^(?=.*\d).{6}/.test(word)))
+    ? word
+    : undefined;
 }
 
 /** Whatever follows the digest is the reason, so that no wording can keep a rejection from counting. */
@@ -70,7 +75,11 @@ function parseRejection(rest: string, { below, more }: CommandLine): ParsedComme
   const words = rest.replace(/^(`?[0-9a-f]{12,64}`?)[.,:;—–-]+(?=\S)/i, '$1 ').split(/\s+/);
   const text = words.slice(1).join(' ');
   const reason = `${text.replace(/^--reason[= ]"?(.*?)"?$/i, '$1').replace(/^[:—–-]+ /, '')}\n${below}`.trim();
-  return { command: { answered: { verdict: 'reject', digest: idOf(words) ?? noDigest } }, ...(reason && { reason }), more: more || isId(words[1] ?? '') };
+  return {
+    command: { answered: { verdict: 'reject', digest: idOf(words) ?? noDigest } },
+    ...(reason && { reason }),
+    more: more || isId(words[1] ?? ''),
+  };
 }
 
 interface Arguments {
@@ -81,7 +90,9 @@ interface Arguments {
 /** Returns undefined for a flag that is unknown, repeated, or lacks its value. */
 function splitFlags(verb: string, text: string): Arguments | undefined {
   const known = flagsOf.get(verb) ?? [];
-  const tokens = [...text.matchAll(/'([^']*)'(?!\S)|"([^"]*)"(?!\S)|(--\w+)=|\S+/g)].map(([whole, single, double, flag]) => single ?? double ?? flag ?? whole);
+  const tokens = [...text.matchAll(/'([^']*)'(?!\S)|"([^"]*)"(?!\S)|(--\w+)=|\S+/g)].map(
+    ([whole, single, double, flag]) => single ?? double ?? flag ?? whole,
+  );
   const [words, flags]: [string[], Record<string, string | true>] = [[], {}];
   for (let token = tokens.shift(); token !== undefined; token = tokens.shift()) {
     // Phones turn two hyphens into a dash.
@@ -102,7 +113,8 @@ function parseArguments(verb: string, text: string): ParsedComment {
   if (/(?:^|\s)--help(?!\S)/i.test(text)) return unclear('help');
   if (verb === 'forget' || verb === 'move') return parseHandover(verb, given);
   if (!given) return unclear('flag', verb);
-  const parsed = verb === 'prune' || lineVerbs.includes(verb) ? parseLineCommand(verb, given) : parseRunCommand(verb, given);
+  const parsed =
+    verb === 'prune' || lineVerbs.includes(verb) ? parseLineCommand(verb, given) : parseRunCommand(verb, given);
   return !harmlessVerbs.includes(verb) && isQualified(verb, parsed.trailing) ? unclear('text', verb) : parsed;
 }
 
@@ -118,14 +130,23 @@ function selection({ plan, env }: Arguments['flags']): Pick<CommentCommand, 'onl
 function parseRunCommand(verb: string, { words, flags }: Arguments): ParsedComment {
   const [of, trailing] = [idOf(words), words.slice(1).map(bare)];
   if (of === undefined && verb === 'retry') return { command: selection(flags) };
-  if (of === undefined) return verb === 'approve' ? { command: { answered: { verdict: verb, digest: noDigest } } } : unclear('argument', verb);
+  if (of === undefined)
+    return verb === 'approve'
+      ? { command: { answered: { verdict: verb, digest: noDigest } } }
+      : unclear('argument', verb);
   if (trailing.some(isId)) return unclear('text', verb);
   if (verb === 'approve') return { command: { answered: { verdict: verb, digest: of } }, trailing };
-  return { command: { wished: { verb: verb as RunComment['verb'], of, ...(flags['restore'] === true && { restore: true }) } }, trailing };
+  return {
+    command: { wished: { verb: verb as RunComment['verb'], of, ...(flags['restore'] === true && { restore: true }) } },
+    trailing,
+  };
 }
 
 /** The line, unless `--all` takes its place, and the words after it. */
-function splitLine({ words, flags }: Arguments): { readonly target: { readonly line?: string; readonly all?: true }; readonly trailing: string[] } {
+function splitLine({ words, flags }: Arguments): {
+  readonly target: { readonly line?: string; readonly all?: true };
+  readonly trailing: string[];
+} {
   const [line, ...trailing] = words.map(bare);
   if (flags['all']) return { target: { all: true }, trailing: words.map(bare) };
   return { target: line ? { line: line.slice(0, 512) } : {}, trailing };
@@ -135,7 +156,11 @@ function parseLineCommand(verb: string, given: Arguments): ParsedComment {
   const { target, trailing } = splitLine(given);
   if (verb === 'prune') return { command: { prune: target, ...selection(given.flags) }, trailing };
   if (target.line === undefined) return unclear('argument', verb);
-  const said = { verb: verb as LineCommandRequest['verb'], line: target.line, ...(verb === 'accept' && acceptance(given)) };
+  const said = {
+    verb: verb as LineCommandRequest['verb'],
+    line: target.line,
+    ...(verb === 'accept' && acceptance(given)),
+  };
   return { command: { said, ...selection(given.flags) }, ...(verb !== 'accept' && { trailing }) };
 }
 
@@ -151,7 +176,10 @@ function parseHandover(verb: 'forget' | 'move', given: Arguments | undefined): P
   const invalid = { command: { handover: { verb } } };
   if (!given) return invalid;
   const [{ target, trailing }, { flags }] = [splitLine(given), given];
-  const isComplete = (target.all ? !('as' in flags) : target.line !== undefined) && (verb === 'forget' || 'to' in flags);
+  const isComplete =
+    (target.all ? !('as' in flags) : target.line !== undefined) && (verb === 'forget' || 'to' in flags);
   if (!isComplete) return invalid;
-  return isQualified(verb, trailing) ? unclear('text', verb) : { command: { handover: { verb, ...target, ...flags } }, trailing };
+  return isQualified(verb, trailing)
+    ? unclear('text', verb)
+    : { command: { handover: { verb, ...target, ...flags } }, trailing };
 }

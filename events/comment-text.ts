@@ -26,7 +26,9 @@ export function findCommandLine(body: string): CommandLine | undefined {
   const prose = blankQuotesAndCode(lines);
   const [at, next] = prose.flatMap((line, index) => (command.test(line) ? [index] : []));
   if (at === undefined) {
-    const text = (fence.test(lines[0] ?? '') ? command.exec(lines[1] ?? '')?.[2] : undefined) ?? stopInSentence.exec(prose.join('\n'))?.[1];
+    const text =
+      (fence.test(lines[0] ?? '') ? command.exec(lines[1] ?? '')?.[2] : undefined) ??
+      stopInSentence.exec(prose.join('\n'))?.[1];
     return text === undefined ? undefined : { text, place: 'mention', below: '', more: false };
   }
   const [, before = '', after = ''] = command.exec(lines[at] ?? '') ?? [];
@@ -34,7 +36,12 @@ export function findCommandLine(body: string): CommandLine | undefined {
   const isSpan = /^`+$/.test(opening) && text.endsWith(opening) && text.indexOf('`') === text.length - opening.length;
   const isIndentedCode = at > 0 && /^(?: {4}|\t)/.test(before);
   const place = (opening !== '' && !isSpan) || isIndentedCode ? 'mention' : at === 0 ? 'first' : 'later';
-  return { text: isSpan ? text.slice(0, -opening.length) : text, place, below: lines.slice(at + 1, next).join('\n'), more: next !== undefined };
+  return {
+    text: isSpan ? text.slice(0, -opening.length) : text,
+    place,
+    below: lines.slice(at + 1, next).join('\n'),
+    more: next !== undefined,
+  };
 }
 
 function blankQuotesAndCode(lines: readonly string[]): string[] {

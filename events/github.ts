@@ -29,7 +29,10 @@ export const pullRequestPayload = z.object({
 export const deploymentStatusPayload = z.object({
   action: z.literal('created'),
   deployment: z.object({ sha, environment: z.string().check(z.maxLength(512)) }),
-  deployment_status: z.object({ state: z.string().check(z.maxLength(64)), target_url: z.optional(z.nullable(z.string())) }),
+  deployment_status: z.object({
+    state: z.string().check(z.maxLength(64)),
+    target_url: z.optional(z.nullable(z.string())),
+  }),
   ...commonFields,
 });
 
@@ -44,10 +47,18 @@ export const checkRunPayload = z.object({
   ...commonFields,
 });
 
-export const checkSuitePayload = z.object({ action: z.literal('rerequested'), check_suite: z.object({ head_sha: sha }), ...commonFields });
+export const checkSuitePayload = z.object({
+  action: z.literal('rerequested'),
+  check_suite: z.object({ head_sha: sha }),
+  ...commonFields,
+});
 
 /** A merge queue asks for checks on its temporary commit. `head_ref` is `refs/heads/gh-readonly-queue/<base>/pr-<number>-<sha>`. */
-export const mergeGroupPayload = z.object({ action: z.literal('checks_requested'), merge_group: z.object({ head_sha: sha, head_ref: name }), ...commonFields });
+export const mergeGroupPayload = z.object({
+  action: z.literal('checks_requested'),
+  merge_group: z.object({ head_sha: sha, head_ref: name }),
+  ...commonFields,
+});
 
 /** A comment on an issue or a pull request: the latter has `pull_request`. */
 export const issueCommentPayload = z.object({

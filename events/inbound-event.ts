@@ -3,7 +3,11 @@ import type { CheckButton } from './check-button.ts';
 import { lineCommand } from './line-command.ts';
 
 const checkButton: z.ZodType<CheckButton> = z.discriminatedUnion('verb', [
-  z.strictObject({ verb: z.enum(['approve', 'reject']), digest: z.string().regex(/^[0-9a-f]{12}$/), question: z.string().regex(/^[\w-]{6}$/) }),
+  z.strictObject({
+    verb: z.enum(['approve', 'reject']),
+    digest: z.string().regex(/^[0-9a-f]{12}$/),
+    question: z.string().regex(/^[\w-]{6}$/),
+  }),
   z.strictObject({ verb: z.literal('reconcile') }),
 ]);
 
@@ -46,7 +50,12 @@ const deploymentEvent = z.strictObject({
   format: z.literal(1),
   event: z.literal('deployment_status'),
   action: z.literal('created'),
-  deployment: z.strictObject({ sha: commitSha, environment: z.string().max(512), state: z.string().max(64), targetUrl: z.string().max(2048).optional() }),
+  deployment: z.strictObject({
+    sha: commitSha,
+    environment: z.string().max(512),
+    state: z.string().max(64),
+    targetUrl: z.string().max(2048).optional(),
+  }),
 });
 
 const pushEvent = z.strictObject({
@@ -81,7 +90,11 @@ const prune = z.strictObject({ line: names.optional(), all: z.literal(true).opti
 const decision = z.strictObject({ verdict: z.enum(['approve', 'reject']), digest: names });
 
 /** `of` is a run id prefix or, for `withdraw`, a plan digest prefix. */
-const commentCommand = z.strictObject({ verb: z.enum(['withdraw', 'cancel', 'undo', 'retry']), of: names, restore: z.literal(true).optional() });
+const commentCommand = z.strictObject({
+  verb: z.enum(['withdraw', 'cancel', 'undo', 'retry']),
+  of: names,
+  restore: z.literal(true).optional(),
+});
 
 /** With neither `line` nor `all`, the arguments were invalid. */
 const handover = prune.extend({
@@ -94,7 +107,10 @@ const handover = prune.extend({
 });
 
 /** A comment that gets only a reply: `help`, a mistake in its `verb`, `argument`, `flag`, trailing `text` or `place`, one on an `issue`, or an edit. */
-const unclear = z.strictObject({ why: z.enum(['help', 'verb', 'argument', 'flag', 'text', 'place', 'issue', 'edited']), verb: names.optional() });
+const unclear = z.strictObject({
+  why: z.enum(['help', 'verb', 'argument', 'flag', 'text', 'place', 'issue', 'edited']),
+  verb: names.optional(),
+});
 
 /**
  * A `/lockkeeper` comment on a pull request: a line command (`said`), a prune, a decision (`answered`), a withdraw, cancel or undo (`wished`),

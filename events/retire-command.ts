@@ -9,7 +9,17 @@ export const typedRepositoryPattern = /^([\w.-]{1,100}\/[\w.-]{1,100}|\d{1,20})$
  * versions that do not know format 4 refuse it.
  */
 export const retireCommand = commandRecord
-  .pick({ kind: true, id: true, person: true, receivedAt: true, status: true, since: true, problem: true, writeId: true, ttl: true })
+  .pick({
+    kind: true,
+    id: true,
+    person: true,
+    receivedAt: true,
+    status: true,
+    since: true,
+    problem: true,
+    writeId: true,
+    ttl: true,
+  })
   .extend({
     format: z.literal(4),
     intent: z.literal('retire'),
@@ -18,6 +28,8 @@ export const retireCommand = commandRecord
     /** `check` only finds the repository and confirms that it is gone. */
     action: z.enum(['check', 'destroy', 'forget']),
     /** The result: the repository, and the run of each scope. */
-    retired: z.strictObject({ id: z.string(), owner: z.string(), name: z.string(), runs: z.array(z.string()) }).optional(),
+    retired: z
+      .strictObject({ id: z.string(), owner: z.string(), name: z.string(), runs: z.array(z.string()) })
+      .optional(),
   });
 export type RetireCommand = z.infer<typeof retireCommand>;

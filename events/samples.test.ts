@@ -3,7 +3,15 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { commandRecord } from './command-record.ts';
 import { controlMessage } from './control-message.ts';
-import { checkRunPayload, checkSuitePayload, deploymentStatusPayload, issueCommentPayload, issuesPayload, pullRequestPayload, pushPayload } from './github.ts';
+import {
+  checkRunPayload,
+  checkSuitePayload,
+  deploymentStatusPayload,
+  issueCommentPayload,
+  issuesPayload,
+  pullRequestPayload,
+  pushPayload,
+} from './github.ts';
 import { inboundEvent } from './inbound-event.ts';
 import { lineMessage } from './line-message.ts';
 import { retireCommand } from './retire-command.ts';

@@ -20,7 +20,11 @@ export const slackClick = z.strictObject({
   verdict: z.enum(['approve', 'reject']),
   /** Used as the message group for SQS fair queues. */
   repository: z.strictObject({ id: z.string().regex(/^\d{1,20}$/) }),
-  question: z.strictObject({ run: z.string().min(1).max(64), q: z.int().min(1), digest: z.string().regex(/^[0-9a-f]{64}$/) }),
+  question: z.strictObject({
+    run: z.string().min(1).max(64),
+    q: z.int().min(1),
+    digest: z.string().regex(/^[0-9a-f]{64}$/),
+  }),
   receivedAt: z.iso.datetime(),
   /** Partition key of the `due` index, where the sweep finds unprocessed clicks. `died` means dead-lettered. */
   status: z.enum(['recorded', 'done', 'died']),

@@ -12,8 +12,14 @@ export const blockActions = z.object({
   type: z.literal('block_actions'),
   user: z.object({ id: slackId, team_id: z.optional(slackId) }),
   team: z.optional(z.nullable(z.object({ id: slackId }))),
-  container: z.object({ type: z.literal('message'), channel_id: slackId, message_ts: z.string().check(z.regex(/^\d{1,16}\.\d{1,9}$/)) }),
-  actions: z.array(z.object({ action_id: z.string(), value: z.optional(z.string().check(z.maxLength(2000))) })).check(z.minLength(1)),
+  container: z.object({
+    type: z.literal('message'),
+    channel_id: slackId,
+    message_ts: z.string().check(z.regex(/^\d{1,16}\.\d{1,9}$/)),
+  }),
+  actions: z
+    .array(z.object({ action_id: z.string(), value: z.optional(z.string().check(z.maxLength(2000))) }))
+    .check(z.minLength(1)),
 });
 
 /** Identifies the approval request and the plan digest shown with the button. */

@@ -6,7 +6,11 @@ import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { fail } from './build.ts';
 
-const entryPoints = { kit: 'shared/adapters/kit.ts', contract: 'infra/adapter-testing/kit.ts', example: 'infra/adapter-testing/memory/note.ts' };
+const entryPoints = {
+  kit: 'shared/adapters/kit.ts',
+  contract: 'infra/adapter-testing/kit.ts',
+  example: 'infra/adapter-testing/memory/note.ts',
+};
 
 /**
  * Writes `outdir`/*.js and `outdir`/types. The entry points share chunks so that `instanceof LockkeeperError` works across them. The adapter

@@ -11,7 +11,10 @@ function rebuild(root: string, version: number): void {
   const dist = join(root, 'dist');
   rmSync(dist, { recursive: true, force: true });
   mkdirSync(join(dist, 'cli'), { recursive: true });
-  writeFileSync(join(dist, 'cli/main.mjs'), `console.error('ready'); process.stdin.resume().on('end', () => import('./${version}.mjs'));`);
+  writeFileSync(
+    join(dist, 'cli/main.mjs'),
+    `console.error('ready'); process.stdin.resume().on('end', () => import('./${version}.mjs'));`,
+  );
   writeFileSync(join(dist, `cli/${version}.mjs`), `console.log('build ${version}');`);
   utimesSync(join(dist, 'cli/main.mjs'), version, version);
   copyBuild(root, dist);

@@ -2,7 +2,17 @@
  * In a checkout, commands run from a copy of `dist`, because they load chunks on demand and a rebuild replaces `dist`. A copy is named after the
  * modification time of `dist/cli/main.mjs`. The launcher registers each command as `users/<pid>` in it.
  */
-import { constants, cpSync, existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  constants,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { isAlive } from '../shared/platform/process-start.ts';
 
@@ -18,13 +28,15 @@ export function copyBuild(root: string, build: string): void {
 
 export function removeUnusedCopies(root: string): void {
   for (const name of readdirSync(root))
-    if (name.startsWith(prefix) && closeIfUnused(join(root, name, 'users'))) rmSync(join(root, name), { recursive: true, force: true });
+    if (name.startsWith(prefix) && closeIfUnused(join(root, name, 'users')))
+      rmSync(join(root, name), { recursive: true, force: true });
 }
 
 /** `rmdir` fails if a command has just registered, and none can register after it. */
 function closeIfUnused(users: string): boolean {
   try {
-    for (const pid of readdirSync(users)) if (!isAlive(Number(pid), undefined)) rmSync(join(users, pid), { force: true });
+    for (const pid of readdirSync(users))
+      if (!isAlive(Number(pid), undefined)) rmSync(join(users, pid), { force: true });
     rmdirSync(users);
     return true;
   } catch {

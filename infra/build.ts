@@ -17,9 +17,11 @@ export async function buildAll({ strict }: { readonly strict: boolean }): Promis
   const staging = join(root, `dist.${process.pid}`);
   try {
     const bundled = await bundle(root, staging);
-    if (strict && bundled.missing.length > 0) throw new Error(`These entry points have no handler: ${bundled.missing.join(', ')}`);
+    if (strict && bundled.missing.length > 0)
+      throw new Error(`These entry points have no handler: ${bundled.missing.join(', ')}`);
     mkdirSync(staging, { recursive: true });
-    if (bundled.missing.length === 0) writeFileSync(join(staging, 'setup.json'), JSON.stringify(synthesizeSetupPackage(join(staging, 'functions'))));
+    if (bundled.missing.length === 0)
+      writeFileSync(join(staging, 'setup.json'), JSON.stringify(synthesizeSetupPackage(join(staging, 'functions'))));
     writeFileSync(join(staging, 'THIRD-PARTY-NOTICES.txt'), thirdPartyNotices(root));
     copyBuild(root, staging);
     replaceDirectory(staging, join(root, 'dist'));

@@ -10,7 +10,9 @@ export const bundleOptions = {
   target: 'node24',
   format: 'esm',
   mainFields: ['module', 'main'],
-  banner: { js: "import { createRequire as lockkeeperRequire } from 'node:module'; const require = lockkeeperRequire(import.meta.url);" },
+  banner: {
+    js: "import { createRequire as lockkeeperRequire } from 'node:module'; const require = lockkeeperRequire(import.meta.url);",
+  },
   outExtension: { '.js': '.mjs' },
   minifyWhitespace: true,
   minifySyntax: true,

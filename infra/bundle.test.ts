@@ -39,13 +39,21 @@ describe('a bundle', () => {
   it('is one self-contained file that includes the AWS SDK', async () => {
     const elsewhere = mkdtempSync(join(tmpdir(), 'lockkeeper-alone-'));
     cpSync(join(root, 'dist/functions/line-worker'), elsewhere, { recursive: true });
-    const loaded = (await import(pathToFileURL(join(elsewhere, 'index.mjs')).href)) as { handler(event: unknown, context: unknown): Promise<unknown> };
-    expect(await loaded.handler({ text: 'a: 1' }, { getRemainingTimeInMillis: () => 1000 })).toEqual({ read: { a: 1 }, region: 'eu-west-1' });
+    const loaded = (await import(pathToFileURL(join(elsewhere, 'index.mjs')).href)) as {
+      handler(event: unknown, context: unknown): Promise<unknown>;
+    };
+    expect(await loaded.handler({ text: 'a: 1' }, { getRemainingTimeInMillis: () => 1000 })).toEqual({
+      read: { a: 1 },
+      region: 'eu-west-1',
+    });
     rmSync(elsewhere, { recursive: true });
   });
 
   it('has a source map without source content', () => {
-    const map = JSON.parse(readFileSync(join(root, 'dist/functions/line-worker/index.mjs.map'), 'utf8')) as { sources: string[]; sourcesContent?: unknown };
+    const map = JSON.parse(readFileSync(join(root, 'dist/functions/line-worker/index.mjs.map'), 'utf8')) as {
+      sources: string[];
+      sourcesContent?: unknown;
+    };
     expect(map.sources).toContain('../../../functions/line-worker/handler.ts');
     expect(map).not.toHaveProperty('sourcesContent');
   });
@@ -57,7 +65,9 @@ describe('a bundle', () => {
   it('is reported with its size, and every entry point without a handler is named', () => {
     expect(made.bundles.map(({ name }) => name)).toEqual(['functions/line-worker', 'functions/cli']);
     for (const { bytes } of made.bundles) expect(bytes).toBeGreaterThan(0);
-    expect(made.missing).toEqual(entries.filter((entry) => entry !== 'line-worker').map((entry) => `functions/${entry}/handler.ts`));
+    expect(made.missing).toEqual(
+      entries.filter((entry) => entry !== 'line-worker').map((entry) => `functions/${entry}/handler.ts`),
+    );
   });
 
   it('replaces what an earlier build left', () => {
@@ -67,7 +77,10 @@ describe('a bundle', () => {
   it('fails to build if an import is unresolved', async () => {
     const broken = mkdtempSync(join(tmpdir(), 'lockkeeper-broken-'));
     mkdirSync(join(broken, 'functions/schedule'), { recursive: true });
-    writeFileSync(join(broken, 'functions/schedule/handler.ts'), "import { nothing } from './nowhere.ts'; export const handler = nothing;");
+    writeFileSync(
+      join(broken, 'functions/schedule/handler.ts'),
+      "import { nothing } from './nowhere.ts'; export const handler = nothing;",
+    );
     await expect(bundle(broken, join(broken, 'dist'), 'silent')).rejects.toThrow('Could not resolve "./nowhere.ts"');
     rmSync(broken, { recursive: true });
   });

@@ -5,7 +5,15 @@ import { bundleOptions as options } from './bundle-options.ts';
 import { bundleUi } from './bundle-ui.ts';
 
 /** Folders under `functions/` that are deployed as Lambda functions. */
-export const entries = ['github-webhook', 'slack-interaction', 'cli-api', 'schedule', 'run-controller', 'line-worker', 'dead-letter'] as const;
+export const entries = [
+  'github-webhook',
+  'slack-interaction',
+  'cli-api',
+  'schedule',
+  'run-controller',
+  'line-worker',
+  'dead-letter',
+] as const;
 
 export interface Bundle {
   /** `functions/<entry>` or `cli`. */
@@ -20,7 +28,16 @@ export interface BundleResult {
 }
 
 /** Packages left out of the bundle: native code, emulators and build tools. */
-const externalPackages = ['dynalite', 'fauxqs', 'classic-level', 'aws-cdk-lib', 'aws-cdk-lib/*', 'constructs', 'cdk-nag', 'esbuild'];
+const externalPackages = [
+  'dynalite',
+  'fauxqs',
+  'classic-level',
+  'aws-cdk-lib',
+  'aws-cdk-lib/*',
+  'constructs',
+  'cdk-nag',
+  'esbuild',
+];
 
 /** Resolves `lockkeeper/adapter` to the sources, so that custom adapters share our LockkeeperError class. */
 const alias = (root: string) => ({ 'lockkeeper/adapter': join(root, 'shared/adapters/kit.ts') });
@@ -32,7 +49,12 @@ export async function bundle(root: string, outdir: string, logLevel: LogLevel = 
 }
 
 /** Bundles the deployed code into `outdir`/functions. `plugins` apply to the Lambda functions. */
-export async function bundleFunctions(root: string, outdir: string, logLevel: LogLevel = 'warning', plugins: Plugin[] = []): Promise<BundleResult> {
+export async function bundleFunctions(
+  root: string,
+  outdir: string,
+  logLevel: LogLevel = 'warning',
+  plugins: Plugin[] = [],
+): Promise<BundleResult> {
   const sources = entries.map((entry) => ({ entry, file: `functions/${entry}/handler.ts` }));
   const existing = sources.filter(({ file }) => existsSync(join(root, file)));
   rmSync(join(outdir, 'functions'), { recursive: true, force: true });
@@ -55,7 +77,19 @@ const toolJob = 'functions/tool-job/main.ts';
 async function bundleToolJob(root: string, outdir: string, logLevel: LogLevel): Promise<Bundle[]> {
   if (!existsSync(join(root, toolJob))) return [];
   const entryPoints = [{ in: toolJob, out: 'functions/tool-job/index' }];
-  return sizes((await build({ ...options, alias: alias(root), target: 'node22', logLevel, absWorkingDir: root, entryPoints, outdir })).metafile);
+  return sizes(
+    (
+      await build({
+        ...options,
+        alias: alias(root),
+        target: 'node22',
+        logLevel,
+        absWorkingDir: root,
+        entryPoints,
+        outdir,
+      })
+    ).metafile,
+  );
 }
 
 /** The CLI, plus the tool job that it starts from the same directory. */
@@ -69,12 +103,19 @@ const lazyBuiltins: Plugin = {
   name: 'lazy-builtins',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /^node:(https?|fs|util)$/ }, ({ path }) => ({ path, namespace: 'builtin' }));
-    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({ contents: `module.exports = process.getBuiltinModule('${path}');` }));
+    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule('${path}');`,
+    }));
   },
 };
 
 /** Bundles the CLI into `outdir`/cli for the oldest supported Node.js. Each dynamic import becomes a chunk, so a command loads only its own code. */
-export async function bundleCli(root: string, outdir: string, logLevel: LogLevel = 'warning', plugins: Plugin[] = []): Promise<Bundle[]> {
+export async function bundleCli(
+  root: string,
+  outdir: string,
+  logLevel: LogLevel = 'warning',
+  plugins: Plugin[] = [],
+): Promise<Bundle[]> {
   rmSync(join(outdir, 'cli'), { recursive: true, force: true });
   const entryPoints = cliSources.filter((source) => existsSync(join(root, source.in)));
   if (entryPoints.length === 0) return [];
@@ -98,6 +139,8 @@ export async function bundleCli(root: string, outdir: string, logLevel: LogLevel
 }
 
 function sizes({ outputs }: Metafile): Bundle[] {
-  const files = Object.entries(outputs).flatMap(([path, { bytes, entryPoint }]) => (entryPoint === undefined ? [] : [{ bytes, entryPoint, path }]));
+  const files = Object.entries(outputs).flatMap(([path, { bytes, entryPoint }]) =>
+    entryPoint === undefined ? [] : [{ bytes, entryPoint, path }],
+  );
   return files.map(({ bytes, entryPoint }) => ({ name: entryPoint.replace(/\/(handler|main)\.ts$/, ''), bytes }));
 }

@@ -11,8 +11,13 @@ import { thirdPartyNotices } from './notices.ts';
 
 const root = join(import.meta.dirname, '..');
 const text = (file: string): string => readFileSync(file, 'utf8');
-const manifest = JSON.parse(text(join(root, 'package.json'))) as Record<'dependencies' | 'devDependencies', Record<string, string>>;
-const lock = JSON.parse(text(join(root, 'package-lock.json'))) as { packages: Record<string, { dev?: boolean; devOptional?: boolean }> };
+const manifest = JSON.parse(text(join(root, 'package.json'))) as Record<
+  'dependencies' | 'devDependencies',
+  Record<string, string>
+>;
+const lock = JSON.parse(text(join(root, 'package-lock.json'))) as {
+  packages: Record<string, { dev?: boolean; devOptional?: boolean }>;
+};
 
 const outdir = mkdtempSync(join(tmpdir(), 'lockkeeper-dependencies-'));
 /** Lock file keys of the packages that a bundle contains or imports. */
@@ -28,10 +33,23 @@ const inlined: Readonly<Record<string, string>> = {
 beforeAll(async () => {
   await bundle(root, outdir, 'silent');
   const entryPoints = globSync(join(outdir, '**/*.mjs'));
-  const contained = globSync(join(outdir, '**/*.map')).flatMap((file) => (JSON.parse(text(file)) as { sources: string[] }).sources);
-  const { metafile } = await build({ entryPoints, outdir: 'unused', write: false, metafile: true, format: 'esm', logLevel: 'silent' });
-  const imported = Object.values(metafile.outputs).flatMap(({ imports }) => imports.filter(({ path }) => !isBuiltin(path) && !path.startsWith('.')));
-  const resolved = entryPoints.flatMap((file) => [...text(file).matchAll(/import\.meta\.resolve\("([\w@][^"]*)"\)/g)].map(([, path]) => ({ path })));
+  const contained = globSync(join(outdir, '**/*.map')).flatMap(
+    (file) => (JSON.parse(text(file)) as { sources: string[] }).sources,
+  );
+  const { metafile } = await build({
+    entryPoints,
+    outdir: 'unused',
+    write: false,
+    metafile: true,
+    format: 'esm',
+    logLevel: 'silent',
+  });
+  const imported = Object.values(metafile.outputs).flatMap(({ imports }) =>
+    imports.filter(({ path }) => !isBuiltin(path) && !path.startsWith('.')),
+  );
+  const resolved = entryPoints.flatMap((file) =>
+    [...text(file).matchAll(/import\.meta\.resolve\("([\w@][^"]*)"\)/g)].map(([, path]) => ({ path })),
+  );
   for (const path of [...contained, ...[...imported, ...resolved].map(({ path }) => `node_modules/${path}/`)]) {
     const [key] = /(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/.exec(path) ?? [];
     const [, copy] = /\/\.pnpm\/(@?[^@]+)@/.exec(path) ?? [];
@@ -42,7 +60,9 @@ beforeAll(async () => {
 afterAll(() => rmSync(outdir, { recursive: true, force: true }));
 
 test('every package that a bundle contains or imports is a production dependency in the lock file', () => {
-  const hidden = [...shipped].filter((key) => !lock.packages[key] || lock.packages[key].dev || lock.packages[key].devOptional);
+  const hidden = [...shipped].filter(
+    (key) => !lock.packages[key] || lock.packages[key].dev || lock.packages[key].devOptional,
+  );
   expect(hidden).toEqual([]);
 });
 
@@ -54,7 +74,8 @@ test('the manual names every vendored package, because npm audit cannot see them
 test('every package that ships has a license notice', () => {
   const notices = thirdPartyNotices(root);
   expect([...shipped].filter((key) => !notices.includes(`\n${key.split('node_modules/').at(-1)} `))).toEqual([]);
-  for (const name of ['preact', '@dagrejs/graphlib']) expect(notices).toContain(text(join(root, 'node_modules', name, 'LICENSE')).trim());
+  for (const name of ['preact', '@dagrejs/graphlib'])
+    expect(notices).toContain(text(join(root, 'node_modules', name, 'LICENSE')).trim());
 });
 
 test('every production dependency is used by a bundle', () => {
@@ -62,8 +83,17 @@ test('every production dependency is used by a bundle', () => {
 });
 
 test('every development dependency is imported, or is a tool that a script runs', () => {
-  const tools = ['@biomejs/biome', '@swc/core', '@vitest/coverage-v8', 'aws-cdk', 'dependency-cruiser', 'typescript', 'vite'];
+  const tools = [
+    '@biomejs/biome',
+    '@swc/core',
+    '@vitest/coverage-v8',
+    'aws-cdk',
+    'dependency-cruiser',
+    'typescript',
+    'vite',
+  ];
   const sources = globSync(join(root, '{events,functions,infra,shared,test}/**/*.{ts,tsx}')).map(text).join('\n');
-  const isUsed = (name: string): boolean => tools.includes(name) || name.startsWith('@types/') || new RegExp(`['\`]${name}['/]`).test(sources);
+  const isUsed = (name: string): boolean =>
+    tools.includes(name) || name.startsWith('@types/') || new RegExp(`['\`]${name}['/]`).test(sources);
   expect(Object.keys(manifest.devDependencies).filter((name) => !isUsed(name))).toEqual([]);
 });

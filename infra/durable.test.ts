@@ -12,7 +12,11 @@ describe('retained resources', () => {
   it('the table has point-in-time recovery and two sparse indexes', () => {
     const id = idOf(template, 'AWS::DynamoDB::Table', 'StateTable');
     // The table has no fixed name, and deletion protection would make a rollback get stuck.
-    expect(template.Resources[id]).toMatchObject({ DeletionPolicy: 'Retain', UpdateReplacePolicy: 'Retain', Properties: { DeletionProtectionEnabled: true } });
+    expect(template.Resources[id]).toMatchObject({
+      DeletionPolicy: 'Retain',
+      UpdateReplacePolicy: 'Retain',
+      Properties: { DeletionProtectionEnabled: true },
+    });
     expect(propertiesOf(template, id)['TableName']).toBeUndefined();
     expect(propertiesOf(template, id)).toMatchObject({
       BillingMode: 'PAY_PER_REQUEST',
@@ -30,23 +34,36 @@ describe('retained resources', () => {
     expect(template.Resources[id]).toMatchObject(kept);
     expect(propertiesOf(template, id)).toMatchObject({
       VersioningConfiguration: { Status: 'Enabled' },
-      PublicAccessBlockConfiguration: { BlockPublicAcls: true, BlockPublicPolicy: true, IgnorePublicAcls: true, RestrictPublicBuckets: true },
+      PublicAccessBlockConfiguration: {
+        BlockPublicAcls: true,
+        BlockPublicPolicy: true,
+        IgnorePublicAcls: true,
+        RestrictPublicBuckets: true,
+      },
     });
-    const policy = JSON.stringify(propertiesOf(template, idOf(template, 'AWS::S3::BucketPolicy', 'ObjectsBucketPolicy')));
+    const policy = JSON.stringify(
+      propertiesOf(template, idOf(template, 'AWS::S3::BucketPolicy', 'ObjectsBucketPolicy')),
+    );
     expect(policy).toContain('"Condition":{"Bool":{"aws:SecureTransport":"false"}},"Effect":"Deny"');
   });
 
   it('gives every lifecycle rule an expiry in days: CloudFormation can reject a rule that only removes delete markers', () => {
-    const { Rules } = propertiesOf(template, idOf(template, 'AWS::S3::Bucket', 'ObjectsBucket'))['LifecycleConfiguration'] as { Rules: object[] };
+    const { Rules } = propertiesOf(template, idOf(template, 'AWS::S3::Bucket', 'ObjectsBucket'))[
+      'LifecycleConfiguration'
+    ] as { Rules: object[] };
     expect(Rules.filter((rule) => !('ExpirationInDays' in rule) || 'ExpiredObjectDeleteMarker' in rule)).toEqual([]);
   });
 
   it('expires run logs, plans, drift and what tool jobs leave, and never a receipt', () => {
-    const text = JSON.stringify(propertiesOf(template, idOf(template, 'AWS::S3::Bucket', 'ObjectsBucket'))['LifecycleConfiguration']);
+    const text = JSON.stringify(
+      propertiesOf(template, idOf(template, 'AWS::S3::Bucket', 'ObjectsBucket'))['LifecycleConfiguration'],
+    );
     expect(new Set([...text.matchAll(/"Prefix":"([^"]*)"/g)].map(([, prefix]) => prefix))).toEqual(
       new Set(['runs/', 'plans/', 'drift/', 'tools/', 'sources/', 'plans/saved/', 'words/', 'unsaved-state/']),
     );
-    expect([...text.matchAll(/"ExpirationInDays":(\d+),"Id":"([\w/-]+)-expire/g)].map(([, days, folder]) => [folder, days])).toEqual([
+    expect(
+      [...text.matchAll(/"ExpirationInDays":(\d+),"Id":"([\w/-]+)-expire/g)].map(([, days, folder]) => [folder, days]),
+    ).toEqual([
       ['runs', '90'],
       ['plans', '180'],
       ['drift', '180'],

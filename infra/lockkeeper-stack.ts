@@ -24,7 +24,8 @@ function allowList(stack: Stack, byDefault: string): string {
   const parameter = new CfnParameter(stack, 'Repositories', {
     type: 'String',
     default: byDefault,
-    description: 'Comma-separated repositories that may use this installation: owner/name, owner/*, a numeric id, or * for all. Empty allows none.',
+    description:
+      'Comma-separated repositories that may use this installation: owner/name, owner/*, a numeric id, or * for all. Empty allows none.',
     allowedPattern: `^$|${repositoriesPattern}`,
     maxLength,
     constraintDescription: `owner/name, owner/*, a numeric id or *, comma-separated, in up to ${maxLength} characters`,
@@ -41,12 +42,18 @@ export interface DeployOptions {
 
 /** @throws Error for a name that CloudFormation or Secrets Manager would reject. */
 export function readDeployOptions(scope: Construct): DeployOptions {
-  const option = (name: keyof DeployOptions, byDefault: string): string => checkSetting(name, scope.node.tryGetContext(name) ?? byDefault, `-c ${name}`);
+  const option = (name: keyof DeployOptions, byDefault: string): string =>
+    checkSetting(name, scope.node.tryGetContext(name) ?? byDefault, `-c ${name}`);
   return { stack: option('stack', defaultStack), secretsPrefix: option('secretsPrefix', defaultSecretsPrefix) };
 }
 
 /** Creates the production CloudFormation stack, with function code from `dist/functions`. */
 export function deployableStack(scope: Construct): LockkeeperStack {
   const { stack, secretsPrefix } = readDeployOptions(scope);
-  return new LockkeeperStack(scope, stack, { timing: awsTiming, code: 'bundle', secretsPrefix, description: 'Lockkeeper: release control plane' });
+  return new LockkeeperStack(scope, stack, {
+    timing: awsTiming,
+    code: 'bundle',
+    secretsPrefix,
+    description: 'Lockkeeper: release control plane',
+  });
 }

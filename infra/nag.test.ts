@@ -21,7 +21,9 @@ function stackOf(): { app: App; stack: LockkeeperStack } {
 const findings = ({ app, stack }: { app: App; stack: LockkeeperStack }): string[] =>
   new AwsSolutionsChecks(app)
     .validateScope(stack)
-    .violations.flatMap((violation) => violation.violatingResources.map((resource) => `${violation.ruleName} ${resource.constructPath ?? ''}`));
+    .violations.flatMap((violation) =>
+      violation.violatingResources.map((resource) => `${violation.ruleName} ${resource.constructPath ?? ''}`),
+    );
 
 describe('the AWS Solutions rules', () => {
   it('find nothing that is not acknowledged', () => {
@@ -31,14 +33,22 @@ describe('the AWS Solutions rules', () => {
   it('find a queue that takes unencrypted requests and has no dead-letter queue', () => {
     const planted = stackOf();
     new Queue(planted.stack, 'Planted');
-    expect(findings(planted)).toEqual(['AwsSolutions-SQS3 Lockkeeper/Planted/Resource', 'AwsSolutions-SQS4 Lockkeeper/Planted/Resource']);
+    expect(findings(planted)).toEqual([
+      'AwsSolutions-SQS3 Lockkeeper/Planted/Resource',
+      'AwsSolutions-SQS4 Lockkeeper/Planted/Resource',
+    ]);
   });
 
   it('report a new controller wildcard', () => {
     const planted = stackOf();
-    const role = planted.stack.node.findChild('Functions').node.findChild('RunController').node.findChild('Role') as Role;
+    const role = planted.stack.node
+      .findChild('Functions')
+      .node.findChild('RunController')
+      .node.findChild('Role') as Role;
     role.addToPolicy(new PolicyStatement({ actions: ['s3:GetObject'], resources: ['arn:aws:s3:::somewhere/*'] }));
-    expect(findings(planted)).toEqual(['AwsSolutions-IAM5[Resource::arn:aws:s3:::somewhere/*] Lockkeeper/Functions/RunController/Role/DefaultPolicy/Resource']);
+    expect(findings(planted)).toEqual([
+      'AwsSolutions-IAM5[Resource::arn:aws:s3:::somewhere/*] Lockkeeper/Functions/RunController/Role/DefaultPolicy/Resource',
+    ]);
   });
 
   it('have 31 suppressions, each with a reason', () => {

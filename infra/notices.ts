@@ -14,14 +14,21 @@ interface LockedPackage {
  * bundler does not see them.
  */
 export function thirdPartyNotices(root: string): string {
-  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as { packages: Record<string, LockedPackage> };
+  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as {
+    packages: Record<string, LockedPackage>;
+  };
   const notices = Object.entries(packages)
-    .filter(([path, { dev, optional, devOptional }]) => path !== '' && !(dev || optional || devOptional) && existsSync(join(root, path)))
+    .filter(
+      ([path, { dev, optional, devOptional }]) =>
+        path !== '' && !(dev || optional || devOptional) && existsSync(join(root, path)),
+    )
     .map(([path, { version, license = 'see below' }]) => ({
       title: `${path.split('node_modules/').at(-1)} ${version} (${license})`,
       text: readLicenses(join(root, path)) || 'Published without a license file.',
     }));
-  const sections = [...Map.groupBy(notices, ({ text }) => text)].map(([text, group]) => `${group.map(({ title }) => title).join('\n')}\n\n${text}\n`);
+  const sections = [...Map.groupBy(notices, ({ text }) => text)].map(
+    ([text, group]) => `${group.map(({ title }) => title).join('\n')}\n\n${text}\n`,
+  );
   return ['Lockkeeper bundles or depends on the following packages.\n', ...sections].join(`\n${'-'.repeat(80)}\n`);
 }
 

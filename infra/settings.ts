@@ -8,7 +8,10 @@ export const defaultStack = 'Lockkeeper';
 export const defaultSecretsPrefix = 'lockkeeper';
 
 export const settingForms = {
-  stack: { pattern: /^[A-Za-z][A-Za-z0-9-]{0,63}$/, form: 'up to 64 letters, digits and hyphens, starting with a letter' },
+  stack: {
+    pattern: /^[A-Za-z][A-Za-z0-9-]{0,63}$/,
+    form: 'up to 64 letters, digits and hyphens, starting with a letter',
+  },
   secretsPrefix: { pattern: /^[A-Za-z0-9_-]{1,64}$/, form: 'up to 64 letters, digits, hyphens and underscores' },
   githubOwner: { pattern: /^[\w.-]+$/, form: 'the name of one GitHub organization or user' },
   repositories: { pattern: new RegExp(repositoriesPattern), form: 'a list of owner/name, owner/*, numeric ids or *' },
@@ -25,7 +28,8 @@ export function checkSetting(name: keyof typeof settingForms, value: unknown, la
  * The most characters of allow-list that can fit into Lambda's 4 KB of environment variables. The controller's other variables contain the
  * stack name up to six times and the secrets prefix five times. A longer region name leaves a little less.
  */
-export const allowListRoom = (stack: string, secretsPrefix: string): number => 2_890 - 6 * Math.min(stack.length, 25) - 5 * secretsPrefix.length;
+export const allowListRoom = (stack: string, secretsPrefix: string): number =>
+  2_890 - 6 * Math.min(stack.length, 25) - 5 * secretsPrefix.length;
 
 /** @throws LockkeeperError USAGE for a list that would fail the deployment. */
 export function checkAllowListFits(list: string, stack: string, secretsPrefix: string): void {
@@ -41,14 +45,20 @@ export function checkAllowListFits(list: string, stack: string, secretsPrefix: s
 /** The template and file list in `dist/setup.json`, with which `lockkeeper setup` deploys without the CDK. */
 export interface SetupPackage {
   readonly template: {
-    readonly Resources: Readonly<Record<string, { readonly Type: string; readonly Properties?: Readonly<Record<string, unknown>> }>>;
+    readonly Resources: Readonly<
+      Record<string, { readonly Type: string; readonly Properties?: Readonly<Record<string, unknown>> }>
+    >;
   };
   /** Folders of `dist/functions`, by the S3 key of their zip file. */
   readonly assets: Readonly<Record<string, string>>;
 }
 
 /** Values in the packaged template that `lockkeeper setup` replaces. */
-export const placeholders = { secretsPrefix: '__SECRETS_PREFIX__', githubApiUrl: '__GITHUB_API_URL__', codeBucket: 'lockkeeper-code-bucket-placeholder' };
+export const placeholders = {
+  secretsPrefix: '__SECRETS_PREFIX__',
+  githubApiUrl: '__GITHUB_API_URL__',
+  codeBucket: 'lockkeeper-code-bucket-placeholder',
+};
 
 /** Lets `lockkeeper setup` recognize its own stack after a failed creation. */
 export const setupDescription = 'Lockkeeper: release control plane, deployed by lockkeeper setup';

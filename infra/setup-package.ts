@@ -20,13 +20,23 @@ export function synthesizeSetupPackage(directory: string): SetupPackage {
       analyticsReporting: false,
       builtinCloudFormationValidation: false,
       context: { 'aws:cdk:disable-asset-staging': true },
-      defaultStackSynthesizer: new CliCredentialsStackSynthesizer({ fileAssetsBucketName: codeBucket }) as IReusableStackSynthesizer,
+      defaultStackSynthesizer: new CliCredentialsStackSynthesizer({
+        fileAssetsBucketName: codeBucket,
+      }) as IReusableStackSynthesizer,
     });
-    const { artifactId } = new LockkeeperStack(app, defaultStack, { ...settings, timing: awsTiming, code: { directory }, description: setupDescription });
+    const { artifactId } = new LockkeeperStack(app, defaultStack, {
+      ...settings,
+      timing: awsTiming,
+      code: { directory },
+      description: setupDescription,
+    });
     const template = app.synth().getStackArtifact(artifactId).template as SetupPackage['template'];
     const { files } = JSON.parse(readFileSync(join(outdir, `${artifactId}.assets.json`), 'utf8')) as AssetManifest;
     const zipped = Object.entries(files).filter(([, { source }]) => source.packaging === 'zip');
-    return { template, assets: Object.fromEntries(zipped.map(([hash, { source }]) => [`${hash}.zip`, basename(source.path)])) };
+    return {
+      template,
+      assets: Object.fromEntries(zipped.map(([hash, { source }]) => [`${hash}.zip`, basename(source.path)])),
+    };
   } finally {
     rmSync(outdir, { recursive: true, force: true });
   }

@@ -10,7 +10,11 @@ const root = join(import.meta.dirname, '..');
 /** Builds, synthesizes and validates the production template. Needs no AWS account or Docker. */
 async function synth(): Promise<void> {
   console.log(sizeTable(await buildAll({ strict: true })));
-  const app = new App({ outdir: join(root, 'cdk.out'), analyticsReporting: false, builtinCloudFormationValidation: true });
+  const app = new App({
+    outdir: join(root, 'cdk.out'),
+    analyticsReporting: false,
+    builtinCloudFormationValidation: true,
+  });
   const stack = deployableStack(app);
   const path = app.synth().getStackArtifact(stack.artifactId).templateFullPath;
   const { Resources } = JSON.parse(readFileSync(path, 'utf8')) as Template;

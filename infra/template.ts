@@ -15,7 +15,9 @@ export interface TemplateResource {
 
 /** The parts of a CloudFormation template that Lockkeeper reads. */
 export interface Template {
-  readonly Parameters?: Readonly<Record<string, { readonly Type: string; readonly Default?: unknown; readonly AllowedPattern?: string }>>;
+  readonly Parameters?: Readonly<
+    Record<string, { readonly Type: string; readonly Default?: unknown; readonly AllowedPattern?: string }>
+  >;
   readonly Resources: Readonly<Record<string, TemplateResource>>;
   readonly Outputs?: Readonly<Record<string, { readonly Value: unknown }>>;
 }
@@ -29,7 +31,12 @@ export function synthesizeTemplate(props: Omit<LockkeeperStackProps, 'code'>): T
   const outdir = mkdtempSync(join(tmpdir(), `lockkeeper-template-${process.pid}-`));
   try {
     const defaultStackSynthesizer = new BootstraplessSynthesizer() as IReusableStackSynthesizer;
-    const app = new App({ outdir, analyticsReporting: false, builtinCloudFormationValidation: false, defaultStackSynthesizer });
+    const app = new App({
+      outdir,
+      analyticsReporting: false,
+      builtinCloudFormationValidation: false,
+      defaultStackSynthesizer,
+    });
     const stack = new LockkeeperStack(app, 'Lockkeeper', { ...props, code: 'none' });
     return app.synth().getStackArtifact(stack.artifactId).template as Template;
   } finally {

@@ -14,4 +14,5 @@ const processState = new RegExp(
 );
 
 /** Whether a test file changes something that the next file in the same process would see. */
-export const needsOwnProcess = (file: string, source: string): boolean => folders.test(file) || processState.test(source);
+export const needsOwnProcess = (file: string, source: string): boolean =>
+  folders.test(file) || processState.test(source);

@@ -39,7 +39,8 @@ export const fullPatterns: readonly string[] = [
 ];
 
 /** The files that match, relative to the repository root and with forward slashes. */
-export const filesMatching = (patterns: readonly string[]): string[] => globSync([...patterns], { cwd: root }).map((file) => file.replaceAll('\\', '/'));
+export const filesMatching = (patterns: readonly string[]): string[] =>
+  globSync([...patterns], { cwd: root }).map((file) => file.replaceAll('\\', '/'));
 
 export const testFiles: readonly string[] = filesMatching(['{events,functions,infra,shared,test}/**/*.test.ts']);
 

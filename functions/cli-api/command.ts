@@ -9,16 +9,42 @@ import { write } from '../../shared/table/write.ts';
 import type { CliApiPorts } from './ports.ts';
 
 /** Stored as format 2, so that a reader of format 1 does not mistake them for an apply. */
-const newerIntents: ReadonlySet<RunRequest['intent']> = new Set(['prune', 'recover', 'cancel', 'undo', 'freeze', 'unfreeze', 'drift']);
+const newerIntents: ReadonlySet<RunRequest['intent']> = new Set([
+  'prune',
+  'recover',
+  'cancel',
+  'undo',
+  'freeze',
+  'unfreeze',
+  'drift',
+]);
 
-export function recordCommand(ports: CliApiPorts, { requestId, owner, name, ...request }: RunRequest, principal: string): Promise<{ command: string }> {
+export function recordCommand(
+  ports: CliApiPorts,
+  { requestId, owner, name, ...request }: RunRequest,
+  principal: string,
+): Promise<{ command: string }> {
   const repository = { id: `${owner}/${name}`.toLowerCase(), owner, name };
-  const format = request.intent === 'forget' || request.intent === 'move' ? 3 : request.said || newerIntents.has(request.intent) ? 2 : 1;
+  const format =
+    request.intent === 'forget' || request.intent === 'move'
+      ? 3
+      : request.said || newerIntents.has(request.intent)
+        ? 2
+        : 1;
   return record(ports, requestId, { format, repository, ...request }, principal);
 }
 
-export const recordRetirement = (ports: CliApiPorts, { requestId, repository, action }: RetireRequest, principal: string): Promise<{ command: string }> =>
-  record(ports, requestId, { format: 4, repository: { id: repository.toLowerCase() }, intent: 'retire', action }, principal);
+export const recordRetirement = (
+  ports: CliApiPorts,
+  { requestId, repository, action }: RetireRequest,
+  principal: string,
+): Promise<{ command: string }> =>
+  record(
+    ports,
+    requestId,
+    { format: 4, repository: { id: repository.toLowerCase() }, intent: 'retire', action },
+    principal,
+  );
 
 /**
  * Records a command under the verified caller and queues it; the controller authorises it (P6). After a crash between the two steps,
@@ -36,10 +62,20 @@ async function record<Fields extends { readonly repository: { readonly id: strin
   const now = ports.clock.now();
   const receivedAt = new Date(now).toISOString();
   const command = { kind: 'command', id, ...fields, person: { principal } };
-  const put = { ...command, receivedAt, status: 'recorded', since: receivedAt, ttl: Math.floor(now / 1000) + runLifetime };
+  const put = {
+    ...command,
+    receivedAt,
+    status: 'recorded',
+    since: receivedAt,
+    ttl: Math.floor(now / 1000) + runLifetime,
+  };
   const written = await write(ports, commandKey(id), { put }, absent);
   if (!written.won && !isDeepStrictEqual(written.found, { ...written.found, ...command }))
-    throw new LockkeeperError({ code: 'USAGE', message: `Request id ${requestId} was already used for another command.`, hint: 'Run the command again.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `Request id ${requestId} was already used for another command.`,
+      hint: 'Run the command again.',
+    });
   await ports.queues.control({ format: controlFormat.wake, run: id, group: fields.repository.id });
   return { command: id };
 }

@@ -20,7 +20,11 @@ import type { CliApiPorts } from './ports.ts';
  * @returns for `approve` and `reject`, the user's current decision.
  * @throws LockkeeperError QUESTION_UNKNOWN, APPROVER_NOT_A_PERSON, NOT_AN_APPROVER, ALREADY_DECIDED, NOT_FOUND, TOO_LATE.
  */
-export async function handleDecision(ports: CliApiPorts, request: DecideRequest, principal: string): Promise<{ decision?: Decision }> {
+export async function handleDecision(
+  ports: CliApiPorts,
+  request: DecideRequest,
+  principal: string,
+): Promise<{ decision?: Decision }> {
   const { q, digest } = request;
   const run = await readRun(ports.table, request.run);
   if (run && request.action === 'wake') return queueStep(ports, run).then(() => ({}));
@@ -28,20 +32,34 @@ export async function handleDecision(ports: CliApiPorts, request: DecideRequest,
   const person = await identify(ports, run, principal, request.action);
   if (request.action === 'withdraw') return withdrawDecision(ports, run, request, person).then(() => ({}));
   if (!(await openRequestOf(ports, run))) throw notPending(request);
-  const decision = await submitDecision(ports, run, { q, digest }, { verdict: request.action, person, told: request.requestId });
+  const decision = await submitDecision(
+    ports,
+    run,
+    { q, digest },
+    { verdict: request.action, person, told: request.requestId },
+  );
   if (decision.withdrawn !== undefined) throw alreadyWithdrawn(decision);
   return { decision };
 }
 
 /** Refuses before the write, because a person has one decision item and a refused request must not replace it. */
-async function identify(ports: CliApiPorts, run: Run, principal: string, action: Decision['verdict'] | 'withdraw'): Promise<Person> {
+async function identify(
+  ports: CliApiPorts,
+  run: Run,
+  principal: string,
+  action: Decision['verdict'] | 'withdraw',
+): Promise<Person> {
   const policy = await policyOfRun(ports, run);
   const name = loginForPrincipal(policy, principal);
   if (name === undefined) throw unmappedPrincipalError(principal);
   const person = { name, through: 'aws', principal } as const;
   const environments = run.protects ?? [run.environment];
-  const refusal = action === 'withdraw' ? sessionNameRefusal(policy, environments, person) : channelRefusal(policy, environments, person, action);
-  if (refusal !== undefined) throw new LockkeeperError({ code: 'NOT_AN_APPROVER', message: refusal, hint: 'Nothing was recorded.' });
+  const refusal =
+    action === 'withdraw'
+      ? sessionNameRefusal(policy, environments, person)
+      : channelRefusal(policy, environments, person, action);
+  if (refusal !== undefined)
+    throw new LockkeeperError({ code: 'NOT_AN_APPROVER', message: refusal, hint: 'Nothing was recorded.' });
   return person;
 }
 
@@ -52,12 +70,23 @@ async function withdrawDecision(
   by: Person,
 ): Promise<void> {
   const before = decidedAt && new Date(Date.parse(decidedAt) + 1).toISOString();
-  await withdrawFrom(ports, { run, q, digest }, by, new Date(ports.clock.now()).toISOString(), before ? { approve: before, reject: before } : undefined);
+  await withdrawFrom(
+    ports,
+    { run, q, digest },
+    by,
+    new Date(ports.clock.now()).toISOString(),
+    before ? { approve: before, reject: before } : undefined,
+  );
   // A retry writes the event if the first attempt crashed before it, and does not repeat it otherwise.
   const detail = `by ${by.name}`;
-  const isLogged = (await readLog(ports, run.id)).some((entry) => entry.event === 'withdrawn' && entry.detail === detail && entry.at >= (decidedAt ?? ''));
+  const isLogged = (await readLog(ports, run.id)).some(
+    (entry) => entry.event === 'withdrawn' && entry.detail === detail && entry.at >= (decidedAt ?? ''),
+  );
   if (!isLogged) await logEvent(ports, run, 'withdrawn', { detail });
 }
 
 const notPending = ({ run, digest }: DecideRequest): LockkeeperError =>
-  new LockkeeperError({ code: 'QUESTION_UNKNOWN', message: `Run ${run.slice(0, 12)} is not waiting for approval of plan ${digest.slice(0, 12)}.` });
+  new LockkeeperError({
+    code: 'QUESTION_UNKNOWN',
+    message: `Run ${run.slice(0, 12)} is not waiting for approval of plan ${digest.slice(0, 12)}.`,
+  });

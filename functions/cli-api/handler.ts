@@ -11,7 +11,12 @@ export const handler = lambdaHandler(
   (event: CliApiEvent, context) => {
     const { env } = process;
     const ports = createBasePorts(env, context);
-    const objects = s3Objects({ bucket: requireVariable(env, 'BUCKET_NAME'), writes: s3Writes(env), reads: s3Reads(env), clock: ports.clock });
+    const objects = s3Objects({
+      bucket: requireVariable(env, 'BUCKET_NAME'),
+      writes: s3Writes(env),
+      reads: s3Reads(env),
+      clock: ports.clock,
+    });
     return handleRequest({ ...ports, objects, codeHost: createCodeHost(env) }, event);
   },
   { statusCode: 503, body: '' },

@@ -27,7 +27,10 @@ export async function policyOfRun(ports: CliApiPorts, run: Run): Promise<Policy>
 
 function withinDeadline<T>(read: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new LockkeeperError({ code: 'CODE_HOST', message: 'GitHub did not return the policy in time.' })), githubDeadlineMs);
+    const timer = setTimeout(
+      () => reject(new LockkeeperError({ code: 'CODE_HOST', message: 'GitHub did not return the policy in time.' })),
+      githubDeadlineMs,
+    );
     read.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

@@ -4,7 +4,13 @@ import { approvalRequestOf, type Run } from '../../shared/model/run/run.ts';
 import { readDecisions } from '../../shared/store/approvals/decision.ts';
 import { readLog } from '../../shared/store/runs/run-log.ts';
 import { commandKey } from '../../shared/table/keys.ts';
-import { answer, configureApprovers, principalOf, putPolicy, runAwaitingApproval } from '../../test/support/harness/approvals.ts';
+import {
+  answer,
+  configureApprovers,
+  principalOf,
+  putPolicy,
+  runAwaitingApproval,
+} from '../../test/support/harness/approvals.ts';
 import { postAs, stackAs } from '../../test/support/harness/cli-api.ts';
 import { createHarness, type Harness, repository } from '../../test/support/harness/harness.ts';
 import type { Post } from '../cli/backends/remote/api.ts';
@@ -43,8 +49,10 @@ const cancel = () =>
     commit: run.commit,
     reconcile: false,
   }) as const;
-const decisions = async () => (await readDecisions(harness.memory.table, question)).map(({ verdict, person }) => `${verdict} by ${person.name}`);
-const logged = async (name: string) => (await readLog(harness.memory, run.id)).filter(({ event }) => event === name).map(({ detail }) => detail);
+const decisions = async () =>
+  (await readDecisions(harness.memory.table, question)).map(({ verdict, person }) => `${verdict} by ${person.name}`);
+const logged = async (name: string) =>
+  (await readLog(harness.memory, run.id)).filter(({ event }) => event === name).map(({ detail }) => detail);
 const settled = () => harness.quiet().then(() => harness.run(run.id));
 
 describe('the caller', () => {
@@ -59,7 +67,11 @@ describe('the caller', () => {
 
   it('cannot name somebody else in the request [SEC-97]', async () => {
     const before = harness.memory.items();
-    for (const claim of [{ person: { name: 'bob', principal: bob } }, { principal: bob }, { requestContext: { authorizer: { iam: { userArn: bob } } } }]) {
+    for (const claim of [
+      { person: { name: 'bob', principal: bob } },
+      { principal: bob },
+      { requestContext: { authorizer: { iam: { userArn: bob } } } },
+    ]) {
       await expect(api(ada).decide({ ...approval(), ...claim })).rejects.toMatchObject({ code: 'USAGE' });
       await expect(api(ada).run({ ...cancel(), ...claim })).rejects.toMatchObject({ code: 'USAGE' });
     }
@@ -68,16 +80,26 @@ describe('the caller', () => {
 
   it('cannot replace or withdraw another person’s rejection [SEC-98]', async () => {
     await api(bob).decide({ ...approval(), action: 'reject' });
-    await expect(sendWithdrawal(stackAs(harness.world(), ada), repository.id, question.digest, 'bob')).rejects.toMatchObject({ code: 'NOT_FOUND' });
+    await expect(
+      sendWithdrawal(stackAs(harness.world(), ada), repository.id, question.digest, 'bob'),
+    ).rejects.toMatchObject({ code: 'NOT_FOUND' });
     await api(ada).decide(approval());
     expect((await settled()).outcome).toBe('rejected');
   });
 
-  it.each([{}, { authorizer: {} }, { authorizer: { iam: { userArn: null } } }])('is refused without an IAM identity: %j', async (requestContext) => {
-    const event = { routeKey: 'POST /cli/decide', body: JSON.stringify(approval()), isBase64Encoded: false, requestContext };
-    expect((await handleRequest(harness.world(), event)).statusCode).toBe(403);
-    expect(await decisions()).toEqual([]);
-  });
+  it.each([{}, { authorizer: {} }, { authorizer: { iam: { userArn: null } } }])(
+    'is refused without an IAM identity: %j',
+    async (requestContext) => {
+      const event = {
+        routeKey: 'POST /cli/decide',
+        body: JSON.stringify(approval()),
+        isBase64Encoded: false,
+        requestContext,
+      };
+      expect((await handleRequest(harness.world(), event)).statusCode).toBe(403);
+      expect(await decisions()).toEqual([]);
+    },
+  );
 
   it('is mapped by the current policy', async () => {
     await expect(api(eve).decide(approval())).rejects.toMatchObject({ code: 'APPROVER_NOT_A_PERSON' });
@@ -143,7 +165,13 @@ describe('a bad request', () => {
       { status: 'done' },
       { recreate: Array(20_000).fill(canary) },
     ];
-    for (const body of ['', 'null', '[]', canary, ...changes.map((change) => JSON.stringify({ ...cancel(), ...change }))]) {
+    for (const body of [
+      '',
+      'null',
+      '[]',
+      canary,
+      ...changes.map((change) => JSON.stringify({ ...cancel(), ...change })),
+    ]) {
       const response = await postAs(harness.world(), ada)('run', body);
       expect(response.statusCode).toBe(400);
       expect(JSON.stringify([response, harness.logged])).not.toContain(canary);
@@ -151,9 +179,12 @@ describe('a bad request', () => {
     expect(harness.memory.items()).toEqual(before);
   });
 
-  it.each([{ q: 2 }, { digest: 'f'.repeat(64) }, { run: 'unknown' }])('cannot approve what is not pending: %j', async (change) => {
-    await expect(api(ada).decide({ ...approval(), ...change })).rejects.toMatchObject({ code: 'QUESTION_UNKNOWN' });
-  });
+  it.each([{ q: 2 }, { digest: 'f'.repeat(64) }, { run: 'unknown' }])(
+    'cannot approve what is not pending: %j',
+    async (change) => {
+      await expect(api(ada).decide({ ...approval(), ...change })).rejects.toMatchObject({ code: 'QUESTION_UNKNOWN' });
+    },
+  );
 
   it('cannot reuse the id of another command', async () => {
     await api(ada).run(cancel());
@@ -165,7 +196,10 @@ describe('a bad request', () => {
 it('masks secrets in a failure that it returns', async () => {
   const world = harness.world();
   world.redactor.register(canary);
-  harness.queues.faults.fail(() => true, new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `refused ${canary}`, hint: canary }));
+  harness.queues.faults.fail(
+    () => true,
+    new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `refused ${canary}`, hint: canary }),
+  );
   const response = await postAs(world, ada)('run', JSON.stringify(cancel()));
   expect(response.statusCode).toBe(503);
   expect(JSON.stringify([response, harness.logged])).not.toContain(canary);
@@ -191,7 +225,9 @@ describe.each<[string, () => void]>([
   it('a command is carried out once', async () => {
     await unreliable().api.run(cancel());
     await harness.quiet();
-    expect(harness.memory.items().filter(({ sk }) => sk === 'COMMAND')).toMatchObject([{ status: 'done', run: run.id }]);
+    expect(harness.memory.items().filter(({ sk }) => sk === 'COMMAND')).toMatchObject([
+      { status: 'done', run: run.id },
+    ]);
   });
 
   it('an approval is counted and logged once', async () => {
@@ -207,7 +243,11 @@ describe.each<[string, () => void]>([
 });
 
 it('lets no late duplicate undo what the person did afterwards', async () => {
-  const withdrawal = { action: 'withdraw', decidedAt: new Date(harness.clock.now()).toISOString(), ...question } as const;
+  const withdrawal = {
+    action: 'withdraw',
+    decidedAt: new Date(harness.clock.now()).toISOString(),
+    ...question,
+  } as const;
   await api(ada).decide(approval());
   await api(ada).decide(withdrawal);
   harness.clock.advance(1000);

@@ -26,14 +26,21 @@ export async function handleRequest(ports: CliApiPorts, event: CliApiEvent): Pro
   const fields = { route: event.routeKey, caller };
   try {
     if (!caller)
-      throw new LockkeeperError({ code: 'AWS_ACCESS', message: 'API Gateway did not identify the caller. The route must use AWS_IAM authorization.' });
+      throw new LockkeeperError({
+        code: 'AWS_ACCESS',
+        message: 'API Gateway did not identify the caller. The route must use AWS_IAM authorization.',
+      });
     const result = await route(ports, event, caller);
     ports.log.info('CLI request accepted', fields);
     return json(200, result);
   } catch (error) {
     const { code, message, hint } = problemOf(error);
     if (code === 'INTERNAL') throw error;
-    const problem = { code, message: ports.redactor.mask(message), ...(hint !== undefined && { hint: ports.redactor.mask(hint) }) };
+    const problem = {
+      code,
+      message: ports.redactor.mask(message),
+      ...(hint !== undefined && { hint: ports.redactor.mask(hint) }),
+    };
     ports.log.warn('CLI request refused', { ...fields, code, reason: problem.message });
     return json(isTransientProblem(problem) ? 503 : caller ? 400 : 403, { problem });
   }
@@ -57,7 +64,10 @@ function parseBody<T>(schema: z.ZodType<T>, { body = '', isBase64Encoded }: CliA
   if (parsed.success) return parsed.data;
   const faults = parsed.error.issues
     .slice(0, 5)
-    .map(({ code, path, message }) => `${path.join('.') || 'body'}: ${code === 'unrecognized_keys' ? 'unknown field' : message}`);
+    .map(
+      ({ code, path, message }) =>
+        `${path.join('.') || 'body'}: ${code === 'unrecognized_keys' ? 'unknown field' : message}`,
+    );
   throw invalid(faults.join('; '));
 }
 

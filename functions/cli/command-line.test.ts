@@ -21,12 +21,23 @@ describe('a command line', () => {
   it('rejects conflicting environments for freeze', () => {
     const frozen = ['freeze', 'production', '--until', '3d', '--reason', 'year end'];
     expect(parse(...frozen, '--env', 'production')).toMatchObject({ invocation: { env: 'production' } });
-    expect(refusal(...frozen, '--env', 'preview')).toMatchObject({ code: 'USAGE', message: expect.stringContaining('production and --env preview') });
+    expect(refusal(...frozen, '--env', 'preview')).toMatchObject({
+      code: 'USAGE',
+      message: expect.stringContaining('production and --env preview'),
+    });
   });
 
   it('applies defaults', () => {
     expect(parse('plan')).toEqual({
-      invocation: { command: 'plan', plan: 'release.plan.yaml', json: false, stateDir: '.lockkeeper', sim: false, local: false, reconcile: false },
+      invocation: {
+        command: 'plan',
+        plan: 'release.plan.yaml',
+        json: false,
+        stateDir: '.lockkeeper',
+        sim: false,
+        local: false,
+        reconcile: false,
+      },
     });
   });
 
@@ -49,9 +60,24 @@ describe('a command line', () => {
       '--sim',
       '--json',
     ];
-    const output = { env: 'preview', pr: 42, branch: 'b', sha: 'abc', plan: 'p.yaml', stateDir: 's', concurrency: 8, sim: true, json: true, local: false };
-    expect(parse(...flags, 'apply', '--reconcile')).toEqual({ invocation: { command: 'apply', ...output, reconcile: true, wait: false, waitTimeout: 600 } });
-    expect(parse('apply', '--reconcile', ...flags)).toEqual({ invocation: { command: 'apply', ...output, reconcile: true, wait: false, waitTimeout: 600 } });
+    const output = {
+      env: 'preview',
+      pr: 42,
+      branch: 'b',
+      sha: 'abc',
+      plan: 'p.yaml',
+      stateDir: 's',
+      concurrency: 8,
+      sim: true,
+      json: true,
+      local: false,
+    };
+    expect(parse(...flags, 'apply', '--reconcile')).toEqual({
+      invocation: { command: 'apply', ...output, reconcile: true, wait: false, waitTimeout: 600 },
+    });
+    expect(parse('apply', '--reconcile', ...flags)).toEqual({
+      invocation: { command: 'apply', ...output, reconcile: true, wait: false, waitTimeout: 600 },
+    });
   });
 
   it('takes a run for receipt and log', () => {
@@ -62,10 +88,17 @@ describe('a command line', () => {
 
   it('takes a line for adopt, accept and reconcile, and requires --until and --reason for accept', () => {
     expect(parse('adopt', 'env')).toMatchObject({ invocation: { command: 'adopt', line: 'env' } });
-    expect(parse('reconcile', 'env')).toMatchObject({ invocation: { command: 'reconcile', line: 'env', reconcile: false } });
+    expect(parse('reconcile', 'env')).toMatchObject({
+      invocation: { command: 'reconcile', line: 'env', reconcile: false },
+    });
     const accept = parse('accept', 'env', '--until', '7d', '--reason', 'the vendor asked');
-    expect(accept).toMatchObject({ invocation: { command: 'accept', line: 'env', until: '7d', reason: 'the vendor asked' } });
-    expect(refusal('accept', 'env', '--until', '7d')).toMatchObject({ code: 'USAGE', message: expect.stringContaining('--reason') });
+    expect(accept).toMatchObject({
+      invocation: { command: 'accept', line: 'env', until: '7d', reason: 'the vendor asked' },
+    });
+    expect(refusal('accept', 'env', '--until', '7d')).toMatchObject({
+      code: 'USAGE',
+      message: expect.stringContaining('--reason'),
+    });
     expect(refusal('adopt').code).toBe('USAGE');
   });
 
@@ -113,7 +146,9 @@ describe('a command line', () => {
     expect(parse('--version')).toEqual({ text: '1.2.3\n' });
     const { text } = parse('--help') as { text: string };
     for (const command of Object.keys(commands)) expect(text).toContain(command);
-    expect((parse('apply', '--help') as { text: string }).text).toMatch(/Usage: lockkeeper apply[\s\S]*--reconcile[\s\S]*--state-dir/);
+    expect((parse('apply', '--help') as { text: string }).text).toMatch(
+      /Usage: lockkeeper apply[\s\S]*--reconcile[\s\S]*--state-dir/,
+    );
   });
 });
 
@@ -126,13 +161,16 @@ describe('findCommandName', () => {
 
 describe('help', () => {
   it('groups the commands and ends with examples', () => {
-    expect(parse('--help')).toEqual({ text: expect.stringMatching(/Main commands:\n {2}init.*Drift:\n {2}drift.*Examples:/s) });
+    expect(parse('--help')).toEqual({
+      text: expect.stringMatching(/Main commands:\n {2}init.*Drift:\n {2}drift.*Examples:/s),
+    });
   });
 
   it.each(Object.keys(commandTable) as CommandName[])('of %s shows examples that parse', (name) => {
     const { text } = parse(...name.split(' '), '--help') as { text: string };
     const examples = text.match(/(?<=^ {2}lockkeeper ).*/gm) ?? [];
     expect(examples).not.toEqual([]);
-    for (const example of examples) expect(parse(...(example.match(/"[^"]*"|\S+/g) ?? []))).toHaveProperty('invocation.command', name.split(' ')[0]);
+    for (const example of examples)
+      expect(parse(...(example.match(/"[^"]*"|\S+/g) ?? []))).toHaveProperty('invocation.command', name.split(' ')[0]);
   });
 });

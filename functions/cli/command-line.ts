@@ -94,27 +94,56 @@ export function buildProgram(version: string, onParsed?: (invocation: Invocation
 
 function buildInvocation(name: string, spec: CommandSpec, command: Command): Invocation {
   const { pr, ...flags } = command.optsWithGlobals<Partial<Invocation> & Pick<Invocation, 'plan' | 'stateDir'>>();
-  const positional: Partial<Invocation> = Object.fromEntries(command.args.map((value, index) => [spec.arguments?.[index]?.field, value]));
+  const positional: Partial<Invocation> = Object.fromEntries(
+    command.args.map((value, index) => [spec.arguments?.[index]?.field, value]),
+  );
   if (flags.full && positional.digest === undefined)
-    throw new LockkeeperError({ code: 'USAGE', message: '--full needs the digest of a plan.', hint: 'Find it with `lockkeeper runs`.' });
-  if (positional.env !== undefined && flags.env !== undefined && flags.env !== positional.env) throw conflictingEnvironments(name, flags.env, positional.env);
-  const given = flags.plan === 'release.plan.yaml' && command.getOptionValueSourceWithGlobals('plan') === 'cli' ? { planGiven: true as const } : {};
-  return { json: false, sim: false, local: false, reconcile: false, ...flags, ...given, ...(pr ? { pr } : {}), command: name, ...positional };
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: '--full needs the digest of a plan.',
+      hint: 'Find it with `lockkeeper runs`.',
+    });
+  if (positional.env !== undefined && flags.env !== undefined && flags.env !== positional.env)
+    throw conflictingEnvironments(name, flags.env, positional.env);
+  const given =
+    flags.plan === 'release.plan.yaml' && command.getOptionValueSourceWithGlobals('plan') === 'cli'
+      ? { planGiven: true as const }
+      : {};
+  return {
+    json: false,
+    sim: false,
+    local: false,
+    reconcile: false,
+    ...flags,
+    ...given,
+    ...(pr ? { pr } : {}),
+    command: name,
+    ...positional,
+  };
 }
 
 function conflictingEnvironments(name: string, flag: string, named: string): LockkeeperError {
   const message = `Conflicting environments for ${name}: ${named} and --env ${flag}.`;
-  return new LockkeeperError({ code: 'USAGE', message, hint: `Name one environment: \`lockkeeper ${name} <environment>\`.` });
+  return new LockkeeperError({
+    code: 'USAGE',
+    message,
+    hint: `Name one environment: \`lockkeeper ${name} <environment>\`.`,
+  });
 }
 
 /** Some CI hosts say `false` outside a pull request. An empty `--pr "$PR"` stays an error: taken as no pull request, it would point a `destroy` at the branch. */
-const pullRequest = (text: string): number | false => text !== 'false' && (parsePullRequest(text) ?? parsePositiveInteger(text));
+const pullRequest = (text: string): number | false =>
+  text !== 'false' && (parsePullRequest(text) ?? parsePositiveInteger(text));
 
 /** Converts a parser error to a one-sentence USAGE error with a spelling suggestion. */
 function usageError(error: CommanderError, argv: readonly string[], program: Command): LockkeeperError {
   // Commander's message would quote the secret.
-  if (['commander.excessArguments', 'commander.unknownOption'].includes(error.code) && findCommandName(argv) === 'secrets') {
-    const hint = 'Run `lockkeeper secrets list` or `lockkeeper secrets set <name> [--replace]`. The value is read from a prompt or stdin.';
+  if (
+    ['commander.excessArguments', 'commander.unknownOption'].includes(error.code) &&
+    findCommandName(argv) === 'secrets'
+  ) {
+    const hint =
+      'Run `lockkeeper secrets list` or `lockkeeper secrets set <name> [--replace]`. The value is read from a prompt or stdin.';
     return new LockkeeperError({ code: 'USAGE', message: 'Unexpected arguments for secrets.', hint });
   }
   if (error.code === 'commander.help') {
@@ -131,8 +160,15 @@ function usageError(error: CommanderError, argv: readonly string[], program: Com
     .replace(/\n[\s\S]*$/, '');
   const word = /unknown (?:option|command) '([^']*)'/.exec(message)?.[1];
   const command = program.commands.find((one) => one.name() === findCommandName(argv));
-  const flags = [program, ...(command ? [command] : [])].flatMap((one) => one.options.map((option) => option.long ?? ''));
-  const guess = word === undefined ? '' : didYouMean(word, word.startsWith('-') ? [...flags, '--help'] : Object.keys(commands));
+  const flags = [program, ...(command ? [command] : [])].flatMap((one) =>
+    one.options.map((option) => option.long ?? ''),
+  );
+  const guess =
+    word === undefined ? '' : didYouMean(word, word.startsWith('-') ? [...flags, '--help'] : Object.keys(commands));
   const hint = `Run \`lockkeeper ${command ? `${command.name()} ` : ''}--help\`.`;
-  return new LockkeeperError({ code: 'USAGE', message: `${message[0]?.toUpperCase() ?? ''}${message.slice(1)}${guess}.`.replace(/\.\.$/, '.'), hint });
+  return new LockkeeperError({
+    code: 'USAGE',
+    message: `${message[0]?.toUpperCase() ?? ''}${message.slice(1)}${guess}.`.replace(/\.\.$/, '.'),
+    hint,
+  });
 }

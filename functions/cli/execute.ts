@@ -9,19 +9,28 @@ import type { Context } from './model/context.ts';
 import type { Target } from './model/input.ts';
 import type { CommandResult } from './model/result.ts';
 
-export type InputOf<Name extends CommandName> = Target & Parameters<Awaited<ReturnType<(typeof commandTable)[Name]['load']>>>[0];
+export type InputOf<Name extends CommandName> = Target &
+  Parameters<Awaited<ReturnType<(typeof commandTable)[Name]['load']>>>[0];
 
 /**
  * Runs a command against the backend that its input selects. Every front end enters here.
  *
  * @throws LockkeeperError, Interrupted
  */
-export async function execute<Name extends CommandName>(name: Name, input: InputOf<Name>, context: Context): Promise<CommandResult> {
+export async function execute<Name extends CommandName>(
+  name: Name,
+  input: InputOf<Name>,
+  context: Context,
+): Promise<CommandResult> {
   const { access = 'write', load }: CommandSpec = commandTable[name];
   currentCommand.set(context.environment, context);
   if (access !== 'files') await checkTarget(input, context.cwd, access);
   const handler = (await load()) as CommandHandler<InputOf<Name>, FrontEndContext>;
-  return handler(input, { ...context, backend: selectBackend(name, input, context), execute: execute as FrontEndContext['execute'] });
+  return handler(input, {
+    ...context,
+    backend: selectBackend(name, input, context),
+    execute: execute as FrontEndContext['execute'],
+  });
 }
 
 /** Loads the implementation on first use, so that commands such as `validate` do not load the AWS SDK. */

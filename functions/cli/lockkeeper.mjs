@@ -16,12 +16,23 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const bundle = join(root, 'dist', 'cli', 'main.mjs');
 const builder = join(root, 'infra', 'build.ts');
 // npm rewrites node_modules/.package-lock.json on every install, so a bundle of the previous dependencies counts as stale.
-const sources = ['adapters.ts', 'functions', 'infra', 'shared', 'events', 'package.json', 'package-lock.json', 'node_modules/.package-lock.json'];
+const sources = [
+  'adapters.ts',
+  'functions',
+  'infra',
+  'shared',
+  'events',
+  'package.json',
+  'package-lock.json',
+  'node_modules/.package-lock.json',
+];
 
 const packaged = packagedNode();
 if (isStale()) build(packaged ?? process.execPath);
 if (!existsSync(bundle)) {
-  console.error(`Lockkeeper was installed without being built: ${bundle} is missing. Install it again without --ignore-scripts, or from a tarball.`);
+  console.error(
+    `Lockkeeper was installed without being built: ${bundle} is missing. Install it again without --ignore-scripts, or from a tarball.`,
+  );
   process.exit(1);
 }
 if (runsHere(24) || (!packaged && runsHere(22, 18))) await import(pathToFileURL(claimBundle()).href);
@@ -65,13 +76,19 @@ function newerThan(path, time) {
   const found = statSync(path, { throwIfNoEntry: false });
   if (!found) return false;
   if (found.mtimeMs > time) return true;
-  return found.isDirectory() && readdirSync(path).some((name) => !name.endsWith('.test.ts') && newerThan(`${path}/${name}`, time));
+  return (
+    found.isDirectory() &&
+    readdirSync(path).some((name) => !name.endsWith('.test.ts') && newerThan(`${path}/${name}`, time))
+  );
 }
 
 function build(node) {
   console.error('Building the CLI because the sources changed (a few seconds) …');
   const guard = join(root, 'functions', 'cli', 'node-version.mjs');
-  const { status } = spawnSync(node, ['--import', pathToFileURL(guard).href, builder], { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] });
+  const { status } = spawnSync(node, ['--import', pathToFileURL(guard).href, builder], {
+    cwd: root,
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
   if (status !== 0) process.exit(1);
 }
 

@@ -77,7 +77,10 @@ async function run(argv: readonly string[], console: Console, context: Context):
   (await import('./output/redirect-console.ts')).redirectConsole(context);
   const [{ execute }, { followProxyVariables }] = await Promise.all([import('./execute.ts'), import('./proxy.ts')]);
   followProxyVariables(context.environment, console.note);
-  const { invocation, cwd } = resolveProjectFolder(resolveStartFolder(context.cwd, parsed.invocation), parsed.invocation);
+  const { invocation, cwd } = resolveProjectFolder(
+    resolveStartFolder(context.cwd, parsed.invocation),
+    parsed.invocation,
+  );
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
   const reporter = { ...console, note: (text: string) => console.note(withFlags(text, invocation)) };
   const result = await execute(name, invocation, { ...context, cwd, reporter });
@@ -108,7 +111,8 @@ function reportInterrupt(argv: readonly string[], console: Console, json: boolea
 
 const stackOf = (error: unknown): string => (error instanceof Error ? (error.stack ?? error.message) : String(error));
 
-const packageVersion = (): string => (JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as { version: string }).version;
+const packageVersion = (): string =>
+  (JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as { version: string }).version;
 
 const exit = await main(process.argv.slice(2));
 await stdout.flush();

@@ -7,7 +7,9 @@ const guard = join(import.meta.dirname, 'node-version.mjs');
 /** Runs the version check, then a program, under a faked Node.js version. */
 function on(version: string): { status: number | null; stdout: string; stderr: string } {
   const pretend = `data:text/javascript,Object.defineProperty(process, 'versions', { value: { node: '${version}' } })`;
-  return spawnSync(process.execPath, ['--import', pretend, '--import', guard, '--eval', 'console.log("ran")'], { encoding: 'utf8' });
+  return spawnSync(process.execPath, ['--import', pretend, '--import', guard, '--eval', 'console.log("ran")'], {
+    encoding: 'utf8',
+  });
 }
 
 describe('the Node.js version check', () => {

@@ -14,7 +14,9 @@ const readBody = ({ body }: { body: AsyncIterable<Uint8Array> | null }) => text(
 /** A proxy that forwards nothing: it records each tunnel and its first bytes, and answers itself. */
 async function fakeProxy(status = 200): Promise<{ port: number; seen: string[]; variables: Record<string, string> }> {
   const seen: string[] = [];
-  const server = http.createServer((request, response) => response.end(request.url?.startsWith('/') ? 'direct' : 'proxied'));
+  const server = http.createServer((request, response) =>
+    response.end(request.url?.startsWith('/') ? 'direct' : 'proxied'),
+  );
   server.on('connect', (request, socket) => {
     seen.push(`${request.url} ${request.headers['proxy-authorization']}`);
     socket.on('error', () => undefined).write(`HTTP/1.1 ${status} X\r\n\r\n`);
@@ -45,7 +47,12 @@ it('sends provider requests through the proxy, but not those to the local emulat
 
 it('sends AWS requests through the proxy', async () => {
   const { port, seen, variables } = await fakeProxy(403);
-  const aws = { AWS_ENDPOINT_URL: `https://[::ffff:127.0.0.1]:${port}`, AWS_REGION: 'eu-west-1', AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' };
+  const aws = {
+    AWS_ENDPOINT_URL: `https://[::ffff:127.0.0.1]:${port}`,
+    AWS_REGION: 'eu-west-1',
+    AWS_ACCESS_KEY_ID: 'a',
+    AWS_SECRET_ACCESS_KEY: 'b',
+  };
   await expect(sts({ ...variables, ...aws }).send(new GetCallerIdentityCommand())).rejects.toThrow('403');
   expect(seen[0]).toContain(`:${port} Basic`);
 });
@@ -77,12 +84,17 @@ it('reports a refusal by the proxy', async () => {
 });
 
 it('exempts the hosts of NO_PROXY with their subdomains', () => {
-  const settings = proxySettings({ HTTPS_PROXY: 'proxy.test:3128', NO_PROXY: 'A.test, *.b.test c.test:8443' }) as ProxySettings;
+  const settings = proxySettings({
+    HTTPS_PROXY: 'proxy.test:3128',
+    NO_PROXY: 'A.test, *.b.test c.test:8443',
+  }) as ProxySettings;
   const hosts = ['a.test', 'x.a.test', 'xa.test', 'x.b.test', 'c.test', 'c.test:8443'];
   expect(hosts.filter((host) => proxyFor(new URL(`https://${host}`), settings))).toEqual(['xa.test', 'c.test']);
   expect(proxySettings({ HTTPS_PROXY: 'proxy.test:3128', no_proxy: '*' })).toBeUndefined();
 });
 
 it('refuses a bad proxy address without printing it', () => {
-  expect(() => proxySettings({ HTTPS_PROXY: 'http://u:can#ary@proxy.test' })).toThrow(/^HTTPS_PROXY is not the address of an HTTP proxy.$/);
+  expect(() => proxySettings({ HTTPS_PROXY: 'http://u:can#ary@proxy.test' })).toThrow(
+    /^HTTPS_PROXY is not the address of an HTTP proxy.$/,
+  );
 });

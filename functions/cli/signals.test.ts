@@ -15,7 +15,11 @@ it('aborts at the first Ctrl-C, and ends the process at the second', () => {
   const signal = onInterrupt({ note: (text) => void notes.push(text) }, (code) => void exits.push(code));
   expect(signal.aborted).toBe(false);
   press();
-  expect({ aborted: signal.aborted, exits, notes }).toEqual({ aborted: true, exits: [], notes: ['Stopping. Press Ctrl-C again to exit immediately.'] });
+  expect({ aborted: signal.aborted, exits, notes }).toEqual({
+    aborted: true,
+    exits: [],
+    notes: ['Stopping. Press Ctrl-C again to exit immediately.'],
+  });
   vi.advanceTimersByTime(250);
   press();
   expect(exits).toEqual([130]);

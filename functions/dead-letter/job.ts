@@ -6,11 +6,16 @@ import type { Log } from '../../shared/ports/log.ts';
 import type { BasePorts, WorkerPorts } from '../../shared/runtime/ports.ts';
 import { queueJob, type Requeue } from '../runtime/queue-job.ts';
 
-export const deadLetterJob = (open: () => BasePorts & Pick<WorkerPorts, 'redactor'>, handBack: Requeue, log: () => Log) =>
+export const deadLetterJob = (
+  open: () => BasePorts & Pick<WorkerPorts, 'redactor'>,
+  handBack: Requeue,
+  log: () => Log,
+) =>
   queueJob({
     message: z.union([lineMessage, controlMessage]),
     open,
     log,
     handBack,
-    work: async (ports, message) => ('line' in message ? handleDeadLine(ports, message) : handleDeadStep(ports, message)),
+    work: async (ports, message) =>
+      'line' in message ? handleDeadLine(ports, message) : handleDeadStep(ports, message),
   });

@@ -19,7 +19,11 @@ export type Admission =
   | { readonly admitted: true; readonly delivery: string; readonly happening: ParsedEvent }
   | { readonly admitted: false; readonly status: 200 | 204 | 400 | 401 | 403 | 413; readonly reason: string };
 
-const refused = (status: Exclude<Admission, { admitted: true }>['status'], reason: string): Admission => ({ admitted: false, status, reason });
+const refused = (status: Exclude<Admission, { admitted: true }>['status'], reason: string): Admission => ({
+  admitted: false,
+  status,
+  reason,
+});
 
 /** Validates a delivery. The signature is verified before the body is parsed. */
 export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules): Promise<Admission> {
@@ -30,7 +34,8 @@ export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules
     return refused(401, 'the signature does not match: check that GitHub and Lockkeeper use the same webhook secret');
 
   const payload = parseJsonObject(bytes);
-  if (payload === undefined) return refused(400, 'the body is not a JSON object: set the webhook’s content type to application/json');
+  if (payload === undefined)
+    return refused(400, 'the body is not a JSON object: set the webhook’s content type to application/json');
 
   const name = event.headers['x-github-event'] ?? '';
   if (name === 'ping') return refused(200, 'pong');
@@ -38,7 +43,8 @@ export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules
   if (happening === 'nothing') return refused(204, 'the event requires no action');
 
   const delivery = event.headers['x-github-delivery'] ?? '';
-  if (happening === undefined || !/^[\w-]{1,128}$/.test(delivery)) return refused(400, 'the payload does not match GitHub’s documented format');
+  if (happening === undefined || !/^[\w-]{1,128}$/.test(delivery))
+    return refused(400, 'the payload does not match GitHub’s documented format');
 
   // The controller decides again, with the name and id that GitHub confirms.
   const { repository } = happening;
@@ -55,7 +61,9 @@ function bodyBytes({ body = '', isBase64Encoded }: APIGatewayProxyEventV2): numb
 function parseJsonObject(bytes: Buffer): Record<string, unknown> | undefined {
   try {
     const value: unknown = JSON.parse(bytes.toString('utf8'));
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : undefined;
+    return typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? (value as Record<string, unknown>)
+      : undefined;
   } catch {
     return undefined;
   }

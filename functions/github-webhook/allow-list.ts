@@ -12,5 +12,6 @@ export function allowList(text: string): AllowList {
       .map((entry) => entry.trim().toLowerCase())
       .filter((entry) => entry !== ''),
   );
-  return ({ id, owner, name }) => ['*', id, `${owner}/*`, `${owner}/${name}`].some((entry) => entries.has(entry.toLowerCase()));
+  return ({ id, owner, name }) =>
+    ['*', id, `${owner}/*`, `${owner}/${name}`].some((entry) => entries.has(entry.toLowerCase()));
 }

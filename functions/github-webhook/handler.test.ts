@@ -14,7 +14,10 @@ const requests: { operation: string; input: Record<string, unknown> }[] = [];
 const responses: Record<string, (input: Record<string, unknown>) => object> = {
   GetSecretValue: () => ({ SecretString: secret }),
   PutItem: () => ({}),
-  SendMessage: ({ MessageBody }) => ({ MessageId: '1', MD5OfMessageBody: createHash('md5').update(String(MessageBody)).digest('hex') }),
+  SendMessage: ({ MessageBody }) => ({
+    MessageId: '1',
+    MD5OfMessageBody: createHash('md5').update(String(MessageBody)).digest('hex'),
+  }),
 };
 let aws: Server;
 
@@ -63,14 +66,23 @@ it('reads its secret once, then makes one put and one send per delivery', async 
   expect((await deliver()).statusCode).toBe(202);
   expect((await deliver('guessed')).statusCode).toBe(401);
 
-  expect(requests.map((one) => one.operation)).toEqual(['GetSecretValue', 'PutItem', 'SendMessage', 'PutItem', 'SendMessage']);
+  expect(requests.map((one) => one.operation)).toEqual([
+    'GetSecretValue',
+    'PutItem',
+    'SendMessage',
+    'PutItem',
+    'SendMessage',
+  ]);
   const [, put, message] = requests;
   expect(put?.input).toMatchObject({
     TableName: 'state',
     Item: { pk: { S: expect.stringMatching(/^RUN#[0-9a-f]{32}$/) }, sk: { S: 'META' }, status: { S: 'recorded' } },
   });
   expect(put?.input['ConditionExpression']).toContain('attribute_not_exists');
-  expect(message?.input).toMatchObject({ QueueUrl: 'http://127.0.0.1/000000000000/control', MessageGroupId: '1296269' });
+  expect(message?.input).toMatchObject({
+    QueueUrl: 'http://127.0.0.1/000000000000/control',
+    MessageGroupId: '1296269',
+  });
   const lines = written.mock.calls.map(([line]) => JSON.parse(String(line)));
   expect(lines.map((line) => line.level)).toEqual(['info', 'info', 'warn']);
 });

@@ -42,7 +42,9 @@ function createPorts(environment: Environment, { log, redactor }: Logging): Webh
 export const handler = lambdaHandler(
   async (event: APIGatewayProxyEventV2, context) => {
     const response = await webhook(createPorts(process.env, context))(event, context);
-    if (response.statusCode === 401) for (const secret of secrets.values()) secret.until = Math.min(secret.until, systemClock.now() + TTL_AFTER_REJECTION_MS);
+    if (response.statusCode === 401)
+      for (const secret of secrets.values())
+        secret.until = Math.min(secret.until, systemClock.now() + TTL_AFTER_REJECTION_MS);
     return response;
   },
   { statusCode: 503 },

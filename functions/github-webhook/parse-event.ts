@@ -41,13 +41,22 @@ const parseWith =
 
 /** All other events and actions are acknowledged and ignored. */
 const parsers: ReadonlyMap<string, EventParser> = new Map<string, EventParser>([
-  ['pull_request', { actions: ['opened', 'reopened', 'synchronize', 'closed', 'edited'], read: parseWith(pullRequestPayload, fromPullRequest) }],
+  [
+    'pull_request',
+    {
+      actions: ['opened', 'reopened', 'synchronize', 'closed', 'edited'],
+      read: parseWith(pullRequestPayload, fromPullRequest),
+    },
+  ],
   ['deployment_status', { actions: ['created'], read: parseWith(deploymentStatusPayload, fromDeployment) }],
   ['push', { read: parseWith(pushPayload, fromPush) }],
   ['check_run', { actions: ['rerequested', 'requested_action'], read: parseWith(checkRunPayload, fromCheckRun) }],
   ['check_suite', { actions: ['rerequested'], read: parseWith(checkSuitePayload, fromCheckSuite) }],
   ['issue_comment', { actions: ['created', 'edited'], read: parseWith(issueCommentPayload, fromComment) }],
-  ['issues', { actions: ['edited', 'closed', 'deleted', 'transferred', 'unlabeled'], read: parseWith(issuesPayload, fromIssue) }],
+  [
+    'issues',
+    { actions: ['edited', 'closed', 'deleted', 'transferred', 'unlabeled'], read: parseWith(issuesPayload, fromIssue) },
+  ],
   ['merge_group', { actions: ['checks_requested'], read: parseWith(mergeGroupPayload, fromMergeGroup) }],
 ]);
 
@@ -60,13 +69,18 @@ export function parseEvent(event: string, payload: Readonly<Record<string, unkno
 }
 
 /** Derived from the delivery id, so a redelivery gets the same event id (P6). */
-export const inboundEventId = (deliveryId: string): string => createHash('sha256').update(`github:${deliveryId}`).digest('hex').slice(0, 32);
+export const inboundEventId = (deliveryId: string): string =>
+  createHash('sha256').update(`github:${deliveryId}`).digest('hex').slice(0, 32);
 
 function fromPullRequest(payload: z.infer<typeof pullRequestPayload>): ParsedEventOf<'pull_request'> | 'nothing' {
   const { action, pull_request: pull, changes, ...common } = payload;
   const { number, head, base } = pull;
   const fork = head.repo === null || head.repo.id !== base.repo.id;
-  const what = { event: 'pull_request', ...repositoryAndSender(common), pullRequest: { number, headSha: head.sha, headBranch: head.ref, fork } } as const;
+  const what = {
+    event: 'pull_request',
+    ...repositoryAndSender(common),
+    pullRequest: { number, headSha: head.sha, headBranch: head.ref, fork },
+  } as const;
   if (action !== 'edited') return { format: 1, ...what, action };
   // A change of base branch is the only edit that affects what a merge would do.
   return changes?.base === undefined ? 'nothing' : { format: 6, ...what, action };
@@ -75,7 +89,12 @@ function fromPullRequest(payload: z.infer<typeof pullRequestPayload>): ParsedEve
 function fromDeployment(payload: z.infer<typeof deploymentStatusPayload>): ParsedEventOf<'deployment_status'> {
   const { action, deployment, deployment_status: status } = payload;
   const targetUrl = sanitizeUrl(status.target_url);
-  const happened = { sha: deployment.sha, environment: deployment.environment, state: status.state, ...(targetUrl === undefined ? {} : { targetUrl }) };
+  const happened = {
+    sha: deployment.sha,
+    environment: deployment.environment,
+    state: status.state,
+    ...(targetUrl === undefined ? {} : { targetUrl }),
+  };
   return { format: 1, event: 'deployment_status', action, ...repositoryAndSender(payload), deployment: happened };
 }
 
@@ -89,12 +108,27 @@ function fromPush({ ref, after, deleted, ...common }: z.infer<typeof pushPayload
   return { format: 2, event: 'push', ...repositoryAndSender(common), push: { branch, sha: after } };
 }
 
-function fromMergeGroup({ action, merge_group: group, ...common }: z.infer<typeof mergeGroupPayload>): ParsedEventOf<'merge_group'> {
+function fromMergeGroup({
+  action,
+  merge_group: group,
+  ...common
+}: z.infer<typeof mergeGroupPayload>): ParsedEventOf<'merge_group'> {
   const branch = group.head_ref.replace(/^refs\/heads\/(?=.)/, '');
-  return { format: 8, event: 'merge_group', action, ...repositoryAndSender(common), mergeGroup: { branch, sha: group.head_sha } };
+  return {
+    format: 8,
+    event: 'merge_group',
+    action,
+    ...repositoryAndSender(common),
+    mergeGroup: { branch, sha: group.head_sha },
+  };
 }
 
-function fromCheckRun({ action, check_run, requested_action, ...common }: z.infer<typeof checkRunPayload>): ParsedEventOf<'check_run'> | 'nothing' {
+function fromCheckRun({
+  action,
+  check_run,
+  requested_action,
+  ...common
+}: z.infer<typeof checkRunPayload>): ParsedEventOf<'check_run'> | 'nothing' {
   const { id, head_sha: sha, external_id: externalId } = check_run;
   if (!externalId) return 'nothing';
   const where = { event: 'check_run', action, ...repositoryAndSender(common) } as const;
@@ -103,21 +137,50 @@ function fromCheckRun({ action, check_run, requested_action, ...common }: z.infe
   return pressed === undefined ? 'nothing' : { format: 4, ...where, check: { sha, externalId, id, pressed } };
 }
 
-function fromCheckSuite({ action, check_suite: suite, ...common }: z.infer<typeof checkSuitePayload>): ParsedEventOf<'check_suite'> {
+function fromCheckSuite({
+  action,
+  check_suite: suite,
+  ...common
+}: z.infer<typeof checkSuitePayload>): ParsedEventOf<'check_suite'> {
   return { format: 2, event: 'check_suite', action, ...repositoryAndSender(common), suite: { sha: suite.head_sha } };
 }
 
 /** An edit is never obeyed, but one that changes the command gets a reply. */
-function fromComment({ action, issue, comment, changes, ...common }: z.infer<typeof issueCommentPayload>): ParsedEventOf<'issue_comment'> | 'nothing' {
+function fromComment({
+  action,
+  issue,
+  comment,
+  changes,
+  ...common
+}: z.infer<typeof issueCommentPayload>): ParsedEventOf<'issue_comment'> | 'nothing' {
   const written = common.sender.type === 'Bot' ? undefined : parseComment(comment.body)?.command;
-  if (!written || (action === 'edited' && isDeepStrictEqual(written, parseComment(changes?.body?.from ?? comment.body)?.command))) return 'nothing';
-  const why = action === 'edited' ? 'edited' : issue.pull_request || written.unclear?.why === 'help' ? undefined : 'issue';
+  if (
+    !written ||
+    (action === 'edited' && isDeepStrictEqual(written, parseComment(changes?.body?.from ?? comment.body)?.command))
+  )
+    return 'nothing';
+  const why =
+    action === 'edited' ? 'edited' : issue.pull_request || written.unclear?.why === 'help' ? undefined : 'issue';
   const command: CommentCommand = why === undefined ? written : { unclear: { why } };
   const at = { pullRequest: issue.number, id: comment.id };
-  return { format: commentFormat(command), event: 'issue_comment', action, ...repositoryAndSender(common), comment: { ...at, ...command } };
+  return {
+    format: commentFormat(command),
+    event: 'issue_comment',
+    action,
+    ...repositoryAndSender(common),
+    comment: { ...at, ...command },
+  };
 }
 
-function commentFormat({ unclear, only, handover, wished, answered, prune, said }: CommentCommand): ParsedEventOf<'issue_comment'>['format'] {
+function commentFormat({
+  unclear,
+  only,
+  handover,
+  wished,
+  answered,
+  prune,
+  said,
+}: CommentCommand): ParsedEventOf<'issue_comment'>['format'] {
   if (unclear || only) return 10;
   if (handover || wished?.verb === 'retry') return 9;
   if (wished) return 5;
@@ -129,16 +192,28 @@ function commentFormat({ unclear, only, handover, wished, answered, prune, said 
  * Recognizes the dashboard: an issue opened by an app whose current or previous body starts with the root marker. Ignores that app's own
  * edits. The body is not stored, because GitHub's edit history shows who selected each checkbox.
  */
-function fromIssue({ action, issue, changes, ...common }: z.infer<typeof issuesPayload>): ParsedEventOf<'issues'> | 'nothing' {
+function fromIssue({
+  action,
+  issue,
+  changes,
+  ...common
+}: z.infer<typeof issuesPayload>): ParsedEventOf<'issues'> | 'nothing' {
   const bodies = [issue.body, changes?.body?.from];
-  const isDashboard = issue.user?.type === 'Bot' && bodies.some((body) => typeof body === 'string' && parseDashboardVersion(body) !== undefined);
+  const isDashboard =
+    issue.user?.type === 'Bot' &&
+    bodies.some((body) => typeof body === 'string' && parseDashboardVersion(body) !== undefined);
   if (!isDashboard || common.sender.login === issue.user?.login) return 'nothing';
   return { format: 7, event: 'issues', action, ...repositoryAndSender(common), issue: { number: issue.number } };
 }
 
 function repositoryAndSender({ repository, sender }: CommonPayload): Pick<ParsedEvent, 'repository' | 'sender'> {
   return {
-    repository: { id: String(repository.id), owner: repository.owner.login, name: repository.name, defaultBranch: repository.default_branch },
+    repository: {
+      id: String(repository.id),
+      owner: repository.owner.login,
+      name: repository.name,
+      defaultBranch: repository.default_branch,
+    },
     sender: { login: sender.login, type: sender.type },
   };
 }

@@ -42,9 +42,20 @@ interface Sent {
   readonly secret?: () => Promise<string>;
 }
 
-async function send({ body = pullRequest, event = 'pull_request', id = delivery, signature, base64 = false, repositories = 'acme/*', ...rest }: Sent = {}) {
+async function send({
+  body = pullRequest,
+  event = 'pull_request',
+  id = delivery,
+  signature,
+  base64 = false,
+  repositories = 'acme/*',
+  ...rest
+}: Sent = {}) {
   const log = Object.fromEntries(
-    ['info', 'warn', 'error'].map((level) => [level, (message: string, fields: Record<string, unknown> = {}) => lines.push({ level, message, fields })]),
+    ['info', 'warn', 'error'].map((level) => [
+      level,
+      (message: string, fields: Record<string, unknown> = {}) => lines.push({ level, message, fields }),
+    ]),
   ) as unknown as Parameters<typeof webhook>[0]['log'];
   const handler = webhook({
     secret: rest.secret ?? (async () => secret),
@@ -57,7 +68,11 @@ async function send({ body = pullRequest, event = 'pull_request', id = delivery,
   });
   const headers: Record<string, string> = { 'x-github-event': event, 'x-github-delivery': id };
   if (signature !== null) headers['x-hub-signature-256'] = signature ?? signed(body);
-  const request = { headers, body: base64 ? Buffer.from(body).toString('base64') : body, isBase64Encoded: base64 } as unknown as APIGatewayProxyEventV2;
+  const request = {
+    headers,
+    body: base64 ? Buffer.from(body).toString('base64') : body,
+    isBase64Encoded: base64,
+  } as unknown as APIGatewayProxyEventV2;
   return handler(request, {} as Context);
 }
 
@@ -81,7 +96,9 @@ describe('an accepted delivery', () => {
     expect(answer.statusCode).toBe(202);
     expect(JSON.parse(answer.body ?? '')).toEqual({ intake: inboundEventId(delivery) });
     expect(table.calls.map((call) => call.op)).toEqual(['write']);
-    expect(queues.sent.map((one) => controlMessage.parse(one.message))).toEqual([{ format: 1, run: inboundEventId(delivery), group: '1296269' }]);
+    expect(queues.sent.map((one) => controlMessage.parse(one.message))).toEqual([
+      { format: 1, run: inboundEventId(delivery), group: '1296269' },
+    ]);
     expect(lines).toHaveLength(1);
   });
 
@@ -104,7 +121,12 @@ describe('an accepted delivery', () => {
       headBranch: 'feat/checkout',
       fork: false,
     });
-    expect(inboundEvent.parse(item).repository).toEqual({ id: '1296269', owner: 'acme', name: 'storefront', defaultBranch: 'main' });
+    expect(inboundEvent.parse(item).repository).toEqual({
+      id: '1296269',
+      owner: 'acme',
+      name: 'storefront',
+      defaultBranch: 'main',
+    });
   });
 
   it('stores a deployment without the URL’s query', async () => {
@@ -147,8 +169,18 @@ describe('an accepted delivery', () => {
       'github-check-run',
       { check: { sha: '6dcb09b5b57875f334f61aebed695e2e4193db5e', externalId: '3f1c9a7e5b2d4860a1c3e5f708192a3b' } },
     ],
-    ['"Re-run all checks"', 'check_suite', 'github-check-suite', { suite: { sha: '6dcb09b5b57875f334f61aebed695e2e4193db5e' } }],
-    ['a comment that asks for a retry, without its text', 'issue_comment', 'github-issue-comment', { comment: { pullRequest: 42, id: 1 } }],
+    [
+      '"Re-run all checks"',
+      'check_suite',
+      'github-check-suite',
+      { suite: { sha: '6dcb09b5b57875f334f61aebed695e2e4193db5e' } },
+    ],
+    [
+      'a comment that asks for a retry, without its text',
+      'issue_comment',
+      'github-issue-comment',
+      { comment: { pullRequest: 42, id: 1 } },
+    ],
   ])('stores the required fields of %s in a newer format', async (_, event, name, kept) => {
     expect((await send({ body: sample(name), event })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
@@ -159,7 +191,11 @@ describe('an accepted delivery', () => {
 
   it.each([
     ['an edit', (body: string) => body],
-    ['an edit that emptied it', (body: string) => body.replace('"body": "<!-- lockkeeper:dashboard v=\\"1\\" -->\\r\\n**0 pending**"', '"body": ""')],
+    [
+      'an edit that emptied it',
+      (body: string) =>
+        body.replace('"body": "<!-- lockkeeper:dashboard v=\\"1\\" -->\\r\\n**0 pending**"', '"body": ""'),
+    ],
   ])('stores %s of the dashboard without its body', async (_, change) => {
     const body = change(sample('github-issues'));
     expect((await send({ body, event: 'issues' })).statusCode).toBe(202);
@@ -169,14 +205,20 @@ describe('an accepted delivery', () => {
     expect(JSON.stringify(item)).not.toContain('pending');
   });
 
-  it.each(['/lockkeeper retry', '  /lockkeeper retry  ', '/lockkeeper  retry\r\nplease'])('accepts the comment %j', async (body) => {
-    expect((await send({ body: comment((one) => ({ ...one, body })), event: 'issue_comment' })).statusCode).toBe(202);
-  });
+  it.each(['/lockkeeper retry', '  /lockkeeper retry  ', '/lockkeeper  retry\r\nplease'])(
+    'accepts the comment %j',
+    async (body) => {
+      expect((await send({ body: comment((one) => ({ ...one, body })), event: 'issue_comment' })).statusCode).toBe(202);
+    },
+  );
 
   it.each([
     ['/lockkeeper adopt env', { verb: 'adopt', line: 'env' }],
     ['  /lockkeeper  reconcile\tenv \r\nplease', { verb: 'reconcile', line: 'env' }],
-    ['/lockkeeper accept env until 7d the vendor  asked', { verb: 'accept', line: 'env', until: '7d', reason: 'the vendor asked' }],
+    [
+      '/lockkeeper accept env until 7d the vendor  asked',
+      { verb: 'accept', line: 'env', until: '7d', reason: 'the vendor asked' },
+    ],
     ['/lockkeeper accept env for ever', { verb: 'accept', line: 'env', reason: 'for ever' }],
   ])('parses the line command %j and stores it in a newer format', async (body, command) => {
     expect((await send({ body: comment((one) => ({ ...one, body })), event: 'issue_comment' })).statusCode).toBe(202);
@@ -194,7 +236,12 @@ describe('an accepted delivery', () => {
     expect((await send({ body, event: 'check_run' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
     expect(inboundEvent.safeParse(item).error).toBeUndefined();
-    expect(item).toMatchObject({ format: 4, event: 'check_run', action: 'requested_action', check: { id: 4, pressed } });
+    expect(item).toMatchObject({
+      format: 4,
+      event: 'check_run',
+      action: 'requested_action',
+      check: { id: 4, pressed },
+    });
   });
 
   it.each([
@@ -202,7 +249,9 @@ describe('an accepted delivery', () => {
     ['/lockkeeper cancel 91c122b75469\r\nbecause', { verb: 'cancel', of: '91c122b75469' }],
     ['/lockkeeper  undo 91c122b75469', { verb: 'undo', of: '91c122b75469' }],
   ])('parses the run command %j and stores it in a newer format', async (text, wished) => {
-    const body = comment((one) => ({ ...one, body: text }), { issue: { number: 42, state: 'closed', pull_request: {} } });
+    const body = comment((one) => ({ ...one, body: text }), {
+      issue: { number: 42, state: 'closed', pull_request: {} },
+    });
     expect((await send({ body, event: 'issue_comment' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
     expect(inboundEvent.safeParse(item).error).toBeUndefined();
@@ -215,7 +264,9 @@ describe('an accepted delivery', () => {
     ['/lockkeeper  reject 3f2a9c81\r\nbecause', { verdict: 'reject', digest: '3f2a9c81' }],
     ['/lockkeeper approve', { verdict: 'approve', digest: '(none)' }],
   ])('parses the decision %j, also on a merged pull request', async (text, answered) => {
-    const body = comment((one) => ({ ...one, body: text }), { issue: { number: 42, state: 'closed', pull_request: {} } });
+    const body = comment((one) => ({ ...one, body: text }), {
+      issue: { number: 42, state: 'closed', pull_request: {} },
+    });
     expect((await send({ body, event: 'issue_comment' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
     expect(inboundEvent.safeParse(item).error).toBeUndefined();
@@ -228,9 +279,15 @@ describe('an accepted delivery', () => {
     ['/lockkeeper adopt', {}, { why: 'argument', verb: 'adopt' }],
     ['/lockkeeper canary', {}, { why: 'verb' }],
     ['/lockkeeper retry canary', { issue: { number: 42, state: 'open' } }, { why: 'issue' }],
-    ['/lockkeeper prune canary', { action: 'edited', changes: { body: { from: '/lockkeeper prun' } } }, { why: 'edited' }],
+    [
+      '/lockkeeper prune canary',
+      { action: 'edited', changes: { body: { from: '/lockkeeper prun' } } },
+      { why: 'edited' },
+    ],
   ])('stores %j for a reply, without its text', async (text, more, unclear) => {
-    expect((await send({ body: comment((one) => ({ ...one, body: text }), more), event: 'issue_comment' })).statusCode).toBe(202);
+    expect(
+      (await send({ body: comment((one) => ({ ...one, body: text }), more), event: 'issue_comment' })).statusCode,
+    ).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
     expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect(item).toMatchObject({ format: 10, comment: { pullRequest: 42, unclear } });
@@ -285,9 +342,17 @@ describe('an ignored or rejected delivery', () => {
   const wrong = signed('something else');
 
   it.each<[number, string, Sent]>([
-    [413, 'an oversized body, whatever else is wrong', { body: tooLarge, signature: wrong, event: 'watch', repositories: notAllowed }],
+    [
+      413,
+      'an oversized body, whatever else is wrong',
+      { body: tooLarge, signature: wrong, event: 'watch', repositories: notAllowed },
+    ],
     [413, 'an oversized body in base64', { body: tooLarge, base64: true }],
-    [401, 'a bad signature before broken JSON', { body: '{', signature: wrong, event: 'watch', repositories: notAllowed }],
+    [
+      401,
+      'a bad signature before broken JSON',
+      { body: '{', signature: wrong, event: 'watch', repositories: notAllowed },
+    ],
     [401, 'a signature under another secret', { signature: signed(pullRequest, 'guessed') }],
     [401, 'a missing signature', { signature: null }],
     [401, 'an empty signature', { signature: '' }],
@@ -300,28 +365,65 @@ describe('an ignored or rejected delivery', () => {
     [
       204,
       'an edited title',
-      { body: sample('github-pull-request-edited').replace('"base": {\n      "ref": {\n        "from"', '"title": {\n      "ref": {\n        "from"') },
+      {
+        body: sample('github-pull-request-edited').replace(
+          '"base": {\n      "ref": {\n        "from"',
+          '"title": {\n      "ref": {\n        "from"',
+        ),
+      },
     ],
     [204, 'an event named like a property of every object', { event: 'constructor' }],
     [204, 'a push of a tag', { body: sample('github-push').replace('refs/heads/main', 'refs/tags/v1'), event: 'push' }],
-    [204, 'a deleted branch', { body: sample('github-push').replace('"deleted": false', '"deleted": true'), event: 'push' }],
-    [204, 'a push to another branch than the default one', { body: sample('github-push').replace('refs/heads/main', 'refs/heads/feat'), event: 'push' }],
+    [
+      204,
+      'a deleted branch',
+      { body: sample('github-push').replace('"deleted": false', '"deleted": true'), event: 'push' },
+    ],
+    [
+      204,
+      'a push to another branch than the default one',
+      { body: sample('github-push').replace('refs/heads/main', 'refs/heads/feat'), event: 'push' },
+    ],
     [
       204,
       'a check of another app’s that has no external id',
       { body: sample('github-check-run').replace('3f1c9a7e5b2d4860a1c3e5f708192a3b', ''), event: 'check_run' },
     ],
-    [204, 'a check that only ended', { body: sample('github-check-run').replace('rerequested', 'completed'), event: 'check_run' }],
-    [204, 'a button on a foreign check', { body: sample('github-check-run-pressed').replace('a:3f2a9c81e4d0Vb3x_Q', 'fix-lint'), event: 'check_run' }],
-    [204, 'a check suite that only ended', { body: sample('github-check-suite').replace('rerequested', 'completed'), event: 'check_suite' }],
-    [204, 'a comment that says something else first', { body: comment((one) => ({ ...one, body: 'Try /lockkeeper retry' })), event: 'issue_comment' }],
+    [
+      204,
+      'a check that only ended',
+      { body: sample('github-check-run').replace('rerequested', 'completed'), event: 'check_run' },
+    ],
+    [
+      204,
+      'a button on a foreign check',
+      { body: sample('github-check-run-pressed').replace('a:3f2a9c81e4d0Vb3x_Q', 'fix-lint'), event: 'check_run' },
+    ],
+    [
+      204,
+      'a check suite that only ended',
+      { body: sample('github-check-suite').replace('rerequested', 'completed'), event: 'check_suite' },
+    ],
+    [
+      204,
+      'a comment that says something else first',
+      { body: comment((one) => ({ ...one, body: 'Try /lockkeeper retry' })), event: 'issue_comment' },
+    ],
     [
       204,
       'an edit that leaves a comment’s command as it was',
       { body: sample('github-issue-comment').replace('"created"', '"edited"'), event: 'issue_comment' },
     ],
-    [204, 'a program’s comment', { body: comment((one) => one, { sender: { login: 'dependabot[bot]', type: 'Bot' } }), event: 'issue_comment' }],
-    [204, 'an issue that a person opened', { body: sample('github-issues').replace('"type": "Bot"', '"type": "User"'), event: 'issues' }],
+    [
+      204,
+      'a program’s comment',
+      { body: comment((one) => one, { sender: { login: 'dependabot[bot]', type: 'Bot' } }), event: 'issue_comment' },
+    ],
+    [
+      204,
+      'an issue that a person opened',
+      { body: sample('github-issues').replace('"type": "Bot"', '"type": "User"'), event: 'issues' },
+    ],
     [
       204,
       'an app’s issue that is not the dashboard',
@@ -332,7 +434,11 @@ describe('an ignored or rejected delivery', () => {
       'an edit of the dashboard by the App itself',
       { body: sample('github-issues').replace('"login": "mona"', '"login": "lockkeeper[bot]"'), event: 'issues' },
     ],
-    [204, 'a dashboard that was pinned', { body: sample('github-issues').replace('"edited"', '"pinned"'), event: 'issues' }],
+    [
+      204,
+      'a dashboard that was pinned',
+      { body: sample('github-issues').replace('"edited"', '"pinned"'), event: 'issues' },
+    ],
     [400, 'an issue of another shape', { body: '{"action":"edited"}', event: 'issues' }],
     [400, 'a push of another shape', { body: sample('github-push').replace('"after"', '"behind"'), event: 'push' }],
     [400, 'a handled event of another shape', { body: '{"action":"opened"}' }],
@@ -369,25 +475,42 @@ describe('an ignored or rejected delivery', () => {
 });
 
 describe('a recorded GitHub payload', () => {
-  const definitions: { name: string; examples: object[] }[] = createRequire(import.meta.url)('@octokit/webhooks-examples');
+  const definitions: { name: string; examples: object[] }[] = createRequire(import.meta.url)(
+    '@octokit/webhooks-examples',
+  );
   const examples = definitions.flatMap(({ name, examples }) => examples.map((payload, at) => ({ name, at, payload })));
 
   it('of a merge group is recorded with its branch and commit, unless the group was destroyed', async () => {
-    const payload = examples.find(({ name }) => name === 'merge_group')?.payload as { merge_group: { head_sha: string } };
+    const payload = examples.find(({ name }) => name === 'merge_group')?.payload as {
+      merge_group: { head_sha: string };
+    };
     for (const action of ['checks_requested', 'destroyed'])
-      await send({ body: JSON.stringify({ ...payload, action }), event: 'merge_group', id: `group-${action.length}`, repositories: '*' });
-    expect(table.items()).toMatchObject([{ format: 8, mergeGroup: { sha: payload.merge_group.head_sha, branch: expect.toSatisfy(isQueueBranch) } }]);
+      await send({
+        body: JSON.stringify({ ...payload, action }),
+        event: 'merge_group',
+        id: `group-${action.length}`,
+        repositories: '*',
+      });
+    expect(table.items()).toMatchObject([
+      { format: 8, mergeGroup: { sha: payload.merge_group.head_sha, branch: expect.toSatisfy(isQueueBranch) } },
+    ]);
   });
 
   it('returns a status below 500 and stores only valid items', async () => {
     expect(examples.length).toBeGreaterThan(300);
     const seen = new Map<number, number>();
     for (const { name, at, payload } of examples) {
-      const { statusCode = 0 } = await send({ body: JSON.stringify(payload), event: name, id: `${name}-${at}`, repositories: '*' });
+      const { statusCode = 0 } = await send({
+        body: JSON.stringify(payload),
+        event: name,
+        id: `${name}-${at}`,
+        repositories: '*',
+      });
       expect(statusCode, `${name} ${at}`).toBeLessThan(500);
       seen.set(statusCode, (seen.get(statusCode) ?? 0) + 1);
     }
-    for (const { pk: _pk, sk: _sk, ...item } of table.items()) expect(inboundEvent.safeParse(item).error).toBeUndefined();
+    for (const { pk: _pk, sk: _sk, ...item } of table.items())
+      expect(inboundEvent.safeParse(item).error).toBeUndefined();
     expect([...seen.keys()].sort()).toEqual([200, 202, 204]);
     expect(table.items()).toHaveLength(seen.get(202) ?? 0);
   });

@@ -12,7 +12,9 @@ export interface WebhookPorts extends RecordPorts, AdmissionRules {
 type HttpResponse = APIGatewayProxyStructuredResultV2;
 
 /** Handles one delivery. After a 503 GitHub shows the delivery as failed, and it is safe to redeliver. */
-export function webhook(ports: WebhookPorts): (event: APIGatewayProxyEventV2, context: Context) => Promise<HttpResponse> {
+export function webhook(
+  ports: WebhookPorts,
+): (event: APIGatewayProxyEventV2, context: Context) => Promise<HttpResponse> {
   return (event) =>
     receive(ports, event).catch((error: unknown) => {
       ports.log.error('webhook failed: fix the cause, then redeliver the event', {
@@ -28,15 +30,27 @@ async function receive(ports: WebhookPorts, event: APIGatewayProxyEventV2): Prom
   if (!admission.admitted) {
     const { status, reason } = admission;
     const [delivery, name] = [event.headers['x-github-delivery'], event.headers['x-github-event']];
-    ports.log[status < 300 ? 'info' : 'warn'](`webhook returned ${status}: ${reason}`, { status, delivery, event: name });
+    ports.log[status < 300 ? 'info' : 'warn'](`webhook returned ${status}: ${reason}`, {
+      status,
+      delivery,
+      event: name,
+    });
     return respond(status, status === 204 ? undefined : { message: reason });
   }
   const { delivery, happening } = admission;
   const intake = await recordAndQueue(ports, delivery, happening);
   const action = 'action' in happening ? { action: happening.action } : {};
-  ports.log.info('event recorded and queued', { intake, delivery, event: happening.event, ...action, repository: happening.repository.id });
+  ports.log.info('event recorded and queued', {
+    intake,
+    delivery,
+    event: happening.event,
+    ...action,
+    repository: happening.repository.id,
+  });
   return respond(202, { intake });
 }
 
 const respond = (statusCode: number, body?: object): HttpResponse =>
-  body === undefined ? { statusCode } : { statusCode, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+  body === undefined
+    ? { statusCode }
+    : { statusCode, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };

@@ -29,7 +29,12 @@ export function createRecordPorts(
       writeTimeout,
     }),
     // These functions have no access to the lines queue.
-    queues: sqsQueues({ client: sqs(environment), control: requireVariable(environment, 'CONTROL_QUEUE_URL'), lines: '', clock: systemClock }),
+    queues: sqsQueues({
+      client: sqs(environment),
+      control: requireVariable(environment, 'CONTROL_QUEUE_URL'),
+      lines: '',
+      clock: systemClock,
+    }),
     clock: systemClock,
     ids,
     log,

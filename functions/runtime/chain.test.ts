@@ -36,7 +36,9 @@ it('gives overlapping invocations their own request ids', async () => {
 it('masks an uncaught error in the log and in what the runtime receives', async () => {
   const thrown = await lambdaHandler(failing)({}, contextOf('id-1')).catch((error: unknown) => error);
   expect(thrown).toMatchObject({ name: 'TypeError', message: 'refused [REDACTED]' });
-  expect(lines).toMatchObject([{ level: 'error', message: 'invocation failed', requestId: 'id-1', error: { message: 'refused [REDACTED]' } }]);
+  expect(lines).toMatchObject([
+    { level: 'error', message: 'invocation failed', requestId: 'id-1', error: { message: 'refused [REDACTED]' } },
+  ]);
   expect(inspect([thrown, lines], { depth: null })).not.toContain(canary);
 });
 

@@ -12,7 +12,10 @@ const secrets = new Map<string, { readonly secret: SlackSecret; readonly until: 
 const SECRET_TTL_MS = 300_000;
 
 /** Creates a Slack client that reads its secret on first use. Returns undefined if Slack is not configured. */
-export function createChat(environment: Environment, ports: Pick<WorkerPorts, 'redactor' | 'timing'>): Chat | undefined {
+export function createChat(
+  environment: Environment,
+  ports: Pick<WorkerPorts, 'redactor' | 'timing'>,
+): Chat | undefined {
   const secretId = environment['SLACK_SECRET_ID'];
   if (!secretId) return undefined;
   return lazyChat(environment, ports, secretId, () => loadSecret(environment, secretId));
@@ -23,7 +26,8 @@ async function loadSecret(environment: Environment, secretId: string): Promise<S
   const cached = secrets.get(cacheKey);
   if (cached && cached.until > systemClock.now()) return cached.secret;
   const read = await secretText(secretsManager(environment), secretId);
-  if (!read.found) throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `Slack is not set up: ${read.why}.` });
+  if (!read.found)
+    throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `Slack is not set up: ${read.why}.` });
   const secret = slackSecretOf(secretId, read.value);
   secrets.set(cacheKey, { secret, until: systemClock.now() + SECRET_TTL_MS });
   return secret;

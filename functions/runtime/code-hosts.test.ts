@@ -4,7 +4,10 @@ import { readSecret } from '../../shared/platform/secrets/secrets-manager.ts';
 import { createCodeHost } from './code-hosts.ts';
 
 vi.mock('../../shared/platform/secrets/secrets-manager.ts', () => ({ readSecret: vi.fn() }));
-vi.mock('../../shared/platform/github/code-host.ts', () => ({ GITHUB_API_URL: '', githubCodeHost: vi.fn(() => ({ repository: async () => undefined })) }));
+vi.mock('../../shared/platform/github/code-host.ts', () => ({
+  GITHUB_API_URL: '',
+  githubCodeHost: vi.fn(() => ({ repository: async () => undefined })),
+}));
 afterEach(() => vi.useRealTimers());
 
 test('a rotated GitHub App key is used after five minutes, and an unchanged one keeps its connection', async () => {

@@ -81,7 +81,10 @@ async function getConnection(environment: Environment): Promise<CodeHost> {
   const cacheKey = JSON.stringify([secretId, baseUrl, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
   let cached = hosts.get(cacheKey);
   if (!cached || cached.until <= systemClock.now()) {
-    cached = { connection: connect(environment, secretId, baseUrl, cached?.connection), until: systemClock.now() + SECRET_TTL_MS };
+    cached = {
+      connection: connect(environment, secretId, baseUrl, cached?.connection),
+      until: systemClock.now() + SECRET_TTL_MS,
+    };
     hosts.set(cacheKey, cached);
     cached.connection.catch(() => hosts.delete(cacheKey));
   }
@@ -89,18 +92,29 @@ async function getConnection(environment: Environment): Promise<CodeHost> {
 }
 
 /** Keeps the earlier connection, with its installation tokens, while the secret is unchanged. */
-async function connect(environment: Environment, secretId: string, baseUrl: string, earlier?: Promise<Connection>): Promise<Connection> {
+async function connect(
+  environment: Environment,
+  secretId: string,
+  baseUrl: string,
+  earlier?: Promise<Connection>,
+): Promise<Connection> {
   const secret = await readSecret(secretsManager(environment), secretId);
   const kept = await earlier;
-  return kept?.secret === secret ? kept : { secret, host: githubCodeHost({ baseUrl, credentials: parseAppSecret(secretId, secret), clock: systemClock }) };
+  return kept?.secret === secret
+    ? kept
+    : { secret, host: githubCodeHost({ baseUrl, credentials: parseAppSecret(secretId, secret), clock: systemClock }) };
 }
 
 function parseAppSecret(secretId: string, text: string): { appId: string; privateKey: string } {
   try {
     const { appId, privateKey } = JSON.parse(text) as Record<string, unknown>;
-    if ((typeof appId === 'string' || typeof appId === 'number') && typeof privateKey === 'string') return { appId: String(appId), privateKey };
+    if ((typeof appId === 'string' || typeof appId === 'number') && typeof privateKey === 'string')
+      return { appId: String(appId), privateKey };
   } catch {
     // Falls through to the error below.
   }
-  throw new LockkeeperError({ code: 'CODE_HOST', message: `The secret ${secretId} must be JSON: {"appId": "…", "privateKey": "-----BEGIN…"}.` });
+  throw new LockkeeperError({
+    code: 'CODE_HOST',
+    message: `The secret ${secretId} must be JSON: {"appId": "…", "privateKey": "-----BEGIN…"}.`,
+  });
 }

@@ -7,7 +7,9 @@ const maxIssues = 5;
 export function parseMessage<M>(body: string, schema: z.ZodType<M>): M {
   const read = schema.safeParse(parseJson(body));
   if (read.success) return read.data;
-  const issues = read.error.issues.slice(0, maxIssues).map(({ path, code }) => `${path.length > 0 ? path.join('.') : 'body'} (${code})`);
+  const issues = read.error.issues
+    .slice(0, maxIssues)
+    .map(({ path, code }) => `${path.length > 0 ? path.join('.') : 'body'} (${code})`);
   throw unreadable(`This version does not support the queue message’s format: ${issues.join(', ')}.`);
 }
 

@@ -42,7 +42,10 @@ import { requireVariable } from './variable.ts';
 
 /** Composition root: builds the ports from environment variables on each invocation. Clients and keys are cached per process. */
 
-export function createBasePorts(environment: Environment, { log, redactor }: Logging = createLogging(environment)): BasePorts & Pick<WorkerPorts, 'redactor'> {
+export function createBasePorts(
+  environment: Environment,
+  { log, redactor }: Logging = createLogging(environment),
+): BasePorts & Pick<WorkerPorts, 'redactor'> {
   const timing = timingOf(environment);
   const queues = sqsQueues({
     client: sqs(environment),
@@ -68,7 +71,13 @@ export function createBasePorts(environment: Environment, { log, redactor }: Log
 
 export async function createWorkerPorts(environment: Environment, logging?: Logging): Promise<WorkerPorts> {
   const base = createBasePorts(environment, logging);
-  return { ...base, ...createToolPorts(environment), registry, bindOp: createOpBinder(environment, base), keys: await loadKeys(environment) };
+  return {
+    ...base,
+    ...createToolPorts(environment),
+    registry,
+    bindOp: createOpBinder(environment, base),
+    keys: await loadKeys(environment),
+  };
 }
 
 /** Returns no ports for templates that predate Terraform and Pulumi support. */
@@ -89,7 +98,12 @@ export async function createControllerPorts(environment: Environment, logging?: 
   return {
     ...ports,
     ...(chat ? { chat } : {}),
-    objects: s3Objects({ bucket: requireVariable(environment, 'BUCKET_NAME'), writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock }),
+    objects: s3Objects({
+      bucket: requireVariable(environment, 'BUCKET_NAME'),
+      writes: s3Writes(environment),
+      reads: s3Reads(environment),
+      clock: systemClock,
+    }),
     codeHost: createCodeHost(environment),
     secrets: createSecretSource(environment, ports),
     bus: eventBus(eventBridge(environment), requireVariable(environment, 'EVENT_BUS_NAME')),
@@ -102,15 +116,29 @@ export async function createControllerPorts(environment: Environment, logging?: 
 }
 
 /** An installation reads secrets from AWS and the stores' APIs. Local runs use environment variables and CLI tools. Simulations use fake values. */
-function createSecretSource(environment: Environment, { redactor, timing }: Pick<WorkerPorts, 'redactor' | 'timing'>): SecretSource {
+function createSecretSource(
+  environment: Environment,
+  { redactor, timing }: Pick<WorkerPorts, 'redactor' | 'timing'>,
+): SecretSource {
   const where = environment['SECRETS_SOURCE'];
   if (where === 'simulated') return simulatedSource;
-  const prefix = where === 'environment' ? environment['SECRETS_PREFIX'] || 'lockkeeper' : requireVariable(environment, 'SECRETS_PREFIX');
+  const prefix =
+    where === 'environment'
+      ? environment['SECRETS_PREFIX'] || 'lockkeeper'
+      : requireVariable(environment, 'SECRETS_PREFIX');
   // In local runs these clients call the emulator, which serves both schemes from its state file.
-  const aws = { 'aws-sm': anySecretSource(secretsManager(environment), prefix), ssm: parameterSource(parameterStore(environment), prefix) };
+  const aws = {
+    'aws-sm': anySecretSource(secretsManager(environment), prefix),
+    ssm: parameterSource(parameterStore(environment), prefix),
+  };
   if (where !== 'environment') {
     const env = secretsManagerSource(secretsManager(environment), prefix);
-    const api = apiSource({ settings: env, redactor, aws: secretsManager(environment).config, timeoutMs: Math.min(10_000, timing.functionTimeout / 4) });
+    const api = apiSource({
+      settings: env,
+      redactor,
+      aws: secretsManager(environment).config,
+      timeoutMs: Math.min(10_000, timing.functionTimeout / 4),
+    });
     return routeByScheme({ env, ...aws, doppler: api, op: api, vault: api, 'gcp-sm': api });
   }
   const commands = { environment, redactor, timeoutMs: Math.min(30_000, timing.functionTimeout / 2) };
@@ -121,7 +149,10 @@ const keys = new Map<string, Promise<Keys>>();
 
 /** Loads the fingerprint and encryption keys once per process; each run reloads them when it starts. Failures are not cached. */
 function loadKeys(environment: Environment): Promise<Keys> {
-  const ids = { fingerprint: requireVariable(environment, 'FINGERPRINT_KEY_SECRET_ID'), sealing: requireVariable(environment, 'SEALING_KEY_SECRET_ID') };
+  const ids = {
+    fingerprint: requireVariable(environment, 'FINGERPRINT_KEY_SECRET_ID'),
+    sealing: requireVariable(environment, 'SEALING_KEY_SECRET_ID'),
+  };
   const cacheKey = JSON.stringify([ids, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
   const cached = keys.get(cacheKey) ?? reloadableKeys(() => readKeys(secretsManager(environment), ids));
   keys.set(cacheKey, cached);

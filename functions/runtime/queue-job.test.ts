@@ -34,39 +34,52 @@ async function handleMessage(which: 'control' | 'lines' | 'dead', body: string, 
   };
   const record = { ...recordOf({ queue: 'control', message: wake, at: 0 }, 3, 'm-7'), body };
   const { batchItemFailures } = await jobs[which]({ Records: [record] } as SQSEvent, {} as Context);
-  return { back: batchItemFailures.length > 0, errors: harness.logged.filter(({ level }) => level === 'error'), harness };
+  return {
+    back: batchItemFailures.length > 0,
+    errors: harness.logged.filter(({ level }) => level === 'error'),
+    harness,
+  };
 }
 
 describe('an unreadable message', () => {
-  it.each(['control', 'lines', 'dead'] as const)('stays in the %s queue and is logged with the cause and a hint', async (which) => {
-    const { back, errors } = await handleMessage(which, `{"format": 1, "run": "${canary}"`);
-    expect(back).toBe(true);
-    expect(errors).toEqual([
-      {
-        level: 'error',
-        message: 'a message cannot be read',
-        fields: {
-          messageId: 'm-7',
-          queue: 'control',
-          receives: 3,
-          code: 'MESSAGE_UNREADABLE',
-          why: 'The queue message is not valid JSON.',
-          hint: expect.stringContaining('Deploy the version that sent it'),
+  it.each(['control', 'lines', 'dead'] as const)(
+    'stays in the %s queue and is logged with the cause and a hint',
+    async (which) => {
+      const { back, errors } = await handleMessage(which, `{"format": 1, "run": "${canary}"`);
+      expect(back).toBe(true);
+      expect(errors).toEqual([
+        {
+          level: 'error',
+          message: 'a message cannot be read',
+          fields: {
+            messageId: 'm-7',
+            queue: 'control',
+            receives: 3,
+            code: 'MESSAGE_UNREADABLE',
+            why: 'The queue message is not valid JSON.',
+            hint: expect.stringContaining('Deploy the version that sent it'),
+          },
         },
-      },
-    ]);
-  });
+      ]);
+    },
+  );
 
   it('is logged with the invalid fields but not their values (I1)', async () => {
     const { errors } = await handleMessage('lines', JSON.stringify({ ...line, round: canary, [canary]: canary }));
-    expect(errors[0]?.fields?.['why']).toBe('This version does not support the queue message’s format: round (invalid_type), body (unrecognized_keys).');
+    expect(errors[0]?.fields?.['why']).toBe(
+      'This version does not support the queue message’s format: round (invalid_type), body (unrecognized_keys).',
+    );
     expect(JSON.stringify(errors)).not.toContain(canary);
   });
 
   it('is logged even if the ports cannot be created', async () => {
-    const { back, errors } = await handleMessage('control', JSON.stringify(wake), { broken: new Error('the variable TABLE_NAME is not set') });
+    const { back, errors } = await handleMessage('control', JSON.stringify(wake), {
+      broken: new Error('the variable TABLE_NAME is not set'),
+    });
     expect(back).toBe(true);
-    expect(errors.map(({ fields }) => fields)).toMatchObject([{ run: 'r-1', code: 'INTERNAL', why: 'the variable TABLE_NAME is not set' }]);
+    expect(errors.map(({ fields }) => fields)).toMatchObject([
+      { run: 'r-1', code: 'INTERNAL', why: 'the variable TABLE_NAME is not set' },
+    ]);
   });
 });
 
@@ -81,10 +94,17 @@ describe('a job that fails', () => {
       async () => undefined,
       () => harness.log,
     );
-    const { batchItemFailures } = await job({ Records: [recordOf({ queue: 'lines', message: line, at: 0 }, 1, 'm-1')] } as SQSEvent, {} as Context);
+    const { batchItemFailures } = await job(
+      { Records: [recordOf({ queue: 'lines', message: line, at: 0 }, 1, 'm-1')] } as SQSEvent,
+      {} as Context,
+    );
     expect(batchItemFailures).toHaveLength(1);
     expect(harness.logged).toMatchObject([
-      { level: 'error', message: 'a job failed; the message will be retried', fields: { run: 'r-1', line: 'a', why: 'the store said [REDACTED]' } },
+      {
+        level: 'error',
+        message: 'a job failed; the message will be retried',
+        fields: { run: 'r-1', line: 'a', why: 'the store said [REDACTED]' },
+      },
     ]);
   });
 
@@ -98,7 +118,14 @@ describe('a job that fails', () => {
       async (_record, seconds) => void handedBack.push(seconds),
       () => harness.log,
     );
-    const { batchItemFailures } = await job({ Records: [recordOf({ queue: 'control', message: wake, at: 0 }, 1, 'm-1')] } as SQSEvent, {} as Context);
-    expect({ back: batchItemFailures.length, handedBack, logged: harness.logged }).toEqual({ back: 1, handedBack: [7], logged: [] });
+    const { batchItemFailures } = await job(
+      { Records: [recordOf({ queue: 'control', message: wake, at: 0 }, 1, 'm-1')] } as SQSEvent,
+      {} as Context,
+    );
+    expect({ back: batchItemFailures.length, handedBack, logged: harness.logged }).toEqual({
+      back: 1,
+      handedBack: [7],
+      logged: [],
+    });
   });
 });

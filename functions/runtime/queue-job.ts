@@ -57,7 +57,10 @@ export function queueJob<M extends object, W extends LoggingPorts>({
           ...errorFields(error, ports),
         });
       if (error instanceof RetryLater && error.because !== 'unavailable') {
-        await handBack(record, hostSeconds ?? (error.because === 'claimed' ? claimDelay(error.seconds, receives) : error.seconds));
+        await handBack(
+          record,
+          hostSeconds ?? (error.because === 'claimed' ? claimDelay(error.seconds, receives) : error.seconds),
+        );
         throw error;
       }
       const retrySeconds = hostSeconds ?? redeliverySeconds(error, record, visibilitySeconds(ports));
@@ -72,22 +75,40 @@ export function queueJob<M extends object, W extends LoggingPorts>({
   };
   // BatchProcessor holds a batch's failures, and the local emulator runs invocations concurrently, so each invocation needs its own.
   return (event: SQSEvent, context: Context): Promise<SQSBatchResponse> =>
-    processPartialResponse(event, processRecord, new BatchProcessor(EventType.SQS), { context, throwOnFullBatchFailure: false }) as Promise<SQSBatchResponse>;
+    processPartialResponse(event, processRecord, new BatchProcessor(EventType.SQS), {
+      context,
+      throwOnFullBatchFailure: false,
+    }) as Promise<SQSBatchResponse>;
 }
 
 /** The queue's visibility time-out, which a lease outlasts: six function time-outs. */
-const visibilitySeconds = (ports: LoggingPorts | undefined): number => (6 * (ports?.timing.functionTimeout ?? 30_000)) / 1000;
+const visibilitySeconds = (ports: LoggingPorts | undefined): number =>
+  (6 * (ports?.timing.functionTimeout ?? 30_000)) / 1000;
 
 /** Log fields that identify the message. The rest of the body is never logged. */
-function messageFields({ messageId, eventSourceARN, attributes }: SQSRecord, parsed: object | undefined): Record<string, unknown> {
-  const about = Object.entries(parsed ?? {}).filter(([field]) => ['run', 'line', 'phase', 'look', 'group'].includes(field));
-  return { messageId, queue: eventSourceARN?.split(':').at(-1), receives: Number(attributes.ApproximateReceiveCount), ...Object.fromEntries(about) };
+function messageFields(
+  { messageId, eventSourceARN, attributes }: SQSRecord,
+  parsed: object | undefined,
+): Record<string, unknown> {
+  const about = Object.entries(parsed ?? {}).filter(([field]) =>
+    ['run', 'line', 'phase', 'look', 'group'].includes(field),
+  );
+  return {
+    messageId,
+    queue: eventSourceARN?.split(':').at(-1),
+    receives: Number(attributes.ApproximateReceiveCount),
+    ...Object.fromEntries(about),
+  };
 }
 
 function errorFields(error: unknown, ports: LoggingPorts | undefined): Record<string, unknown> {
   const { code, message, hint } =
     error instanceof RetryLater
-      ? { code: error.because === 'limited' ? 'PROVIDER_AGAIN' : 'STORE_UNREACHABLE', message: error.message, hint: undefined }
+      ? {
+          code: error.because === 'limited' ? 'PROVIDER_AGAIN' : 'STORE_UNREACHABLE',
+          message: error.message,
+          hint: undefined,
+        }
       : problemOf(error);
   return { code, why: ports?.redactor.mask(message) ?? message, hint };
 }

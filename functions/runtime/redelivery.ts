@@ -13,28 +13,41 @@ const MAX_FAST_RECEIVES = 10;
  * A temporary failure backs off by receive count (5, 25, 125 … seconds, less up to half), so that a short outage does not use up the receives.
  * A permanent refusal that the job could not record uses them up quickly, so that the dead-letter function fails the run.
  */
-export function redeliverySeconds(error: unknown, { messageId, attributes }: SQSRecord, longest: number): number | undefined {
+export function redeliverySeconds(
+  error: unknown,
+  { messageId, attributes }: SQSRecord,
+  longest: number,
+): number | undefined {
   const problem = problemOf(error);
-  if (!(error instanceof RetryLater || error instanceof ResponseLost || problem.code === 'STORE_UNREACHABLE')) return undefined;
+  if (!(error instanceof RetryLater || error instanceof ResponseLost || problem.code === 'STORE_UNREACHABLE'))
+    return undefined;
   const receives = Number(attributes.ApproximateReceiveCount);
   if (isPermanent(problem) && receives <= MAX_FAST_RECEIVES) return 1;
   return Math.ceil(Math.min(longest, 5 ** receives) * (1 - jitterOf(messageId, receives)));
 }
 
 /** From 0 to a half. The message id is random already, and keeps simulations repeatable. */
-const jitterOf = (messageId: string, receives: number): number => createHash('sha256').update(`${messageId} ${receives}`).digest().readUInt8() / 512;
+const jitterOf = (messageId: string, receives: number): number =>
+  createHash('sha256').update(`${messageId} ${receives}`).digest().readUInt8() / 512;
 
 /**
  * Seconds until a message is delivered again after GitHub was unavailable, limited requests or refused a new token; undefined for any other
  * error. A rate limit is waited out, with up to half a minute more so that the waiting messages do not return at once.
  */
-export function codeHostSeconds(error: unknown, { messageId, attributes }: SQSRecord, longest: number): number | undefined {
+export function codeHostSeconds(
+  error: unknown,
+  { messageId, attributes }: SQSRecord,
+  longest: number,
+): number | undefined {
   const receives = Number(attributes.ApproximateReceiveCount);
   const jitter = jitterOf(messageId, receives);
-  if (error instanceof RetryLater) return error.because === 'limited' ? error.seconds + Math.ceil(Math.min(60, error.seconds) * jitter) : undefined;
+  if (error instanceof RetryLater)
+    return error.because === 'limited' ? error.seconds + Math.ceil(Math.min(60, error.seconds) * jitter) : undefined;
   const { code, details } = problemOf(error);
   const isTemporary = ['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT'].includes(code) || details?.['status'] === 401;
-  return details?.['host'] === 'github' && isTemporary ? Math.ceil(Math.min(longest, 5 ** receives) * (1 - jitter)) : undefined;
+  return details?.['host'] === 'github' && isTemporary
+    ? Math.ceil(Math.min(longest, 5 ** receives) * (1 - jitter))
+    : undefined;
 }
 
 /** Half of the control queue's receives, so that waiting for GitHub never dead-letters a message that the sweep would send again. */

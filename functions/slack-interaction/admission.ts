@@ -20,22 +20,34 @@ export type Admission =
   | { readonly admitted: true; readonly body: Uint8Array; readonly click: Click }
   | { readonly admitted: false; readonly status: 200 | 400 | 401 | 404 | 413; readonly reason: string };
 
-const refused = (status: Exclude<Admission, { admitted: true }>['status'], reason: string): Admission => ({ admitted: false, status, reason });
+const refused = (status: Exclude<Admission, { admitted: true }>['status'], reason: string): Admission => ({
+  admitted: false,
+  status,
+  reason,
+});
 
 /** Validates a request. The signature is verified before the body is parsed. */
-export async function admit(event: APIGatewayProxyEventV2, { signingSecret, clock }: AdmissionRules): Promise<Admission> {
+export async function admit(
+  event: APIGatewayProxyEventV2,
+  { signingSecret, clock }: AdmissionRules,
+): Promise<Admission> {
   const body = Buffer.from(event.body ?? '', event.isBase64Encoded ? 'base64' : 'utf8');
   if (body.byteLength > MAX_BODY_BYTES) return refused(413, `the body is larger than ${formatSize(MAX_BODY_BYTES)}`);
 
   const secret = await signingSecret();
   if (secret === undefined) return refused(404, 'Slack is not set up for this installation');
   if (!isSignedBySlack(secret, body, event.headers, clock.now()))
-    return refused(401, 'the signature does not match or is older than five minutes: check that Slack and Lockkeeper use the same signing secret');
+    return refused(
+      401,
+      'the signature does not match or is older than five minutes: check that Slack and Lockkeeper use the same signing secret',
+    );
 
   const payload = parsePayload(body);
   if (payload === undefined) return refused(400, 'the body is not a form with a JSON payload in UTF-8');
   const click = parseClick(payload);
-  return click === undefined ? refused(200, 'the interaction is not a click on Approve or Reject') : { admitted: true, body, click };
+  return click === undefined
+    ? refused(200, 'the interaction is not a click on Approve or Reject')
+    : { admitted: true, body, click };
 }
 
 function parsePayload(body: Buffer): unknown {
@@ -63,7 +75,15 @@ function parseClick(payload: unknown): Click | undefined {
   const from = user.team_id ?? team?.id;
   if (verdict === undefined || !value.success || from === undefined) return undefined;
   const { repository, ...question } = value.data;
-  return { team: from, user: user.id, channel: container.channel_id, message: container.message_ts, verdict, repository: { id: repository }, question };
+  return {
+    team: from,
+    user: user.id,
+    channel: container.channel_id,
+    message: container.message_ts,
+    verdict,
+    repository: { id: repository },
+    question,
+  };
 }
 
 function parseJson(text: string): unknown {

@@ -8,7 +8,12 @@ import { handler } from './handler.ts';
 
 const signingSecret = 'a signing secret of the app';
 const botToken = 'xoxb-a-bot-token-of-the-app';
-const value = JSON.stringify({ repository: '1296269', run: '5d41402abc4b2a76b9719d911017c592', q: 1, digest: 'a'.repeat(64) });
+const value = JSON.stringify({
+  repository: '1296269',
+  run: '5d41402abc4b2a76b9719d911017c592',
+  q: 1,
+  digest: 'a'.repeat(64),
+});
 let aws: ScriptedEndpoint;
 
 beforeAll(async () => {
@@ -33,7 +38,8 @@ afterAll(async () => {
 /** The SQS client verifies the message digest in the response. */
 function responseFor(operation: string, input: Record<string, unknown>): object {
   if (operation === 'GetSecretValue') return { SecretString: JSON.stringify({ botToken, signingSecret }) };
-  if (operation === 'SendMessage') return { MessageId: 'm-1', MD5OfMessageBody: createHash('md5').update(String(input['MessageBody'])).digest('hex') };
+  if (operation === 'SendMessage')
+    return { MessageId: 'm-1', MD5OfMessageBody: createHash('md5').update(String(input['MessageBody'])).digest('hex') };
   return {};
 }
 
@@ -41,7 +47,13 @@ const click = (secret = signingSecret) =>
   handler(
     eventOf(
       signed(
-        payloadOf({ user: 'U0000ROBIN', team: 'T0000ACME', channel: 'C0RELEASES', ts: '1.2', action: { action_id: 'lockkeeper-approve', value } }),
+        payloadOf({
+          user: 'U0000ROBIN',
+          team: 'T0000ACME',
+          channel: 'C0RELEASES',
+          ts: '1.2',
+          action: { action_id: 'lockkeeper-approve', value },
+        }),
         secret,
         Date.now(),
       ),
@@ -55,9 +67,18 @@ it('reads its secret once, then makes one put and one send per click', async () 
   expect((await click()).statusCode).toBe(200);
   expect((await click('guessed, and long enough')).statusCode).toBe(401);
 
-  expect(aws.requests.map(({ operation }) => operation)).toEqual(['GetSecretValue', 'PutItem', 'SendMessage', 'PutItem', 'SendMessage']);
+  expect(aws.requests.map(({ operation }) => operation)).toEqual([
+    'GetSecretValue',
+    'PutItem',
+    'SendMessage',
+    'PutItem',
+    'SendMessage',
+  ]);
   const [, put, message] = aws.requests;
-  expect(put?.input).toMatchObject({ TableName: 'state', Item: { pk: { S: expect.stringMatching(/^DELIVERY#slack#[0-9a-f]{32}$/) }, sk: { S: 'DELIVERY' } } });
+  expect(put?.input).toMatchObject({
+    TableName: 'state',
+    Item: { pk: { S: expect.stringMatching(/^DELIVERY#slack#[0-9a-f]{32}$/) }, sk: { S: 'DELIVERY' } },
+  });
   expect(put?.input['ConditionExpression']).toContain('attribute_not_exists');
   expect(message?.input).toMatchObject({ MessageGroupId: '1296269' });
   const lines = written.mock.calls.map(([line]) => String(line));

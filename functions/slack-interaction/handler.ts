@@ -14,7 +14,10 @@ const WRITE_TIMEOUT_MS = 1_000;
 /** A rotated secret takes effect within minutes. A missing secret is cached too, so unsigned requests cannot flood Secrets Manager. */
 const SECRET_TTL_MS = { there: 300_000, absent: 60_000 } as const;
 
-const secrets = new Map<string, { readonly value: ReturnType<typeof slackSecretOf> | undefined; readonly until: number }>();
+const secrets = new Map<
+  string,
+  { readonly value: ReturnType<typeof slackSecretOf> | undefined; readonly until: number }
+>();
 
 /** The signing secret, cached and registered with the invocation's redactor. */
 async function loadSigningSecret(environment: Environment, redactor: Redactor): Promise<string | undefined> {
@@ -22,7 +25,10 @@ async function loadSigningSecret(environment: Environment, redactor: Redactor): 
   let secret = secrets.get(id);
   if (!secret || secret.until <= systemClock.now()) {
     const read = await secretText(secretsManager(environment), id);
-    secret = { value: read.found ? slackSecretOf(id, read.value) : undefined, until: systemClock.now() + SECRET_TTL_MS[read.found ? 'there' : 'absent'] };
+    secret = {
+      value: read.found ? slackSecretOf(id, read.value) : undefined,
+      until: systemClock.now() + SECRET_TTL_MS[read.found ? 'there' : 'absent'],
+    };
     secrets.set(id, secret);
   }
   if (!secret.value) return undefined;
@@ -37,6 +43,9 @@ const createPorts = (environment: Environment, { log, redactor }: Logging): Inte
 });
 
 /** Clicks on Slack's cards, behind an HTTP API (payload format 2.0). */
-export const handler = lambdaHandler((event: APIGatewayProxyEventV2, context) => handleInteraction(createPorts(process.env, context), event), {
-  statusCode: 503,
-});
+export const handler = lambdaHandler(
+  (event: APIGatewayProxyEventV2, context) => handleInteraction(createPorts(process.env, context), event),
+  {
+    statusCode: 503,
+  },
+);

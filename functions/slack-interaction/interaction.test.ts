@@ -46,7 +46,15 @@ function open({ setUp = true, lose = 0, full = false }: { setUp?: boolean; lose?
     },
   };
   const take = async (event: APIGatewayProxyEventV2) => (await handleInteraction(world, event)).statusCode;
-  return { clock, memory, sent, logged, calls, take, click: (payload: object = approve()) => signed(payload, secret, clock.now()) };
+  return {
+    clock,
+    memory,
+    sent,
+    logged,
+    calls,
+    take,
+    click: (payload: object = approve()) => signed(payload, secret, clock.now()),
+  };
 }
 
 const forged = (request: SlackRequest, headers: Record<string, string>): APIGatewayProxyEventV2 =>
@@ -73,19 +81,27 @@ test('the response URL is neither stored nor logged', async () => {
   const request = click();
   expect(decodeURIComponent(request.body)).toContain('responseurlsecret');
   await take(eventOf(request));
-  expect(JSON.stringify([memory.items(), logged])).not.toMatch(/responseurl|hooks\.slack|trigger|verification-token|v0=/);
+  expect(JSON.stringify([memory.items(), logged])).not.toMatch(
+    /responseurl|hooks\.slack|trigger|verification-token|v0=/,
+  );
 });
 
 test('a base64 body is verified after decoding', async () => {
   const { take, click } = open();
   const { headers, body } = click();
-  expect(await take({ ...eventOf({ headers, body: Buffer.from(body).toString('base64') }), isBase64Encoded: true })).toBe(200);
+  expect(
+    await take({ ...eventOf({ headers, body: Buffer.from(body).toString('base64') }), isBase64Encoded: true }),
+  ).toBe(200);
 });
 
 test.each<[string, (request: SlackRequest) => APIGatewayProxyEventV2]>([
   ['a forged signature', (request) => forged(request, { 'x-slack-signature': `v0=${'0'.repeat(64)}` })],
   ['no signature', ({ body }) => eventOf({ headers: {}, body })],
-  ['a signature of another version', (request) => forged(request, { 'x-slack-signature': String(request.headers['x-slack-signature']).replace('v0', 'v1') })],
+  [
+    'a signature of another version',
+    (request) =>
+      forged(request, { 'x-slack-signature': String(request.headers['x-slack-signature']).replace('v0', 'v1') }),
+  ],
   ['a changed body', (request) => eventOf({ ...request, body: request.body.replace('approve', 'reject%20') })],
   ['another time than was signed', (request) => forged(request, { 'x-slack-request-timestamp': '1767225601' })],
   ['a non-numeric timestamp', (request) => forged(request, { 'x-slack-request-timestamp': '1e9' })],
@@ -164,6 +180,7 @@ test('a request is refused if it has no payload, is too large, or Slack is not c
 
 test('an action id that matches an Object.prototype property is ignored', async () => {
   const { take, click, memory, sent } = open();
-  for (const action_id of ['constructor', '__proto__', 'toString', 'lockkeeper-approve ']) expect(await take(eventOf(click(approve({ action_id }))))).toBe(200);
+  for (const action_id of ['constructor', '__proto__', 'toString', 'lockkeeper-approve '])
+    expect(await take(eventOf(click(approve({ action_id }))))).toBe(200);
   expect({ items: memory.items(), sent }).toEqual({ items: [], sent: [] });
 });

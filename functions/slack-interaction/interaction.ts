@@ -19,7 +19,10 @@ export async function handleInteraction(ports: InteractionPorts, event: APIGatew
   try {
     const verdict = await admit(event, ports);
     if (!verdict.admitted) {
-      ports.log[verdict.status === 200 ? 'info' : 'warn'](`slack interaction returned ${verdict.status}: ${verdict.reason}`, { status: verdict.status });
+      ports.log[verdict.status === 200 ? 'info' : 'warn'](
+        `slack interaction returned ${verdict.status}: ${verdict.reason}`,
+        { status: verdict.status },
+      );
       return { statusCode: verdict.status };
     }
     const delivery = await recordAndQueue(ports, verdict.body, verdict.click);

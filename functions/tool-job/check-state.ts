@@ -13,18 +13,37 @@ export type SeeState = (facts: StateFacts | undefined) => void;
  * starts another job.
  * @throws ToolFailed `state-unexpected`, `state-moved`, `plan-failed`
  */
-export async function checkState({ expects, do: command, root, approved }: ToolWork, driver: ToolDriver, see: SeeState): Promise<void> {
+export async function checkState(
+  { expects, do: command, root, approved }: ToolWork,
+  driver: ToolDriver,
+  see: SeeState,
+): Promise<void> {
   if (expects === undefined) return;
   try {
     const found = await driver.readState();
     see(found);
     if (command === 'plan' || (found && stateId(found) === expects)) return;
-    if (command === 'apply' && found?.serial !== undefined && !isEmptyState(found) && found.lineage !== approved?.state?.lineage)
-      throw new ToolFailed({ cause: 'state-moved', message: 'The state was replaced after the plan was created. Nothing was applied.' });
-    if (found) throw new ToolFailed({ cause: 'state-unexpected', message: `The state of ${root.path} keeps changing. Nothing was applied.` });
+    if (
+      command === 'apply' &&
+      found?.serial !== undefined &&
+      !isEmptyState(found) &&
+      found.lineage !== approved?.state?.lineage
+    )
+      throw new ToolFailed({
+        cause: 'state-moved',
+        message: 'The state was replaced after the plan was created. Nothing was applied.',
+      });
+    if (found)
+      throw new ToolFailed({
+        cause: 'state-unexpected',
+        message: `The state of ${root.path} keeps changing. Nothing was applied.`,
+      });
     // The tool's own error says why, such as a missing stack.
     await driver.plan('');
-    throw new ToolFailed({ cause: 'plan-failed', message: `The state of ${root.path} cannot be read. Nothing was applied.` });
+    throw new ToolFailed({
+      cause: 'plan-failed',
+      message: `The state of ${root.path} cannot be read. Nothing was applied.`,
+    });
   } catch (error) {
     await driver.discard?.();
     throw error;
@@ -33,6 +52,14 @@ export async function checkState({ expects, do: command, root, approved }: ToolW
 
 /** @throws ToolFailed `deletes-existing` */
 export function rejectExistingDeletions(work: ToolWork, plan: StackPlan): void {
-  if (work.deletable === undefined || unownedDeletions(work.deletable, plan.changes, createToolLog(work).mask).length === 0) return;
-  throw new ToolFailed({ cause: 'deletes-existing', message: 'The plan deletes resources that were in the state before.', planned: plan });
+  if (
+    work.deletable === undefined ||
+    unownedDeletions(work.deletable, plan.changes, createToolLog(work).mask).length === 0
+  )
+    return;
+  throw new ToolFailed({
+    cause: 'deletes-existing',
+    message: 'The plan deletes resources that were in the state before.',
+    planned: plan,
+  });
 }

@@ -1,5 +1,12 @@
 import type { StateFacts } from '../../shared/model/iac/state-facts.ts';
-import type { StackChange, StackOutput, StackPlan, StateVersion, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
+import type {
+  StackChange,
+  StackOutput,
+  StackPlan,
+  StateVersion,
+  ToolWarning,
+  ToolWork,
+} from '../../shared/model/iac/tool-work.ts';
 import type { DownloadCache } from './cache/download-cache.ts';
 import type { RunTool } from './run-tool.ts';
 import type { ToolLog } from './tool-log.ts';

@@ -23,7 +23,11 @@ export interface JobFixture {
   /** Puts a saved plan into the bucket. */
   saved(plan: StackPlan): Promise<EncryptedObjectRef>;
   /** Runs one job to its outcome. `meanwhile` is called once the job has its input. */
-  job(work: ToolWork, meanwhile?: (ends: { cancel(): Promise<void> }) => void | Promise<void>, pathOptions?: PathOptions): Promise<ToolOutcome>;
+  job(
+    work: ToolWork,
+    meanwhile?: (ends: { cancel(): Promise<void> }) => void | Promise<void>,
+    pathOptions?: PathOptions,
+  ): Promise<ToolOutcome>;
   /** Job folders that were not removed. */
   leftBehind(): string[];
 }
@@ -57,7 +61,11 @@ export function openJobFixture({ times = {} }: JobFixtureOptions = {}): JobFixtu
   return {
     folder,
     objects,
-    source: (files) => put(`sources/${++count}`, packedFiles(Object.entries(files).map(([path, text]) => ({ path, body: Buffer.from(text) })))),
+    source: (files) =>
+      put(
+        `sources/${++count}`,
+        packedFiles(Object.entries(files).map(([path, text]) => ({ path, body: Buffer.from(text) }))),
+      ),
     saved(plan) {
       if (plan.saved === undefined) throw new Error('nothing was saved');
       return put(`plans/${plan.saved.sha256}`, Buffer.from(plan.saved.bytes, 'base64'));

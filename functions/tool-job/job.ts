@@ -4,7 +4,15 @@ import type { SourceTree } from '../../shared/iac/checkout/tree.ts';
 import { decryptObject, sha256Of } from '../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses } from '../../shared/iac/values/compare-changes.ts';
 import type { StateFacts } from '../../shared/model/iac/state-facts.ts';
-import type { EncryptedObjectRef, StackPlan, Tool, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
+import type {
+  EncryptedObjectRef,
+  StackPlan,
+  Tool,
+  ToolFailure,
+  ToolOutcome,
+  ToolWarning,
+  ToolWork,
+} from '../../shared/model/iac/tool-work.ts';
 import { openDownloadCache } from './cache/download-cache.ts';
 import type { CacheStore } from './cache/store.ts';
 import { checkState, rejectExistingDeletions, type SeeState } from './check-state.ts';
@@ -57,7 +65,10 @@ export async function executeWork(work: ToolWork, runtime: JobRuntime): Promise<
   const log = createToolLog(work);
   const warnings: ToolWarning[] = [];
   let seen: StateFacts | undefined;
-  const noted = (): Pick<ToolOutcome, 'warnings' | 'seen'> => ({ ...(warnings.length === 0 ? {} : { warnings }), ...(seen && { seen }) });
+  const noted = (): Pick<ToolOutcome, 'warnings' | 'seen'> => ({
+    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(seen && { seen }),
+  });
   const see: SeeState = (facts) => {
     seen = facts;
   };
@@ -68,8 +79,12 @@ export async function executeWork(work: ToolWork, runtime: JobRuntime): Promise<
     const failed =
       error instanceof ToolFailed
         ? error
-        : new ToolFailed({ cause: causeOf(work), message: 'The tool job failed unexpectedly. See the tool output for details.' });
-    if (!(error instanceof ToolFailed)) log.append(error instanceof Error ? (error.stack ?? error.message) : 'A value that is not an Error was thrown.');
+        : new ToolFailed({
+            cause: causeOf(work),
+            message: 'The tool job failed unexpectedly. See the tool output for details.',
+          });
+    if (!(error instanceof ToolFailed))
+      log.append(error instanceof Error ? (error.stack ?? error.message) : 'A value that is not an Error was thrown.');
     const diagnostics = failed.failure.diagnostics.map((one) => publicDiagnostic(one, work.root.path, log));
     return { format: 1, words: log.text(), ...noted(), ...withoutSecrets(work, failed.failure), diagnostics };
   } finally {
@@ -83,27 +98,68 @@ function withoutSecrets(work: ToolWork, { done, notDone, ...failure }: ToolFailu
   return { ...failure, ...(done ? { done: done.map(mask) } : {}), ...(notDone ? { notDone: notDone.map(mask) } : {}) };
 }
 
-const causeOf = (work: ToolWork): 'plan-failed' | 'apply-failed' => (work.do === 'plan' ? 'plan-failed' : 'apply-failed');
+const causeOf = (work: ToolWork): 'plan-failed' | 'apply-failed' =>
+  work.do === 'plan' ? 'plan-failed' : 'apply-failed';
 
-type WorkResult = { readonly did: 'planned'; readonly plan: StackPlan } | ({ readonly did: 'applied'; readonly plan?: StackPlan } & ApplyResult);
+type WorkResult =
+  | { readonly did: 'planned'; readonly plan: StackPlan }
+  | ({ readonly did: 'applied'; readonly plan?: StackPlan } & ApplyResult);
 
-async function prepareAndRun(work: ToolWork, runtime: JobRuntime, log: ToolLog, warn: DriverContext['warn'], see: SeeState): Promise<WorkResult> {
+async function prepareAndRun(
+  work: ToolWork,
+  runtime: JobRuntime,
+  log: ToolLog,
+  warn: DriverContext['warn'],
+  see: SeeState,
+): Promise<WorkResult> {
   const { folder, began, ending, graceMs, sleep, fetchesTool, cacheStore, runs = createProcessRunner } = runtime;
-  const [source, home, tmp, own] = ['source', 'home', 'tmp', 'own'].map((name) => join(folder.path, name)) as [string, string, string, string];
+  const [source, home, tmp, own] = ['source', 'home', 'tmp', 'own'].map((name) => join(folder.path, name)) as [
+    string,
+    string,
+    string,
+    string,
+  ];
   for (const directory of [home, tmp, own]) mkdirSync(directory, { mode: 0o700 });
   // Verify the saved plan first, so that nothing runs if it was altered.
   const approved = work.do === 'apply' ? await loadApprovedPlan(work, runtime, own) : undefined;
-  const tree = checkOut(await loadVerifiedObject(work.source, runtime, 'source-unusable', "the commit's files"), source, work);
+  const tree = checkOut(
+    await loadVerifiedObject(work.source, runtime, 'source-unusable', "the commit's files"),
+    source,
+    work,
+  );
   const root = pathInSource(source, source, work.root.path, 'folder');
   const path = await resolveToolPath(work, runtime, tree, approved);
   const environment = { ...work.environment, PATH: path, HOME: home, TMPDIR: tmp };
   const run = runs({ cwd: root, environment, ending, graceMs, guard: folder.guard });
-  const cache = cacheStore && work.cacheKey ? openDownloadCache({ store: cacheStore, key: work.cacheKey, staging: own, log, signal: ending }) : undefined;
-  const job: DriverContext = { work, source, root, folder: own, machine: fetchesTool ? 'temporary' : 'persistent', began, log, warn, run, sleep, cache };
-  return runDriver(job, tree, home, approved, see).catch((error: unknown) => Promise.reject(withGapNamed(error, tree, log.text())));
+  const cache =
+    cacheStore && work.cacheKey
+      ? openDownloadCache({ store: cacheStore, key: work.cacheKey, staging: own, log, signal: ending })
+      : undefined;
+  const job: DriverContext = {
+    work,
+    source,
+    root,
+    folder: own,
+    machine: fetchesTool ? 'temporary' : 'persistent',
+    began,
+    log,
+    warn,
+    run,
+    sleep,
+    cache,
+  };
+  return runDriver(job, tree, home, approved, see).catch((error: unknown) =>
+    Promise.reject(withGapNamed(error, tree, log.text())),
+  );
 }
 
-async function runDriver(job: DriverContext, tree: SourceTree, home: string, approved: PlanToApply | undefined, see: SeeState): Promise<WorkResult> {
+async function runDriver(
+  job: DriverContext,
+  tree: SourceTree,
+  home: string,
+  approved: PlanToApply | undefined,
+  see: SeeState,
+): Promise<WorkResult> {
   const { work, root, log, warn } = job;
   const driver = createDriver(job);
   const version = await driver.version();
@@ -124,7 +180,12 @@ async function runDriver(job: DriverContext, tree: SourceTree, home: string, app
 }
 
 /** The job's `PATH`. A commit chooses only the version of a tool, never where it comes from. */
-async function resolveToolPath(work: ToolWork, { folder, path, ending, fetchesTool }: JobRuntime, tree: SourceTree, approved?: PlanToApply): Promise<string> {
+async function resolveToolPath(
+  work: ToolWork,
+  { folder, path, ending, fetchesTool }: JobRuntime,
+  tree: SourceTree,
+  approved?: PlanToApply,
+): Promise<string> {
   if (!fetchesTool) return path;
   const installed = new Set<string>();
   for (const [tool, version] of versionsToInstall(tree, work, approved?.file))
@@ -153,8 +214,14 @@ function rejectSecretAddresses(work: ToolWork, { changes }: StackPlan): void {
   const { mask } = createToolLog(work);
   const leaking = changes.map(({ address }) => address).filter((address) => mask(address) !== address);
   if (leaking.length === 0) return;
-  const diagnostics = leaking.map((address) => ({ severity: 'error', kind: 'secret-in-address', address: mask(address) }) as const);
-  throw new ToolFailed({ cause: 'plan-failed', message: 'A resource address would contain a secret value. Nothing was applied.', diagnostics });
+  const diagnostics = leaking.map(
+    (address) => ({ severity: 'error', kind: 'secret-in-address', address: mask(address) }) as const,
+  );
+  throw new ToolFailed({
+    cause: 'plan-failed',
+    message: 'A resource address would contain a secret value. Nothing was applied.',
+    diagnostics,
+  });
 }
 
 async function applyFreshPlan(driver: ToolDriver, plan: StackPlan): Promise<ApplyResult> {
@@ -169,7 +236,8 @@ async function applyFreshPlan(driver: ToolDriver, plan: StackPlan): Promise<Appl
 /** Verifies the saved plan against its approved hash and writes those exact bytes to a file for the tool. */
 async function loadApprovedPlan(work: ToolWork, runtime: JobRuntime, folder: string): Promise<PlanToApply> {
   const { approved } = work;
-  if (approved?.plan === undefined) throw new ToolFailed({ cause: 'plan-altered', message: 'There is no saved plan to apply.' });
+  if (approved?.plan === undefined)
+    throw new ToolFailed({ cause: 'plan-altered', message: 'There is no saved plan to apply.' });
   const { plan, state, changes } = approved;
   const bytes = await loadVerifiedObject(plan, runtime, 'plan-altered', 'the saved plan');
   const file = join(folder, 'approved.plan');
@@ -192,7 +260,10 @@ async function loadVerifiedObject(
     throw new ToolFailed({ cause, message: `The stored object for ${what} was altered and cannot be decrypted.` });
   }
   if (sha256Of(bytes) !== reference.sha256)
-    throw new ToolFailed({ cause, message: `The stored object for ${what} was altered and does not match its checksum.` });
+    throw new ToolFailed({
+      cause,
+      message: `The stored object for ${what} was altered and does not match its checksum.`,
+    });
   return bytes;
 }
 
@@ -204,7 +275,11 @@ async function readObject(name: string, { object, sleep }: JobRuntime, what: str
     try {
       return await object(name);
     } catch {
-      if (attempt === maxAttempts) throw new ToolFailed({ cause: 'init-failed', message: `Cannot read ${what} from the bucket. Nothing was run.` });
+      if (attempt === maxAttempts)
+        throw new ToolFailed({
+          cause: 'init-failed',
+          message: `Cannot read ${what} from the bucket. Nothing was run.`,
+        });
       await sleep(1000 * attempt);
     }
   }

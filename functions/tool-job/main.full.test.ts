@@ -29,7 +29,12 @@ afterAll(() => bucket.stop());
 
 const objectsOf = () => {
   const environment = { ...credentials, AWS_ENDPOINT_URL_S3: bucket.url };
-  return s3Objects({ bucket: bucket.name, writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock });
+  return s3Objects({
+    bucket: bucket.name,
+    writes: s3Writes(environment),
+    reads: s3Reads(environment),
+    clock: systemClock,
+  });
 };
 
 interface Job {
@@ -41,15 +46,28 @@ interface Job {
 
 /** Starts the program as a runner would, with only a token as input. */
 function start(box: Mailbox, folder: string, bin: string, node: readonly string[] = []): Job {
-  const own = { BUCKET_NAME: bucket.name, LOCKKEEPER_TOOL_PURPOSE: box.purpose, LOCKKEEPER_TOOL_TOKEN: box.token, CODEBUILD_BUILD_ID: `build:${box.token}` };
-  const env = { PATH: `${bin}:/usr/bin:/bin`, TMPDIR: folder, EMBEDDED_STACK: 'yes', AWS_ENDPOINT_URL_S3: bucket.url, ...credentials, ...own };
+  const own = {
+    BUCKET_NAME: bucket.name,
+    LOCKKEEPER_TOOL_PURPOSE: box.purpose,
+    LOCKKEEPER_TOOL_TOKEN: box.token,
+    CODEBUILD_BUILD_ID: `build:${box.token}`,
+  };
+  const env = {
+    PATH: `${bin}:/usr/bin:/bin`,
+    TMPDIR: folder,
+    EMBEDDED_STACK: 'yes',
+    AWS_ENDPOINT_URL_S3: bucket.url,
+    ...credentials,
+    ...own,
+  };
   const cache = { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] };
   const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', ...node, main], {
     env: { ...env, ...cache },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk.toString('utf8')));
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (chunk: Buffer) => (output += chunk.toString('utf8')));
   const ended = new Promise<number | null>((resolve) => child.on('close', (code) => resolve(code)));
   onTestFinished(async () => {
     child.kill('SIGKILL');
@@ -70,7 +88,11 @@ async function started(play: Play, more: Partial<ToolWork> = {}, node: readonly 
     for (const { pid } of tool.calls()) if (isAlive(pid)) process.kill(pid, 'SIGKILL');
   });
   const objects = objectsOf();
-  const { body, opens } = encryptObject(`sources/${++count}`, packedFiles([{ path: 'stack/main.tf', body: Buffer.from('# CANARY-source') }]), randomBytes);
+  const { body, opens } = encryptObject(
+    `sources/${++count}`,
+    packedFiles([{ path: 'stack/main.tf', body: Buffer.from('# CANARY-source') }]),
+    randomBytes,
+  );
   await objects.put(opens.object, body, { ifAbsent: true });
   const work = workOn(opens, more);
   const box: Mailbox = { purpose: work.do === 'plan' ? 'plan' : 'apply', token: `token-${count}` };
@@ -119,12 +141,20 @@ describe('the tool job process', () => {
   });
 
   it('interrupts the tool and reports progress when the runner stops it', async () => {
-    const { jobs, tool, work, box, end, job, hello } = await started({ ...mixed, apply: { hangs: true } }, { do: 'plan-and-apply' });
+    const { jobs, tool, work, box, end, job, hello } = await started(
+      { ...mixed, apply: { hangs: true } },
+      { do: 'plan-and-apply' },
+    );
     await sendInput(end, box, hello, work);
     await until(() => tool.calls().some(({ call }) => call === 'apply'));
     job.process.kill('SIGTERM');
     expect(await job.ended).toBe(0);
-    expect(await readResult(end, box)).toMatchObject({ did: 'failed', cause: 'stopped', done: [], planned: { version: '1.11.4' } });
+    expect(await readResult(end, box)).toMatchObject({
+      did: 'failed',
+      cause: 'stopped',
+      done: [],
+      planned: { version: '1.11.4' },
+    });
     expect(readdirSync(jobs)).toEqual([]);
   });
 
@@ -142,7 +172,11 @@ describe('the tool job process', () => {
   });
 
   it('handles 50 MB of output in a 64 MB heap by keeping only the start and end', async () => {
-    const { work, box, end, job, hello } = await started({ ...mixed, plan: { floods: 50, plan: 'the saved plan' } }, {}, ['--max-old-space-size=64']);
+    const { work, box, end, job, hello } = await started(
+      { ...mixed, plan: { floods: 50, plan: 'the saved plan' } },
+      {},
+      ['--max-old-space-size=64'],
+    );
     await sendInput(end, box, hello, work);
     expect(await job.ended).toBe(0);
     expect(await readResult(end, box)).toMatchObject({ did: 'planned' });

@@ -4,7 +4,9 @@ import { type Mask, maskValue } from '../../shared/iac/diff/attributes.ts';
 
 /** Drift readers know only what the tool marks as sensitive. An attribute that holds one of the job's secrets on either side loses both values. */
 export const maskDrift = <T extends DriftFields>(records: readonly T[], mask: Mask): T[] =>
-  records.map((record) => (record.attributes ? { ...record, attributes: record.attributes.map((one) => maskAttribute(one, mask)) } : record));
+  records.map((record) =>
+    record.attributes ? { ...record, attributes: record.attributes.map((one) => maskAttribute(one, mask)) } : record,
+  );
 
 function maskAttribute(attribute: Attribute, mask: Mask): Attribute {
   const { before = null, after = null, ...rest } = attribute;

@@ -13,21 +13,34 @@ import { createToolLog } from './tool-log.ts';
 
 const log = createToolLog({ mask: ['CANARY-known'], variables: {}, secretVariables: [] });
 const exited = (stderr: string): ProcessOutput => ({ end: 'exited', exit: 1, stdout: Buffer.of(), stderr });
-const sentences = ({ failure }: ToolFailed): string => diagnosticSentences(failure.diagnostics.map((one) => publicDiagnostic(one, 'infra/net', log))).join(' ');
+const sentences = ({ failure }: ToolFailed): string =>
+  diagnosticSentences(failure.diagnostics.map((one) => publicDiagnostic(one, 'infra/net', log))).join(' ');
 
 test.each([
   ['Unsupported argument', '../modules/q.tf', 'Configuration error (Unsupported argument) at infra/modules/q.tf:3'],
   ['Invalid password CANARY-unknown', 'main.tf', 'Configuration error at infra/net/main.tf:3'],
   ['creating bucket: AccessDenied CANARY-unknown', 'main.tf', 'Permission error at infra/net/main.tf:3'],
-  ['Invalid expression', '/tmp/lockkeeper-tool/source/env/prod.tfvars', 'Configuration error (Invalid expression) at env/prod.tfvars:3'],
+  [
+    'Invalid expression',
+    '/tmp/lockkeeper-tool/source/env/prod.tfvars',
+    'Configuration error (Invalid expression) at env/prod.tfvars:3',
+  ],
   ['Invalid expression', '<value for var.size>', 'Configuration error (Invalid expression)'],
 ])('Terraform’s "%s" in %s is reported without a value', async (summary, filename, expected) => {
-  const diagnostic = { severity: 'error', summary, detail: 'CANARY-unknown', address: 'a.b["CANARY-known"]', range: { filename, start: { line: 3 } } };
+  const diagnostic = {
+    severity: 'error',
+    summary,
+    detail: 'CANARY-unknown',
+    address: 'a.b["CANARY-known"]',
+    range: { filename, start: { line: 3 } },
+  };
   const { end, diagnostics } = await collectEvents(async (take) => {
     take(JSON.stringify({ type: 'diagnostic', diagnostic }));
     return exited('');
   }, log);
-  expect(sentences(callFailed(end, 'plan-failed', 'terraform plan', diagnostics))).toBe(`${expected} in a.b["[REDACTED]"].`);
+  expect(sentences(callFailed(end, 'plan-failed', 'terraform plan', diagnostics))).toBe(
+    `${expected} in a.b["[REDACTED]"].`,
+  );
   expect(log.text()).toContain(`on ${filename} line 3`);
 });
 
@@ -46,8 +59,14 @@ test.each([
 
 test.each([
   ["index.ts(4,39): error TS2322: Type 'CANARY' is wrong", 'Compile error at infra/net/index.ts:4.'],
-  ['unhandled exception:\n at f (ROOT/node_modules/x.js:1:1)\n at g (ROOT/index.ts:9:2)', 'Program error at infra/net/index.ts:9.'],
-  ['Traceback (most recent call last):\n File "ROOT/__main__.py", line 2\n File "ROOT/db.py", line 8', 'Program error at infra/net/db.py:8.'],
+  [
+    'unhandled exception:\n at f (ROOT/node_modules/x.js:1:1)\n at g (ROOT/index.ts:9:2)',
+    'Program error at infra/net/index.ts:9.',
+  ],
+  [
+    'Traceback (most recent call last):\n File "ROOT/__main__.py", line 2\n File "ROOT/db.py", line 8',
+    'Program error at infra/net/db.py:8.',
+  ],
   ['Error: unknown property\n\n  on Pulumi.yaml line 12:', 'Configuration error at infra/net/Pulumi.yaml:12.'],
   ['error: installing dependencies: npm error 404 CANARY.js:1', 'Dependency error.'],
   ['CANARY', ''],
@@ -61,7 +80,11 @@ test.each([
   const [place, message] = [{ root, source: root, log } as DriverContext, text.replaceAll('ROOT', root)];
   const failing = { what: 'pulumi preview', cause: 'plan-failed' } as const;
   expect(sentences(pulumiFailed(place, exited(message), failing))).toBe(expected);
-  expect(sentences(pulumiFailed(place, exited(''), { ...failing, messages: [{ severity: 'error', urn: undefined, message }] }))).toBe(expected);
+  expect(
+    sentences(
+      pulumiFailed(place, exited(''), { ...failing, messages: [{ severity: 'error', urn: undefined, message }] }),
+    ),
+  ).toBe(expected);
 });
 
 test('the http backend’s report of our own lock record is not taken for the holder', () => {

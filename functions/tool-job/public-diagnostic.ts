@@ -7,7 +7,11 @@ import type { ToolLog } from './tool-log.ts';
  *
  * @param root the root's folder in the repository.
  */
-export function publicDiagnostic({ file, line, address, ...rest }: Diagnostic, root: string, { mask }: Pick<ToolLog, 'mask'>): Diagnostic {
+export function publicDiagnostic(
+  { file, line, address, ...rest }: Diagnostic,
+  root: string,
+  { mask }: Pick<ToolLog, 'mask'>,
+): Diagnostic {
   const path = file === undefined ? undefined : inRepository(file, root);
   return {
     ...rest,

@@ -52,12 +52,19 @@ export async function runJob({
   times,
 }: RunJobOptions): Promise<'answered' | 'nothing'> {
   const { waitMs, lookMs, graceMs } = { ...defaultTimings, ...times };
-  const mailbox = await openJobMailbox({ objects, job: place.job, random }, { purpose: place.purpose, token: place.token });
+  const mailbox = await openJobMailbox(
+    { objects, job: place.job, random },
+    { purpose: place.purpose, token: place.token },
+  );
   if (mailbox === undefined) return 'nothing';
   const work = await waitForWork(mailbox, clock, waitMs, lookMs);
   if (work === 'closed') return 'nothing';
   assertPurpose(work, place);
-  const cancellation = watchCancellation({ timeoutMs: work.timeoutMs, isCancelled: mailbox.isCancelled, everyMs: lookMs });
+  const cancellation = watchCancellation({
+    timeoutMs: work.timeoutMs,
+    isCancelled: mailbox.isCancelled,
+    everyMs: lookMs,
+  });
   try {
     const outcome = await executeWork(work, {
       folder: createPrivateFolder(tmp, times?.guardGraceMs),
@@ -77,7 +84,12 @@ export async function runJob({
   }
 }
 
-async function waitForWork(mailbox: JobMailbox, clock: Clock, waitMs: number, lookMs: number): Promise<ToolWork | 'closed'> {
+async function waitForWork(
+  mailbox: JobMailbox,
+  clock: Clock,
+  waitMs: number,
+  lookMs: number,
+): Promise<ToolWork | 'closed'> {
   const began = clock.now();
   while (clock.now() < began + waitMs) {
     const found = await mailbox.input().catch(() => undefined);
@@ -94,7 +106,11 @@ function assertPurpose(work: ToolWork, { purpose }: JobEnvironment): void {
 }
 
 /** Retries, because the outcome is the only record of what an apply changed. */
-async function sendOutcome(mailbox: JobMailbox, outcome: Parameters<JobMailbox['sendOutcome']>[0], clock: Clock): Promise<void> {
+async function sendOutcome(
+  mailbox: JobMailbox,
+  outcome: Parameters<JobMailbox['sendOutcome']>[0],
+  clock: Clock,
+): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await mailbox.sendOutcome(outcome);

@@ -61,14 +61,31 @@ const [readBackBudgetMs, readBackGraceMs] = [25_000, 5_000];
  * operations, a second makes it abandon them, and SIGKILL follows after the grace period. If this process crashes, the watchdog stops the
  * group.
  */
-export function createProcessRunner({ cwd, environment, ending, graceMs, guard, readBackMs = 60_000 }: RunToolOptions): RunTool {
+export function createProcessRunner({
+  cwd,
+  environment,
+  ending,
+  graceMs,
+  guard,
+  readBackMs = 60_000,
+}: RunToolOptions): RunTool {
   const overdue = new AbortController();
-  ending.addEventListener('abort', () => setTimeout(() => overdue.abort('timed-out'), graceMs + readBackBudgetMs).unref(), { once: true });
+  ending.addEventListener(
+    'abort',
+    () => setTimeout(() => overdue.abort('timed-out'), graceMs + readBackBudgetMs).unref(),
+    { once: true },
+  );
   return ({ program, args, environment: own = {}, input, lines, readsBack }) =>
     new Promise((resolve) => {
       const [signal, grace] = readsBack ? [overdue.signal, Math.min(graceMs, readBackGraceMs)] : [ending, graceMs];
       if (signal.aborted) return resolve({ end: signal.reason });
-      const child = spawn(program, args, { cwd, env: { ...environment, ...own }, shell: false, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
+      const child = spawn(program, args, {
+        cwd,
+        env: { ...environment, ...own },
+        shell: false,
+        detached: true,
+        stdio: ['pipe', 'pipe', 'pipe'],
+      });
       child.stdin.on('error', () => undefined);
       child.stdin.end(input);
       guard.watch(child.pid);
@@ -102,12 +119,18 @@ export function createProcessRunner({ cwd, environment, ending, graceMs, guard, 
         if (stderr.length < maxStderr) stderr += chunk.toString('utf8');
       });
       // A wrapper can die of the interrupt without passing it on to the tool.
-      child.on('exit', (_exit, by) => (early !== undefined && by === 'SIGINT' ? signalGroup(child, 'SIGINT') : killGroup(child)));
+      child.on('exit', (_exit, by) =>
+        early !== undefined && by === 'SIGINT' ? signalGroup(child, 'SIGINT') : killGroup(child),
+      );
       child.on('error', () => finish({ end: 'missing' }));
       child.on('close', (exit) => {
         if (early !== undefined) signalGroup(child, 'SIGKILL');
         splitter?.end();
-        finish(early === undefined ? { end: 'exited', exit, stdout: Buffer.concat(chunks), stderr: stderr.slice(0, maxStderr) } : { end: early });
+        finish(
+          early === undefined
+            ? { end: 'exited', exit, stdout: Buffer.concat(chunks), stderr: stderr.slice(0, maxStderr) }
+            : { end: early },
+        );
       });
 
       function finish(end: ToolExit): void {

@@ -39,7 +39,10 @@ async function killJob(script: string, graceMs: number): Promise<string> {
 }
 
 test('the tool of a killed job is interrupted, can still print, and keeps a state that it could not save', async () => {
-  const folder = await killJob(tool('head -c 500000 /dev/zero && echo stopping >&2 && echo state >errored.tfstate; exit 1'), 300_000);
+  const folder = await killJob(
+    tool('head -c 500000 /dev/zero && echo stopping >&2 && echo state >errored.tfstate; exit 1'),
+    300_000,
+  );
   const left = readdirSync(folder);
   expect(left).toEqual([expect.stringMatching(/^job-unsaved-/)]);
   expect(readFileSync(join(folder, ...left, 'errored.tfstate'), 'utf8')).toBe('state\n');
@@ -53,13 +56,22 @@ test('a tool is interrupted when its wrapper dies without passing the signal on'
   const [cwd, ending] = [scratch(), new AbortController()];
   const wrapper = `child_process.spawn('sh', ['-c', ${JSON.stringify(tool('touch saved; exit 1'))}], { stdio: 'inherit' })`;
   const run = createProcessRunner({ cwd, environment, ending: ending.signal, graceMs: 300_000, guard });
-  expect(await run({ program: process.execPath, args: ['-e', wrapper], lines: () => ending.abort('stopped') })).toEqual({ end: 'stopped' });
+  expect(await run({ program: process.execPath, args: ['-e', wrapper], lines: () => ending.abort('stopped') })).toEqual(
+    { end: 'stopped' },
+  );
   expect(readdirSync(cwd)).toEqual(['saved']);
 });
 
 test('a drift read that reaches a limit is interrupted before it is killed', async () => {
   const folder = scratch();
-  const command = { program: 'sh', args: ['-c', tool('touch saved; exit 0')], folder, environment, timeoutMs: 300_000, mostBytes: 1 };
+  const command = {
+    program: 'sh',
+    args: ['-c', tool('touch saved; exit 0')],
+    folder,
+    environment,
+    timeoutMs: 300_000,
+    mostBytes: 1,
+  };
   expect(await runCommand({ ...command, signal: new AbortController().signal })).toEqual({ end: 'too-large' });
   expect(existsSync(join(folder, 'saved'))).toBe(true);
 });
@@ -69,11 +81,22 @@ test('a cancelled job whose backend hangs hands over its unsaved state before th
   onTestFinished(() => void vi.useRealTimers());
   const [root, ending] = [scratch(), new AbortController()];
   writeFileSync(join(root, 'errored.tfstate'), 'CANARY-state');
-  const run = createProcessRunner({ cwd: root, environment, ending: ending.signal, graceMs: 45_000, readBackMs: 600_000, guard });
+  const run = createProcessRunner({
+    cwd: root,
+    environment,
+    ending: ending.signal,
+    graceMs: 45_000,
+    readBackMs: 600_000,
+    guard,
+  });
   ending.abort('stopped');
-  const call = () => run({ program: 'sh', args: ['-c', tool('')], readsBack: true, lines: () => vi.advanceTimersByTime(90_000) });
+  const call = () =>
+    run({ program: 'sh', args: ['-c', tool('')], readsBack: true, lines: () => vi.advanceTimersByTime(90_000) });
   const log = createToolLog({ mask: [], variables: {}, secretVariables: [] });
-  const { unsavedState = '' } = await pushErroredState({ root, log, sleep: async (_ms: number) => {} } as DriverContext, { call });
+  const { unsavedState = '' } = await pushErroredState(
+    { root, log, sleep: async (_ms: number) => {} } as DriverContext,
+    { call },
+  );
   expect(gunzipSync(Buffer.from(unsavedState, 'base64')).toString()).toBe('CANARY-state');
   expect(await run({ program: 'true', args: [], readsBack: true })).toEqual({ end: 'timed-out' });
 });

@@ -16,7 +16,11 @@ beforeEach(() => {
   onTestFinished(() => rmSync(outside, { recursive: true, force: true }));
 });
 
-const file = (path: string, text = 'text', more: Partial<TarFile> = {}): TarFile => ({ path, body: Buffer.from(text), ...more });
+const file = (path: string, text = 'text', more: Partial<TarFile> = {}): TarFile => ({
+  path,
+  body: Buffer.from(text),
+  ...more,
+});
 const link = (path: string, to: string): TarFile => ({ path, body: Buffer.alloc(0), link: to });
 
 function refused(unpack: () => unknown): string {
@@ -48,16 +52,33 @@ function forged(packed: Uint8Array, change: (header: Buffer) => void): Buffer {
 
 describe('unpackSource', () => {
   it('strips the top folder and sets checkout modes', () => {
-    unpackSource(packedFiles([file('a.tf', 'one'), file('modules/net/main.tf', 'two'), file('run.sh', '#!', { executable: true })]), folder);
+    unpackSource(
+      packedFiles([
+        file('a.tf', 'one'),
+        file('modules/net/main.tf', 'two'),
+        file('run.sh', '#!', { executable: true }),
+      ]),
+      folder,
+    );
     expect(readFileSync(join(folder, 'a.tf'), 'utf8')).toBe('one');
     expect(readFileSync(join(folder, 'modules/net/main.tf'), 'utf8')).toBe('two');
     expect(statSync(folder).mode & 0o777).toBe(0o755);
-    expect([statSync(join(folder, 'a.tf')), statSync(join(folder, 'run.sh'))].map(({ mode }) => mode & 0o777)).toEqual([0o644, 0o755]);
+    expect([statSync(join(folder, 'a.tf')), statSync(join(folder, 'run.sh'))].map(({ mode }) => mode & 0o777)).toEqual([
+      0o644, 0o755,
+    ]);
   });
 
   it('supports long names and internal links', () => {
     const deep = `${'folder/'.repeat(40)}main.tf`;
-    unpackSource(packedFiles([file(deep, 'deep'), link('short', deep), link('dir', 'folder/folder'), link(`${'l'.repeat(120)}`, deep)]), folder);
+    unpackSource(
+      packedFiles([
+        file(deep, 'deep'),
+        link('short', deep),
+        link('dir', 'folder/folder'),
+        link(`${'l'.repeat(120)}`, deep),
+      ]),
+      folder,
+    );
     expect(readFileSync(join(folder, 'short'), 'utf8')).toBe('deep');
     expect(readlinkSync(join(folder, 'dir'))).toBe('folder/folder');
     expect(readFileSync(join(folder, 'l'.repeat(120)), 'utf8')).toBe('deep');
@@ -96,13 +117,21 @@ describe('unpackSource', () => {
   });
 
   it('rejects a duplicate path', () => {
-    expect(refused(() => unpackSource(packedFiles([file('a', 'one'), file('a', 'two')]), folder))).toContain('cannot be unpacked');
-    expect(refused(() => unpackSource(packedFiles([file('a'), link('a', 'b'), file('b')]), folder))).toContain('duplicate path');
+    expect(refused(() => unpackSource(packedFiles([file('a', 'one'), file('a', 'two')]), folder))).toContain(
+      'cannot be unpacked',
+    );
+    expect(refused(() => unpackSource(packedFiles([file('a'), link('a', 'b'), file('b')]), folder))).toContain(
+      'duplicate path',
+    );
   });
 
   it('never writes through a link', () => {
     unpackSource(packedFiles([file('real/x', 'real'), link('dir', 'real'), file('other', 'o')]), folder);
-    expect(refused(() => unpackSource(packedFiles([link('dir', 'real'), file('dir/x', 'through')]), join(outside, 'second')))).toContain('duplicate path');
+    expect(
+      refused(() =>
+        unpackSource(packedFiles([link('dir', 'real'), file('dir/x', 'through')]), join(outside, 'second')),
+      ),
+    ).toContain('duplicate path');
   });
 
   it.each([
@@ -119,7 +148,12 @@ describe('unpackSource', () => {
     const tar = gunzipSync(packed);
     const broken = Buffer.from(tar);
     broken[0] = 0x2f;
-    for (const bytes of [Buffer.from('no tar'), gzipSync(tar.subarray(0, 700)), gzipSync(tar.subarray(0, 512 + 2048)), gzipSync(broken)]) {
+    for (const bytes of [
+      Buffer.from('no tar'),
+      gzipSync(tar.subarray(0, 700)),
+      gzipSync(tar.subarray(0, 512 + 2048)),
+      gzipSync(broken),
+    ]) {
       expect(refused(() => unpackSource(bytes, folder))).not.toContain('CANARY');
       rmSync(folder, { recursive: true, force: true });
     }

@@ -14,9 +14,12 @@ import { ToolFailed } from './tool-failed.ts';
 export function unpackSource(packed: Uint8Array, folder: string): SourceTree {
   try {
     const tree = sourceTree(openCheckout(packed));
-    const { file: files = [], link: links = [] } = Object.groupBy(tree.files.values(), ({ link }) => (link === undefined ? 'file' : 'link'));
+    const { file: files = [], link: links = [] } = Object.groupBy(tree.files.values(), ({ link }) =>
+      link === undefined ? 'file' : 'link',
+    );
     for (const path of tree.folders.keys()) tryName(() => makeFolder(join(folder, path)));
-    for (const file of [...files, ...links]) if (!tryName(() => writeEntry(join(folder, file.path), file))) tree.gaps.set(file.path, nameGap(file.path));
+    for (const file of [...files, ...links])
+      if (!tryName(() => writeEntry(join(folder, file.path), file))) tree.gaps.set(file.path, nameGap(file.path));
     // A file system that ignores case may resolve a link differently from the tree.
     for (const { path } of links.filter((link) => escapes(join(folder, link.path), folder))) {
       rmSync(join(folder, path));
@@ -25,7 +28,11 @@ export function unpackSource(packed: Uint8Array, folder: string): SourceTree {
     for (const path of tree.gaps.keys()) tryName(() => symlinkSync(basename(path), join(folder, path)));
     return tree;
   } catch (error) {
-    throw unusable(error instanceof TarError ? error.message : `the archive cannot be unpacked (${(error as NodeJS.ErrnoException).code ?? 'invalid'})`);
+    throw unusable(
+      error instanceof TarError
+        ? error.message
+        : `the archive cannot be unpacked (${(error as NodeJS.ErrnoException).code ?? 'invalid'})`,
+    );
   }
 }
 
@@ -47,19 +54,22 @@ function tryName(write: () => void): boolean {
     write();
     return true;
   } catch (error) {
-    if (['ENAMETOOLONG', 'EEXIST', 'EILSEQ', 'EINVAL'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
+    if (['ENAMETOOLONG', 'EEXIST', 'EILSEQ', 'EINVAL'].includes((error as NodeJS.ErrnoException).code ?? ''))
+      return false;
     throw error;
   }
 }
 
-const escapes = (link: string, folder: string): boolean => existsSync(link) && !isInside(realPath(link), realPath(folder));
+const escapes = (link: string, folder: string): boolean =>
+  existsSync(link) && !isInside(realPath(link), realPath(folder));
 
 /** Uses the native resolver, because Node's own resolves `..` after a symbolic link against the link's folder instead of its target. */
 const realPath = realpathSync.native;
 
 const isInside = (path: string, folder: string): boolean => path === folder || path.startsWith(folder + sep);
 
-const unusable = (why: string): ToolFailed => new ToolFailed({ cause: 'source-unusable', message: `The commit's files cannot be used: ${why}.` });
+const unusable = (why: string): ToolFailed =>
+  new ToolFailed({ cause: 'source-unusable', message: `The commit's files cannot be used: ${why}.` });
 
 /**
  * Resolves a path from the plan file to an absolute path in the checkout.

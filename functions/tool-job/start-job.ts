@@ -31,7 +31,9 @@ export async function startJob(openBucket: OpenBucket, times?: RunJobOptions['ti
       ...(times ? { times } : {}),
     });
   } catch (error) {
-    console.error(`The tool job exited without reporting an outcome: ${error instanceof Error ? error.name : 'unknown error'}.`);
+    console.error(
+      `The tool job exited without reporting an outcome: ${error instanceof Error ? error.name : 'unknown error'}.`,
+    );
     process.exitCode = 1;
   }
 }

@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { createToolLog } from './tool-log.ts';
 
-const newLog = () => createToolLog({ mask: ['CANARY-masked'], variables: { key: 'CANARY-variable', plain: 'eu-central-1' }, secretVariables: ['key'] });
+const newLog = () =>
+  createToolLog({
+    mask: ['CANARY-masked'],
+    variables: { key: 'CANARY-variable', plain: 'eu-central-1' },
+    secretVariables: ['key'],
+  });
 
 describe('the tool log', () => {
   it('masks secrets registered before or after the text (I1)', () => {

@@ -43,9 +43,15 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
     omitted += count;
   }
 
-  const maskedText = (): string => masking.maskText([...head, ...(omitted === 0 ? [] : [`… ${omitted} more …`]), ...tail].join('\n'));
+  const maskedText = (): string =>
+    masking.maskText([...head, ...(omitted === 0 ? [] : [`… ${omitted} more …`]), ...tail].join('\n'));
 
-  return { append, addSecret: (value) => masking.mark(value), text: maskedText, mask: (text) => masking.maskText(text) };
+  return {
+    append,
+    addSecret: (value) => masking.mark(value),
+    text: maskedText,
+    mask: (text) => masking.maskText(text),
+  };
 }
 
 /** Tests a text for the secrets that the job was given. Unlike those that it learns from a plan, they are the same before and after an apply. */

@@ -12,8 +12,15 @@ export function rejectMissingOutputs({ work, log }: DriverContext, names: Output
 /** @throws ToolFailed `tool-too-old`, `wrong-version` */
 export function validateVersion({ work: { tool, version: pinned } }: DriverContext, found: string | undefined): string {
   const fault = versionFault(tool, found, pinned);
-  if (fault === 'wrong') throw new ToolFailed({ cause: 'wrong-version', message: `The line requires ${tool} ${pinned}, but ${found} is installed.` });
+  if (fault === 'wrong')
+    throw new ToolFailed({
+      cause: 'wrong-version',
+      message: `The line requires ${tool} ${pinned}, but ${found} is installed.`,
+    });
   if (fault === undefined) return found ?? '';
   const installed = fault === 'unknown' ? 'an unknown version' : found;
-  throw new ToolFailed({ cause: 'tool-too-old', message: `${tool} ${minimumVersions[tool]} or newer is required, but ${installed} is installed.` });
+  throw new ToolFailed({
+    cause: 'tool-too-old',
+    message: `${tool} ${minimumVersions[tool]} or newer is required, but ${installed} is installed.`,
+  });
 }

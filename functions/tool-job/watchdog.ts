@@ -52,7 +52,8 @@ export function startWatchdog(folder: string, graceMs = 45_000): Watchdog {
   };
 }
 
-const drain = 'read -r line && exit 0; for fd in 3 4; do while kill -0 "-$1"; do cat <&$fd; sleep 0.1; done & done; wait';
+const drain =
+  'read -r line && exit 0; for fd in 3 4; do while kill -0 "-$1"; do cat <&$fd; sleep 0.1; done & done; wait';
 
 /**
  * Keeps a tool's output pipes open if this process crashes. Otherwise SIGPIPE would kill the tool when it logs the watchdog's interrupt,

@@ -6,7 +6,14 @@ import { isKeep, isSecret, type Params, type PlanValue, type ReleaseContext } fr
 import type { OpCall } from '../../shared/model/op/call.ts';
 import { declaredOutputs } from '../../shared/model/op/declared-outputs.ts';
 import type { Op } from '../../shared/model/op/op.ts';
-import type { Applied, LiveResource, Reading, Recall, Remembered, ResourceChange } from '../../shared/model/op/resource.ts';
+import type {
+  Applied,
+  LiveResource,
+  Reading,
+  Recall,
+  Remembered,
+  ResourceChange,
+} from '../../shared/model/op/resource.ts';
 import type { Resolved, ResolvedParams } from '../../shared/model/op/value.ts';
 
 /** The provider under test, created for each test. */
@@ -103,9 +110,14 @@ export function describeOpContract(trial: OpTrial): void {
     it('a diff against empty live state gives the same creates without a request', () =>
       withHarness(trial, async (harness) => {
         const { changes } = await harness.inspect();
-        const blind = op.diff(harness.params, { resources: [], outputs: {}, live: op.nothingLive }, harness.call.context);
+        const blind = op.diff(
+          harness.params,
+          { resources: [], outputs: {}, live: op.nothingLive },
+          harness.call.context,
+        );
         expect(blind.map(({ key, kind }) => [key, kind])).toEqual(changes.map(({ key }) => [key, 'create']));
-        const valuesOf = (found: readonly ResourceChange[]) => found.flatMap(({ fields }) => fields.map(({ path, hashAfter }) => [path, hashAfter]));
+        const valuesOf = (found: readonly ResourceChange[]) =>
+          found.flatMap(({ fields }) => fields.map(({ path, hashAfter }) => [path, hashAfter]));
         expect(valuesOf(blind)).toEqual(valuesOf(changes));
       }));
 
@@ -126,7 +138,8 @@ export function describeOpContract(trial: OpTrial): void {
         const { resources } = await harness.applyAll();
         for (const _ of [1, 2]) {
           expect(hashes((await harness.inspect()).reading.resources)).toEqual(hashes(resources));
-          for (const made of resources) expect(await op.lookup(remembered(made), harness.call)).toMatchObject({ hash: made.hash });
+          for (const made of resources)
+            expect(await op.lookup(remembered(made), harness.call)).toMatchObject({ hash: made.hash });
         }
       }));
 
@@ -150,34 +163,50 @@ export function describeOpContract(trial: OpTrial): void {
         const stale = await harness.inspect();
         const { resources } = await harness.applyAll();
         const again = op.apply(harness.params, stale.reading, stale.changes, harness.call);
-        await expect(again).rejects.toMatchObject({ problem: { code: 'PROVIDER_CONFLICT', details: { exists: true } } });
+        await expect(again).rejects.toMatchObject({
+          problem: { code: 'PROVIDER_CONFLICT', details: { exists: true } },
+        });
         expect(hashes((await harness.inspect()).reading.resources)).toEqual(hashes(resources));
       }));
 
     it('lookup finds a created resource by id and by key', () =>
       withHarness(trial, async (harness) => {
         for (const made of (await harness.applyAll()).resources) {
-          expect(await op.lookup(remembered(made), harness.call)).toMatchObject({ key: made.key, id: made.id, hash: made.hash });
-          expect(await op.lookup(remembered({ ...made, id: undefined }), harness.call)).toMatchObject({ key: made.key, id: made.id, hash: made.hash });
+          expect(await op.lookup(remembered(made), harness.call)).toMatchObject({
+            key: made.key,
+            id: made.id,
+            hash: made.hash,
+          });
+          expect(await op.lookup(remembered({ ...made, id: undefined }), harness.call)).toMatchObject({
+            key: made.key,
+            id: made.id,
+            hash: made.hash,
+          });
         }
       }));
 
     it('lookup of an unknown id returns undefined even if the key exists', () =>
       withHarness(trial, async (harness) => {
         const [made] = (await harness.applyAll()).resources;
-        expect(await op.lookup(remembered({ ...made, key: made?.key ?? '', id: 'never-was' }), harness.call)).toBeUndefined();
+        expect(
+          await op.lookup(remembered({ ...made, key: made?.key ?? '', id: 'never-was' }), harness.call),
+        ).toBeUndefined();
       }));
 
-    it.each(['loseNextAnswer', 'answerNonsense'] as const)('after a lost create response (%s), lookup by key returns the expected hash', (fault) =>
-      withHarness(trial, async (harness) => {
-        const { reading, changes } = await harness.inspect();
-        harness[fault]();
-        await expect(op.apply(harness.params, reading, changes, harness.call)).rejects.toMatchObject({
-          problem: { code: expect.stringMatching(/^PROVIDER_(TRANSIENT|RESPONSE)$/) },
-        });
-        for (const change of changes)
-          expect(await op.lookup(remembered({ key: change.key, recall: change.recall }), harness.call)).toMatchObject({ hash: change.hash });
-      }),
+    it.each(['loseNextAnswer', 'answerNonsense'] as const)(
+      'after a lost create response (%s), lookup by key returns the expected hash',
+      (fault) =>
+        withHarness(trial, async (harness) => {
+          const { reading, changes } = await harness.inspect();
+          harness[fault]();
+          await expect(op.apply(harness.params, reading, changes, harness.call)).rejects.toMatchObject({
+            problem: { code: expect.stringMatching(/^PROVIDER_(TRANSIENT|RESPONSE)$/) },
+          });
+          for (const change of changes)
+            expect(await op.lookup(remembered({ key: change.key, recall: change.recall }), harness.call)).toMatchObject(
+              { hash: change.hash },
+            );
+        }),
     );
 
     it('destroy removes the resource and is idempotent', () =>
@@ -219,7 +248,9 @@ export function describeOpContract(trial: OpTrial): void {
         const call = refusing(harness.call, 'PROVIDER_AUTH', 403);
         for (const made of resources)
           for (const id of [made.id, undefined])
-            await expect(op.lookup(remembered({ ...made, id }), call)).rejects.toMatchObject({ problem: { code: 'PROVIDER_AUTH' } });
+            await expect(op.lookup(remembered({ ...made, id }), call)).rejects.toMatchObject({
+              problem: { code: 'PROVIDER_AUTH' },
+            });
       }));
 
     it('apply and read both return the declared immediate outputs', () =>
@@ -236,16 +267,28 @@ export function describeOpContract(trial: OpTrial): void {
       withHarness(trial, async (harness) => {
         const { changes } = await harness.inspect();
         const { resources, outputs } = await harness.applyAll();
-        const open = Object.fromEntries(Object.entries(outputs).filter(([name]) => declared(trial)[name]?.sensitive !== true));
+        const open = Object.fromEntries(
+          Object.entries(outputs).filter(([name]) => declared(trial)[name]?.sensitive !== true),
+        );
         const shown = JSON.stringify([changes, resources, harness.call.identity, open]);
-        for (const secret of [trial.credential, ...Object.values(trial.secrets ?? {})]) expect(shown).not.toContain(secret);
-        for (const [name, value] of Object.entries(outputs)) if (declared(trial)[name]?.sensitive) expect(shown).not.toContain(String(value));
+        for (const secret of [trial.credential, ...Object.values(trial.secrets ?? {})])
+          expect(shown).not.toContain(secret);
+        for (const [name, value] of Object.entries(outputs))
+          if (declared(trial)[name]?.sensitive) expect(shown).not.toContain(String(value));
       }));
   });
 }
 
 /** A resource as the ledger remembers it. */
-const remembered = ({ key, id, recall }: { readonly key: string; readonly id?: string | undefined; readonly recall?: Recall | undefined }): Remembered => ({
+const remembered = ({
+  key,
+  id,
+  recall,
+}: {
+  readonly key: string;
+  readonly id?: string | undefined;
+  readonly recall?: Recall | undefined;
+}): Remembered => ({
   key,
   ...(id === undefined ? {} : { id }),
   ...(recall === undefined ? {} : { recall }),
@@ -254,7 +297,12 @@ const remembered = ({ key, id, recall }: { readonly key: string; readonly id?: s
 /** The same call, to a provider that fails every request. */
 const refusing = (call: OpCall, code: 'PROVIDER_NOT_FOUND' | 'PROVIDER_AUTH', status: number): OpCall => ({
   ...call,
-  http: { send: ({ method, path }) => Promise.reject(new LockkeeperError({ code, message: `${method} ${path} returned ${status}.`, details: { status } })) },
+  http: {
+    send: ({ method, path }) =>
+      Promise.reject(
+        new LockkeeperError({ code, message: `${method} ${path} returned ${status}.`, details: { status } }),
+      ),
+  },
 });
 
 const declared = ({ op, params }: OpTrial) => declaredOutputs(op, params);

@@ -21,7 +21,14 @@ const leaveAdaptersOut: Plugin = {
 };
 
 const options = { ...bundleOptions, absWorkingDir: root, banner: {}, sourcemap: false };
-await build({ ...options, target: 'node20', minifyWhitespace: false, packages: 'external', entryPoints: ['infra/cdk/index.ts'], outdir });
+await build({
+  ...options,
+  target: 'node20',
+  minifyWhitespace: false,
+  packages: 'external',
+  entryPoints: ['infra/cdk/index.ts'],
+  outdir,
+});
 await build({
   ...options,
   splitting: true,

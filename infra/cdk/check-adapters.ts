@@ -3,7 +3,8 @@ export {};
 
 try {
   const { adapters } = await import('../../adapters.ts');
-  const valid = Array.isArray(adapters) && adapters.every((op) => op?.adapter && op.name && typeof op.apply === 'function');
+  const valid =
+    Array.isArray(adapters) && adapters.every((op) => op?.adapter && op.name && typeof op.apply === 'function');
   if (!valid) throw new Error('the module must export `adapters`, an array of ops');
   await import('../../shared/adapters/registry.ts');
   process.exit(0);

@@ -24,7 +24,12 @@ vi.mock('./link-adapters.ts', () => ({ linkAdapters: () => folder }));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const props = { repositories: ['acme/storefront', 'tools/*'], adapters: 'adapters.ts' };
-const createApp = (): App => new App({ outdir: mkdtempSync(join(folder, 'out-')), analyticsReporting: false, builtinCloudFormationValidation: false });
+const createApp = (): App =>
+  new App({
+    outdir: mkdtempSync(join(folder, 'out-')),
+    analyticsReporting: false,
+    builtinCloudFormationValidation: false,
+  });
 const packaged = synthesizeSetupPackage(folder);
 
 it('keeps the released logical ids with cdk deploy and setup', () => {
@@ -33,18 +38,28 @@ it('keeps the released logical ids with cdk deploy and setup', () => {
   expect(Object.keys(packaged.template.Resources)).toEqual(ids);
 });
 
-it.each(['Lockkeeper-Staging', 'ReleaseEvents'])('gives %s the same resources with setup and with the public stack', (stack) => {
-  const synthesizer = new CliCredentialsStackSynthesizer({ fileAssetsBucketName: 'code' }) as IStackSynthesizer;
-  const own = new LockkeeperStack(createApp(), stack, {
-    ...props,
-    synthesizer,
-    repositories: ['a/b'],
-    githubUrl: 'https://github.com',
-    secretsPrefix: 'other',
-  });
-  const { body } = renderTemplate(packaged, { stack, codeBucket: 'code', githubApiUrl: 'https://api.github.com', secretsPrefix: 'other' });
-  expect(JSON.parse(body.replaceAll('{"Ref":"Repositories"}', '"a/b"')).Resources).toEqual(Template.fromStack(own).toJSON()['Resources']);
-});
+it.each(['Lockkeeper-Staging', 'ReleaseEvents'])(
+  'gives %s the same resources with setup and with the public stack',
+  (stack) => {
+    const synthesizer = new CliCredentialsStackSynthesizer({ fileAssetsBucketName: 'code' }) as IStackSynthesizer;
+    const own = new LockkeeperStack(createApp(), stack, {
+      ...props,
+      synthesizer,
+      repositories: ['a/b'],
+      githubUrl: 'https://github.com',
+      secretsPrefix: 'other',
+    });
+    const { body } = renderTemplate(packaged, {
+      stack,
+      codeBucket: 'code',
+      githubApiUrl: 'https://api.github.com',
+      secretsPrefix: 'other',
+    });
+    expect(JSON.parse(body.replaceAll('{"Ref":"Repositories"}', '"a/b"')).Resources).toEqual(
+      Template.fromStack(own).toJSON()['Resources'],
+    );
+  },
+);
 
 it('packages a template that needs no bootstrap and has the documented cost', () => {
   expect(JSON.stringify(packaged.template)).not.toMatch(/bootstrap|hnb659fds/i);
@@ -54,14 +69,20 @@ it('packages a template that needs no bootstrap and has the documented cost', ()
 
 it('applies every prop inside a stack of the user’s own', () => {
   const stack = new Stack(createApp(), 'Platform');
-  const lockkeeper = new Lockkeeper(stack, 'Releases', { ...props, githubUrl: 'https://git.example.com', toolJobs: { vpc: new Vpc(stack, 'Vpc') as IVpc } });
+  const lockkeeper = new Lockkeeper(stack, 'Releases', {
+    ...props,
+    githubUrl: 'https://git.example.com',
+    toolJobs: { vpc: new Vpc(stack, 'Vpc') as IVpc },
+  });
   const template = Template.fromStack(stack);
   const functionsWith = (Variables: object): string[] =>
     Object.keys(template.findResources('AWS::Lambda::Function', { Properties: { Environment: { Variables } } }));
   const ref = (pattern: string): object => ({ Ref: Match.stringLikeRegexp(pattern) });
 
   expect(functionsWith({ REPOSITORIES: 'acme/storefront,tools/*' })).toHaveLength(2);
-  expect(functionsWith({ GITHUB_API_URL: 'https://git.example.com/api/v3' })).toEqual(functionsWith({ GITHUB_APP_SECRET_ID: Match.anyValue() }));
+  expect(functionsWith({ GITHUB_API_URL: 'https://git.example.com/api/v3' })).toEqual(
+    functionsWith({ GITHUB_APP_SECRET_ID: Match.anyValue() }),
+  );
   template.hasOutput('GithubApiUrl', { Value: 'https://git.example.com/api/v3' });
   template.allResources('AWS::CodeBuild::Project', {
     DependsOn: [Match.stringLikeRegexp('ToolsNetwork')],
@@ -76,7 +97,10 @@ it.each<[string, (stack: Stack) => Partial<LockkeeperProps>]>([
   ['repositories=', () => ({ repositories: [] })],
   ['secretsPrefix=', () => ({ secretsPrefix: 'a/b' })],
   ['HTTPS', () => ({ githubUrl: 'git.example.com' })],
-  ['private subnets', (stack) => ({ toolJobs: { vpc: new Vpc(stack, 'Vpc') as IVpc, subnets: { subnetType: SubnetType.PUBLIC } } })],
+  [
+    'private subnets',
+    (stack) => ({ toolJobs: { vpc: new Vpc(stack, 'Vpc') as IVpc, subnets: { subnetType: SubnetType.PUBLIC } } }),
+  ],
 ])('refuses an invalid prop: %s', (message, invalid) => {
   const stack = new Stack(createApp(), 'Platform');
   expect(() => new Lockkeeper(stack, 'Releases', { ...props, ...invalid(stack) })).toThrow(message);

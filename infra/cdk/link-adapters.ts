@@ -18,7 +18,8 @@ const unlinked = join(bundles, '../cdk/unlinked');
  * @throws Error if the module is missing, does not compile or registers an invalid op.
  */
 export function linkAdapters(scope: Construct, module: string): string {
-  if (typeof module !== 'string' || !existsSync(module)) throw new Error(`adapters must be the path of a module, and ${String(module)} does not exist.`);
+  if (typeof module !== 'string' || !existsSync(module))
+    throw new Error(`adapters must be the path of a module, and ${String(module)} does not exist.`);
   const outdir = resolve(Stage.of(scope)?.outdir ?? 'cdk.out', `lockkeeper-${scope.node.addr}`);
   const functions = readdirSync(join(unlinked, 'functions')).map((entry) => `functions/${entry}/index`);
   cpSync(bundles, join(outdir, 'functions'), { recursive: true });
@@ -40,7 +41,9 @@ function build(module: string, options: BuildOptions): void {
   try {
     loadEsbuild().buildSync(options);
   } catch (error) {
-    const missingExport = (error as Partial<BuildFailure>).errors?.some(({ text }) => /^No matching export .* for import "adapters"$/.test(text));
+    const missingExport = (error as Partial<BuildFailure>).errors?.some(({ text }) =>
+      /^No matching export .* for import "adapters"$/.test(text),
+    );
     throw missingExport ? new Error(`${module} must export \`adapters\`, an array of ops.`) : error;
   }
 }

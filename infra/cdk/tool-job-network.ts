@@ -12,7 +12,10 @@ export interface ToolJobNetwork {
 }
 
 /** Moves both CodeBuild projects into a VPC. @throws Error for subnets in which no job could run. */
-export function placeToolJobs(tools: LockkeeperToolProjects, { vpc, subnets, securityGroups = [] }: ToolJobNetwork): Connections {
+export function placeToolJobs(
+  tools: LockkeeperToolProjects,
+  { vpc, subnets, securityGroups = [] }: ToolJobNetwork,
+): Connections {
   const { subnetIds, hasPublic, isPendingLookup } = vpc.selectSubnets(subnets);
   if (!isPendingLookup && (hasPublic || subnetIds.length === 0))
     throw new Error('toolJobs needs private subnets with a NAT gateway. CodeBuild jobs get no public IP address.');
@@ -22,10 +25,17 @@ export function placeToolJobs(tools: LockkeeperToolProjects, { vpc, subnets, sec
       'lockkeeper:isolatedSubnets',
       'toolJobs uses isolated subnets. Jobs fail unless they can reach S3 and download their tools.',
     );
-  const groups = securityGroups.length > 0 ? [...securityGroups] : [new SecurityGroup(tools, 'SecurityGroup', { vpc, description: 'Lockkeeper tool jobs' })];
+  const groups =
+    securityGroups.length > 0
+      ? [...securityGroups]
+      : [new SecurityGroup(tools, 'SecurityGroup', { vpc, description: 'Lockkeeper tool jobs' })];
   const policy = networkPolicy(tools, subnetIds);
   for (const project of [tools.plan, tools.apply]) {
-    project.vpcConfig = { vpcId: vpc.vpcId, subnets: subnetIds, securityGroupIds: groups.map(({ securityGroupId }) => securityGroupId) };
+    project.vpcConfig = {
+      vpcId: vpc.vpcId,
+      subnets: subnetIds,
+      securityGroupIds: groups.map(({ securityGroupId }) => securityGroupId),
+    };
     // CodeBuild checks these permissions when the project is created.
     project.node.addDependency(policy);
   }
@@ -34,11 +44,16 @@ export function placeToolJobs(tools: LockkeeperToolProjects, { vpc, subnets, sec
 
 /** CodeBuild attaches a job's network interface with the project's role. */
 function networkPolicy(tools: LockkeeperToolProjects, subnetIds: readonly string[]): Policy {
-  const described = ['NetworkInterfaces', 'Subnets', 'SecurityGroups', 'DhcpOptions', 'Vpcs'].map((name) => `ec2:Describe${name}`);
+  const described = ['NetworkInterfaces', 'Subnets', 'SecurityGroups', 'DhcpOptions', 'Vpcs'].map(
+    (name) => `ec2:Describe${name}`,
+  );
   const policy = new Policy(tools, 'Network', {
     roles: tools.node.children.filter(Role.isRole) as IRole[],
     statements: [
-      new PolicyStatement({ actions: ['ec2:CreateNetworkInterface', 'ec2:DeleteNetworkInterface', ...described], resources: ['*'] }),
+      new PolicyStatement({
+        actions: ['ec2:CreateNetworkInterface', 'ec2:DeleteNetworkInterface', ...described],
+        resources: ['*'],
+      }),
       new PolicyStatement({
         actions: ['ec2:CreateNetworkInterfacePermission'],
         resources: ['*'],
@@ -52,7 +67,8 @@ function networkPolicy(tools: LockkeeperToolProjects, subnetIds: readonly string
   });
   Validations.of(policy).acknowledge({
     id: 'AwsSolutions-IAM5[Resource::*]',
-    reason: 'CodeBuild creates a network interface for each job, so its id is only known at run time. The Describe actions take no resource.',
+    reason:
+      'CodeBuild creates a network interface for each job, so its id is only known at run time. The Describe actions take no resource.',
   });
   return policy;
 }

@@ -40,7 +40,12 @@ const alarms = new Map(
     return [alarm.AlarmName['Fn::Join'][1][1].replace(/^-/, ''), alarm] as const;
   }),
 );
-const filters = new Map(ofType(template, 'AWS::Logs::MetricFilter').map(([id, { Properties = {} }]) => [id.replace(/^Alarms|[0-9A-F]{8}$/g, ''), Properties]));
+const filters = new Map(
+  ofType(template, 'AWS::Logs::MetricFilter').map(([id, { Properties = {} }]) => [
+    id.replace(/^Alarms|[0-9A-F]{8}$/g, ''),
+    Properties,
+  ]),
+);
 
 describe('the alarms', () => {
   it('are prefixed with the stack name and notify one topic', () => {
@@ -70,10 +75,16 @@ describe('the alarms', () => {
 
   it('are the only publishers that the topic policy allows', () => {
     const [[topic] = []] = ofType(template, 'AWS::SNS::Topic');
-    const policies = ofType(template, 'AWS::SNS::TopicPolicy').map(([, { Properties }]) => topicPolicy.parse(Properties));
-    const statements = policies.filter(({ Topics }) => Topics.some(({ Ref }) => Ref === topic)).flatMap((policy) => policy.PolicyDocument.Statement);
+    const policies = ofType(template, 'AWS::SNS::TopicPolicy').map(([, { Properties }]) =>
+      topicPolicy.parse(Properties),
+    );
+    const statements = policies
+      .filter(({ Topics }) => Topics.some(({ Ref }) => Ref === topic))
+      .flatMap((policy) => policy.PolicyDocument.Statement);
     const allowed = statements.filter(({ Effect }) => Effect === 'Allow');
-    expect(allowed).toMatchObject([{ Principal: { Service: 'cloudwatch.amazonaws.com' }, Action: 'sns:Publish', Resource: { Ref: topic } }]);
+    expect(allowed).toMatchObject([
+      { Principal: { Service: 'cloudwatch.amazonaws.com' }, Action: 'sns:Publish', Resource: { Ref: topic } },
+    ]);
     const [{ Condition } = { Condition: undefined }] = allowed;
     expect(Condition).toMatchObject({ StringEquals: { 'aws:SourceAccount': { Ref: 'AWS::AccountId' } } });
     const sources = JSON.stringify(Condition?.['ArnEquals']);
@@ -84,17 +95,32 @@ describe('the alarms', () => {
   it('detect both quickly consumed and unconsumed dead letters', () => {
     for (const name of ['control-steps', 'lines']) {
       expect(alarms.get(`dead-${name}`)).toMatchObject({ MetricName: 'NumberOfMessagesReceived', Threshold: 0 });
-      expect(alarms.get(`unread-${name}`)).toMatchObject({ MetricName: 'ApproximateNumberOfMessagesVisible', Threshold: 0 });
+      expect(alarms.get(`unread-${name}`)).toMatchObject({
+        MetricName: 'ApproximateNumberOfMessagesVisible',
+        Threshold: 0,
+      });
     }
   });
 
   it('watch the functions for which recursive loop detection is off', () => {
-    const recursive = ofType(template, 'AWS::Lambda::Function').filter(([, { Properties }]) => Properties?.['RecursiveLoop'] === 'Allow');
-    const [controller, worker, deadLetter] = ['run-controller', 'line-worker', 'dead-letter'].map((entry) => functionOf(template, entry).id);
+    const recursive = ofType(template, 'AWS::Lambda::Function').filter(
+      ([, { Properties }]) => Properties?.['RecursiveLoop'] === 'Allow',
+    );
+    const [controller, worker, deadLetter] = ['run-controller', 'line-worker', 'dead-letter'].map(
+      (entry) => functionOf(template, entry).id,
+    );
     expect(recursive.map(([id]) => id)).toEqual([controller, worker, deadLetter]);
     const forAnHour = { MetricName: 'Invocations', Statistic: 'Sum', Period: 300, EvaluationPeriods: 12 };
-    expect(alarms.get('runaway-control-steps')).toMatchObject({ ...forAnHour, Threshold: 600, Dimensions: [{ Value: { Ref: controller } }] });
-    expect(alarms.get('runaway-lines')).toMatchObject({ ...forAnHour, Threshold: 1500, Dimensions: [{ Value: { Ref: worker } }] });
+    expect(alarms.get('runaway-control-steps')).toMatchObject({
+      ...forAnHour,
+      Threshold: 600,
+      Dimensions: [{ Value: { Ref: controller } }],
+    });
+    expect(alarms.get('runaway-lines')).toMatchObject({
+      ...forAnHour,
+      Threshold: 1500,
+      Dimensions: [{ Value: { Ref: worker } }],
+    });
   });
 
   it('avoid metric math, which some emulators lack', () => {
@@ -103,7 +129,9 @@ describe('the alarms', () => {
 
   it('treat missing data as healthy, except for the heartbeat', () => {
     const breaching = [...alarms].filter(([, { TreatMissingData }]) => TreatMissingData !== 'notBreaching');
-    expect(breaching.map(([name, { TreatMissingData }]) => [name, TreatMissingData])).toEqual([['stopped-schedule', 'breaching']]);
+    expect(breaching.map(([name, { TreatMissingData }]) => [name, TreatMissingData])).toEqual([
+      ['stopped-schedule', 'breaching'],
+    ]);
     expect(alarms.get('stopped-schedule')).toMatchObject({
       MetricName: 'OldestQuestionSeconds',
       Statistic: 'SampleCount',
@@ -115,11 +143,15 @@ describe('the alarms', () => {
 
   it('allow two redeliveries before a message counts as stuck', () => {
     expect(alarms.get('oldest-line')?.Threshold).toBe(3 * visibilityOf(awsTiming.lineTimeoutSeconds));
-    expect(alarms.get('oldest-control-step')?.Threshold).toBeGreaterThan(2 * visibilityOf(awsTiming.lineTimeoutSeconds));
+    expect(alarms.get('oldest-control-step')?.Threshold).toBeGreaterThan(
+      2 * visibilityOf(awsTiming.lineTimeoutSeconds),
+    );
   });
 
   it('match messages that the functions log', () => {
-    expect(filters.get('FailedRuns')?.['FilterPattern']).toBe('{ ($.message = "run ended") && (($.status = "failed") || ($.status = "fenced-out")) }');
+    expect(filters.get('FailedRuns')?.['FilterPattern']).toBe(
+      '{ ($.message = "run ended") && (($.status = "failed") || ($.status = "fenced-out")) }',
+    );
     expect(filters.get('OldestQuestionSeconds')).toMatchObject({
       FilterPattern: '{ $.message = "swept" }',
       MetricTransformations: [{ MetricValue: '$.oldestQuestionSeconds' }],
@@ -131,7 +163,9 @@ describe('the alarms', () => {
     expect(filters.get('BrokenGlass')?.['FilterPattern']).toBe('{ $.message = "the glass was broken" }');
     expect(filters.get('FailedClicks')?.['FilterPattern']).toBe(`{ $.message = "${clickFailedLine}" }`);
     const files = globSync('{functions,shared}/**/!(*.test|*.fixture).ts', { cwd: root });
-    const logCalls = files.flatMap((file) => readFileSync(join(root, file), 'utf8').match(/\.(?:info|error)\('[^;]*/g) ?? []).join('\n');
+    const logCalls = files
+      .flatMap((file) => readFileSync(join(root, file), 'utf8').match(/\.(?:info|error)\('[^;]*/g) ?? [])
+      .join('\n');
     expect(logCalls).toMatch(new RegExp(`info\\('${runEndedLine}', \\{[^}]*status: `));
     expect(logCalls).toContain(`error('${clickFailedLine}', {`);
     expect(logCalls).toContain(`error('${brokenGlassLine}', {`);

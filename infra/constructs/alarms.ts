@@ -1,5 +1,12 @@
 import { ArnFormat, Aws, Duration, Stack } from 'aws-cdk-lib';
-import { Alarm, type AlarmProps, ComparisonOperator, type IMetric, Metric, TreatMissingData } from 'aws-cdk-lib/aws-cloudwatch';
+import {
+  Alarm,
+  type AlarmProps,
+  ComparisonOperator,
+  type IMetric,
+  Metric,
+  TreatMissingData,
+} from 'aws-cdk-lib/aws-cloudwatch';
 import { SnsAction } from 'aws-cdk-lib/aws-cloudwatch-actions';
 import { PolicyStatement, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import type { IFunction } from 'aws-cdk-lib/aws-lambda';
@@ -42,23 +49,62 @@ export class LockkeeperAlarms extends Construct {
   readonly #action: SnsAction;
   readonly #names: string[] = [];
 
-  constructor(scope: Construct, id: string, { queues, timing, controller, worker, controllerLog, scheduleLog, interactionLog }: AlarmsProps) {
+  constructor(
+    scope: Construct,
+    id: string,
+    { queues, timing, controller, worker, controllerLog, scheduleLog, interactionLog }: AlarmsProps,
+  ) {
     super(scope, id);
     this.topic = new Topic(this, 'Topic', { displayName: 'Lockkeeper alarms', enforceSSL: true });
     this.#action = new SnsAction(this.topic);
-    this.#alarm('dead-control-steps', 'A control step failed repeatedly and was dead-lettered', deadLetters(queues.controlDead), 0);
+    this.#alarm(
+      'dead-control-steps',
+      'A control step failed repeatedly and was dead-lettered',
+      deadLetters(queues.controlDead),
+      0,
+    );
     this.#alarm('dead-lines', 'A line job failed repeatedly and was dead-lettered', deadLetters(queues.linesDead), 0);
-    this.#alarm('unread-control-steps', 'The control dead-letter queue is not being processed', unread(queues.controlDead), 0);
+    this.#alarm(
+      'unread-control-steps',
+      'The control dead-letter queue is not being processed',
+      unread(queues.controlDead),
+      0,
+    );
     this.#alarm('unread-lines', 'The lines dead-letter queue is not being processed', unread(queues.linesDead), 0);
-    this.#alarm('broken-glass', 'A run used break-glass approval while GitHub was unavailable', this.#brokenGlass(controllerLog), 0);
+    this.#alarm(
+      'broken-glass',
+      'A run used break-glass approval while GitHub was unavailable',
+      this.#brokenGlass(controllerLog),
+      0,
+    );
     this.#alarm('failed-runs', 'A run failed', this.#failedRuns(controllerLog), 0);
     this.#alarm('failed-clicks', 'A Slack interaction could not be recorded', this.#failedClicks(interactionLog), 0);
     const stuck = (timeoutSeconds: number) => ATTEMPTS * visibilityOf(timeoutSeconds);
-    this.#alarm('oldest-control-step', 'A control step has been queued for too long', oldest(queues.control), stuck(controlTimeoutOf(timing)));
-    this.#alarm('oldest-line', 'A line job has been queued for too long', oldest(queues.lines), stuck(timing.lineTimeoutSeconds));
+    this.#alarm(
+      'oldest-control-step',
+      'A control step has been queued for too long',
+      oldest(queues.control),
+      stuck(controlTimeoutOf(timing)),
+    );
+    this.#alarm(
+      'oldest-line',
+      'A line job has been queued for too long',
+      oldest(queues.lines),
+      stuck(timing.lineTimeoutSeconds),
+    );
     const approvalAge = this.#oldestQuestion(scheduleLog);
-    this.#alarm('oldest-question', `An approval request has been open for ${PENDING_APPROVAL_HOURS} hours`, approvalAge, PENDING_APPROVAL_HOURS * 3600);
-    this.#alarm('overdue-scans', 'An environment has had no completed drift scan for three intervals', this.#overdueScans(scheduleLog), 0);
+    this.#alarm(
+      'oldest-question',
+      `An approval request has been open for ${PENDING_APPROVAL_HOURS} hours`,
+      approvalAge,
+      PENDING_APPROVAL_HOURS * 3600,
+    );
+    this.#alarm(
+      'overdue-scans',
+      'An environment has had no completed drift scan for three intervals',
+      this.#overdueScans(scheduleLog),
+      0,
+    );
     this.#alarm(
       'stopped-schedule',
       'The scheduled sweep has not run for an hour',
@@ -66,12 +112,30 @@ export class LockkeeperAlarms extends Construct {
       1,
       belowOrMissing,
     );
-    this.#alarm('runaway-control-steps', 'The controller has been invoked unusually often for an hour', invocations(controller), RUNAWAY.control, forAnHour);
-    this.#alarm('runaway-lines', 'The line worker has been invoked unusually often for an hour', invocations(worker), RUNAWAY.lines, forAnHour);
+    this.#alarm(
+      'runaway-control-steps',
+      'The controller has been invoked unusually often for an hour',
+      invocations(controller),
+      RUNAWAY.control,
+      forAnHour,
+    );
+    this.#alarm(
+      'runaway-lines',
+      'The line worker has been invoked unusually often for an hour',
+      invocations(worker),
+      RUNAWAY.lines,
+      forAnHour,
+    );
     this.topic.addToResourcePolicy(this.#tellsFromHere());
   }
 
-  #alarm(name: string, description: string, metric: IMetric, threshold: number, when: AlarmCondition = aboveThreshold): void {
+  #alarm(
+    name: string,
+    description: string,
+    metric: IMetric,
+    threshold: number,
+    when: AlarmCondition = aboveThreshold,
+  ): void {
     this.#names.push(name);
     const alarm = new Alarm(this, name, {
       alarmName: alarmName(name),
@@ -87,19 +151,34 @@ export class LockkeeperAlarms extends Construct {
   /** Lets these alarms publish to the topic. Enforcing TLS replaces the default topic policy, which would otherwise allow that. */
   #tellsFromHere(): PolicyStatement {
     const arnOf = (name: string): string =>
-      Stack.of(this).formatArn({ service: 'cloudwatch', resource: 'alarm', resourceName: alarmName(name), arnFormat: ArnFormat.COLON_RESOURCE_NAME });
+      Stack.of(this).formatArn({
+        service: 'cloudwatch',
+        resource: 'alarm',
+        resourceName: alarmName(name),
+        arnFormat: ArnFormat.COLON_RESOURCE_NAME,
+      });
     return new PolicyStatement({
       sid: 'TheseAlarmsMayPublish',
       principals: [new ServicePrincipal('cloudwatch.amazonaws.com')],
       actions: ['sns:Publish'],
       resources: [this.topic.topicArn],
-      conditions: { StringEquals: { 'aws:SourceAccount': Stack.of(this).account }, ArnEquals: { 'aws:SourceArn': this.#names.map(arnOf) } },
+      conditions: {
+        StringEquals: { 'aws:SourceAccount': Stack.of(this).account },
+        ArnEquals: { 'aws:SourceArn': this.#names.map(arnOf) },
+      },
     });
   }
 
   #failedRuns(log: ILogGroup): IMetric {
-    const failed = FilterPattern.any(...['failed', 'fenced-out'].map((status) => FilterPattern.stringValue('$.status', '=', status)));
-    return this.#counted('FailedRuns', log, FilterPattern.all(FilterPattern.stringValue('$.message', '=', runEndedLine), failed), '1').with({
+    const failed = FilterPattern.any(
+      ...['failed', 'fenced-out'].map((status) => FilterPattern.stringValue('$.status', '=', status)),
+    );
+    return this.#counted(
+      'FailedRuns',
+      log,
+      FilterPattern.all(FilterPattern.stringValue('$.message', '=', runEndedLine), failed),
+      '1',
+    ).with({
       statistic: 'Sum',
       period: Duration.minutes(5),
     });
@@ -120,13 +199,22 @@ export class LockkeeperAlarms extends Construct {
   /** The sweep runs every 15 minutes, so a 30-minute period always has a data point. */
   #oldestQuestion(log: ILogGroup): Metric {
     const pattern = FilterPattern.stringValue('$.message', '=', sweptLine);
-    return this.#counted('OldestQuestionSeconds', log, pattern, '$.oldestQuestionSeconds').with({ statistic: 'Maximum', period: Duration.minutes(30) });
+    return this.#counted('OldestQuestionSeconds', log, pattern, '$.oldestQuestionSeconds').with({
+      statistic: 'Maximum',
+      period: Duration.minutes(30),
+    });
   }
 
   /** The sweep logs this count only when drift scans are configured. */
   #overdueScans(log: ILogGroup): Metric {
-    const pattern = FilterPattern.all(FilterPattern.stringValue('$.message', '=', sweptLine), FilterPattern.numberValue('$.scansOverdue', '>=', 0));
-    return this.#counted('OverdueScans', log, pattern, '$.scansOverdue').with({ statistic: 'Maximum', period: Duration.minutes(30) });
+    const pattern = FilterPattern.all(
+      FilterPattern.stringValue('$.message', '=', sweptLine),
+      FilterPattern.numberValue('$.scansOverdue', '>=', 0),
+    );
+    return this.#counted('OverdueScans', log, pattern, '$.scansOverdue').with({
+      statistic: 'Maximum',
+      period: Duration.minutes(30),
+    });
   }
 
   /** Creates a log metric. The namespace keeps installations in one account separate. */
@@ -145,10 +233,18 @@ export class LockkeeperAlarms extends Construct {
 /** Failed deliveries a message may go through before its age triggers an alarm. */
 const ATTEMPTS = 3;
 
-type AlarmCondition = Pick<AlarmProps, 'comparisonOperator' | 'treatMissingData'> & { readonly evaluationPeriods?: number };
+type AlarmCondition = Pick<AlarmProps, 'comparisonOperator' | 'treatMissingData'> & {
+  readonly evaluationPeriods?: number;
+};
 
-const aboveThreshold: AlarmCondition = { comparisonOperator: ComparisonOperator.GREATER_THAN_THRESHOLD, treatMissingData: TreatMissingData.NOT_BREACHING };
-const belowOrMissing: AlarmCondition = { comparisonOperator: ComparisonOperator.LESS_THAN_THRESHOLD, treatMissingData: TreatMissingData.BREACHING };
+const aboveThreshold: AlarmCondition = {
+  comparisonOperator: ComparisonOperator.GREATER_THAN_THRESHOLD,
+  treatMissingData: TreatMissingData.NOT_BREACHING,
+};
+const belowOrMissing: AlarmCondition = {
+  comparisonOperator: ComparisonOperator.LESS_THAN_THRESHOLD,
+  treatMissingData: TreatMissingData.BREACHING,
+};
 
 /** Invocations in five minutes. One loop without a delay exceeds them; a large plan does too, but not for an hour. */
 const RUNAWAY = { control: 600, lines: 1500 } as const;
@@ -162,9 +258,12 @@ const alarmName = (name: string): string => `${Aws.STACK_NAME}-${name}`;
  * Counts messages received from a dead-letter queue. Queue depth would miss them, because the consumer drains the queue within seconds, and
  * SQS does not count redriven messages as sent.
  */
-const deadLetters = (queue: IQueue): IMetric => queue.metricNumberOfMessagesReceived({ period: Duration.minutes(5), statistic: 'Sum' });
+const deadLetters = (queue: IQueue): IMetric =>
+  queue.metricNumberOfMessagesReceived({ period: Duration.minutes(5), statistic: 'Sum' });
 
 /** Depth of a dead-letter queue, which grows if its event source mapping is disabled. This is a separate alarm because some AWS emulators lack metric math. */
-const unread = (queue: IQueue): IMetric => queue.metricApproximateNumberOfMessagesVisible({ period: Duration.minutes(5), statistic: 'Maximum' });
+const unread = (queue: IQueue): IMetric =>
+  queue.metricApproximateNumberOfMessagesVisible({ period: Duration.minutes(5), statistic: 'Maximum' });
 
-const oldest = (queue: IQueue): IMetric => queue.metricApproximateAgeOfOldestMessage({ period: Duration.minutes(5), statistic: 'Maximum' });
+const oldest = (queue: IQueue): IMetric =>
+  queue.metricApproximateAgeOfOldestMessage({ period: Duration.minutes(5), statistic: 'Maximum' });

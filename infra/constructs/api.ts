@@ -18,9 +18,16 @@ export class LockkeeperApi extends Construct {
   /** Needed to write route ARNs in IAM policies. */
   readonly apiId: string;
 
-  constructor(scope: Construct, id: string, { webhook, interaction, cliApi }: Readonly<Record<'webhook' | 'interaction' | 'cliApi', IFunction>>) {
+  constructor(
+    scope: Construct,
+    id: string,
+    { webhook, interaction, cliApi }: Readonly<Record<'webhook' | 'interaction' | 'cliApi', IFunction>>,
+  ) {
     super(scope, id);
-    const api = new HttpApi(this, 'Api', { description: 'GitHub webhooks, Slack interactions and CLI requests', createDefaultStage: false });
+    const api = new HttpApi(this, 'Api', {
+      description: 'GitHub webhooks, Slack interactions and CLI requests',
+      createDefaultStage: false,
+    });
     const post = (path: string, id: string, target: IFunction) =>
       api.addRoutes({ path, methods: [HttpMethod.POST], integration: new HttpLambdaIntegration(id, target) });
     const signed = [
@@ -29,9 +36,17 @@ export class LockkeeperApi extends Construct {
     ];
     for (const route of cliRoutes) {
       const integration = new HttpLambdaIntegration('Cli', cliApi);
-      api.addRoutes({ path: `/cli/${route}`, methods: [HttpMethod.POST], integration, authorizer: new HttpIamAuthorizer() });
+      api.addRoutes({
+        path: `/cli/${route}`,
+        methods: [HttpMethod.POST],
+        integration,
+        authorizer: new HttpIamAuthorizer(),
+      });
     }
-    const log = new LogGroup(this, 'Log', { retention: RetentionDays.THREE_MONTHS, removalPolicy: RemovalPolicy.DESTROY });
+    const log = new LogGroup(this, 'Log', {
+      retention: RetentionDays.THREE_MONTHS,
+      removalPolicy: RemovalPolicy.DESTROY,
+    });
     const stage = new HttpStage(this, 'Stage', {
       httpApi: api,
       stageName: '$default',
@@ -47,7 +62,11 @@ export class LockkeeperApi extends Construct {
         });
       }
     }
-    this.urls = { webhook: `${stage.url}webhooks/github`, slack: `${stage.url}slack/interactions`, cli: `${stage.url}cli` };
+    this.urls = {
+      webhook: `${stage.url}webhooks/github`,
+      slack: `${stage.url}slack/interactions`,
+      cli: `${stage.url}cli`,
+    };
     this.apiId = api.apiId;
   }
 }

@@ -15,7 +15,12 @@ const machineId = idOf(template, 'AWS::StepFunctions::StateMachine', 'ApprovalsS
 const machine = propertiesOf(template, machineId);
 
 const url = 'http://127.0.0.1:1';
-const model = modelOf(templateSchema.parse(template), kindsByType, { dynamodb: url, sqs: url, s3: url, aws: url, http: url }, {});
+const model = modelOf(
+  templateSchema.parse(template),
+  kindsByType,
+  { dynamodb: url, sqs: url, s3: url, aws: url, http: url },
+  {},
+);
 const resolved = model.resources.find(({ id }) => id === machineId)?.properties;
 const text = z.string().parse(resolved?.['DefinitionString']);
 
@@ -32,7 +37,10 @@ const tasks = Object.entries(states).filter(([, { Type }]) => Type === 'Task');
 const input = { run: 'run-1', group: '4711', expiresSeconds: 60 };
 
 /** Executes the flow with the given task results. Returns the states entered and messages sent. */
-async function walk(enter: string, answers: readonly object[]): Promise<{ entered: string[]; messages: unknown[]; failed?: string }> {
+async function walk(
+  enter: string,
+  answers: readonly object[],
+): Promise<{ entered: string[]; messages: unknown[]; failed?: string }> {
   const messages: unknown[] = [];
   const left = [...answers];
   const answer = (sent: unknown): never => {
@@ -40,9 +48,15 @@ async function walk(enter: string, answers: readonly object[]): Promise<{ entere
     return (left.shift() ?? {}) as never;
   };
   const timeless = Object.fromEntries(
-    Object.entries(states).map(([name, { TimeoutSecondsPath, ...state }]) => [name, state.Type === 'Task' ? { ...state, TimeoutSeconds: 60 } : state]),
+    Object.entries(states).map(([name, { TimeoutSecondsPath, ...state }]) => [
+      name,
+      state.Type === 'Task' ? { ...state, TimeoutSeconds: 60 } : state,
+    ]),
   );
-  const walker = new StateMachine({ ...JSON.parse(text), States: timeless }, { validationOptions: { noValidate: true } });
+  const walker = new StateMachine(
+    { ...JSON.parse(text), States: timeless },
+    { validationOptions: { noValidate: true } },
+  );
   const context = {
     Execution: { Name: 'run-1-1', Input: { ...input, enter } },
     Task: { Token: 'token' },
@@ -91,8 +105,20 @@ describe('the approval flow', () => {
   });
 
   it('replans and requests approval again if the plan is stale', async () => {
-    const { entered } = await walk('ask', [{ next: 'guard' }, { next: 'replan' }, { next: 'ask', expiresSeconds: 60 }, { next: 'done' }]);
-    expect(entered.filter((name) => name !== 'Route')).toEqual(['Enter', 'RequestApproval', 'Guard', 'Replan', 'RequestApproval', 'Done']);
+    const { entered } = await walk('ask', [
+      { next: 'guard' },
+      { next: 'replan' },
+      { next: 'ask', expiresSeconds: 60 },
+      { next: 'done' },
+    ]);
+    expect(entered.filter((name) => name !== 'Route')).toEqual([
+      'Enter',
+      'RequestApproval',
+      'Guard',
+      'Replan',
+      'RequestApproval',
+      'Done',
+    ]);
   });
 
   it.each([
@@ -136,13 +162,16 @@ describe('every task of the approval flow', () => {
   });
 
   it('is retried only for SQS errors', () => {
-    for (const [, state] of tasks) expect(state['Retry']).toMatchObject([{ ErrorEquals: ['SQS.AmazonSQSException', 'SQS.SdkClientException'] }]);
+    for (const [, state] of tasks)
+      expect(state['Retry']).toMatchObject([{ ErrorEquals: ['SQS.AmazonSQSException', 'SQS.SdkClientException'] }]);
   });
 });
 
 it('an expired approval request notifies the controller and the execution succeeds', () => {
   expect(states['RequestApproval']?.['Catch']).toEqual([{ ErrorEquals: ['States.Timeout'], Next: 'TellExpired' }]);
-  const { MessageBody } = z.looseObject({ MessageBody: z.record(z.string(), z.unknown()) }).parse(states['TellExpired']?.['Parameters']);
+  const { MessageBody } = z
+    .looseObject({ MessageBody: z.record(z.string(), z.unknown()) })
+    .parse(states['TellExpired']?.['Parameters']);
   expect(Object.keys(MessageBody).sort()).toEqual(['format', 'group.$', 'run.$', 'step']);
   expect(states['TellExpired']).toMatchObject({ Next: 'Done' });
 });
@@ -150,10 +179,21 @@ it('an expired approval request notifies the controller and the execution succee
 it('the machine may send to the control queue, deliver logs and traces, and nothing else', () => {
   const role = propertiesOf(template, idOf(template, 'AWS::IAM::Role', 'ApprovalsRole'));
   const statements = z
-    .object({ Policies: z.tuple([z.object({ PolicyDocument: z.object({ Statement: z.array(z.object({ Action: z.unknown(), Resource: z.unknown() })) }) })]) })
+    .object({
+      Policies: z.tuple([
+        z.object({
+          PolicyDocument: z.object({ Statement: z.array(z.object({ Action: z.unknown(), Resource: z.unknown() })) }),
+        }),
+      ]),
+    })
     .transform(({ Policies }) => Policies[0].PolicyDocument.Statement)
     .parse(role);
-  const services = statements.map(({ Action }) => [...new Set([Action].flat().map((action) => String(action).split(':')[0]))].join());
+  const services = statements.map(({ Action }) =>
+    [...new Set([Action].flat().map((action) => String(action).split(':')[0]))].join(),
+  );
   expect(services).toEqual(['sqs', 'logs', 'xray']);
-  expect(statements[0]).toEqual({ Action: 'sqs:SendMessage', Resource: { 'Fn::GetAtt': [idOf(template, 'AWS::SQS::Queue', 'QueuesControl'), 'Arn'] } });
+  expect(statements[0]).toEqual({
+    Action: 'sqs:SendMessage',
+    Resource: { 'Fn::GetAtt': [idOf(template, 'AWS::SQS::Queue', 'QueuesControl'), 'Arn'] },
+  });
 });

@@ -24,7 +24,9 @@ export class LockkeeperApprovalFlow extends Construct {
       removalPolicy: RemovalPolicy.DESTROY,
     });
     const role = new Role(this, 'Role', {
-      assumedBy: new ServicePrincipal('states.amazonaws.com', { conditions: { StringEquals: { 'aws:SourceAccount': Stack.of(this).account } } }),
+      assumedBy: new ServicePrincipal('states.amazonaws.com', {
+        conditions: { StringEquals: { 'aws:SourceAccount': Stack.of(this).account } },
+      }),
       inlinePolicies: { work: new PolicyDocument({ statements: [send(controlQueue), deliverLogs, trace] }) },
     });
     acknowledgeMachineWildcard(role);

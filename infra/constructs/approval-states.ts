@@ -17,7 +17,10 @@ export interface ApprovalTarget {
  * result of `ask` must include `expiresSeconds`. `run` and `group` always come from the execution input.
  */
 export function approvalStates(target: ApprovalTarget): object {
-  const expiry = { TimeoutSecondsPath: '$.expiresSeconds', Catch: [{ ErrorEquals: ['States.Timeout'], Next: 'TellExpired' }] };
+  const expiry = {
+    TimeoutSecondsPath: '$.expiresSeconds',
+    Catch: [{ ErrorEquals: ['States.Timeout'], Next: 'TellExpired' }],
+  };
   return {
     Comment: 'Requests approval, checks it, and plans again if the plan is out of date',
     // mutation-point: state-machine.start
@@ -35,7 +38,11 @@ export function approvalStates(target: ApprovalTarget): object {
       },
       // mutation-point: state-machine.done
       Done: { Type: 'Succeed' },
-      Unknown: { Type: 'Fail', Error: 'UnknownStep', Cause: 'The input or a task result names an unknown approval step' },
+      Unknown: {
+        Type: 'Fail',
+        Error: 'UnknownStep',
+        Cause: 'The input or a task result names an unknown approval step',
+      },
     },
   };
 }
@@ -56,12 +63,23 @@ const callbackTask = (target: ApprovalTarget, step: string, timing: object): obj
   Next: 'Route',
 });
 
-const sendMessageTask = ({ controlQueueUrl, partition }: ApprovalTarget, pattern: '' | '.waitForTaskToken', message: object): object => ({
+const sendMessageTask = (
+  { controlQueueUrl, partition }: ApprovalTarget,
+  pattern: '' | '.waitForTaskToken',
+  message: object,
+): object => ({
   Type: 'Task',
   Resource: `arn:${partition}:states:::sqs:sendMessage${pattern}`,
   Parameters: { QueueUrl: controlQueueUrl, 'MessageGroupId.$': runFields['group.$'], MessageBody: message },
   // Retries SQS failures only.
-  Retry: [{ ErrorEquals: ['SQS.AmazonSQSException', 'SQS.SdkClientException'], IntervalSeconds: 2, MaxAttempts: 4, BackoffRate: 2 }],
+  Retry: [
+    {
+      ErrorEquals: ['SQS.AmazonSQSException', 'SQS.SdkClientException'],
+      IntervalSeconds: 2,
+      MaxAttempts: 4,
+      BackoffRate: 2,
+    },
+  ],
 });
 
 const choice = (variable: string, branches: Readonly<Record<string, string>>): object => ({

@@ -3,7 +3,16 @@ import { BlockPublicAccess, Bucket, BucketEncryption, type LifecycleRule } from 
 import { Construct } from 'constructs';
 
 /** Retention in days, by key prefix. Receipts are not listed because they never expire. */
-const lifetimes = { runs: 90, plans: 180, drift: 180, tools: 2, sources: 2, 'plans/saved': 30, words: 90, 'unsaved-state': 90 } as const;
+const lifetimes = {
+  runs: 90,
+  plans: 180,
+  drift: 180,
+  tools: 2,
+  sources: 2,
+  'plans/saved': 30,
+  words: 90,
+  'unsaved-state': 90,
+} as const;
 
 /** Key prefixes the controller reads. It reads `tools/apply` only to stop the apply of a run that lost its lease. */
 export const foldersRead = ['receipts', 'runs', 'plans', 'tools/apply'] as const;
@@ -41,5 +50,10 @@ export class LockkeeperBucket extends Construct {
 /** In a versioned bucket, expiry only adds a delete marker. The noncurrent version is deleted a week later, and S3 then removes the marker. */
 function expire(folder: string, days: number): LifecycleRule {
   const prefix = `${folder}/`;
-  return { id: `${folder}-expire`, prefix, expiration: Duration.days(days), noncurrentVersionExpiration: Duration.days(7) };
+  return {
+    id: `${folder}-expire`,
+    prefix,
+    expiration: Duration.days(days),
+    noncurrentVersionExpiration: Duration.days(7),
+  };
 }

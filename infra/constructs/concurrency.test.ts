@@ -12,6 +12,10 @@ test.each([
   [{ ControlConcurrency: '10', LineConcurrency: '50' }, [10, 50, 2, 2]],
   [{ ControlConcurrency: '2', LineConcurrency: '4' }, ['2', '4', 2, 2]],
 ])('the parameters %j limit the queue mappings to %j', (parameters, limits) => {
-  const mappings = modelOf(template, kindsByType, {} as Endpoints, parameters).resources.filter(({ type }) => type === 'AWS::Lambda::EventSourceMapping');
-  expect(mappings.map(({ properties }) => properties['ScalingConfig'])).toEqual(limits.map((MaximumConcurrency) => ({ MaximumConcurrency })));
+  const mappings = modelOf(template, kindsByType, {} as Endpoints, parameters).resources.filter(
+    ({ type }) => type === 'AWS::Lambda::EventSourceMapping',
+  );
+  expect(mappings.map(({ properties }) => properties['ScalingConfig'])).toEqual(
+    limits.map((MaximumConcurrency) => ({ MaximumConcurrency })),
+  );
 });

@@ -16,8 +16,14 @@ export function concurrencyOf(scope: Construct): Readonly<Record<'control' | 'li
       description: `${what} processed at once.`,
     });
     // A Ref is a string, which CloudFormation converts and MiniStack does not. The default therefore stays a literal number.
-    const isDefault = new CfnCondition(stack, `${name}IsDefault`, { expression: Fn.conditionEquals(value, String(byDefault)) });
+    const isDefault = new CfnCondition(stack, `${name}IsDefault`, {
+      expression: Fn.conditionEquals(value, String(byDefault)),
+    });
     return Token.asNumber(Fn.conditionIf(isDefault.logicalId, byDefault, value));
   };
-  return { control: parameter('ControlConcurrency', 'Control steps', 10), lines: parameter('LineConcurrency', 'Lines', 50), dead: 2 };
+  return {
+    control: parameter('ControlConcurrency', 'Control steps', 10),
+    lines: parameter('LineConcurrency', 'Lines', 50),
+    dead: 2,
+  };
 }

@@ -1,14 +1,29 @@
 import { describe, expect, it } from 'vitest';
 import { maxSourceBytes } from '../../shared/iac/checkout/source-size.ts';
 import { maxUnpackedBytes } from '../../shared/iac/checkout/tar-file.ts';
-import { actionsOf, arnOf, functionOf, functionsOf, idOf, ofType, rightsOf, variablesOf } from '../../test/support/template/reading.ts';
+import {
+  actionsOf,
+  arnOf,
+  functionOf,
+  functionsOf,
+  idOf,
+  ofType,
+  rightsOf,
+  variablesOf,
+} from '../../test/support/template/reading.ts';
 import { entries } from '../bundle.ts';
 import { synthesizeTemplate } from '../template.ts';
 import { awsTiming } from './timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 const items = ['dynamodb:DeleteItem', 'dynamodb:GetItem', 'dynamodb:PutItem', 'dynamodb:Query', 'dynamodb:UpdateItem'];
-const queues = ['sqs:ChangeMessageVisibility', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes', 'sqs:ReceiveMessage', 'sqs:SendMessage'];
+const queues = [
+  'sqs:ChangeMessageVisibility',
+  'sqs:DeleteMessage',
+  'sqs:GetQueueAttributes',
+  'sqs:ReceiveMessage',
+  'sqs:SendMessage',
+];
 const table = idOf(template, 'AWS::DynamoDB::Table', 'StateTable');
 const secret = (name: string): unknown => ({ Ref: idOf(template, 'AWS::SecretsManager::Secret', `Secrets${name}`) });
 
@@ -32,11 +47,23 @@ describe('the functions', () => {
   it('each have a log group with 90-day retention', () => {
     const groups = functionsOf(template).map(({ properties }) => properties.LoggingConfig.LogGroup.Ref);
     expect(new Set(groups).size).toBe(entries.length);
-    for (const group of groups) expect(template.Resources[group]).toMatchObject({ Type: 'AWS::Logs::LogGroup', Properties: { RetentionInDays: 90 } });
+    for (const group of groups)
+      expect(template.Resources[group]).toMatchObject({
+        Type: 'AWS::Logs::LogGroup',
+        Properties: { RetentionInDays: 90 },
+      });
   });
 
   it('are given the variables they read and no others', () => {
-    const job = ['CLOCK_SKEW_SECONDS', 'CONTROL_QUEUE_URL', 'FUNCTION_TIMEOUT_SECONDS', 'LEASE_TTL_SECONDS', 'LINES_QUEUE_URL', 'NODE_OPTIONS', 'TABLE_NAME'];
+    const job = [
+      'CLOCK_SKEW_SECONDS',
+      'CONTROL_QUEUE_URL',
+      'FUNCTION_TIMEOUT_SECONDS',
+      'LEASE_TTL_SECONDS',
+      'LINES_QUEUE_URL',
+      'NODE_OPTIONS',
+      'TABLE_NAME',
+    ];
     const tools = ['BUCKET_NAME', 'TOOL_APPLY_PROJECT', 'TOOL_PLAN_PROJECT'];
     const line = [...job, ...tools, 'FINGERPRINT_KEY_SECRET_ID', 'LINE_TIMEOUT_SECONDS', 'SEALING_KEY_SECRET_ID'];
     const run = [
@@ -50,9 +77,26 @@ describe('the functions', () => {
       'STACK_NAME',
       'STATE_MACHINE_ARN',
     ];
-    expect(variablesOf(template, 'github-webhook')).toEqual(['CONTROL_QUEUE_URL', 'NODE_OPTIONS', 'REPOSITORIES', 'TABLE_NAME', 'WEBHOOK_SECRET_ID']);
-    expect(variablesOf(template, 'slack-interaction')).toEqual(['CONTROL_QUEUE_URL', 'NODE_OPTIONS', 'SLACK_SECRET_ID', 'TABLE_NAME']);
-    expect(variablesOf(template, 'schedule')).toEqual(['CLOCK_SKEW_SECONDS', 'CONTROL_QUEUE_URL', 'FUNCTION_TIMEOUT_SECONDS', 'NODE_OPTIONS', 'TABLE_NAME']);
+    expect(variablesOf(template, 'github-webhook')).toEqual([
+      'CONTROL_QUEUE_URL',
+      'NODE_OPTIONS',
+      'REPOSITORIES',
+      'TABLE_NAME',
+      'WEBHOOK_SECRET_ID',
+    ]);
+    expect(variablesOf(template, 'slack-interaction')).toEqual([
+      'CONTROL_QUEUE_URL',
+      'NODE_OPTIONS',
+      'SLACK_SECRET_ID',
+      'TABLE_NAME',
+    ]);
+    expect(variablesOf(template, 'schedule')).toEqual([
+      'CLOCK_SKEW_SECONDS',
+      'CONTROL_QUEUE_URL',
+      'FUNCTION_TIMEOUT_SECONDS',
+      'NODE_OPTIONS',
+      'TABLE_NAME',
+    ]);
     expect(variablesOf(template, 'dead-letter')).toEqual(job);
     expect(variablesOf(template, 'line-worker')).toEqual(line.sort());
     expect(variablesOf(template, 'run-controller')).toEqual(run.sort());
@@ -77,7 +121,11 @@ describe('function permissions', () => {
         Resource: arnOf(table),
         Condition: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['NAMES#*'] } },
       },
-      { Effect: 'Allow', Action: 'sqs:SendMessage', Resource: arnOf(idOf(template, 'AWS::SQS::Queue', 'QueuesControl')) },
+      {
+        Effect: 'Allow',
+        Action: 'sqs:SendMessage',
+        Resource: arnOf(idOf(template, 'AWS::SQS::Queue', 'QueuesControl')),
+      },
       { Effect: 'Allow', Action: 'secretsmanager:GetSecretValue', Resource: secret('Webhook') },
     ]);
   });
@@ -86,7 +134,11 @@ describe('function permissions', () => {
     const condition = { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['DELIVERY#slack#*'] } };
     expect(rightsOf(template, 'slack-interaction')).toEqual([
       { Effect: 'Allow', Action: 'dynamodb:PutItem', Resource: arnOf(table), Condition: condition },
-      { Effect: 'Allow', Action: 'sqs:SendMessage', Resource: arnOf(idOf(template, 'AWS::SQS::Queue', 'QueuesControl')) },
+      {
+        Effect: 'Allow',
+        Action: 'sqs:SendMessage',
+        Resource: arnOf(idOf(template, 'AWS::SQS::Queue', 'QueuesControl')),
+      },
       { Effect: 'Allow', Action: 'secretsmanager:GetSecretValue', Resource: secret('Slack') },
     ]);
   });
@@ -107,15 +159,31 @@ describe('function permissions', () => {
   it('schedule: query and queue due work, read approval requests', () => {
     expect(rightsOf(template, 'schedule')).toEqual([
       { Effect: 'Allow', Action: 'dynamodb:Query', Resource: { 'Fn::Join': ['', [arnOf(table), '/index/due']] } },
-      { Effect: 'Allow', Action: 'dynamodb:GetItem', Resource: arnOf(table), Condition: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['PLAN#*'] } } },
-      { Effect: 'Allow', Action: 'sqs:SendMessage', Resource: arnOf(idOf(template, 'AWS::SQS::Queue', 'QueuesControl')) },
+      {
+        Effect: 'Allow',
+        Action: 'dynamodb:GetItem',
+        Resource: arnOf(table),
+        Condition: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['PLAN#*'] } },
+      },
+      {
+        Effect: 'Allow',
+        Action: 'sqs:SendMessage',
+        Resource: arnOf(idOf(template, 'AWS::SQS::Queue', 'QueuesControl')),
+      },
     ]);
   });
 
   it('line worker: items, queues, both keys, tool jobs and their objects, and stack roles [SEC-106]', () => {
     const builds = ['codebuild:BatchGetBuilds', 'codebuild:StartBuild', 'codebuild:StopBuild'];
     const objects = ['s3:GetObject', 's3:ListBucket', 's3:PutObject'];
-    expect(actionsOf(template, 'line-worker')).toEqual([...builds, ...items, ...objects, 'secretsmanager:GetSecretValue', ...queues, 'sts:AssumeRole']);
+    expect(actionsOf(template, 'line-worker')).toEqual([
+      ...builds,
+      ...items,
+      ...objects,
+      'secretsmanager:GetSecretValue',
+      ...queues,
+      'sts:AssumeRole',
+    ]);
     const roles = rightsOf(template, 'line-worker').find(({ Action }) => Action === 'sts:AssumeRole');
     expect(JSON.stringify(roles?.Resource)).toContain(':iam::*:role/lockkeeper-stack-*');
     const secrets = rightsOf(template, 'line-worker').find(({ Action }) => Action === 'secretsmanager:GetSecretValue');
@@ -144,10 +212,22 @@ describe('function permissions', () => {
 
   it('only the controller starts the state machine and completes its tokens [SEC-111]', () => {
     const [machine] = ofType(template, 'AWS::StepFunctions::StateMachine').map(([id]) => id);
-    const rights = functionsOf(template).flatMap(({ entry }) => rightsOf(template, String(entry)).map((right) => ({ entry, ...right })));
+    const rights = functionsOf(template).flatMap(({ entry }) =>
+      rightsOf(template, String(entry)).map((right) => ({ entry, ...right })),
+    );
     expect(rights.filter(({ Action }) => String(Action).startsWith('states:'))).toEqual([
-      { entry: 'run-controller', Effect: 'Allow', Action: 'states:StartExecution', Resource: { 'Fn::GetAtt': [machine, 'Arn'] } },
-      { entry: 'run-controller', Effect: 'Allow', Action: 'states:SendTaskSuccess', Resource: { 'Fn::GetAtt': [machine, 'Arn'] } },
+      {
+        entry: 'run-controller',
+        Effect: 'Allow',
+        Action: 'states:StartExecution',
+        Resource: { 'Fn::GetAtt': [machine, 'Arn'] },
+      },
+      {
+        entry: 'run-controller',
+        Effect: 'Allow',
+        Action: 'states:SendTaskSuccess',
+        Resource: { 'Fn::GetAtt': [machine, 'Arn'] },
+      },
     ]);
   });
 
@@ -159,7 +239,9 @@ describe('function permissions', () => {
   });
 
   it('are inline and have no wildcard actions', () => {
-    const policies = ofType(template, 'AWS::IAM::Role').map(([, { Properties }]) => JSON.stringify(Properties?.['Policies']));
+    const policies = ofType(template, 'AWS::IAM::Role').map(([, { Properties }]) =>
+      JSON.stringify(Properties?.['Policies']),
+    );
     for (const text of policies) expect(text).not.toMatch(/"[a-z0-9]+:[A-Za-z]*\*[A-Za-z]*"/);
     expect(ofType(template, 'AWS::IAM::Policy')).toEqual([]);
   });

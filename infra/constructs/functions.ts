@@ -31,7 +31,11 @@ import {
   useObjects,
   useToolObjects,
 } from './grants.ts';
-import { acknowledgeControllerWildcards, acknowledgeStoredPolicies, acknowledgeWorkerWildcards } from './nag-suppressions.ts';
+import {
+  acknowledgeControllerWildcards,
+  acknowledgeStoredPolicies,
+  acknowledgeWorkerWildcards,
+} from './nag-suppressions.ts';
 import type { LockkeeperQueues } from './queues.ts';
 import type { LockkeeperSecrets } from './secrets.ts';
 import type { LockkeeperTable } from './table.ts';
@@ -72,7 +76,11 @@ export class LockkeeperFunctions extends Construct {
   /** The principal that stack roles must trust. */
   readonly lineWorkerRoleArn: string;
   /** Log groups that the alarms' metric filters read. */
-  readonly logs: { readonly controllerLog: ILogGroup; readonly scheduleLog: ILogGroup; readonly interactionLog: ILogGroup };
+  readonly logs: {
+    readonly controllerLog: ILogGroup;
+    readonly scheduleLog: ILogGroup;
+    readonly interactionLog: ILogGroup;
+  };
 
   constructor(scope: Construct, id: string, props: FunctionsProps) {
     super(scope, id);
@@ -110,7 +118,12 @@ function webhook(scope: Construct, { table, queues, secrets, repositories, code 
       WEBHOOK_SECRET_ID: secrets.webhook.ref,
       REPOSITORIES: repositories,
     },
-    permissions: [putRunItems(table.table), readRepositoryNames(table.table), send(queues.control), readSecrets(secrets.webhook)],
+    permissions: [
+      putRunItems(table.table),
+      readRepositoryNames(table.table),
+      send(queues.control),
+      readSecrets(secrets.webhook),
+    ],
     code,
   });
 }
@@ -144,7 +157,12 @@ function cliApi(scope: Construct, { table, bucket, queues, secrets, code }: Func
       CONTROL_QUEUE_URL: queues.control.queueUrl,
       GITHUB_APP_SECRET_ID: secrets.githubApp.ref,
     },
-    permissions: [...recordCliRequests(table.table), readStoredPolicies(bucket.bucket), send(queues.control), readSecrets(secrets.githubApp)],
+    permissions: [
+      ...recordCliRequests(table.table),
+      readStoredPolicies(bucket.bucket),
+      send(queues.control),
+      readSecrets(secrets.githubApp),
+    ],
     code,
   });
   acknowledgeStoredPolicies(entry.role, bucket);
@@ -251,7 +269,11 @@ function deadLetter(scope: Construct, props: FunctionsProps): EntryFunction {
     timeoutSeconds: controlTimeoutOf(timing),
     memoryMiB: 512,
     environment: jobVariables(props, controlTimeoutOf(timing)),
-    permissions: [useItems(table.table), consume(queues.controlDead, queues.linesDead), send(queues.control, queues.lines)],
+    permissions: [
+      useItems(table.table),
+      consume(queues.controlDead, queues.linesDead),
+      send(queues.control, queues.lines),
+    ],
     code,
   });
 }

@@ -8,7 +8,8 @@ import { foldersInUse, foldersRead, lineFoldersInUse, lineFoldersRead } from './
 import { type LockkeeperToolProjects, stackRoles } from './tool-projects.ts';
 
 /** Permissions are listed explicitly because CDK's built-in grants allow more than is needed. */
-const allow = (actions: string[], ...resources: string[]): PolicyStatement => new PolicyStatement({ actions, resources });
+const allow = (actions: string[], ...resources: string[]): PolicyStatement =>
+  new PolicyStatement({ actions, resources });
 
 /** Allows puts in run partitions only. Inbound events are stored as `RUN#<id>` / `META`. */
 export const putRunItems = (table: Table): PolicyStatement =>
@@ -19,7 +20,8 @@ export const putRunItems = (table: Table): PolicyStatement =>
   });
 
 /** Allows reading the names that a repository has had, so that the allow-list follows a rename. */
-export const readRepositoryNames = (table: Table): PolicyStatement => inPartitions(table, ['dynamodb:GetItem'], ['NAMES#*']);
+export const readRepositoryNames = (table: Table): PolicyStatement =>
+  inPartitions(table, ['dynamodb:GetItem'], ['NAMES#*']);
 
 /** Allows storing Slack interactions only. */
 export const putClicks = (table: Table): PolicyStatement =>
@@ -37,26 +39,40 @@ export const recordCliRequests = (table: Table): PolicyStatement[] => [
 ];
 
 /** Reads approval requests, to report the age of the oldest. */
-export const readApprovalRequests = (table: Table): PolicyStatement => inPartitions(table, ['dynamodb:GetItem'], ['PLAN#*']);
+export const readApprovalRequests = (table: Table): PolicyStatement =>
+  inPartitions(table, ['dynamodb:GetItem'], ['PLAN#*']);
 
 const inPartitions = (table: Table, actions: string[], partitions: string[]): PolicyStatement =>
-  new PolicyStatement({ actions, resources: [table.tableArn], conditions: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': partitions } } });
+  new PolicyStatement({
+    actions,
+    resources: [table.tableArn],
+    conditions: { 'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': partitions } },
+  });
 
 /** The copies of plan file and policy that runs keep for a GitHub outage. */
 export const storedPolicies = 'runs/*/seen-*';
-export const readStoredPolicies = (bucket: Bucket): PolicyStatement => allow(['s3:GetObject'], bucket.arnForObjects(storedPolicies));
+export const readStoredPolicies = (bucket: Bucket): PolicyStatement =>
+  allow(['s3:GetObject'], bucket.arnForObjects(storedPolicies));
 
 /** Allows access by key. Scans, batches and transactions are not used. */
 export const useItems = (table: Table): PolicyStatement =>
-  allow(['dynamodb:GetItem', 'dynamodb:Query', 'dynamodb:PutItem', 'dynamodb:UpdateItem', 'dynamodb:DeleteItem'], table.tableArn);
+  allow(
+    ['dynamodb:GetItem', 'dynamodb:Query', 'dynamodb:PutItem', 'dynamodb:UpdateItem', 'dynamodb:DeleteItem'],
+    table.tableArn,
+  );
 
-export const queryIndex = (table: Table, index: 'due' | 'repo'): PolicyStatement => allow(['dynamodb:Query'], `${table.tableArn}/index/${index}`);
+export const queryIndex = (table: Table, index: 'due' | 'repo'): PolicyStatement =>
+  allow(['dynamodb:Query'], `${table.tableArn}/index/${index}`);
 
-export const send = (...queues: IQueue[]): PolicyStatement => allow(['sqs:SendMessage'], ...queues.map((queue) => queue.queueArn));
+export const send = (...queues: IQueue[]): PolicyStatement =>
+  allow(['sqs:SendMessage'], ...queues.map((queue) => queue.queueArn));
 
 /** Event source permissions, plus ChangeMessageVisibility to defer a message until another worker's claim expires. */
 export const consume = (...queues: IQueue[]): PolicyStatement =>
-  allow(['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes', 'sqs:ChangeMessageVisibility'], ...queues.map((queue) => queue.queueArn));
+  allow(
+    ['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes', 'sqs:ChangeMessageVisibility'],
+    ...queues.map((queue) => queue.queueArn),
+  );
 
 export const readSecrets = (...arns: (string | CfnSecret)[]): PolicyStatement =>
   allow(['secretsmanager:GetSecretValue'], ...arns.map((arn) => (typeof arn === 'string' ? arn : arn.ref)));
@@ -95,10 +111,12 @@ export const readVersions = (bucket: Bucket): PolicyStatement[] => [
 
 export const publishEvents = (bus: EventBus): PolicyStatement => allow(['events:PutEvents'], bus.eventBusArn);
 
-export const startExecutions = (stateMachineArn: string): PolicyStatement => allow(['states:StartExecution'], stateMachineArn);
+export const startExecutions = (stateMachineArn: string): PolicyStatement =>
+  allow(['states:StartExecution'], stateMachineArn);
 
 /**
  * Allows completing one state machine's task tokens. The service authorization reference lists no resource for this action, but IAM checks the
  * state machine ARN, as CDK's own grant assumes (aws/aws-cdk#8486).
  */
-export const completeTasks = (stateMachineArn: string): PolicyStatement => allow(['states:SendTaskSuccess'], stateMachineArn);
+export const completeTasks = (stateMachineArn: string): PolicyStatement =>
+  allow(['states:SendTaskSuccess'], stateMachineArn);

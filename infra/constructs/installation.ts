@@ -34,7 +34,9 @@ interface Installation extends Pick<FunctionsProps, 'table' | 'bucket' | 'bus' |
   readonly alarms: LockkeeperAlarms;
 }
 
-const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8')) as { version: string };
+const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8')) as {
+  version: string;
+};
 
 /** Adds an installation's resources to `scope` and its outputs to the stack. @throws Error if the timing settings are inconsistent (P1, P3). */
 export function addInstallation(scope: Construct, props: InstallationProps): Installation {
@@ -48,11 +50,25 @@ export function addInstallation(scope: Construct, props: InstallationProps): Ins
   const secrets = new LockkeeperSecrets(scope, 'Secrets', secretsPrefix);
   const tools = new LockkeeperToolProjects(scope, 'Tools', { bucket, control: queues.control, code });
   const parts = { table, bucket, queues, bus, approvals, tools, secrets };
-  const functions = new LockkeeperFunctions(scope, 'Functions', { ...parts, secretsPrefix, repositories, timing, code });
-  if (githubApiUrl) for (const caller of [functions.controller, functions.cliApi]) caller.addEnvironment('GITHUB_API_URL', githubApiUrl);
+  const functions = new LockkeeperFunctions(scope, 'Functions', {
+    ...parts,
+    secretsPrefix,
+    repositories,
+    timing,
+    code,
+  });
+  if (githubApiUrl)
+    for (const caller of [functions.controller, functions.cliApi])
+      caller.addEnvironment('GITHUB_API_URL', githubApiUrl);
   const schedule = new LockkeeperSchedule(scope, 'Every15Minutes', functions.schedule);
   const api = new LockkeeperApi(scope, 'Api', functions);
-  const alarms = new LockkeeperAlarms(scope, 'Alarms', { queues, timing, controller: functions.controller, worker: functions.worker, ...functions.logs });
+  const alarms = new LockkeeperAlarms(scope, 'Alarms', {
+    queues,
+    timing,
+    controller: functions.controller,
+    worker: functions.worker,
+    ...functions.logs,
+  });
   addOutputs(Stack.of(scope), {
     Version: version,
     CodeHash: (code === 'none' ? undefined : codeHash(bundlesOf(code))) ?? 'none',

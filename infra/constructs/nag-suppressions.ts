@@ -7,7 +7,11 @@ import { storedPolicies } from './grants.ts';
 import { stackRoles } from './tool-projects.ts';
 
 /** Suppresses cdk-nag findings for the controller's wildcard resources one by one, so that a new wildcard is still reported. */
-export function acknowledgeControllerWildcards(role: IConstruct, { bucket }: LockkeeperBucket, secretsPrefix: string): void {
+export function acknowledgeControllerWildcards(
+  role: IConstruct,
+  { bucket }: LockkeeperBucket,
+  secretsPrefix: string,
+): void {
   const stack = Stack.of(role);
   const logicalId = stack.getLogicalId(bucket.node.defaultChild as CfnBucket);
   for (const folder of foldersInUse) {
@@ -18,11 +22,13 @@ export function acknowledgeControllerWildcards(role: IConstruct, { bucket }: Loc
   }
   Validations.of(role).acknowledge({
     id: `AwsSolutions-IAM5[Resource::arn:<AWS::Partition>:secretsmanager:<AWS::Region>:<AWS::AccountId>:secret:${secretsPrefix}/*/*]`,
-    reason: 'Secret names are chosen after deployment. The two-level pattern excludes the webhook secret, and only GetSecretValue is allowed.',
+    reason:
+      'Secret names are chosen after deployment. The two-level pattern excludes the webhook secret, and only GetSecretValue is allowed.',
   });
   Validations.of(role).acknowledge({
     id: `AwsSolutions-IAM5[Resource::arn:<AWS::Partition>:ssm:<AWS::Region>:<AWS::AccountId>:parameter/${secretsPrefix}/*/*]`,
-    reason: 'Parameter names and their environments are chosen after deployment. Only GetParameter is allowed, and only under the installation prefix.',
+    reason:
+      'Parameter names and their environments are chosen after deployment. Only GetParameter is allowed, and only under the installation prefix.',
   });
 }
 
@@ -36,7 +42,8 @@ export function acknowledgeWorkerWildcards(role: IConstruct, { bucket }: Lockkee
   }
   Validations.of(role).acknowledge({
     id: `AwsSolutions-IAM5[Resource::${stackRoles.replace(/\$\{Token\[AWS\.Partition[^}]*\}/, '<AWS::Partition>')}]`,
-    reason: 'Stack roles are created after deployment, in any account. Each must have this name prefix and trust the line worker in its own trust policy.',
+    reason:
+      'Stack roles are created after deployment, in any account. Each must have this name prefix and trust the line worker in its own trust policy.',
   });
 }
 
@@ -53,6 +60,7 @@ export function acknowledgeStoredPolicies(role: IConstruct, { bucket }: Lockkeep
 export function acknowledgeMachineWildcard(role: IConstruct): void {
   Validations.of(role).acknowledge({
     id: 'AwsSolutions-IAM5[Resource::*]',
-    reason: 'Log delivery and X-Ray actions do not support resource-level permissions. The only other permission is SendMessage on one queue.',
+    reason:
+      'Log delivery and X-Ray actions do not support resource-level permissions. The only other permission is SendMessage on one queue.',
   });
 }

@@ -16,7 +16,8 @@ describe('the queues', () => {
     const made = synthesizeTemplate({ timing });
     const mappings = mappingsOf(made);
     expect(mappings).toHaveLength(4);
-    for (const { queue, reader } of mappings) expect(propertiesOf(made, queue)['VisibilityTimeout']).toBe(6 * Number(propertiesOf(made, reader)['Timeout']));
+    for (const { queue, reader } of mappings)
+      expect(propertiesOf(made, queue)['VisibilityTimeout']).toBe(6 * Number(propertiesOf(made, reader)['Timeout']));
   });
 
   it.each(times)('have a lease TTL of at least nine line timeouts (%s timing)', (_, timing) => {
@@ -26,7 +27,8 @@ describe('the queues', () => {
 
   it('use batch size one, partial batch responses and limited concurrency', () => {
     const mappings = mappingsOf(template).map(({ properties }) => properties);
-    for (const mapping of mappings) expect(mapping).toMatchObject({ BatchSize: 1, FunctionResponseTypes: ['ReportBatchItemFailures'] });
+    for (const mapping of mappings)
+      expect(mapping).toMatchObject({ BatchSize: 1, FunctionResponseTypes: ['ReportBatchItemFailures'] });
     expect(mappings.map(({ ScalingConfig }) => ScalingConfig.MaximumConcurrency)).toEqual([10, 50, 2, 2]);
   });
 
@@ -40,13 +42,18 @@ describe('the queues', () => {
   });
 
   it('dead-letter after ten receives for control and five for lines', () => {
-    const counts = ofType(template, 'AWS::SQS::Queue').flatMap(([, { Properties }]) => /"maxReceiveCount":(\d+)/.exec(JSON.stringify(Properties))?.[1] ?? []);
+    const counts = ofType(template, 'AWS::SQS::Queue').flatMap(
+      ([, { Properties }]) => /"maxReceiveCount":(\d+)/.exec(JSON.stringify(Properties))?.[1] ?? [],
+    );
     expect(counts).toEqual(['10', '5']);
   });
 
   it('send dead letters to the dead-letter function', () => {
     const reader = functionOf(template, 'dead-letter').id;
     const read = mappingsOf(template).filter((mapping) => mapping.reader === reader);
-    expect(read.map(({ queue }) => queue)).toEqual([expect.stringMatching(/^QueuesControlDead/), expect.stringMatching(/^QueuesLinesDead/)]);
+    expect(read.map(({ queue }) => queue)).toEqual([
+      expect.stringMatching(/^QueuesControlDead/),
+      expect.stringMatching(/^QueuesLinesDead/),
+    ]);
   });
 });

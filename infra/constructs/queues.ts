@@ -25,11 +25,21 @@ export class LockkeeperQueues extends Construct {
     const dead = (name: string): Queue => this.queue(name, controlTimeoutOf(timing));
     this.controlDead = dead('ControlDead');
     this.linesDead = dead('LinesDead');
-    this.control = this.queue('Control', controlTimeoutOf(timing), { queue: this.controlDead, maxReceiveCount: receives.control });
-    this.lines = this.queue('Lines', timing.lineTimeoutSeconds, { queue: this.linesDead, maxReceiveCount: receives.lines });
+    this.control = this.queue('Control', controlTimeoutOf(timing), {
+      queue: this.controlDead,
+      maxReceiveCount: receives.control,
+    });
+    this.lines = this.queue('Lines', timing.lineTimeoutSeconds, {
+      queue: this.linesDead,
+      maxReceiveCount: receives.lines,
+    });
   }
 
-  private queue(id: string, functionTimeoutSeconds: number, deadLetterQueue?: { queue: Queue; maxReceiveCount: number }): Queue {
+  private queue(
+    id: string,
+    functionTimeoutSeconds: number,
+    deadLetterQueue?: { queue: Queue; maxReceiveCount: number },
+  ): Queue {
     return new Queue(this, id, {
       encryption: QueueEncryption.SQS_MANAGED,
       enforceSSL: true,

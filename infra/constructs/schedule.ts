@@ -21,9 +21,13 @@ export class LockkeeperSchedule extends Construct {
     // The scheduler's retry policy ends once Lambda accepts the event, so Lambda needs its own limit.
     target.configureAsyncInvoke({ maxEventAge: maxAge, retryAttempts: 1 });
     const role = new Role(this, 'Role', {
-      assumedBy: new ServicePrincipal('scheduler.amazonaws.com', { conditions: { StringEquals: { 'aws:SourceAccount': Stack.of(this).account } } }),
+      assumedBy: new ServicePrincipal('scheduler.amazonaws.com', {
+        conditions: { StringEquals: { 'aws:SourceAccount': Stack.of(this).account } },
+      }),
       inlinePolicies: {
-        invoke: new PolicyDocument({ statements: [new PolicyStatement({ actions: ['lambda:InvokeFunction'], resources: [target.functionArn] })] }),
+        invoke: new PolicyDocument({
+          statements: [new PolicyStatement({ actions: ['lambda:InvokeFunction'], resources: [target.functionArn] })],
+        }),
       },
     });
     const retryPolicy = { maximumEventAgeInSeconds: maxAge.toSeconds(), maximumRetryAttempts: 3 };

@@ -11,7 +11,8 @@ const hexKey: CfnSecret.GenerateSecretStringProperty = {
   requireEachIncludedType: false,
 };
 
-const manualRotationReason = 'Rotated manually: the secret must match a setting in GitHub or Slack, which a rotation function cannot change.';
+const manualRotationReason =
+  'Rotated manually: the secret must match a setting in GitHub or Slack, which a rotation function cannot change.';
 const keyRotationReason =
   'Rotated manually, never on a schedule, because replacing the key makes existing fingerprints incomparable and encrypted values unreadable.';
 
@@ -36,31 +37,58 @@ export class LockkeeperSecrets extends Construct {
 
   constructor(scope: Construct, id: string, prefix: string) {
     super(scope, id);
-    this.webhook = this.secret('Webhook', `${prefix}/github-webhook`, 'Signs GitHub webhooks: paste it into the webhook settings', manualRotationReason, {
-      passwordLength: 48,
-      excludePunctuation: true,
-    });
-    this.githubApp = this.secret('GithubApp', `${prefix}/github-app`, 'JSON {"appId": "…", "privateKey": "…"} of the GitHub App', manualRotationReason);
+    this.webhook = this.secret(
+      'Webhook',
+      `${prefix}/github-webhook`,
+      'Signs GitHub webhooks: paste it into the webhook settings',
+      manualRotationReason,
+      {
+        passwordLength: 48,
+        excludePunctuation: true,
+      },
+    );
+    this.githubApp = this.secret(
+      'GithubApp',
+      `${prefix}/github-app`,
+      'JSON {"appId": "…", "privateKey": "…"} of the GitHub App',
+      manualRotationReason,
+    );
     this.slack = this.secret(
       'Slack',
       `${prefix}/slack`,
       'JSON {"botToken": "xoxb-…", "signingSecret": "…"} of the Slack app; empty: no Slack',
       manualRotationReason,
     );
-    this.fingerprintKey = this.key('FingerprintKey', `${prefix}/fingerprint-key`, 'Key of the fingerprints in ledger and receipts');
-    this.sealingKey = this.key('SealingKey', `${prefix}/sealing-key`, 'Key that seals secret values beside a run and in receipts');
+    this.fingerprintKey = this.key(
+      'FingerprintKey',
+      `${prefix}/fingerprint-key`,
+      'Key of the fingerprints in ledger and receipts',
+    );
+    this.sealingKey = this.key(
+      'SealingKey',
+      `${prefix}/sealing-key`,
+      'Key that seals secret values beside a run and in receipts',
+    );
     this.ofPlans = Stack.of(this).formatArn({
       service: 'secretsmanager',
       resource: 'secret',
       resourceName: `${prefix}/*/*`,
       arnFormat: ArnFormat.COLON_RESOURCE_NAME,
     });
-    this.parametersOfPlans = Stack.of(this).formatArn({ service: 'ssm', resource: 'parameter', resourceName: `${prefix}/*/*` });
+    this.parametersOfPlans = Stack.of(this).formatArn({
+      service: 'ssm',
+      resource: 'parameter',
+      resourceName: `${prefix}/*/*`,
+    });
   }
 
   /** Creates a retained key. A failed first deployment deletes it, because its fixed name would block the next attempt. */
   private key(id: string, name: string, description: string): CfnSecret {
-    const secret = this.secret(id, name, description, keyRotationReason, { ...hexKey, secretStringTemplate: '{"id":"1"}', generateStringKey: 'key' });
+    const secret = this.secret(id, name, description, keyRotationReason, {
+      ...hexKey,
+      secretStringTemplate: '{"id":"1"}',
+      generateStringKey: 'key',
+    });
     secret.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);
     return secret;
   }
@@ -72,7 +100,11 @@ export class LockkeeperSecrets extends Construct {
     noRotationReason: string,
     generateSecretString?: CfnSecret.GenerateSecretStringProperty,
   ): CfnSecret {
-    const secret = new CfnSecret(this, id, { name, description, ...(generateSecretString === undefined ? {} : { generateSecretString }) });
+    const secret = new CfnSecret(this, id, {
+      name,
+      description,
+      ...(generateSecretString === undefined ? {} : { generateSecretString }),
+    });
     Validations.of(secret).acknowledge({ id: 'AwsSolutions-SMG4', reason: noRotationReason });
     return secret;
   }

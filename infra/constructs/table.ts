@@ -21,8 +21,18 @@ export class LockkeeperTable extends Construct {
       deletionProtection: true,
       removalPolicy: RemovalPolicy.RETAIN,
     });
-    this.table.addGlobalSecondaryIndex({ indexName: 'due', partitionKey: string('status'), sortKey: string('since'), projectionType: ProjectionType.ALL });
-    this.table.addGlobalSecondaryIndex({ indexName: 'repo', partitionKey: string('repo'), sortKey: string('order'), projectionType: ProjectionType.ALL });
+    this.table.addGlobalSecondaryIndex({
+      indexName: 'due',
+      partitionKey: string('status'),
+      sortKey: string('since'),
+      projectionType: ProjectionType.ALL,
+    });
+    this.table.addGlobalSecondaryIndex({
+      indexName: 'repo',
+      partitionKey: string('repo'),
+      sortKey: string('order'),
+      projectionType: ProjectionType.ALL,
+    });
   }
 }
 

@@ -25,17 +25,21 @@ describe('timing settings', () => {
   });
 
   it('are refused when a control step could outlive its lease', () => {
-    expect(() => checkTiming({ lineTimeoutSeconds: 2, leaseTtlSeconds: 18, skewSeconds: 0, controlTimeoutSeconds: 7 })).toThrow(
-      'a step could outlive its lease',
-    );
+    expect(() =>
+      checkTiming({ lineTimeoutSeconds: 2, leaseTtlSeconds: 18, skewSeconds: 0, controlTimeoutSeconds: 7 }),
+    ).toThrow('a step could outlive its lease');
   });
 
   it('are refused when a claim outlasts the visibility timeout', () => {
-    expect(() => checkTiming({ lineTimeoutSeconds: 2, leaseTtlSeconds: 90, skewSeconds: 10 })).toThrow('every redelivery would find an active claim');
+    expect(() => checkTiming({ lineTimeoutSeconds: 2, leaseTtlSeconds: 90, skewSeconds: 10 })).toThrow(
+      'every redelivery would find an active claim',
+    );
   });
 
   it.each([0, 1.5, 901, Number.NaN])('are refused when a timeout is %s seconds', (lineTimeoutSeconds) => {
-    expect(() => checkTiming({ lineTimeoutSeconds, leaseTtlSeconds: 90_000, skewSeconds: 0 })).toThrow('Lambda requires whole seconds');
+    expect(() => checkTiming({ lineTimeoutSeconds, leaseTtlSeconds: 90_000, skewSeconds: 0 })).toThrow(
+      'Lambda requires whole seconds',
+    );
   });
 
   it.each([-1, Number.NaN])('are refused when the clock skew is %s', (skewSeconds) => {

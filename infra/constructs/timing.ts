@@ -38,7 +38,9 @@ export function checkTiming(timing: Timing): void {
     ['control', control],
   ] as const) {
     if (!Number.isInteger(seconds) || seconds < 1 || seconds > LAMBDA_MAX_SECONDS)
-      problems.push(`the ${name} timeout is ${seconds} s; Lambda requires whole seconds from 1 to ${LAMBDA_MAX_SECONDS}`);
+      problems.push(
+        `the ${name} timeout is ${seconds} s; Lambda requires whole seconds from 1 to ${LAMBDA_MAX_SECONDS}`,
+      );
     const claim = seconds + CLAIM_MARGIN_SECONDS + 2 * skew;
     if (visibilityOf(seconds) < claim)
       problems.push(
@@ -46,8 +48,14 @@ export function checkTiming(timing: Timing): void {
       );
   }
   if (!(skew >= 0)) problems.push(`the clock skew is ${skew} s; it must be 0 or more`);
-  if (ttl < TTL_FACTOR * line) problems.push(`the lease TTL of ${ttl} s is below ${TTL_FACTOR} × the line timeout of ${line} s = ${TTL_FACTOR * line} s (P3)`);
+  if (ttl < TTL_FACTOR * line)
+    problems.push(
+      `the lease TTL of ${ttl} s is below ${TTL_FACTOR} × the line timeout of ${line} s = ${TTL_FACTOR * line} s (P3)`,
+    );
   if (ttl < 3 * control + 2 * skew)
-    problems.push(`the lease TTL of ${ttl} s is below 3 × the control timeout of ${control} s + 2 × the skew of ${skew} s: a step could outlive its lease`);
-  if (problems.length > 0) throw new Error(`Invalid timing settings:\n${problems.map((line) => `- ${line}`).join('\n')}`);
+    problems.push(
+      `the lease TTL of ${ttl} s is below 3 × the control timeout of ${control} s + 2 × the skew of ${skew} s: a step could outlive its lease`,
+    );
+  if (problems.length > 0)
+    throw new Error(`Invalid timing settings:\n${problems.map((line) => `- ${line}`).join('\n')}`);
 }

@@ -31,18 +31,32 @@ const rightsOf = (purpose: 'Plan' | 'Apply'): string[] =>
     ),
   );
 
-const projects = ofType(template, 'AWS::CodeBuild::Project').map(([, { Properties }]) => Properties as Record<string, unknown>);
+const projects = ofType(template, 'AWS::CodeBuild::Project').map(
+  ([, { Properties }]) => Properties as Record<string, unknown>,
+);
 
 describe('the CodeBuild projects', () => {
   it("separate plans from applies, so a plan cannot write an apply's input [SEC-39] [SEC-40]", () => {
-    expect(rightsOf('Plan')).toEqual(['s3:GetObject /tools/plan/*', 's3:GetObject /sources/*', 's3:PutObject /tools/plan/*']);
-    expect(rightsOf('Apply')).toEqual(['s3:GetObject /tools/apply/*', 's3:GetObject /sources/*', 's3:GetObject /plans/saved/*', 's3:PutObject /tools/apply/*']);
+    expect(rightsOf('Plan')).toEqual([
+      's3:GetObject /tools/plan/*',
+      's3:GetObject /sources/*',
+      's3:PutObject /tools/plan/*',
+    ]);
+    expect(rightsOf('Apply')).toEqual([
+      's3:GetObject /tools/apply/*',
+      's3:GetObject /sources/*',
+      's3:GetObject /plans/saved/*',
+      's3:PutObject /tools/apply/*',
+    ]);
   });
 
   it('have roles that only CodeBuild in this account can assume', () => {
     for (const purpose of ['Plan', 'Apply'] as const) {
       expect(roleOf(purpose).AssumeRolePolicyDocument.Statement).toMatchObject([
-        { Principal: { Service: 'codebuild.amazonaws.com' }, Condition: { StringEquals: { 'aws:SourceAccount': { Ref: 'AWS::AccountId' } } } },
+        {
+          Principal: { Service: 'codebuild.amazonaws.com' },
+          Condition: { StringEquals: { 'aws:SourceAccount': { Ref: 'AWS::AccountId' } } },
+        },
       ]);
     }
   });
@@ -57,13 +71,19 @@ describe('the CodeBuild projects', () => {
       });
       expect(project).not.toHaveProperty('Cache');
       expect(project).not.toHaveProperty('VpcConfig');
-      const { EnvironmentVariables: variables } = project['Environment'] as { EnvironmentVariables: { Name: string; Type: string }[] };
-      expect(variables.map(({ Name, Type }) => `${Name} ${Type}`)).toEqual(['BUCKET_NAME PLAINTEXT', 'LOCKKEEPER_TOOL_PURPOSE PLAINTEXT']);
+      const { EnvironmentVariables: variables } = project['Environment'] as {
+        EnvironmentVariables: { Name: string; Type: string }[];
+      };
+      expect(variables.map(({ Name, Type }) => `${Name} ${Type}`)).toEqual([
+        'BUCKET_NAME PLAINTEXT',
+        'LOCKKEEPER_TOOL_PURPOSE PLAINTEXT',
+      ]);
     }
   });
 
   it('are limited to eight hours running and 15 minutes queued', () => {
-    for (const project of projects) expect(project).toMatchObject({ TimeoutInMinutes: 480, QueuedTimeoutInMinutes: 15 });
+    for (const project of projects)
+      expect(project).toMatchObject({ TimeoutInMinutes: 480, QueuedTimeoutInMinutes: 15 });
   });
 
   it('send a control message when a build ends', () => {
@@ -75,11 +95,21 @@ describe('the CodeBuild projects', () => {
     expect(EventPattern).toEqual({
       source: ['aws.codebuild'],
       'detail-type': ['CodeBuild Build State Change'],
-      detail: { 'build-status': ['SUCCEEDED', 'FAILED', 'FAULT', 'STOPPED', 'TIMED_OUT'], 'project-name': [{ Ref: plan }, { Ref: apply }] },
+      detail: {
+        'build-status': ['SUCCEEDED', 'FAILED', 'FAULT', 'STOPPED', 'TIMED_OUT'],
+        'project-name': [{ Ref: plan }, { Ref: apply }],
+      },
     });
-    expect(Targets.map(({ Arn }) => Arn)).toEqual([{ 'Fn::GetAtt': [idOf(template, 'AWS::SQS::Queue', 'QueuesControl'), 'Arn'] }]);
+    expect(Targets.map(({ Arn }) => Arn)).toEqual([
+      { 'Fn::GetAtt': [idOf(template, 'AWS::SQS::Queue', 'QueuesControl'), 'Arn'] },
+    ]);
     const variables = [{ name: 'LOCKKEEPER_TOOL_TOKEN', value: 'run-0-abc', type: 'PLAINTEXT' }];
-    const event = { detail: { 'build-status': 'FAILED', 'additional-information': { environment: { 'environment-variables': variables } } } };
+    const event = {
+      detail: {
+        'build-status': 'FAILED',
+        'additional-information': { environment: { 'environment-variables': variables } },
+      },
+    };
     const [target] = Targets;
     expect(controlMessage.parse(target && transformInput(target.InputTransformer, event))).toEqual({
       format: 7,
@@ -93,6 +123,7 @@ describe('the CodeBuild projects', () => {
     const started = (entry: string) => actionsOf(template, entry).filter((action) => action.startsWith('codebuild:'));
     expect(started('line-worker')).toContain('codebuild:StartBuild');
     expect(started('run-controller')).not.toContain('codebuild:StartBuild');
-    for (const entry of ['github-webhook', 'slack-interaction', 'schedule', 'dead-letter']) expect(started(entry)).toEqual([]);
+    for (const entry of ['github-webhook', 'slack-interaction', 'schedule', 'dead-letter'])
+      expect(started(entry)).toEqual([]);
   });
 });

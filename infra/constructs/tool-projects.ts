@@ -50,7 +50,8 @@ export class LockkeeperToolProjects extends Construct {
 
   constructor(scope: Construct, id: string, props: ToolProjectsProps) {
     super(scope, id);
-    const program = props.code !== 'none' ? new Asset(this, 'Program', { path: join(bundlesOf(props.code), PROGRAM) }) : undefined;
+    const program =
+      props.code !== 'none' ? new Asset(this, 'Program', { path: join(bundlesOf(props.code), PROGRAM) }) : undefined;
     this.plan = project(this, 'plan', props, program);
     this.apply = project(this, 'apply', props, program);
     forwardBuildEvents(this, props.control, [this.plan, this.apply]);
@@ -63,13 +64,20 @@ export class LockkeeperToolProjects extends Construct {
 
 type Purpose = 'plan' | 'apply';
 
-function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: ToolProjectsProps, program: Asset | undefined): CfnProject {
+function project(
+  scope: Construct,
+  purpose: Purpose,
+  { bucket: { bucket } }: ToolProjectsProps,
+  program: Asset | undefined,
+): CfnProject {
   const id = purpose === 'plan' ? 'Plan' : 'Apply';
   const stack = Stack.of(scope);
   const mailboxes = bucket.arnForObjects(`tools/${purpose}/*`);
   const reads = foldersOf[purpose].map((folder) => bucket.arnForObjects(`${folder}/*`));
   const role = new Role(scope, `${id}Role`, {
-    assumedBy: new ServicePrincipal('codebuild.amazonaws.com', { conditions: { StringEquals: { 'aws:SourceAccount': stack.account } } }),
+    assumedBy: new ServicePrincipal('codebuild.amazonaws.com', {
+      conditions: { StringEquals: { 'aws:SourceAccount': stack.account } },
+    }),
     inlinePolicies: {
       // No ListBucket: mailbox names are unguessable, and listing them would let one job forge another's result.
       work: new PolicyDocument({
@@ -77,17 +85,27 @@ function project(scope: Construct, purpose: Purpose, { bucket: { bucket } }: Too
           new PolicyStatement({ actions: ['s3:GetObject'], resources: [mailboxes, ...reads] }),
           new PolicyStatement({ actions: ['s3:PutObject'], resources: [mailboxes] }),
           ...(program
-            ? [new PolicyStatement({ actions: ['s3:GetObject', 's3:GetObjectVersion'], resources: [program.bucket.arnForObjects(program.s3ObjectKey)] })]
+            ? [
+                new PolicyStatement({
+                  actions: ['s3:GetObject', 's3:GetObjectVersion'],
+                  resources: [program.bucket.arnForObjects(program.s3ObjectKey)],
+                }),
+              ]
             : []),
         ],
       }),
     },
   });
-  acknowledgeFolders(role, stack.getLogicalId(bucket.node.defaultChild as CfnBucket), [`tools/${purpose}`, ...foldersOf[purpose]]);
+  acknowledgeFolders(role, stack.getLogicalId(bucket.node.defaultChild as CfnBucket), [
+    `tools/${purpose}`,
+    ...foldersOf[purpose],
+  ]);
   const buildProject = new CfnProject(scope, id, {
     description: purpose === 'plan' ? 'Plans infrastructure stacks' : 'Applies infrastructure stacks',
     serviceRole: role.roleArn,
-    source: program ? { type: 'S3', location: `${program.s3BucketName}/${program.s3ObjectKey}`, buildSpec } : { type: 'NO_SOURCE', buildSpec },
+    source: program
+      ? { type: 'S3', location: `${program.s3BucketName}/${program.s3ObjectKey}`, buildSpec }
+      : { type: 'NO_SOURCE', buildSpec },
     artifacts: { type: 'NO_ARTIFACTS' },
     environment: {
       type: 'LINUX_CONTAINER',
@@ -120,7 +138,10 @@ function forwardBuildEvents(scope: Construct, control: Queue, projects: readonly
     eventPattern: {
       source: ['aws.codebuild'],
       detailType: ['CodeBuild Build State Change'],
-      detail: { 'build-status': ['SUCCEEDED', 'FAILED', 'FAULT', 'STOPPED', 'TIMED_OUT'], 'project-name': projects.map(({ ref }) => ref) },
+      detail: {
+        'build-status': ['SUCCEEDED', 'FAILED', 'FAULT', 'STOPPED', 'TIMED_OUT'],
+        'project-name': projects.map(({ ref }) => ref),
+      },
     },
     targets: [
       new SqsQueue(control, {

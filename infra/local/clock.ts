@@ -16,7 +16,9 @@ export function followClock(offset: ClockOffset): void {
   const machineNow = Date.now;
   const now = (): number => machineNow() + offsetMs(offset);
   Date.now = now;
-  globalThis.Date = new Proxy(Date, { construct: (target, args, newTarget) => Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget) });
+  globalThis.Date = new Proxy(Date, {
+    construct: (target, args, newTarget) => Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget),
+  });
 }
 
 const alarms = new Set<() => void>();

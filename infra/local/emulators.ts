@@ -58,7 +58,13 @@ export async function startEmulators(
   const aws = jsonService(operations, roleService).on('request', (request) => counter.count('aws', request));
 
   const [dataPlane, s3Listening, awsListening] = await Promise.all([
-    startDataPlane({ ...(folder === undefined ? {} : { tableFolder: join(folder, 'table'), queueFolder: join(folder, 'queues') }), ports }, report),
+    startDataPlane(
+      {
+        ...(folder === undefined ? {} : { tableFolder: join(folder, 'table'), queueFolder: join(folder, 'queues') }),
+        ports,
+      },
+      report,
+    ),
     listenOnLoopback(
       enforceRoles(s3Server(objects, counter), enforcer, (request) => readsMissingObject(objects, request)),
       ports.s3,

@@ -12,7 +12,9 @@ export function recordFailedDeliveries(functions: FunctionHost, failed: Set<stri
       let records = (args[1] as SQSEvent).Records;
       try {
         const answer = (await functions.invoke(...args)) as Partial<SQSBatchResponse> | null;
-        records = records.filter(({ messageId }) => answer?.batchItemFailures?.some(({ itemIdentifier }) => itemIdentifier === messageId));
+        records = records.filter(({ messageId }) =>
+          answer?.batchItemFailures?.some(({ itemIdentifier }) => itemIdentifier === messageId),
+        );
         return answer;
       } finally {
         for (const { receiptHandle } of records) failed.add(receiptHandle);

@@ -29,7 +29,10 @@ const pollMs = 10;
  * Waits until no function, build or execution is active and all consumed queues are empty. Ignores executions waiting for a token.
  * @throws Error on timeout, listing the remaining work.
  */
-export async function waitUntilIdle(busy: ActivitySources, { withinMs = 300_000, ignoreDelayed = false }: IdleOptions = {}): Promise<void> {
+export async function waitUntilIdle(
+  busy: ActivitySources,
+  { withinMs = 300_000, ignoreDelayed = false }: IdleOptions = {},
+): Promise<void> {
   const end = performance.now() + withinMs;
   for (;;) {
     const due = await nextDue(busy);

@@ -7,7 +7,14 @@ const how = { command: `contender ${wish}` };
 const answer = wish === 'attach' ? await acquireOrAttach(folder, how) : await acquireFolder(folder, how);
 if (answer.held) answer.share({ WORD: word });
 const environment = 'environment' in answer ? answer.environment : undefined;
-console.log(JSON.stringify({ held: answer.held, pid: process.pid, holder: 'holder' in answer ? answer.holder.pid : undefined, environment }));
+console.log(
+  JSON.stringify({
+    held: answer.held,
+    pid: process.pid,
+    holder: 'holder' in answer ? answer.holder.pid : undefined,
+    environment,
+  }),
+);
 process.stdin.resume();
 await once(process.stdin, 'end');
 if (answer.held) {

@@ -25,7 +25,9 @@ interface Contender {
 }
 
 async function contender(wish: 'acquire' | 'attach', word = ''): Promise<Contender> {
-  const child = spawn(process.execPath, [join(import.meta.dirname, 'lock-contender.fixture.ts'), folder, wish, word], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [join(import.meta.dirname, 'lock-contender.fixture.ts'), folder, wish, word], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   started.push(child);
   const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
   return { child, got: JSON.parse(line) };
@@ -56,8 +58,16 @@ describe('the state folder lock', () => {
     const [file = ''] = lockFiles();
     expect(lockFiles()).toHaveLength(1);
     expect(statSync(join(folder, file)).mode & 0o777).toBe(0o600);
-    expect(JSON.parse(readFileSync(join(folder, file), 'utf8'))).toMatchObject({ pid: process.pid, command: 'test', port: held.port, released: false });
-    expect(await acquireFolder(folder, { command: 'other' })).toMatchObject({ held: false, holder: { pid: process.pid, command: 'test' } });
+    expect(JSON.parse(readFileSync(join(folder, file), 'utf8'))).toMatchObject({
+      pid: process.pid,
+      command: 'test',
+      port: held.port,
+      released: false,
+    });
+    expect(await acquireFolder(folder, { command: 'other' })).toMatchObject({
+      held: false,
+      holder: { pid: process.pid, command: 'test' },
+    });
     await held.release();
   });
 
@@ -80,7 +90,9 @@ describe('the state folder lock', () => {
       const all = await Promise.all(Array.from({ length: 4 }, () => contender('acquire')));
       const holders = all.filter(({ got }) => got.held);
       expect(holders, `round ${round}`).toHaveLength(1);
-      expect(all.filter(({ got }) => !got.held).map(({ got }) => got.holder)).toEqual(Array(3).fill(holders[0]?.got.pid));
+      expect(all.filter(({ got }) => !got.held).map(({ got }) => got.holder)).toEqual(
+        Array(3).fill(holders[0]?.got.pid),
+      );
       await Promise.all(all.map(die));
     }
   });

@@ -76,7 +76,10 @@ async function releaseFolder(folder: string, own: Lock, endpoint: HolderEndpoint
  * Locks the folder or attaches to its holder, waiting if the holder is shutting down.
  * @throws LockkeeperError STATE_FOLDER if the holder neither responds nor exits within `withinMs`.
  */
-export async function acquireOrAttach(folder: string, options: { command: string; withinMs?: number }): Promise<Held | Attached> {
+export async function acquireOrAttach(
+  folder: string,
+  options: { command: string; withinMs?: number },
+): Promise<Held | Attached> {
   const end = Date.now() + (options.withinMs ?? 30_000);
   for (;;) {
     const answer = await acquireFolder(folder, options);
@@ -102,5 +105,9 @@ async function isHeld(record: LockRecord): Promise<boolean> {
 
 function folderBusyError(folder: string, { pid, startedAt, command }: LockRecord): LockkeeperError {
   const message = `${folder} is in use by process ${pid} (${command}, since ${startedAt}), which is not responding`;
-  return new LockkeeperError({ code: 'STATE_FOLDER', message, hint: 'Stop that process, or use another folder with --state-dir.' });
+  return new LockkeeperError({
+    code: 'STATE_FOLDER',
+    message,
+    hint: 'Stop that process, or use another folder with --state-dir.',
+  });
 }

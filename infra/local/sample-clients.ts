@@ -18,6 +18,8 @@ export const sqsOf = (stack: LocalStack): SQSClient => new SQSClient(clientFor(s
 /** Sends one message to a queue by logical id. */
 export async function sendTo(stack: LocalStack, queueId: string, body: string, delaySeconds = 0): Promise<void> {
   const client = sqsOf(stack);
-  await client.send(new SendMessageCommand({ QueueUrl: stack.physical(queueId), MessageBody: body, DelaySeconds: delaySeconds }));
+  await client.send(
+    new SendMessageCommand({ QueueUrl: stack.physical(queueId), MessageBody: body, DelaySeconds: delaySeconds }),
+  );
   client.destroy();
 }

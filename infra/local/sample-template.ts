@@ -1,7 +1,9 @@
 import type { Declaration, Template } from './template/template.ts';
 
 /** Minimal template fragments for emulator tests, in the form CDK synthesizes. */
-export const templateOf = (...parts: readonly Readonly<Record<string, Declaration>>[]): Template => ({ Resources: Object.assign({}, ...parts) });
+export const templateOf = (...parts: readonly Readonly<Record<string, Declaration>>[]): Template => ({
+  Resources: Object.assign({}, ...parts),
+});
 
 export interface FunctionParts {
   readonly timeoutSeconds?: number;
@@ -9,7 +11,10 @@ export interface FunctionParts {
 }
 
 /** A function whose entry is its logical id in lower case. */
-export const functionNamed = (id: string, { timeoutSeconds = 600, variables = {} }: FunctionParts = {}): Record<string, Declaration> => ({
+export const functionNamed = (
+  id: string,
+  { timeoutSeconds = 600, variables = {} }: FunctionParts = {},
+): Record<string, Declaration> => ({
   [id]: {
     Type: 'AWS::Lambda::Function',
     Metadata: { 'lockkeeper:entry': id.toLowerCase() },

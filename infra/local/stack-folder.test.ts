@@ -22,7 +22,11 @@ const item = { pk: { S: 'a' }, sk: { S: 'b' }, n: { N: '1' } };
 
 const keyOf = async (stack: LocalStack): Promise<string | undefined> => {
   const endpoint = stack.environment['AWS_ENDPOINT_URL_SECRETS_MANAGER'] ?? '';
-  const client = new SecretsManagerClient({ endpoint, region: 'us-east-1', credentials: { accessKeyId: 'test', secretAccessKey: 'test' } });
+  const client = new SecretsManagerClient({
+    endpoint,
+    region: 'us-east-1',
+    credentials: { accessKeyId: 'test', secretAccessKey: 'test' },
+  });
   return (await client.send(new GetSecretValueCommand({ SecretId: 'key' }))).SecretString;
 };
 
@@ -37,7 +41,9 @@ test('items, objects, generated secrets and messages survive a restart', async (
   const seen: string[] = [];
   const worker = async ({ Records }: SQSEvent) => void seen.push(...Records.map(({ body }) => body));
   const second = await startLocalStack({ template, folder, handlers: { worker: async () => worker }, skipWaits: true });
-  const got = await dynamodbOf(second).send(new GetItemCommand({ TableName: second.physical('State'), Key: { pk: item.pk, sk: item.sk } }));
+  const got = await dynamodbOf(second).send(
+    new GetItemCommand({ TableName: second.physical('State'), Key: { pk: item.pk, sk: item.sk } }),
+  );
   expect(got.Item).toEqual(item);
   const object = await s3Of(second).send(new GetObjectCommand({ Bucket: second.physical('Objects'), Key: 'k' }));
   expect(await object.Body?.transformToString()).toBe('v');
@@ -56,7 +62,9 @@ test('a second start in one process can take the ports of the first', async () =
 });
 
 test('nothing keeps the process alive after a stop', async () => {
-  const child = spawn(process.execPath, [join(import.meta.dirname, 'start-and-stop.fixture.ts')], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [join(import.meta.dirname, 'start-and-stop.fixture.ts')], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   child.stdout.resume();
   onTestFinished(() => void child.kill());
   expect(await once(child, 'exit')).toEqual([0, null]);

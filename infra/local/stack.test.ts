@@ -37,7 +37,11 @@ describe('everything comes from the template', () => {
     const running = await start({ template, handlers: { worker: async () => async () => process.env['AUDIT'] } });
     expect(await running.invoke('worker', {})).toBe(running.physical('Audit'));
 
-    const events = new EventBridgeClient({ endpoint: running.environment['AWS_ENDPOINT_URL_EVENTBRIDGE'] ?? '', region: 'us-east-1', credentials });
+    const events = new EventBridgeClient({
+      endpoint: running.environment['AWS_ENDPOINT_URL_EVENTBRIDGE'] ?? '',
+      region: 'us-east-1',
+      credentials,
+    });
     const entry = (DetailType: string) => ({ EventBusName: 'release', Source: 'lockkeeper', DetailType, Detail: '{}' });
     await events.send(new PutEventsCommand({ Entries: [entry('run failed'), entry('run complete')] }));
     expect((await running.queueDepths())['Audit']).toEqual({ visible: 1, inFlight: 0, delayed: 0 });
@@ -64,14 +68,22 @@ describe('functions', () => {
   test('have their event and result serialized as JSON', async () => {
     const running = await start({
       template: templateOf(functionNamed('Echo')),
-      handlers: { echo: async () => async (event: { at: unknown }) => ({ got: event.at, gone: undefined, when: new Date(0) }) },
+      handlers: {
+        echo: async () => async (event: { at: unknown }) => ({ got: event.at, gone: undefined, when: new Date(0) }),
+      },
     });
-    expect(await running.invoke('echo', { at: new Date(0) })).toEqual({ got: '1970-01-01T00:00:00.000Z', when: '1970-01-01T00:00:00.000Z' });
+    expect(await running.invoke('echo', { at: new Date(0) })).toEqual({
+      got: '1970-01-01T00:00:00.000Z',
+      when: '1970-01-01T00:00:00.000Z',
+    });
   });
 
   test('see their variables, the endpoints and caller overrides', async () => {
     const running = await start({
-      template: templateOf(functionNamed('A', { variables: { MINE: 'a', TTL: '900' } }), functionNamed('B', { variables: { MINE: 'b' } })),
+      template: templateOf(
+        functionNamed('A', { variables: { MINE: 'a', TTL: '900' } }),
+        functionNamed('B', { variables: { MINE: 'b' } }),
+      ),
       handlers: { a: async () => async () => ({ ...process.env }), b: async () => async () => process.env['MINE'] },
       environment: { TTL: '18' },
     });
@@ -92,9 +104,15 @@ describe('functions', () => {
       template: templateOf(functionNamed('Sweep'), {
         Every: {
           Type: 'AWS::Scheduler::Schedule',
-          Properties: { ScheduleExpression: 'rate(15 minutes)', Target: { Arn: { 'Fn::GetAtt': ['Sweep', 'Arn'] }, Input: '{"kind":"sweep"}' } },
+          Properties: {
+            ScheduleExpression: 'rate(15 minutes)',
+            Target: { Arn: { 'Fn::GetAtt': ['Sweep', 'Arn'] }, Input: '{"kind":"sweep"}' },
+          },
         },
-        Retries: { Type: 'AWS::Lambda::EventInvokeConfig', Properties: { FunctionName: { Ref: 'Sweep' }, MaximumRetryAttempts: 1, Qualifier: '$LATEST' } },
+        Retries: {
+          Type: 'AWS::Lambda::EventInvokeConfig',
+          Properties: { FunctionName: { Ref: 'Sweep' }, MaximumRetryAttempts: 1, Qualifier: '$LATEST' },
+        },
       }),
       handlers: {
         sweep: async () => async (event: unknown) => {
@@ -115,7 +133,10 @@ describe('functions', () => {
         template: templateOf(functionNamed('Sweep'), {
           Every: {
             Type: 'AWS::Scheduler::Schedule',
-            Properties: { ScheduleExpression: 'rate(15 minutes)', Target: { Arn: { 'Fn::GetAtt': ['Sweep', 'Arn'] }, Input: input } },
+            Properties: {
+              ScheduleExpression: 'rate(15 minutes)',
+              Target: { Arn: { 'Fn::GetAtt': ['Sweep', 'Arn'] }, Input: input },
+            },
           },
         }),
         handlers: { sweep: async () => async (event: { readonly at: string }) => void inputs.push(event) },
@@ -139,7 +160,11 @@ describe('secrets', () => {
 
   test('exist only if generated or supplied', async () => {
     const running = await start({ template, handlers: {}, secrets: { 'lockkeeper/preview/TOKEN': 'given' } });
-    const client = new SecretsManagerClient({ endpoint: running.environment['AWS_ENDPOINT_URL_SECRETS_MANAGER'] ?? '', region: 'us-east-1', credentials });
+    const client = new SecretsManagerClient({
+      endpoint: running.environment['AWS_ENDPOINT_URL_SECRETS_MANAGER'] ?? '',
+      region: 'us-east-1',
+      credentials,
+    });
     const read = async (SecretId: string) => (await client.send(new GetSecretValueCommand({ SecretId }))).SecretString;
     expect(await read('lockkeeper/preview/TOKEN')).toBe('given');
     expect(await read(running.physical('Key'))).toMatch(/^\w{64}$/);
@@ -168,7 +193,9 @@ describe('the table', () => {
   test('survives a client disconnecting mid-request', async () => {
     const running = await start({ template: templateOf(table), handlers: {} });
     await breakOff(running.ports.dynamodb);
-    await dynamodbOf(running).send(new UpdateItemCommand({ TableName: running.physical('State'), Key: { pk: { S: 'a' }, sk: { S: 'b' } } }));
+    await dynamodbOf(running).send(
+      new UpdateItemCommand({ TableName: running.physical('State'), Key: { pk: { S: 'a' }, sk: { S: 'b' } } }),
+    );
   });
 });
 
@@ -214,7 +241,10 @@ test('a batch that fails is logged with the function and the queue', async () =>
 
 test('an idle timeout reports the remaining work', async () => {
   const gate = Promise.withResolvers<void>();
-  const running = await start({ template: templateOf(functionNamed('Worker'), jobsFor('Worker')), handlers: { worker: async () => () => gate.promise } });
+  const running = await start({
+    template: templateOf(functionNamed('Worker'), jobsFor('Worker')),
+    handlers: { worker: async () => () => gate.promise },
+  });
   await sendTo(running, 'Jobs', 'x');
   await expect(running.idle({ withinMs: 0 })).rejects.toThrow(/lockkeeper-Jobs/);
   gate.resolve();

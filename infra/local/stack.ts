@@ -112,7 +112,8 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
   const functions = createFunctionHost(
     runnersOf(options),
     // Functions cache secrets by endpoint and may share modules here. A path of its own makes each read them under its own role.
-    ({ entry }) => (place ? { ...endpointVariables(place), AWS_ENDPOINT_URL_SECRETS_MANAGER: `${place.aws}/${entry}` } : {}),
+    ({ entry }) =>
+      place ? { ...endpointVariables(place), AWS_ENDPOINT_URL_SECRETS_MANAGER: `${place.aws}/${entry}` } : {},
     options.environment ?? {},
     log,
     options.accountConcurrency,
@@ -129,7 +130,11 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
 
   const machines = createMachines(log);
   const path = options.buildPath ?? process.env['PATH'] ?? '';
-  const builds = createBuilds(buildProgram({ programs: options.programs ?? {}, s3: () => place?.s3 ?? '', path }), bus, log);
+  const builds = createBuilds(
+    buildProgram({ programs: options.programs ?? {}, s3: () => place?.s3 ?? '', path }),
+    bus,
+    log,
+  );
   const emulators = await startEmulators(options, bus, machines, builds);
   const front = await listenOnLoopback(createGateway(routes, functions, log), options.ports?.http);
   const stop = async () => {
@@ -159,7 +164,21 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
     await dataPlane.resetCounts();
     mappings.start(dataPlane.sqs);
     if (options.schedules !== false) schedules.start();
-    return stackOf({ emulators, front, functions, mappings, schedules, bus, machines, builds, roles, failedReceipts, place, model, stop });
+    return stackOf({
+      emulators,
+      front,
+      functions,
+      mappings,
+      schedules,
+      bus,
+      machines,
+      builds,
+      roles,
+      failedReceipts,
+      place,
+      model,
+      stop,
+    });
   } catch (error) {
     await stop();
     throw error;
@@ -200,7 +219,11 @@ function stackOf(running: Running): LocalStack {
     async queueDepths() {
       const depths = await dataPlane.depths();
       const queues = model.resources.filter(({ type }) => type === 'AWS::SQS::Queue');
-      return Object.fromEntries(queues.flatMap(({ id, identity }) => (depths[identity.name] ? [[id, depths[identity.name] as QueueDepth]] : [])));
+      return Object.fromEntries(
+        queues.flatMap(({ id, identity }) =>
+          depths[identity.name] ? [[id, depths[identity.name] as QueueDepth]] : [],
+        ),
+      );
     },
     idle: (options) => waitUntilIdle(running, options),
     skipsWaits: running.failedReceipts !== undefined,

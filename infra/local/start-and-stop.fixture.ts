@@ -5,7 +5,10 @@ import { startLocalStack } from './stack.ts';
 /** Starts the emulator, processes one message and stops. */
 const stack = await startLocalStack({
   template: templateOf(functionNamed('Worker'), jobsFor('Worker'), table, bucket, {
-    Every: { Type: 'AWS::Scheduler::Schedule', Properties: { ScheduleExpression: 'rate(1 minute)', Target: { Arn: { 'Fn::GetAtt': ['Worker', 'Arn'] } } } },
+    Every: {
+      Type: 'AWS::Scheduler::Schedule',
+      Properties: { ScheduleExpression: 'rate(1 minute)', Target: { Arn: { 'Fn::GetAtt': ['Worker', 'Arn'] } } },
+    },
   }),
   handlers: { worker: async () => async () => undefined },
 });

@@ -9,7 +9,9 @@ describe('the assumptions of the fake cloud (R1.9)', () => {
   it('are listed for every provider', () => {
     const fakes = globSync('infra/simulator/*/routes.ts', { cwd: root }).sort();
     expect(readAssumptions().map(({ file }) => file)).toEqual(fakes);
-    expect(readAssumptions().filter(({ assumptions, about }) => assumptions.length < 5 || !/against|based on/.test(about))).toEqual([]);
+    expect(
+      readAssumptions().filter(({ assumptions, about }) => assumptions.length < 5 || !/against|based on/.test(about)),
+    ).toEqual([]);
   });
 
   it('are numbered consecutively with one letter per provider', () => {
@@ -28,10 +30,14 @@ describe('the assumptions of the fake cloud (R1.9)', () => {
     ['So it is. Verified; the status (422) is not.', 'in part'],
     ['It is so. Verified. And so. Not verified.', 'in part'],
   ])('%s is read as %s', (text, verified) => {
-    expect(assumptionsIn('f', `/**\n * A fake:\n *\n * - X1  ${text}\n */`).assumptions).toEqual([{ id: 'X1', text, verified }]);
+    expect(assumptionsIn('f', `/**\n * A fake:\n *\n * - X1  ${text}\n */`).assumptions).toEqual([
+      { id: 'X1', text, verified },
+    ]);
   });
 
   it('must state their verification status', () => {
-    expect(() => assumptionsIn('f', '/**\n * A fake:\n *\n * - X1  So it is.\n */')).toThrow('f: X1 does not say whether it is verified');
+    expect(() => assumptionsIn('f', '/**\n * A fake:\n *\n * - X1  So it is.\n */')).toThrow(
+      'f: X1 does not say whether it is verified',
+    );
   });
 });

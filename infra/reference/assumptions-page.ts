@@ -32,7 +32,11 @@ export function assumptionsIn(file: string, source: string): ProviderAssumptions
   const [, comment = ''] = /^\/\*\*([\s\S]*?)\*\//.exec(source) ?? [];
   const lines = comment.split('\n').map((line) => line.replace(/^\s*\*\s?/, '').trim());
   const [about = '', ...entries] = lines.join(' ').split(/\s- (?=[A-Z]\d+\s)/);
-  return { file, about: about.trim().replace(/:$/, '.'), assumptions: entries.map((entry) => assumptionOf(file, entry.trim())) };
+  return {
+    file,
+    about: about.trim().replace(/:$/, '.'),
+    assumptions: entries.map((entry) => assumptionOf(file, entry.trim())),
+  };
 }
 
 function assumptionOf(file: string, entry: string): Assumption {
@@ -42,7 +46,10 @@ function assumptionOf(file: string, entry: string): Assumption {
 
 /** Derives the status from phrases such as "verified" and "not verified". */
 function verdict(file: string, id: string, text: string): Assumption['verified'] {
-  const no = /\bnot verified\b|\bverified\b[^.]*\bnot\b|\bthe rest is not\b|\b(?:status|codes?) \(?\d*\)? ?(?:is )?not\b/i.test(text);
+  const no =
+    /\bnot verified\b|\bverified\b[^.]*\bnot\b|\bthe rest is not\b|\b(?:status|codes?) \(?\d*\)? ?(?:is )?not\b/i.test(
+      text,
+    );
   const yes = /(?<!\bnot )\bverified\b/i.test(text);
   if (!yes && !no) throw new Error(`${file}: ${id} does not say whether it is verified`);
   return yes && no ? 'in part' : yes ? 'yes' : 'no';
@@ -51,7 +58,8 @@ function verdict(file: string, id: string, text: string): Assumption['verified']
 /** Generates `infra/simulator/assumptions.md`. */
 export function assumptionsPage(): string {
   const all = readAssumptions();
-  const counted = (verified: Assumption['verified']) => all.flatMap(({ assumptions }) => assumptions).filter((one) => one.verified === verified).length;
+  const counted = (verified: Assumption['verified']) =>
+    all.flatMap(({ assumptions }) => assumptions).filter((one) => one.verified === verified).length;
   return page(
     generatedFrom('the header comments of `infra/simulator/*/routes.ts`'),
     '# Simulator assumptions',

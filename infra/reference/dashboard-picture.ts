@@ -81,11 +81,14 @@ const water = (from: number, to: number, top: number, { water: fill, wave }: Col
 const post = (x: number, { line }: Colours): string => `<path d="M${x - 5} 40h10V${bed}h-10z" fill="${line}"/>`;
 /** Draws an open or closed gate. */
 const leaf = (x: number, shut: boolean, colour: string): string =>
-  shut ? `<path d="M${x - 3} 56h6V${bed}h-6z" fill="${colour}"/>` : `<path d="M${x} 46h34" stroke="${colour}" stroke-width="6" stroke-linecap="round"/>`;
+  shut
+    ? `<path d="M${x - 3} 56h6V${bed}h-6z" fill="${colour}"/>`
+    : `<path d="M${x} 46h34" stroke="${colour}" stroke-width="6" stroke-linecap="round"/>`;
 
 function gates(state: HeaderState, of: Colours): string[] {
   const posts = [post(firstGate, of), post(secondGate, of)];
-  if (state === 'first-run') return [post(firstGate, of), post(secondGate, of)].map((one) => `<g opacity="0.45">${one}</g>`);
+  if (state === 'first-run')
+    return [post(firstGate, of), post(secondGate, of)].map((one) => `<g opacity="0.45">${one}</g>`);
   if (state === 'in-sync') return [...posts, leaf(firstGate, false, of.good), leaf(secondGate, false, of.good)];
   const colour = state === 'failing' ? of.bad : state === 'drift' ? of.asks : of.line;
   return [...posts, leaf(firstGate, true, colour), leaf(secondGate, true, colour)];
@@ -97,7 +100,10 @@ function onTheWater(state: HeaderState, of: Colours): string[] {
   if (state === 'deploying') return [boat(440, between, of), arrow(440, of)];
   if (state === 'in-sync') return [boat(700, levels[state][2], of)];
   if (state === 'failing')
-    return [boat(200, left, of), `<path d="M${firstGate - 22} 66l44 44m0-44l-44 44" stroke="${of.bad}" stroke-width="8" stroke-linecap="round"/>`];
+    return [
+      boat(200, left, of),
+      `<path d="M${firstGate - 22} 66l44 44m0-44l-44 44" stroke="${of.bad}" stroke-width="8" stroke-linecap="round"/>`,
+    ];
   if (state === 'drift') return [68, 82, 96].map((y, at) => drop(firstGate + 15 + at * 4, y, of));
   return [];
 }
@@ -108,9 +114,14 @@ const boat = (x: number, top: number, { hull, cabin, line }: Colours): string =>
 const arrow = (x: number, { good }: Colours): string =>
   `<path d="M${x} 22v-14m0 14l-7 -7m7 7l7 -7" stroke="${good}" stroke-width="4" fill="none" stroke-linecap="round"/>`;
 
-const drop = (x: number, y: number, { wave }: Colours): string => `<path d="M${x} ${y - 9}c5 7 7 9 7 13a7 7 0 0 1-14 0c0-4 2-6 7-13z" fill="${wave}"/>`;
+const drop = (x: number, y: number, { wave }: Colours): string =>
+  `<path d="M${x} ${y - 9}c5 7 7 9 7 13a7 7 0 0 1-14 0c0-4 2-6 7-13z" fill="${wave}"/>`;
 
 /** Every picture, by its file's name. */
-export const dashboardPictures: readonly { readonly name: string; readonly draw: () => string }[] = headerStates.flatMap((state) =>
-  (['light', 'dark'] as const).map((page) => ({ name: `${state}-${page}.svg`, draw: () => dashboardPicture(state, page) })),
-);
+export const dashboardPictures: readonly { readonly name: string; readonly draw: () => string }[] =
+  headerStates.flatMap((state) =>
+    (['light', 'dark'] as const).map((page) => ({
+      name: `${state}-${page}.svg`,
+      draw: () => dashboardPicture(state, page),
+    })),
+  );

@@ -6,7 +6,10 @@ type Consequence = CodeEntry['consequence'];
 
 /** Sections in page order, by the effect of the error. */
 const groups: Readonly<Record<Consequence, { readonly title: string; readonly about: string }>> = {
-  refused: { title: 'Rejected before the run', about: 'Nothing was changed. Fix the problem and run the command again.' },
+  refused: {
+    title: 'Rejected before the run',
+    about: 'Nothing was changed. Fix the problem and run the command again.',
+  },
   'line-failed': {
     title: 'Line failures',
     about:
@@ -40,7 +43,9 @@ export function errorsPage(): string {
     'Error codes appear in the terminal, pull request comments, checks and receipts, and as `error.code` with `--json`. The hint printed with an error may be more specific than the one here.',
     exits,
     runStatuses(),
-    ...Object.entries(groups).map(([consequence, { title, about }]) => `## ${title}\n\n${about}\n\n${codeTable(consequence as Consequence)}`),
+    ...Object.entries(groups).map(
+      ([consequence, { title, about }]) => `## ${title}\n\n${about}\n\n${codeTable(consequence as Consequence)}`,
+    ),
   );
 }
 

@@ -32,7 +32,9 @@ export function opSection(op: Op, about: string, withProvider: boolean): string 
   const provider = withProvider
     ? [block(op) ?? 'No provider block.', credentials(op)]
     : [`${code(`providers.${op.adapter}`)} takes the same keys as for the previous op.`];
-  return [`### ${code(`${op.adapter}.${op.name}`)}`, about, params ?? 'No parameters.', outputs, ...provider].join('\n\n');
+  return [`### ${code(`${op.adapter}.${op.name}`)}`, about, params ?? 'No parameters.', outputs, ...provider].join(
+    '\n\n',
+  );
 }
 
 function credentials({ credentials, baseUrl, stack }: Op): string {
@@ -40,7 +42,9 @@ function credentials({ credentials, baseUrl, stack }: Op): string {
   if (!baseUrl) return 'The API’s provider block sets the URL and credential.';
   if (credentials.length === 0) return 'No credential.';
   const needed = credentials
-    .map(({ variable, createAt }) => (createAt === undefined ? code(variable) : `${code(variable)}, created at <${createAt}>`))
+    .map(({ variable, createAt }) =>
+      createAt === undefined ? code(variable) : `${code(variable)}, created at <${createAt}>`,
+    )
     .join('; ');
   return `Credential: ${needed}. ${code(baseUrl.variable)} overrides ${code(baseUrl.default)}.`;
 }
@@ -60,7 +64,10 @@ function rowsOf({ properties = {}, required = [] }: JsonSchema, above: string): 
 
 /** Renders the provider block's keys, under `<api>` for adapters with named APIs. */
 function block({ adapter, provider }: Op): string | undefined {
-  const { additionalProperties: each } = z.toJSONSchema(provider, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
+  const { additionalProperties: each } = z.toJSONSchema(provider, {
+    io: 'input',
+    unrepresentable: 'any',
+  }) as JsonSchema;
   const head = (of: string) => [`Key of ${code(of)}`, 'Required', 'Type', 'Description'];
   if (typeof each !== 'object') return fields(provider, head(`providers.${adapter}`));
   return table(head(`providers.${adapter}.<api>`), rowsOf(each, ''));
@@ -73,9 +80,14 @@ function describeType(property: JsonSchema): string {
   const choices = property.anyOf ?? [property];
   const enumeration = choices.flatMap((choice) => choice.enum ?? []);
   if (enumeration.length > 0)
-    return [...enumeration.map((one) => code(String(one))), ...(choices.some(({ type }) => type === 'array') ? ['list'] : [])].join(', ');
+    return [
+      ...enumeration.map((one) => code(String(one))),
+      ...(choices.some(({ type }) => type === 'array') ? ['list'] : []),
+    ].join(', ');
   if (choices.some((choice) => choice.$ref?.endsWith('/tree'))) return 'any value';
-  const types = choices.flatMap((choice) => choice.anyOf ?? [choice]).flatMap((choice) => choice.type ?? ('const' in choice ? 'boolean' : []));
+  const types = choices
+    .flatMap((choice) => choice.anyOf ?? [choice])
+    .flatMap((choice) => choice.type ?? ('const' in choice ? 'boolean' : []));
   const forms = choices.some((choice) => choice.$ref?.endsWith('/from'));
   return `${[...new Set(types.map((type) => kinds[type] ?? type))].join(', ')}${forms ? ', reference' : ''}`;
 }

@@ -51,12 +51,15 @@ const variables: Readonly<Record<string, string>> = {
 
 /** Generation fails if an op is missing here or no longer exists. */
 const ops: Readonly<Record<string, string>> = {
-  'cloudflare.pages_env': 'Variables and secrets of a Cloudflare Pages environment. See [Cloudflare Pages](../guides/cloudflare.md).',
+  'cloudflare.pages_env':
+    'Variables and secrets of a Cloudflare Pages environment. See [Cloudflare Pages](../guides/cloudflare.md).',
   'supabase.branch': 'A preview branch with its own database and API keys. See [Supabase](../guides/supabase.md).',
-  'supabase.auth_redirect': 'One URL in the redirect allow list of a project or branch. See [Supabase](../guides/supabase.md).',
+  'supabase.auth_redirect':
+    'One URL in the redirect allow list of a project or branch. See [Supabase](../guides/supabase.md).',
   'planetscale.branch': "A development branch with its parent's schema. See [PlanetScale](../guides/planetscale.md).",
   'planetscale.password': 'A password and connection string for a branch. See [PlanetScale](../guides/planetscale.md).',
-  'launchdarkly.flag_target': 'Serves one variation of a feature flag to one context key. See [LaunchDarkly](../guides/launchdarkly.md).',
+  'launchdarkly.flag_target':
+    'Serves one variation of a feature flag to one context key. See [LaunchDarkly](../guides/launchdarkly.md).',
   'netlify.env': 'Values of environment variables in one Netlify deploy context. See [Netlify](../guides/netlify.md).',
   'clerk.redirect_allow':
     'Allows a redirect URL for a native app, such as an Expo app. Clerk documents no effect on web sign-in, so web previews do not need it. The secret key selects the Clerk instance.',
@@ -71,7 +74,8 @@ const ops: Readonly<Record<string, string>> = {
     'An existing Pulumi stack (`pulumi stack init`). Lockkeeper applies the saved plan after checking that a new preview still matches it. The policy supplies `PULUMI_BACKEND_URL`, `PULUMI_ACCESS_TOKEN` and `PULUMI_CONFIG_PASSPHRASE`. Stacks are not rolled back. A destroy empties the stack, unless it had state before Lockkeeper first applied it. Requires Pulumi 3.229.0 or later. Tests use recordings of 3.259.0, not the real program.',
   'terraform.root':
     'A Terraform or OpenTofu root module, using the backend it declares. Lockkeeper applies exactly the saved plan, after approval if required. Stacks are not rolled back. A destroy removes the stack, unless it had state before Lockkeeper first applied it.',
-  'vercel.deploy': "Deploys the run's commit, or waits for an existing deployment of it. A destroy leaves deployments in place.",
+  'vercel.deploy':
+    "Deploys the run's commit, or waits for an existing deployment of it. A destroy leaves deployments in place.",
   'vercel.promote':
     "Makes the run's commit the production deployment, after approval, after the lines it depends on and after the project's production variables. Keeps Vercel's automatic promotion off. See [Vercel](../guides/vercel.md#gating-production-code).",
   'vercel.env':
@@ -91,7 +95,9 @@ const rules = [
 
 /** Generates `docs/reference/plan-format.md`. */
 export function planFormatPage(registry: OpRegistry): string {
-  const found = registry.adapters().flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
+  const found = registry
+    .adapters()
+    .flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
   const sections = found.map((op, index) =>
     opSection(
       op,
@@ -141,7 +147,11 @@ const sources: Readonly<Record<Scheme, { readonly terminal: string; readonly dep
 
 const secretSources = table(
   ['Secret', 'Local run', 'Deployed installation'],
-  Object.entries(sources).map(([scheme, { terminal, deployed }]) => [code(schemes[scheme as Scheme].form), terminal, deployed]),
+  Object.entries(sources).map(([scheme, { terminal, deployed }]) => [
+    code(schemes[scheme as Scheme].form),
+    terminal,
+    deployed,
+  ]),
 );
 
 function valueForms(): string {
@@ -173,5 +183,6 @@ function described(texts: Readonly<Record<string, string>>, name: string): strin
 
 function rejectUnused(texts: Readonly<Record<string, string>>, names: readonly string[]): void {
   const leftOver = Object.keys(texts).filter((name) => !names.includes(name));
-  if (leftOver.length > 0) throw new Error(`infra/reference/plan-format-page.ts describes unknown names: ${leftOver.join(', ')}`);
+  if (leftOver.length > 0)
+    throw new Error(`infra/reference/plan-format-page.ts describes unknown names: ${leftOver.join(', ')}`);
 }

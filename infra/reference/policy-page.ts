@@ -120,7 +120,11 @@ const channels = [
       [code('comment'), `${code('/lockkeeper approve')} on the pull request`, 'GitHub’s API'],
       [code('dashboard'), 'a checkbox in the dashboard issue', 'GitHub’s edit history'],
       [code('slack'), 'a button in Slack', 'a request signed with the Slack signing secret'],
-      [code('check'), 'a button on the check run', 'a webhook signed with the webhook secret; GitHub’s API cannot confirm it'],
+      [
+        code('check'),
+        'a button on the check run',
+        'a webhook signed with the webhook secret; GitHub’s API cannot confirm it',
+      ],
     ],
   ),
   'With `approval_channels: [aws, comment]`, a stolen webhook or Slack secret cannot approve a plan. Approvals and rejections from other channels do not count, and new checks and Slack cards have no buttons for them. The current policy applies, also to decisions already recorded. A run that writes several protected environments accepts the channels that all of them allow. Break-glass approval needs `aws`. The key does not limit withdrawals, other commands, or local runs.',

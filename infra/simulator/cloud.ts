@@ -42,7 +42,8 @@ export class Cloud {
 
   constructor(options: CloudOptions) {
     this.#options = options;
-    this.world = (options.file === undefined ? undefined : load(options.file)) ?? structuredClone(options.state) ?? demoSeed();
+    this.world =
+      (options.file === undefined ? undefined : load(options.file)) ?? structuredClone(options.state) ?? demoSeed();
   }
 
   scene(): SimContext {
@@ -94,7 +95,16 @@ export class Cloud {
 
   #arrive(provider: Provider, method: string, path: string, query: string, body: string): LoggedRequest {
     this.#arrivals += 1;
-    const entry: LoggedRequest = { at: this.#arrivals, provider, method, path, query, body, status: undefined, performed: false };
+    const entry: LoggedRequest = {
+      at: this.#arrivals,
+      provider,
+      method,
+      path,
+      query,
+      body,
+      status: undefined,
+      performed: false,
+    };
     this.log.push(entry);
     return entry;
   }

@@ -46,7 +46,9 @@ export const providerDefinitions: Readonly<Record<Provider, ProviderDefinition>>
     prefix: '',
     routes: vercelRoutes,
     error: (status, message, code = 'internal_server_error') => vercelError(status, code, message),
-    refuse: unlessBearer(() => vercelError(401, 'forbidden', 'The request has no authentication token', { missingToken: true })),
+    refuse: unlessBearer(() =>
+      vercelError(401, 'forbidden', 'The request has no authentication token', { missingToken: true }),
+    ),
   },
   clerk: {
     prefix: '/v1',
@@ -54,7 +56,12 @@ export const providerDefinitions: Readonly<Record<Provider, ProviderDefinition>>
     error: (status, message, code = 'internal_clerk_error') => clerkError(status, code, message),
     refuse: unlessBearer(() => clerkError(401, 'authentication_invalid', 'Unable to authenticate the request')),
   },
-  netlify: { prefix: '/api/v1', routes: netlifyRoutes, error: netlifyError, refuse: unlessBearer(() => netlifyError(401, 'Access Denied')) },
+  netlify: {
+    prefix: '/api/v1',
+    routes: netlifyRoutes,
+    error: netlifyError,
+    refuse: unlessBearer(() => netlifyError(401, 'Access Denied')),
+  },
   cloudflare: {
     prefix: '/client/v4',
     routes: cloudflareRoutes,
@@ -62,7 +69,12 @@ export const providerDefinitions: Readonly<Record<Provider, ProviderDefinition>>
     refuse: unlessBearer(() => cloudflareError(403, 'Authentication error', 10_000)),
   },
   launchdarkly: { prefix: '/api/v2', routes: launchDarklyRoutes, error: launchDarklyError, refuse: refuseLaunchDarkly },
-  supabase: { prefix: '/v1', routes: supabaseRoutes, error: supabaseError, refuse: unlessBearer(() => supabaseError(401, 'Unauthorized')) },
+  supabase: {
+    prefix: '/v1',
+    routes: supabaseRoutes,
+    error: supabaseError,
+    refuse: unlessBearer(() => supabaseError(401, 'Unauthorized')),
+  },
   planetscale: { prefix: '/v1', routes: planetScaleRoutes, error: planetScaleError, refuse: refusePlanetScale },
   github: {
     prefix: '',
@@ -87,5 +99,6 @@ export const providerDefinitions: Readonly<Record<Provider, ProviderDefinition>>
 
 /** Accepts any non-empty bearer token. */
 function unlessBearer(refusal: () => SimResponse) {
-  return (request: SimRequest): SimResponse | undefined => (/^bearer \S+$/i.test(request.headers['authorization'] ?? '') ? undefined : refusal());
+  return (request: SimRequest): SimResponse | undefined =>
+    /^bearer \S+$/i.test(request.headers['authorization'] ?? '') ? undefined : refusal();
 }

@@ -63,7 +63,15 @@ export function demoSeed(): SimState {
       ],
     },
     vercel: {
-      settings: { pageSize: 100, decryptLists: false, refuseKeys: [], builds: 'auto', outcome: 'wait', outcomeMs: 0, unknownProjects: 'refuse' },
+      settings: {
+        pageSize: 100,
+        decryptLists: false,
+        refuseKeys: [],
+        builds: 'auto',
+        outcome: 'wait',
+        outcomeMs: 0,
+        unknownProjects: 'refuse',
+      },
       projects: [
         {
           id: demo.vercelProject,
@@ -108,7 +116,13 @@ export function demoSeed(): SimState {
           installed: true,
           branches: { main: demo.mainCommit },
           commits: {
-            [demo.mainCommit]: { sha: demo.mainCommit, message: 'First commit', at: born, parents: [], files: { 'README.md': '# Storefront\n' } },
+            [demo.mainCommit]: {
+              sha: demo.mainCommit,
+              message: 'First commit',
+              at: born,
+              parents: [],
+              files: { 'README.md': '# Storefront\n' },
+            },
           },
           people: { kim: 'write', robin: 'maintain', alex: 'admin' },
           pulls: [],

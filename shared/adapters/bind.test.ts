@@ -4,12 +4,23 @@ import { opBinder } from './bind.ts';
 import { redirectAllow } from './clerk/redirect-allow.ts';
 import { branch } from './neon/branch.ts';
 
-const context: ReleaseContext = { environment: 'preview', scope: 'pr-7', branch: 'x', sha: 'a'.repeat(40), pullRequest: 7 };
+const context: ReleaseContext = {
+  environment: 'preview',
+  scope: 'pr-7',
+  branch: 'x',
+  sha: 'a'.repeat(40),
+  pullRequest: 7,
+};
 
 /** An op bound to a fetch that records where it was sent. */
 function bound(
   op: typeof branch | typeof redirectAllow,
-  overrides: { baseUrl?: string; simulatedApis?: string; credentials?: Record<string, string>; provider?: Record<string, string> } = {},
+  overrides: {
+    baseUrl?: string;
+    simulatedApis?: string;
+    credentials?: Record<string, string>;
+    provider?: Record<string, string>;
+  } = {},
 ) {
   const sent: { url: string; headers: unknown }[] = [];
   const bind = opBinder({
@@ -36,7 +47,9 @@ describe('a bound op', () => {
   it('sends its credential to its provider', async () => {
     const { call, sent } = bound(redirectAllow);
     expect(await redirectAllow.identity(call)).toEqual({ instance: 'ins_1' });
-    expect(sent).toMatchObject([{ url: 'https://api.clerk.com/v1/instance', headers: { authorization: 'Bearer sk_1' } }]);
+    expect(sent).toMatchObject([
+      { url: 'https://api.clerk.com/v1/instance', headers: { authorization: 'Bearer sk_1' } },
+    ]);
   });
 
   it('uses the base URL override', async () => {
@@ -51,11 +64,17 @@ describe('a bound op', () => {
     expect(sent[0]?.url).toBe('http://127.0.0.1:4010/rest/api.clerk.com/v1/instance');
   });
 
-  it.each(['clerk', 'ftp://x', 'https://me:secret@x.example', 'https://x.example/?a=b'])('refuses %s as base URL without repeating it', (baseUrl) => {
-    expect(() => bound(redirectAllow, { baseUrl })).toThrow(
-      expect.objectContaining({ code: 'PROVIDER_INVALID', message: expect.stringContaining('CLERK_API_URL must be') }),
-    );
-  });
+  it.each(['clerk', 'ftp://x', 'https://me:secret@x.example', 'https://x.example/?a=b'])(
+    'refuses %s as base URL without repeating it',
+    (baseUrl) => {
+      expect(() => bound(redirectAllow, { baseUrl })).toThrow(
+        expect.objectContaining({
+          code: 'PROVIDER_INVALID',
+          message: expect.stringContaining('CLERK_API_URL must be'),
+        }),
+      );
+    },
+  );
 
   it('has the time and the context of its run', () => {
     const { call } = bound(redirectAllow);
@@ -65,13 +84,19 @@ describe('a bound op', () => {
 
   it('reports a missing credential with its variable, source and line', () => {
     expect(() => bound(redirectAllow, { credentials: {} })).toThrow(
-      expect.objectContaining({ code: 'PROVIDER_AUTH', message: expect.stringMatching(/`login` needs CLERK_SECRET_KEY.*dashboard\.clerk\.com/) }),
+      expect.objectContaining({
+        code: 'PROVIDER_AUTH',
+        message: expect.stringMatching(/`login` needs CLERK_SECRET_KEY.*dashboard\.clerk\.com/),
+      }),
     );
   });
 
   it('reports a missing provider setting with its key and line', () => {
     expect(() => bound(branch)).toThrow(
-      expect.objectContaining({ code: 'PLAN_INVALID', message: expect.stringMatching(/`login`.*`providers\.neon\.project`/) }),
+      expect.objectContaining({
+        code: 'PLAN_INVALID',
+        message: expect.stringMatching(/`login`.*`providers\.neon\.project`/),
+      }),
     );
   });
 });

@@ -43,14 +43,24 @@ export function opBinder(settings: HttpSettings): BindOp {
   return (op, binding) => {
     validateProviderBlock(op, binding);
     const [credential] = [...op.credentials, ...(op.credentialsFor?.(binding.provider) ?? [])];
-    const { clock, baseUrls, simulatedApis, registerSecret = () => {}, providerFetch, publicFetch: fetchPublic = sharedPublicFetch, ...http } = settings;
+    const {
+      clock,
+      baseUrls,
+      simulatedApis,
+      registerSecret = () => {},
+      providerFetch,
+      publicFetch: fetchPublic = sharedPublicFetch,
+      ...http
+    } = settings;
     const credentialOf = (spec: CredentialSpec) => {
       const value = requireCredential(spec, binding.credentials, binding.line);
       // A provider may quote the token without its scheme.
       if (withoutScheme(value) !== value) registerSecret(withoutScheme(value));
       return value;
     };
-    const { baseUrl, headers, token } = op.connection?.(binding.provider, credentialOf) ?? defaultConnection(op, { baseUrls, simulatedApis }, credentialOf);
+    const { baseUrl, headers, token } =
+      op.connection?.(binding.provider, credentialOf) ??
+      defaultConnection(op, { baseUrls, simulatedApis }, credentialOf);
     const clientFor = (url: string, authorize: Connection['headers']): ProviderHttp =>
       providerHttp({
         fetch: providerFetch,
@@ -65,7 +75,9 @@ export function opBinder(settings: HttpSettings): BindOp {
     const api = clientFor(baseUrl, headers);
     const now = (): number => clock.now();
     return {
-      http: token ? withAccessToken(api, { request: token, endpoint: clientFor(token.url, {}), registerSecret, now }) : api,
+      http: token
+        ? withAccessToken(api, { request: token, endpoint: clientFor(token.url, {}), registerSecret, now })
+        : api,
       provider: binding.provider,
       context: binding.context,
       ...(simulatedApis !== undefined && { simulated: true }),
@@ -80,7 +92,9 @@ const sharedPublicFetch = publicFetch();
 function validateProviderBlock(op: Op, binding: Binding): void {
   const parsed = op.provider.safeParse(binding.provider);
   if (parsed.success) return;
-  const problems = parsed.error.issues.map((issue) => `\`providers.${[op.adapter, ...issue.path].join('.')}\`: ${issue.message}`).join('; ');
+  const problems = parsed.error.issues
+    .map((issue) => `\`providers.${[op.adapter, ...issue.path].join('.')}\`: ${issue.message}`)
+    .join('; ');
   throw new LockkeeperError({
     code: 'PLAN_INVALID',
     message: `Line \`${binding.line}\` cannot run: ${problems}.`,
@@ -88,14 +102,25 @@ function validateProviderBlock(op: Op, binding: Binding): void {
   });
 }
 
-function defaultConnection(op: Op, where: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>, credentialOf: (spec: CredentialSpec) => string): Connection {
+function defaultConnection(
+  op: Op,
+  where: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>,
+  credentialOf: (spec: CredentialSpec) => string,
+): Connection {
   const [credential] = op.credentials;
-  const headers = credential === undefined ? {} : { authorization: op.authorization?.(credentialOf) ?? `Bearer ${credentialOf(credential)}` };
+  const headers =
+    credential === undefined
+      ? {}
+      : { authorization: op.authorization?.(credentialOf) ?? `Bearer ${credentialOf(credential)}` };
   return { baseUrl: op.baseUrl ? baseUrlOf(op.baseUrl, where) : '', headers };
 }
 
 /** Restricts a URL from the plan to public addresses, or maps it into the fake cloud. */
-function userDefinedTarget(baseUrl: string, simulated: string | undefined, fetchPublic: Fetch): { baseUrl: string; fetch?: Fetch } {
+function userDefinedTarget(
+  baseUrl: string,
+  simulated: string | undefined,
+  fetchPublic: Fetch,
+): { baseUrl: string; fetch?: Fetch } {
   if (simulated === undefined) return { baseUrl, fetch: fetchPublic };
   return { baseUrl: simulatedUrl(baseUrl, simulated) };
 }
@@ -106,11 +131,21 @@ function simulatedUrl(baseUrl: string, simulated: string): string {
 }
 
 /** With the fake cloud, an API without an override maps to the generic fake, so no real service is contacted. */
-function baseUrlOf(baseUrl: NonNullable<Op['baseUrl']>, { baseUrls, simulatedApis }: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>): string {
+function baseUrlOf(
+  baseUrl: NonNullable<Op['baseUrl']>,
+  { baseUrls, simulatedApis }: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>,
+): string {
   const override = baseUrls[baseUrl.variable];
-  if (override === undefined || override === '') return simulatedApis === undefined ? baseUrl.default : simulatedUrl(baseUrl.default, simulatedApis);
+  if (override === undefined || override === '')
+    return simulatedApis === undefined ? baseUrl.default : simulatedUrl(baseUrl.default, simulatedApis);
   const url = URL.canParse(override) ? new URL(override) : undefined;
-  if ((url?.protocol === 'http:' || url?.protocol === 'https:') && url.username === '' && url.search === '' && url.hash === '') return override;
+  if (
+    (url?.protocol === 'http:' || url?.protocol === 'https:') &&
+    url.username === '' &&
+    url.search === '' &&
+    url.hash === ''
+  )
+    return override;
   throw new LockkeeperError({
     code: 'PROVIDER_INVALID',
     message: `${baseUrl.variable} must be an http or https URL without a user, query or fragment, such as ${baseUrl.default}.`,

@@ -5,8 +5,25 @@ export { LockkeeperError, type Problem } from '../errors/error.ts';
 export type { Params, PlanValue, ProviderBlock, ReleaseContext, Scalar } from '../model/config/plan.ts';
 export type { Connection, CredentialSpec, OpCall, ProviderHttp, ProviderRequest } from '../model/op/call.ts';
 export type { AdoptedLine, Op, OutputSpec } from '../model/op/op.ts';
-export type { Applied, FieldChange, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from '../model/op/resource.ts';
-export { fieldHashes, isValue, type Resolved, type ResolvedParams, type Side, sideOf, type Value } from '../model/op/value.ts';
+export type {
+  Applied,
+  FieldChange,
+  LiveResource,
+  Outputs,
+  Previous,
+  Reading,
+  Remembered,
+  ResourceChange,
+} from '../model/op/resource.ts';
+export {
+  fieldHashes,
+  isValue,
+  type Resolved,
+  type ResolvedParams,
+  type Side,
+  sideOf,
+  type Value,
+} from '../model/op/value.ts';
 export { scalar, templated, value } from '../plan/value-forms.ts';
 export { goneOrHidden, orAbsent } from './http/absent.ts';
 export { path } from './http/path.ts';

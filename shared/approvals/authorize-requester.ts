@@ -18,17 +18,32 @@ export interface RequestTarget {
  * Returns a problem if the user may not make this request. Protected environments require an approver; others require write access.
  * @throws code host errors, so that a failed lookup never authorizes a request.
  */
-export async function authorizeRequester(ports: ApproverPorts, policy: Policy, target: RequestTarget, login: string): Promise<Problem | undefined> {
+export async function authorizeRequester(
+  ports: ApproverPorts,
+  policy: Policy,
+  target: RequestTarget,
+  login: string,
+): Promise<Problem | undefined> {
   const person = { name: login, through: 'tick' } as const;
   if (target.protects.length > 0) {
-    const eligibility = checkEligibility(person, 'approve', await loadEligibleApprovers(ports, policy, target, [person]));
-    return eligibility.allowed ? undefined : { code: eligibility.code, message: `In ${target.protects.join(', ')}: ${eligibility.why}` };
+    const eligibility = checkEligibility(
+      person,
+      'approve',
+      await loadEligibleApprovers(ports, policy, target, [person]),
+    );
+    return eligibility.allowed
+      ? undefined
+      : { code: eligibility.code, message: `In ${target.protects.join(', ')}: ${eligibility.why}` };
   }
   return checkWriteAccess(ports, target.repository, login);
 }
 
 /** Returns a problem unless the login is a personal account with write access. */
-export async function checkWriteAccess({ codeHost }: Pick<ApproverPorts, 'codeHost'>, repository: Repository, login: string): Promise<Problem | undefined> {
+export async function checkWriteAccess(
+  { codeHost }: Pick<ApproverPorts, 'codeHost'>,
+  repository: Repository,
+  login: string,
+): Promise<Problem | undefined> {
   if (!(await codeHost.isPerson(repository, login))) return notAPerson(login);
   if (hasWriteAccess(await codeHost.permission(repository, login))) return undefined;
   return {
@@ -45,6 +60,7 @@ export const notAPerson = (login: string): Problem => ({
 });
 
 export function identifyRequester({ by }: Pick<DashboardRequest, 'by'>): { readonly login: string } | Problem {
-  if (!by) return { code: 'TICK_UNVERIFIED', message: 'The issue’s edit history does not show who selected the checkbox.' };
+  if (!by)
+    return { code: 'TICK_UNVERIFIED', message: 'The issue’s edit history does not show who selected the checkbox.' };
   return by.type === 'User' ? { login: by.login } : notAPerson(by.login);
 }

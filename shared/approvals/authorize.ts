@@ -18,20 +18,30 @@ export interface AuthorizationTarget {
   readonly environments: readonly string[];
 }
 
-type AuthorizationPorts = Pick<ApproverPorts, 'stack'> & { readonly codeHost: Omit<ApproverPorts['codeHost'], 'authorsOf'> };
+type AuthorizationPorts = Pick<ApproverPorts, 'stack'> & {
+  readonly codeHost: Omit<ApproverPorts['codeHost'], 'authorsOf'>;
+};
 
 /**
  * Requires an approver in protected environments, and write access elsewhere, using current permissions. The commit's author is not excluded,
  * because a protected run still needs its own approval.
  * @throws LockkeeperError APPROVER_NOT_A_PERSON, NOT_AN_APPROVER, or a code host error if the lookup fails.
  */
-export async function authorizeActor(ports: AuthorizationPorts, by: Actor, { repository, policy, environments }: AuthorizationTarget): Promise<void> {
+export async function authorizeActor(
+  ports: AuthorizationPorts,
+  by: Actor,
+  { repository, policy, environments }: AuthorizationTarget,
+): Promise<void> {
   const protectedEnvironments = [...new Set(environments)].filter((environment) => isProtected(policy, environment));
-  const eligible = { ...(await loadEnvironmentApprovers(ports, policy, repository, protectedEnvironments, [by])), own: [] };
+  const eligible = {
+    ...(await loadEnvironmentApprovers(ports, policy, repository, protectedEnvironments, [by])),
+    own: [],
+  };
   const eligibility = checkEligibility(by, 'approve', eligible);
   if (!eligibility.allowed) throw refusal(by, protectedEnvironments, eligibility);
   if (protectedEnvironments.length > 0 || by.through === 'machine') return;
-  const permission = eligible.permissions.get(by.name.toLowerCase()) ?? (await ports.codeHost.permission(repository, by.name));
+  const permission =
+    eligible.permissions.get(by.name.toLowerCase()) ?? (await ports.codeHost.permission(repository, by.name));
   if (!hasWriteAccess(permission))
     throw new LockkeeperError({
       code: 'NOT_AN_APPROVER',
@@ -40,9 +50,17 @@ export async function authorizeActor(ports: AuthorizationPorts, by: Actor, { rep
     });
 }
 
-function refusal(by: Actor, protectedEnvironments: readonly string[], { code, why }: Extract<Eligibility, { allowed: false }>): LockkeeperError {
-  if (code === 'APPROVER_NOT_A_PERSON' && by.through !== 'github') return unmappedPrincipalError(by.principal ?? by.name);
-  return new LockkeeperError({ code, message: protectedEnvironments.length === 0 ? why : `In ${protectedEnvironments.join(', ')}: ${why}` });
+function refusal(
+  by: Actor,
+  protectedEnvironments: readonly string[],
+  { code, why }: Extract<Eligibility, { allowed: false }>,
+): LockkeeperError {
+  if (code === 'APPROVER_NOT_A_PERSON' && by.through !== 'github')
+    return unmappedPrincipalError(by.principal ?? by.name);
+  return new LockkeeperError({
+    code,
+    message: protectedEnvironments.length === 0 ? why : `In ${protectedEnvironments.join(', ')}: ${why}`,
+  });
 }
 
 /** Requires an approver if any removed line is in a protected environment. Otherwise anyone who can start a run may remove it. */
@@ -53,6 +71,8 @@ export async function authorizeRemoval(
   policy: Policy,
   removed: readonly LedgerLine[],
 ): Promise<void> {
-  const environments = removed.flatMap((line) => environmentsOf(run, line)).filter((environment) => isProtected(policy, environment));
+  const environments = removed
+    .flatMap((line) => environmentsOf(run, line))
+    .filter((environment) => isProtected(policy, environment));
   if (environments.length > 0) await authorizeActor(ports, by, { repository: run.repository, policy, environments });
 }

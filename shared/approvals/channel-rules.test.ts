@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { answer, principalOf, putPolicy, runAwaitingApproval, throughAws } from '../../test/support/harness/approvals.ts';
+import {
+  answer,
+  principalOf,
+  putPolicy,
+  runAwaitingApproval,
+  throughAws,
+} from '../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../test/support/harness/harness.ts';
 import type { Person } from '../model/approval/decision.ts';
 import { type ApprovalChannel, approvalChannels } from '../model/config/policy.ts';
@@ -39,7 +45,12 @@ const webhook = { format: 4, repository, sender: { login: 'ada', type: 'User' } 
 async function press(harness: Harness, run: Run, verb: 'approve' | 'reject'): Promise<Run> {
   const { digest, q } = approvalRequestOf(run);
   const pressed = { verb, digest: digest.slice(0, 12), question: approvalRequestTag({ run: run.id, q }) };
-  await harness.happens({ ...webhook, event: 'check_run', action: 'requested_action', check: { sha: run.commit, externalId: run.id, id: 1, pressed } });
+  await harness.happens({
+    ...webhook,
+    event: 'check_run',
+    action: 'requested_action',
+    check: { sha: run.commit, externalId: run.id, id: 1, pressed },
+  });
   return harness.quiet().then(() => harness.run(run.id));
 }
 
@@ -59,15 +70,19 @@ async function approveByComment(harness: Harness, run: Run): Promise<Run> {
 describe('approval_channels', () => {
   it.each(approvalChannels)('[%s] counts that channel and no other', async (allowed) => {
     const { harness, run } = await pending({ approval_channels: [allowed] });
-    for (const other of approvalChannels.filter((one) => one !== allowed)) expect((await answer(harness, run, 'approve', ada[other])).phase).toBe('awaiting');
+    for (const other of approvalChannels.filter((one) => one !== allowed))
+      expect((await answer(harness, run, 'approve', ada[other])).phase).toBe('awaiting');
     expect((await answer(harness, run, 'approve', ada[allowed])).outcome).toBe('complete');
   });
 
-  it.each(['approve', 'reject'] as const)('ignores the check button %s, and then accepts a comment [SEC-86]', async (verb) => {
-    const { harness, run } = await pending({ approval_channels: ['comment'] });
-    expect((await press(harness, run, verb)).phase).toBe('awaiting');
-    expect((await approveByComment(harness, run)).outcome).toBe('complete');
-  });
+  it.each(['approve', 'reject'] as const)(
+    'ignores the check button %s, and then accepts a comment [SEC-86]',
+    async (verb) => {
+      const { harness, run } = await pending({ approval_channels: ['comment'] });
+      expect((await press(harness, run, verb)).phase).toBe('awaiting');
+      expect((await approveByComment(harness, run)).outcome).toBe('complete');
+    },
+  );
 
   it('does not let a refused button replace a valid approval', async () => {
     const { harness, run } = await pending({ approval_channels: ['comment', 'aws'], required: 2 });
@@ -80,19 +95,36 @@ describe('approval_channels', () => {
     const { harness, run } = await pending({ required: 2 });
     await press(harness, run, 'approve');
     putPolicy(harness, policyText({ required: 2, approval_channels: ['aws'] }));
-    expect(await answer(harness, run, 'approve', throughAws('bob'))).toMatchObject({ question: run.question, approvals: { by: ['bob'] } });
+    expect(await answer(harness, run, 'approve', throughAws('bob'))).toMatchObject({
+      question: run.question,
+      approvals: { by: ['bob'] },
+    });
     expect((await answer(harness, run, 'approve', ada.aws)).outcome).toBe('complete');
   });
 
   it('counts an older GitHub decision only where both GitHub channels are allowed', () => {
     const counts = (approval_channels?: string[]) =>
-      !channelRefusal(policyFrom(policyText({ approval_channels })), ['production'], { name: 'ada', through: 'github' }, 'approve');
+      !channelRefusal(
+        policyFrom(policyText({ approval_channels })),
+        ['production'],
+        { name: 'ada', through: 'github' },
+        'approve',
+      );
     expect([undefined, ['check', 'comment'], ['comment'], ['check']].map(counts)).toEqual([true, true, false, false]);
   });
 
   it('accepts only the channels that every environment of a run allows', () => {
-    const policy = policyFrom(policyText({ approval_channels: ['aws', 'slack'] }, { staging: { protected: true, approval_channels: ['check', 'aws'] } }));
-    expect(approvalChannels.filter((channel) => !channelRefusal(policy, ['preview', 'production', 'staging'], ada[channel], 'approve'))).toEqual(['aws']);
+    const policy = policyFrom(
+      policyText(
+        { approval_channels: ['aws', 'slack'] },
+        { staging: { protected: true, approval_channels: ['check', 'aws'] } },
+      ),
+    );
+    expect(
+      approvalChannels.filter(
+        (channel) => !channelRefusal(policy, ['preview', 'production', 'staging'], ada[channel], 'approve'),
+      ),
+    ).toEqual(['aws']);
   });
 
   it('offers only the allowed channels, and refuses a dashboard request before it starts a run', async () => {
@@ -100,13 +132,20 @@ describe('approval_channels', () => {
     const { harness, run } = await pending(limit);
     const report = await readCurrentReport(harness.world(), run);
     expect(checkActions(report)).toEqual([]);
-    expect(JSON.stringify(openCard(report, { id: 'card', asked: { ...approvalRequestOf(run), run: run.id, repository: repository.id } }))).not.toContain(
-      buttonIds.approve,
-    );
+    expect(
+      JSON.stringify(
+        openCard(report, { id: 'card', asked: { ...approvalRequestOf(run), run: run.id, repository: repository.id } }),
+      ),
+    ).not.toContain(buttonIds.approve);
     const text = approvalSection(report, 'check').items.join('\n');
     expect(text).toContain('/lockkeeper approve');
     expect(text).not.toMatch(/--stack|\*\*Approve\*\*/);
-    const refusal = await authorizeRequester(harness.world(), policyFrom(policyText(limit)), { ...run, protects: ['production'] }, 'ada');
+    const refusal = await authorizeRequester(
+      harness.world(),
+      policyFrom(policyText(limit)),
+      { ...run, protects: ['production'] },
+      'ada',
+    );
     expect(refusal?.message).toContain('does not allow the channel dashboard. Use: comment.');
   });
 
@@ -123,7 +162,8 @@ describe('approval_channels', () => {
 
 describe('session names', () => {
   const arn = (pattern: string, name: string): string => `arn:aws:sts::123456789012:${pattern.replace('*', name)}`;
-  const mapped = (pattern: string, more: object = {}) => ['ada', 'bob'].map((github) => ({ github, aws: arn(pattern, github), ...more }));
+  const mapped = (pattern: string, more: object = {}) =>
+    ['ada', 'bob'].map((github) => ({ github, aws: arn(pattern, github), ...more }));
   const shared = 'assumed-role/operators/*';
 
   it.each([shared, 'federated-user/*'])('cannot make one user count twice as %s [SEC-100]', async (pattern) => {

@@ -11,11 +11,19 @@ function possibleChannels({ through, via }: Person): readonly ApprovalChannel[] 
 }
 
 /** Why these environments refuse a decision because of how it arrived, whoever made it. Undefined if they accept it. */
-export function channelRefusal(policy: Policy, environments: readonly string[], person: Person, verdict: Decision['verdict']): string | undefined {
+export function channelRefusal(
+  policy: Policy,
+  environments: readonly string[],
+  person: Person,
+  verdict: Decision['verdict'],
+): string | undefined {
   const allowed = channelsOf(policy, environments);
   const refused = allowed && possibleChannels(person).find((channel) => !allowed.includes(channel));
   if (!refused) return verdict === 'approve' ? sessionNameRefusal(policy, environments, person) : undefined;
-  const next = allowed.length > 0 ? `Use: ${allowed.join(', ')}.` : 'These environments have no channel in common: change lockkeeper.yaml.';
+  const next =
+    allowed.length > 0
+      ? `Use: ${allowed.join(', ')}.`
+      : 'These environments have no channel in common: change lockkeeper.yaml.';
   return `\`approval_channels\` of ${environments.join(', ')} does not allow the channel ${refused}. ${next}`;
 }
 
@@ -23,7 +31,11 @@ export function channelRefusal(policy: Policy, environments: readonly string[], 
  * Why an AWS caller cannot be one of several required approvers. Counting a shared role once would not be enough: one person could
  * approve on GitHub as themselves, and through AWS under a colleague's session name.
  */
-export function sessionNameRefusal(policy: Policy, environments: readonly string[], { through, principal = '' }: Person): string | undefined {
+export function sessionNameRefusal(
+  policy: Policy,
+  environments: readonly string[],
+  { through, principal = '' }: Person,
+): string | undefined {
   const { required } = quorumOf(policy, environments);
   if (through !== 'aws' || required < 2 || !hasCallerChosenName(policy, principal)) return undefined;
   return `${required} different people must approve, but the caller chooses the session name in ${principal}. ${sessionNameRemedy}`;

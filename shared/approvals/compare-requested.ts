@@ -27,7 +27,9 @@ export async function compareWithRequested(
   const approved = new Map((await findEffects(ports.objects, ticked.digest)).map(({ id, effects }) => [id, effects]));
   const others = fresh.filter(({ id, effects }) => !isSubset(effects, approved.get(id) ?? []));
   if (others.length > 0) return { moved: stale(ticked, others) };
-  const left = [...approved].flatMap(([id, effects]) => skippedResources(id, effects, fresh.find((line) => line.id === id)?.effects ?? []));
+  const left = [...approved].flatMap(([id, effects]) =>
+    skippedResources(id, effects, fresh.find((line) => line.id === id)?.effects ?? []),
+  );
   return left.length === 0 ? {} : { left: skippedProblem(left, [...approved.values()].flat().length) };
 }
 
@@ -38,7 +40,9 @@ function skippedResources(id: string, approved: readonly Effect[], fresh: LineEf
   // Compare counts first, because an address changes once its outputs are resolved.
   if (approved.length === fresh.length) return [];
   const now = new Set(fresh.map(({ address }) => address));
-  return approved.filter(({ address, waitsFor }) => !now.has(address) && waitsFor.length === 0).map(({ address }) => `${resourceOf({ address })} (line ${id})`);
+  return approved
+    .filter(({ address, waitsFor }) => !now.has(address) && waitsFor.length === 0)
+    .map(({ address }) => `${resourceOf({ address })} (line ${id})`);
 }
 
 function skippedProblem(left: readonly string[], all: number): Problem {
@@ -47,11 +51,19 @@ function skippedProblem(left: readonly string[], all: number): Problem {
 }
 
 /** Returns TICK_STALE if lines were blocked only because the live state changed. Undefined for other failures. */
-export function staleRequestProblem({ options: { ticked } }: Pick<Run, 'options'>, lines: readonly RunLine[]): Problem | undefined {
+export function staleRequestProblem(
+  { options: { ticked } }: Pick<Run, 'options'>,
+  lines: readonly RunLine[],
+): Problem | undefined {
   if (ticked === undefined) return undefined;
-  const stopped = lines.flatMap(({ spec, result }) => (result?.status === 'blocked' || result?.status === 'error' ? [{ id: spec.id, result }] : []));
+  const stopped = lines.flatMap(({ spec, result }) =>
+    result?.status === 'blocked' || result?.status === 'error' ? [{ id: spec.id, result }] : [],
+  );
   const refused = stopped.filter(({ result: { problem } }) => problem !== undefined && staleCodes.has(problem.code));
-  const others = stopped.filter(({ result: { problem } }) => problem?.code !== 'DEPENDENCY_BLOCKED' && !refused.some((one) => one.result.problem === problem));
+  const others = stopped.filter(
+    ({ result: { problem } }) =>
+      problem?.code !== 'DEPENDENCY_BLOCKED' && !refused.some((one) => one.result.problem === problem),
+  );
   return refused.length > 0 && others.length === 0 ? stale(ticked, refused) : undefined;
 }
 
@@ -65,7 +77,9 @@ function stale({ digest, box }: RequestedChanges, lines: readonly { readonly id:
 function isSubset(fresh: LineEffects[number]['effects'], approved: readonly Effect[]): boolean {
   const left = [...approved];
   return fresh.every((effect) => {
-    const at = left.findIndex((one) => canonicalJson(one) === canonicalJson(effect) || areEffectsApproved([effect], [one], new Map()));
+    const at = left.findIndex(
+      (one) => canonicalJson(one) === canonicalJson(effect) || areEffectsApproved([effect], [one], new Map()),
+    );
     return at >= 0 && left.splice(at, 1).length === 1;
   });
 }

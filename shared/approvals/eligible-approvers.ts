@@ -23,10 +23,23 @@ export interface DecidedRun {
 }
 
 /** Fetches the current GitHub data needed to evaluate these users' decisions. Local users need no lookup. */
-export async function loadEligibleApprovers(ports: ApproverPorts, policy: Policy, run: DecidedRun, people: readonly Person[]): Promise<EligibleApprovers> {
+export async function loadEligibleApprovers(
+  ports: ApproverPorts,
+  policy: Policy,
+  run: DecidedRun,
+  people: readonly Person[],
+): Promise<EligibleApprovers> {
   // mutation-point: approvers.environments
-  const known = await loadEnvironmentApprovers(ports, policy, run.repository, run.protects ?? [run.environment], people);
-  const authors = people.some((person) => hasGitHubIdentity(policy, person)) ? await ports.codeHost.authorsOf(run.repository, run.commit) : [];
+  const known = await loadEnvironmentApprovers(
+    ports,
+    policy,
+    run.repository,
+    run.protects ?? [run.environment],
+    people,
+  );
+  const authors = people.some((person) => hasGitHubIdentity(policy, person))
+    ? await ports.codeHost.authorsOf(run.repository, run.commit)
+    : [];
   return {
     ...known,
     own: [...authors, ...(run.triggeredBy === undefined ? [] : [run.triggeredBy])],
@@ -39,7 +52,9 @@ export async function loadEligibleApprovers(ports: ApproverPorts, policy: Policy
 const onGitHub = ({ through }: Pick<Person, 'through'>): boolean => through === 'github' || through === 'tick';
 
 const hasGitHubIdentity = (policy: Policy, { through, principal }: Person): boolean =>
-  onGitHub({ through }) || (principal !== undefined && (through === 'slack' ? loginForSlackMember : loginForPrincipal)(policy, principal) !== undefined);
+  onGitHub({ through }) ||
+  (principal !== undefined &&
+    (through === 'slack' ? loginForSlackMember : loginForPrincipal)(policy, principal) !== undefined);
 
 /** Loads approver rules and the users' permissions for these environments, independent of any run. */
 export async function loadEnvironmentApprovers(
@@ -52,17 +67,31 @@ export async function loadEnvironmentApprovers(
   const behind = (principal: string) => loginForPrincipal(policy, principal);
   const inSlack = (member: string) => loginForSlackMember(policy, member);
   // Slack members map to GitHub accounts, which get the same checks as users who decide on GitHub.
-  const mapped = people.flatMap(({ through, principal }) => (through === 'slack' && principal !== undefined ? (inSlack(principal) ?? []) : []));
+  const mapped = people.flatMap(({ through, principal }) =>
+    through === 'slack' && principal !== undefined ? (inSlack(principal) ?? []) : [],
+  );
   const onHost = [...people.flatMap(({ name, through }) => (onGitHub({ through }) ? [name] : [])), ...mapped];
-  const verified = people.flatMap(({ through, principal }) => (through === 'aws' && principal !== undefined ? (behind(principal) ?? []) : []));
+  const verified = people.flatMap(({ through, principal }) =>
+    through === 'aws' && principal !== undefined ? (behind(principal) ?? []) : [],
+  );
   const logins = lowered([...onHost, ...verified]);
-  const approvers = await Promise.all(environments.map((environment) => loadApproverList(ports, policy, repository, environment, logins)));
+  const approvers = await Promise.all(
+    environments.map((environment) => loadApproverList(ports, policy, repository, environment, logins)),
+  );
   const loginsToCheck = approvers.includes(undefined) ? logins : lowered(onHost);
   const permissions = new Map<string, Permission>();
   for (const login of loginsToCheck) permissions.set(login, await ports.codeHost.permission(repository, login));
   const persons = new Set<string>();
   for (const login of lowered(onHost)) if (await ports.codeHost.isPerson(repository, login)) persons.add(login);
-  return { stack: ports.stack, approvers, ...quorumOf(policy, environments), personBehind: behind, personInSlack: inSlack, permissions, people: persons };
+  return {
+    stack: ports.stack,
+    approvers,
+    ...quorumOf(policy, environments),
+    personBehind: behind,
+    personInSlack: inSlack,
+    permissions,
+    people: persons,
+  };
 }
 
 /** Returns an environment's listed approvers, with current team membership for `logins`. Undefined if policy has no list. */
@@ -77,11 +106,17 @@ async function loadApproverList(
   if (people === undefined) return undefined;
   const unlisted = logins.filter((login) => !people.some((one) => one.toLowerCase() === login.toLowerCase()));
   const teams: Team[] = [];
-  for (const name of teamsOf(policy, environment)) teams.push({ name, members: await membersAmong(codeHost, repository, name, unlisted) });
+  for (const name of teamsOf(policy, environment))
+    teams.push({ name, members: await membersAmong(codeHost, repository, name, unlisted) });
   return { logins: people, teams };
 }
 
-async function membersAmong(host: Pick<CodeHost, 'inTeam'>, repository: Repository, team: string, logins: readonly string[]): Promise<Team['members']> {
+async function membersAmong(
+  host: Pick<CodeHost, 'inTeam'>,
+  repository: Repository,
+  team: string,
+  logins: readonly string[],
+): Promise<Team['members']> {
   const members = new Set<string>();
   for (const login of logins) {
     const found = await host.inTeam(repository, team, login);

@@ -41,7 +41,9 @@ export interface Team {
   readonly members: ReadonlySet<string> | undefined;
 }
 
-export type Eligibility = { readonly allowed: true } | { readonly allowed: false; readonly code: Code; readonly why: string };
+export type Eligibility =
+  | { readonly allowed: true }
+  | { readonly allowed: false; readonly code: Code; readonly why: string };
 
 const maintains: ReadonlySet<Permission | undefined> = new Set(['maintain', 'admin']);
 
@@ -51,13 +53,18 @@ const notAPerson = (why: string): Eligibility => ({ allowed: false, code: 'APPRO
 const notAllowed = (why: string): Eligibility => ({ allowed: false, code: 'NOT_AN_APPROVER', why });
 
 /** GitHub logins are case-insensitive. */
-const among = (logins: readonly string[], login: string): boolean => logins.some((one) => one.toLowerCase() === login.toLowerCase());
+const among = (logins: readonly string[], login: string): boolean =>
+  logins.some((one) => one.toLowerCase() === login.toLowerCase());
 
 /**
  * Checks whether a user's decision counts. An installation requires a verified GitHub user who is an approver in every protected environment
  * that the run changes. Where self-approval is forbidden, authors can still reject their own run. The local emulator trusts the local user.
  */
-export function checkEligibility(person: Person, verdict: Decision['verdict'], eligible: EligibleApprovers): Eligibility {
+export function checkEligibility(
+  person: Person,
+  verdict: Decision['verdict'],
+  eligible: EligibleApprovers,
+): Eligibility {
   if (person.through === 'machine') {
     // mutation-point: approvers.local-only
     if (eligible.stack === 'embedded') return { allowed: true };
@@ -75,12 +82,19 @@ export function checkEligibility(person: Person, verdict: Decision['verdict'], e
           `${person.name} wrote the commit or started the run, and may not approve it. That includes whoever opened, queued or merged its pull request. Ask another approver.`,
         );
   }
-  return eligible.approvers.map((listed) => checkApprover(listed, person.name, eligible)).find(({ allowed }) => !allowed) ?? { allowed: true };
+  return (
+    eligible.approvers
+      .map((listed) => checkApprover(listed, person.name, eligible))
+      .find(({ allowed }) => !allowed) ?? { allowed: true }
+  );
 }
 
 /** An author of the run's commit may still approve a colleague's unreleased change. */
-const coversEarlierChange = ({ name }: Person, verdict: Decision['verdict'], { earlierAuthors = [] }: EligibleApprovers): boolean =>
-  verdict === 'approve' && earlierAuthors.some((authors) => !among(authors, name));
+const coversEarlierChange = (
+  { name }: Person,
+  verdict: Decision['verdict'],
+  { earlierAuthors = [] }: EligibleApprovers,
+): boolean => verdict === 'approve' && earlierAuthors.some((authors) => !among(authors, name));
 
 /** Returns a refusal if the decision cannot be traced to a current GitHub user. */
 function checkIdentity(
@@ -89,14 +103,18 @@ function checkIdentity(
 ): Eligibility | undefined {
   if (through !== 'github' && through !== 'tick') {
     const known = principal === undefined ? undefined : (through === 'slack' ? personInSlack : personBehind)(principal);
-    if (known === undefined) return notAPerson(`lockkeeper.yaml does not map ${principal ?? 'the caller'} to a GitHub user.`);
+    if (known === undefined)
+      return notAPerson(`lockkeeper.yaml does not map ${principal ?? 'the caller'} to a GitHub user.`);
     // mutation-point: approvers.principal-mapping
-    if (known.toLowerCase() !== name.toLowerCase()) return notAPerson(`Policy maps ${principal} to ${known}, not to ${name}.`);
+    if (known.toLowerCase() !== name.toLowerCase())
+      return notAPerson(`Policy maps ${principal} to ${known}, not to ${name}.`);
     // AWS has authenticated the caller. Other channels also need the GitHub account checks below.
     if (through === 'aws') return undefined;
   }
   if (!people.has(name.toLowerCase())) return notAPerson(`${name} is not a personal GitHub account.`);
-  return noAccess.has(permissions.get(name.toLowerCase())) ? notAllowed(`${name} has no access to the repository. ${describeApprovers(approvers)}`) : undefined;
+  return noAccess.has(permissions.get(name.toLowerCase()))
+    ? notAllowed(`${name} has no access to the repository. ${describeApprovers(approvers)}`)
+    : undefined;
 }
 
 function describeApprovers(approvers: EligibleApprovers['approvers']): string {
@@ -104,10 +122,17 @@ function describeApprovers(approvers: EligibleApprovers['approvers']): string {
   return named.length === 0 ? 'No approvers are configured.' : `Approvers: ${[...new Set(named)].join(', ')}.`;
 }
 
-const namesOf = ({ logins, teams = [] }: ApproverList): string[] => [...logins, ...teams.map((team) => `team ${team.name}`)];
+const namesOf = ({ logins, teams = [] }: ApproverList): string[] => [
+  ...logins,
+  ...teams.map((team) => `team ${team.name}`),
+];
 
 /** Checks a login against an approver list. Without a list, requires the maintain or admin role. */
-function checkApprover(listed: ApproverList | undefined, name: string, { permissions }: Pick<EligibleApprovers, 'permissions'>): Eligibility {
+function checkApprover(
+  listed: ApproverList | undefined,
+  name: string,
+  { permissions }: Pick<EligibleApprovers, 'permissions'>,
+): Eligibility {
   if (listed === undefined) {
     // mutation-point: approvers.role
     if (maintains.has(permissions.get(name.toLowerCase()))) return { allowed: true };
@@ -116,9 +141,14 @@ function checkApprover(listed: ApproverList | undefined, name: string, { permiss
   const { logins, teams = [] } = listed;
   if (among(logins, name) || teams.some(({ members }) => members?.has(name.toLowerCase()))) return { allowed: true };
   const hidden = teams.filter(({ members }) => members === undefined).map((team) => team.name);
-  const unseen = hidden.length === 0 ? '' : ` GitHub does not show who is in ${hidden.join(', ')}: the App needs the organization permission Members (read).`;
+  const unseen =
+    hidden.length === 0
+      ? ''
+      : ` GitHub does not show who is in ${hidden.join(', ')}: the App needs the organization permission Members (read).`;
   const named = namesOf(listed);
-  return notAllowed(`${name} is not an approver. Approvers: ${named.length === 0 ? 'none' : named.join(', ')}.${unseen}`);
+  return notAllowed(
+    `${name} is not an approver. Approvers: ${named.length === 0 ? 'none' : named.join(', ')}.${unseen}`,
+  );
 }
 
 export interface DecisionOutcome {
@@ -137,20 +167,32 @@ export interface Approvals {
 }
 
 /** Every change needs `required` approvers other than its authors (SEC-11), so the change with the most authors among the approvers decides. */
-function mostSelfApprovals(approvers: readonly string[], { allowSelf, own, earlierAuthors = [] }: EligibleApprovers): number {
+function mostSelfApprovals(
+  approvers: readonly string[],
+  { allowSelf, own, earlierAuthors = [] }: EligibleApprovers,
+): number {
   // mutation-point: approvers.per-change
-  return allowSelf ? 0 : Math.max(...[own, ...earlierAuthors].map((authors) => approvers.filter((name) => among(authors, name)).length));
+  return allowSelf
+    ? 0
+    : Math.max(...[own, ...earlierAuthors].map((authors) => approvers.filter((name) => among(authors, name)).length));
 }
 
 /** Evaluates the decisions on an approval request. Each GitHub login counts once across all channels. In a local run, the local user's approval is enough. */
 export function evaluateDecisions(decisions: readonly Decision[], eligible: EligibleApprovers): DecisionOutcome {
-  const evaluated = decisions.map((decision) => ({ decision, standing: checkEligibility(decision.person, decision.verdict, eligible) }));
+  const evaluated = decisions.map((decision) => ({
+    decision,
+    standing: checkEligibility(decision.person, decision.verdict, eligible),
+  }));
   const counted = evaluated.filter(({ standing }) => standing.allowed).map(({ decision }) => decision);
-  const ignored = evaluated.flatMap(({ decision, standing }) => (standing.allowed ? [] : [{ decision, code: standing.code, why: standing.why }]));
+  const ignored = evaluated.flatMap(({ decision, standing }) =>
+    standing.allowed ? [] : [{ decision, code: standing.code, why: standing.why }],
+  );
   const approving = counted.filter(({ verdict }) => verdict === 'approve').map(({ person }) => person);
   // mutation-point: approvers.count-once
   const by = [...new Map(approving.map(({ name }) => [name.toLowerCase(), name])).values()].sort();
-  const required = approving.some(({ through }) => through === 'machine') ? 1 : eligible.required + mostSelfApprovals(by, eligible);
+  const required = approving.some(({ through }) => through === 'machine')
+    ? 1
+    : eligible.required + mostSelfApprovals(by, eligible);
   const found = { counted, ignored, approvals: { by, required } };
   if (counted.some(({ verdict }) => verdict === 'reject')) return { verdict: 'reject', ...found };
   // mutation-point: approvers.quorum

@@ -37,7 +37,8 @@ export async function evaluateApprovalRequest(
   const decisions = ports.codeHost.unverified ? breakGlassDecisions(recordedDecisions) : recordedDecisions;
   const people = decisions.map(({ person }) => person);
   // Local decisions do not depend on policy.
-  const known = policy ?? (people.some(({ through }) => through !== 'machine') ? await loadPolicyIfValid(ports, run) : policyOf());
+  const known =
+    policy ?? (people.some(({ through }) => through !== 'machine') ? await loadPolicyIfValid(ports, run) : policyOf());
   if (known === undefined) return { counted: [], ignored: [] };
   // mutation-point: decision.none-yet
   if (decisions.length === 0) return { counted: [], ignored: [], approvals: { by: [], required: run.required ?? 1 } };
@@ -46,22 +47,41 @@ export async function evaluateApprovalRequest(
   for (const { decision, code, why } of ports.codeHost.unverified ? [] : evaluation.ignored) {
     const masked = ports.redactor.mask(why);
     if (!(await markDecisionIgnored(ports, question, decision, masked))) continue;
-    ports.log.warn('decision ignored', { run: run.id, person: ports.redactor.mask(decision.person.name), code, why: masked });
-    await logEvent(ports, run, 'decision ignored', { detail: `${ports.redactor.mask(decision.person.name)}: ${masked}` });
+    ports.log.warn('decision ignored', {
+      run: run.id,
+      person: ports.redactor.mask(decision.person.name),
+      code,
+      why: masked,
+    });
+    await logEvent(ports, run, 'decision ignored', {
+      detail: `${ports.redactor.mask(decision.person.name)}: ${masked}`,
+    });
   }
   return evaluation;
 }
 
 /** During a GitHub outage only AWS principals can be verified. An unverifiable rejection may prove valid later, so it blocks all approvals. */
 function breakGlassDecisions(recordedDecisions: readonly Decision[]): Decision[] {
-  const blocked = recordedDecisions.some(({ verdict, person, ignored }) => verdict === 'reject' && person.through !== 'aws' && ignored === undefined);
-  return recordedDecisions.filter(({ verdict, person }) => person.through === 'aws' && !(blocked && verdict === 'approve'));
+  const blocked = recordedDecisions.some(
+    ({ verdict, person, ignored }) => verdict === 'reject' && person.through !== 'aws' && ignored === undefined,
+  );
+  return recordedDecisions.filter(
+    ({ verdict, person }) => person.through === 'aws' && !(blocked && verdict === 'approve'),
+  );
 }
 
 /** Explains to a user why their decision does not count, or returns undefined if it does. Stores nothing. */
-export async function whyIgnored(ports: Pick<Ports, 'codeHost' | 'stack' | 'log' | 'timing'>, run: Run, decision: Decision): Promise<Problem | undefined> {
+export async function whyIgnored(
+  ports: Pick<Ports, 'codeHost' | 'stack' | 'log' | 'timing'>,
+  run: Run,
+  decision: Decision,
+): Promise<Problem | undefined> {
   const policy = await loadPolicyIfValid(ports, run);
-  if (!policy) return { code: 'POLICY_INVALID', message: 'Your decision was recorded, but no decision counts until the policy file is fixed.' };
+  if (!policy)
+    return {
+      code: 'POLICY_INVALID',
+      message: 'Your decision was recorded, but no decision counts until the policy file is fixed.',
+    };
   const first = await findIgnoreReason(ports, policy, run, decision);
   return first && { code: first.code, message: `Your decision was recorded but does not count. ${first.why}` };
 }
@@ -76,15 +96,28 @@ async function findIgnoreReason(
 }
 
 /** Marks an ineligible decision as ignored, so a valid one can replace it. Returns whether it is ignored. */
-export async function markIfIgnored(ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>, run: Run, decision: Decision): Promise<boolean> {
+export async function markIfIgnored(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  run: Run,
+  decision: Decision,
+): Promise<boolean> {
   const policy = await loadPolicyIfValid(ports, run);
   const found = policy && (await findIgnoreReason(ports, policy, run, decision));
-  if (found) await markDecisionIgnored(ports, { ...approvalRequestOf(run), run: run.id }, decision, ports.redactor.mask(found.why));
+  if (found)
+    await markDecisionIgnored(
+      ports,
+      { ...approvalRequestOf(run), run: run.id },
+      decision,
+      ports.redactor.mask(found.why),
+    );
   return found !== undefined;
 }
 
 /** An invalid policy names no approvers, so the request stays open until the policy is fixed. */
-async function loadPolicyIfValid(ports: Pick<Ports, 'codeHost' | 'log' | 'timing'>, run: Run): Promise<Policy | undefined> {
+async function loadPolicyIfValid(
+  ports: Pick<Ports, 'codeHost' | 'log' | 'timing'>,
+  run: Run,
+): Promise<Policy | undefined> {
   try {
     return await loadPolicy(ports, run.repository);
   } catch (error) {
@@ -99,7 +132,12 @@ async function loadPolicyIfValid(ports: Pick<Ports, 'codeHost' | 'log' | 'timing
  * Locks decisions against withdrawal just before the run acts on them (P7).
  * @throws RetryLater if one changed since it was read.
  */
-export async function lockCountedDecisions(ports: Pick<Ports, 'table' | 'ids'>, run: Run, counted: readonly Decision[]): Promise<readonly Decision[]> {
-  if (await consumeDecisions(ports, { ...approvalRequestOf(run), run: run.id }, counted, run.step?.attempt ?? 0)) return counted;
+export async function lockCountedDecisions(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  counted: readonly Decision[],
+): Promise<readonly Decision[]> {
+  if (await consumeDecisions(ports, { ...approvalRequestOf(run), run: run.id }, counted, run.step?.attempt ?? 0))
+    return counted;
   throw new RetryLater(`a decision on run ${run.id} was withdrawn during the approval check`, 0);
 }

@@ -22,12 +22,21 @@ const maxSubjectLength = 100;
 const maxMergesRead = 25;
 
 /** Lists the commits since the scope's last release, with their plan changes and rejections. Undefined if the code host lists no commits. */
-export async function findUnreleased(ports: UnreleasedPorts, run: Run, inputs: PlanInputs): Promise<Unreleased | undefined> {
+export async function findUnreleased(
+  ports: UnreleasedPorts,
+  run: Run,
+  inputs: PlanInputs,
+): Promise<Unreleased | undefined> {
   if (!ports.codeHost.commits) return undefined;
   const earlier = await earlierApplies(ports, run);
   const since = await lastRelease(ports, run, earlier);
   const base = since ?? (run.branch === run.repository.defaultBranch ? undefined : run.repository.defaultBranch);
-  const compared = base === run.commit ? [] : base === undefined ? undefined : await list(ports, run, { commit: run.commit, since: base });
+  const compared =
+    base === run.commit
+      ? []
+      : base === undefined
+        ? undefined
+        : await list(ports, run, { commit: run.commit, since: base });
   const commits = compared ?? (await beforeFirstRelease(ports, run, earlier));
   const changes = await planChanges(ports, run, commits, inputs);
   const shown = await Promise.all(
@@ -51,40 +60,61 @@ export async function findUnreleased(ports: UnreleasedPorts, run: Run, inputs: P
   };
 }
 
-const list = async ({ codeHost }: UnreleasedPorts, run: Run, query: CommitQuery): Promise<readonly ListedCommit[] | undefined> =>
-  codeHost.commits?.(run.repository, query);
+const list = async (
+  { codeHost }: UnreleasedPorts,
+  run: Run,
+  query: CommitQuery,
+): Promise<readonly ListedCommit[] | undefined> => codeHost.commits?.(run.repository, query);
 
 /** The scope's other applies. If one is not listed, its rejection is not shown, and a commit that it applied in part counts as released. */
 async function earlierApplies({ table }: UnreleasedPorts, run: Run): Promise<Run[]> {
   const listed = await recentRuns(table, run.repository.id);
-  return listed.filter((one) => one.id !== run.id && (one.intent === 'follow' || one.intent === 'apply') && runScope(one) === runScope(run));
+  return listed.filter(
+    (one) =>
+      one.id !== run.id && (one.intent === 'follow' || one.intent === 'apply') && runScope(one) === runScope(run),
+  );
 }
 
 /** A scope's history also has commits that were applied only in part, for example before a later round was rejected. */
 async function lastRelease({ table }: UnreleasedPorts, run: Run, earlier: readonly Run[]): Promise<string | undefined> {
   const isReleased = (commit: string): boolean => {
     const applies = earlier.filter((one) => one.commit === commit && one.options.ticked === undefined);
-    return applies.length === 0 ? !earlier.some((one) => one.commit === commit) : applies.some(({ outcome }) => outcome === 'complete');
+    return applies.length === 0
+      ? !earlier.some((one) => one.commit === commit)
+      : applies.some(({ outcome }) => outcome === 'complete');
   };
   return (await readHead(table, runScope(run)))?.history.findLast(({ sha }) => isReleased(sha))?.sha;
 }
 
 /** Goes back to the scope's first run or the plan file's latest change, whichever is older. */
-async function beforeFirstRelease(ports: UnreleasedPorts, run: Run, earlier: readonly Run[]): Promise<readonly ListedCommit[]> {
+async function beforeFirstRelease(
+  ports: UnreleasedPorts,
+  run: Run,
+  earlier: readonly Run[],
+): Promise<readonly ListedCommit[]> {
   const history = (await list(ports, run, { commit: run.commit })) ?? [];
   const [change] = await changesOfPlanFile(ports, run);
-  const oldest = history.findLastIndex(({ sha }) => sha === run.commit || sha === change?.sha || earlier.some(({ commit }) => commit === sha));
+  const oldest = history.findLastIndex(
+    ({ sha }) => sha === run.commit || sha === change?.sha || earlier.some(({ commit }) => commit === sha),
+  );
   const commits = history.slice(0, oldest + 1);
   return change === undefined || commits.some(({ sha }) => sha === change.sha) ? commits : [...history, change];
 }
 
 /** The file may have the other extension than the policy gives. */
 async function changesOfPlanFile(ports: UnreleasedPorts, run: Run): Promise<readonly ListedCommit[]> {
-  return (await Promise.all(planSpellings(run.plan.path).map((path) => list(ports, run, { commit: run.commit, path })))).flatMap((found) => found ?? []);
+  return (
+    await Promise.all(planSpellings(run.plan.path).map((path) => list(ports, run, { commit: run.commit, path })))
+  ).flatMap((found) => found ?? []);
 }
 
 /** The authors of each earlier commit that changes the plan, by commit. */
-async function planChanges(ports: UnreleasedPorts, run: Run, commits: readonly ListedCommit[], inputs: PlanInputs): Promise<Map<string, readonly string[]>> {
+async function planChanges(
+  ports: UnreleasedPorts,
+  run: Run,
+  commits: readonly ListedCommit[],
+  inputs: PlanInputs,
+): Promise<Map<string, readonly string[]>> {
   let changes = commits.filter(({ sha }) => sha !== run.commit);
   if (changes.length > 0 && !inputs.stacks) {
     const recipes = inputs.recipes ? await list(ports, run, { commit: run.commit, path: recipeFolder }) : [];
@@ -94,12 +124,26 @@ async function planChanges(ports: UnreleasedPorts, run: Run, commits: readonly L
     if (found.length < maxListedCommits - 1) changes = found;
   }
   const authors = new Map<string, readonly string[]>();
-  for (const one of changes) authors.set(one.sha, authors.size < maxMergesRead ? await ports.codeHost.authorsOf(run.repository, one.sha) : one.authors);
+  for (const one of changes)
+    authors.set(
+      one.sha,
+      authors.size < maxMergesRead ? await ports.codeHost.authorsOf(run.repository, one.sha) : one.authors,
+    );
   return authors;
 }
 
-async function rejectionsOf(ports: UnreleasedPorts, earlier: readonly Run[], sha: string): Promise<NonNullable<UnreleasedCommit['rejections']>> {
-  const rejected = earlier.filter(({ commit, outcome, report }) => commit === sha && outcome === 'rejected' && report !== undefined);
-  const decisions = (await Promise.all(rejected.map((one) => readCurrentReport(ports, one)))).flatMap((report) => report.decisions ?? []);
-  return decisions.filter(({ verdict }) => verdict === 'reject').map(({ person, at, reason }) => ({ person, at, ...(reason !== undefined && { reason }) }));
+async function rejectionsOf(
+  ports: UnreleasedPorts,
+  earlier: readonly Run[],
+  sha: string,
+): Promise<NonNullable<UnreleasedCommit['rejections']>> {
+  const rejected = earlier.filter(
+    ({ commit, outcome, report }) => commit === sha && outcome === 'rejected' && report !== undefined,
+  );
+  const decisions = (await Promise.all(rejected.map((one) => readCurrentReport(ports, one)))).flatMap(
+    (report) => report.decisions ?? [],
+  );
+  return decisions
+    .filter(({ verdict }) => verdict === 'reject')
+    .map(({ person, at, reason }) => ({ person, at, ...(reason !== undefined && { reason }) }));
 }

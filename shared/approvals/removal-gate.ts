@@ -28,30 +28,45 @@ interface RefusedRemoval {
  * If the policy is invalid, lines recorded as protected are refused and others may be removed, so one bad commit cannot keep every preview
  * alive. Code host errors are thrown and retried.
  */
-export async function removalGate(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run, ledger: readonly LedgerLine[]): Promise<RemovalGate> {
+export async function removalGate(
+  ports: Pick<Ports, 'codeHost' | 'timing'>,
+  run: Run,
+  ledger: readonly LedgerLine[],
+): Promise<RemovalGate> {
   if (run.options.retires) return { is: 'free' };
   const held = ledger.filter((line) => line.entries.length > 0);
   if (held.length === 0 && run.protects === undefined) return { is: 'free' };
   const known = await loadPolicyIfValid(ports, run);
   if (known === undefined) return gateWithoutPolicy(run, held);
   const { policy } = known;
-  const written = held.flatMap((line) => environmentsOf(run, line)).filter((environment) => isProtected(policy, environment));
+  const written = held
+    .flatMap((line) => environmentsOf(run, line))
+    .filter((environment) => isProtected(policy, environment));
   const protects = [...new Set([...(run.protects ?? []), ...written])].sort();
   return protects.length === 0 ? { is: 'free' } : { is: 'asked', ...known, protects };
 }
 
 function gateWithoutPolicy(run: Run, held: readonly LedgerLine[]): RemovalGate {
-  const guarded = held.filter((line) => line.protected === true || environmentsOf(run, line).includes(alwaysProtected)).map(({ line }) => line);
+  const guarded = held
+    .filter((line) => line.protected === true || environmentsOf(run, line).includes(alwaysProtected))
+    .map(({ line }) => line);
   if (guarded.length === 0 && run.protects === undefined) return { is: 'free' };
   const what = guarded.length === 0 ? 'it' : `${guarded.length === 1 ? 'line' : 'lines'} ${listed(guarded)}`;
   const message = `Removing ${what} requires approval in a protected environment, which is not possible while lockkeeper.yaml is invalid.`;
   return {
     is: 'refused',
-    problem: { code: 'ENV_NOT_APPROVED', message, hint: 'Nothing was removed. Fix lockkeeper.yaml on the default branch and try again.' },
+    problem: {
+      code: 'ENV_NOT_APPROVED',
+      message,
+      hint: 'Nothing was removed. Fix lockkeeper.yaml on the default branch and try again.',
+    },
   };
 }
 
-async function loadPolicyIfValid(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run): Promise<Pick<ProtectedRemoval, 'policy' | 'text'> | undefined> {
+async function loadPolicyIfValid(
+  ports: Pick<Ports, 'codeHost' | 'timing'>,
+  run: Run,
+): Promise<Pick<ProtectedRemoval, 'policy' | 'text'> | undefined> {
   try {
     const text = await fetchPolicyText(ports, run.repository);
     return { policy: parsePolicyText(ports, text), ...(text === undefined ? {} : { text }) };

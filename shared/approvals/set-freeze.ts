@@ -19,12 +19,19 @@ export type FreezeChange = { readonly until: string; readonly reason: string } |
  */
 export async function setFreeze(
   ports: DashboardPorts,
-  { policy, repository, environment }: { readonly policy: Policy; readonly repository: { readonly id: string }; readonly environment: string },
+  {
+    policy,
+    repository,
+    environment,
+  }: { readonly policy: Policy; readonly repository: { readonly id: string }; readonly environment: string },
   change: FreezeChange,
   origin: FreezeOrigin,
 ): Promise<Freeze | undefined> {
   assertKnownEnvironment(policy, environment);
-  const created = change === 'thaw' ? undefined : await freeze(ports, repository.id, environment, origin, change.until, change.reason);
+  const created =
+    change === 'thaw'
+      ? undefined
+      : await freeze(ports, repository.id, environment, origin, change.until, change.reason);
   if (change === 'thaw') await unfreeze(ports, repository.id, environment, origin);
   await markDirtyIfExists(ports, repository.id);
   for (const { run } of await listPendingApprovals(ports, repository.id)) {
@@ -38,5 +45,9 @@ function assertKnownEnvironment(policy: Policy, environment: string): void {
   const known = environmentsIn(policy);
   if (known.includes(environment)) return;
   const message = `Unknown environment ${quoted(environment)}${didYouMean(environment, known)}. Known environments: ${listed(known)}.`;
-  throw new LockkeeperError({ code: 'ENV_UNKNOWN', message, hint: 'Use a known environment, or add this one under `environments` in lockkeeper.yaml.' });
+  throw new LockkeeperError({
+    code: 'ENV_UNKNOWN',
+    message,
+    hint: 'Use a known environment, or add this one under `environments` in lockkeeper.yaml.',
+  });
 }

@@ -24,13 +24,17 @@ export async function submitDecision(
   const decision: Decision = { at: new Date(ports.clock.now()).toISOString(), ...answer };
   // mutation-point: decision.stored
   const stored = await recordDecision(ports, { ...question, run: run.id }, decision);
-  if (stored === decision) await logEvent(ports, run, 'decided', { detail: `${answer.verdict} by ${answer.person.name}` });
+  if (stored === decision)
+    await logEvent(ports, run, 'decided', { detail: `${answer.verdict} by ${answer.person.name}` });
   // mutation-point: decision.wake-run
   await queueStep(ports, run);
   return stored;
 }
 
-export const verdictPastTense: Readonly<Record<Decision['verdict'], string>> = { approve: 'approved', reject: 'rejected' };
+export const verdictPastTense: Readonly<Record<Decision['verdict'], string>> = {
+  approve: 'approved',
+  reject: 'rejected',
+};
 
 export function alreadyDecided({ verdict, at }: Decision, { id }: Run): LockkeeperError {
   return new LockkeeperError({

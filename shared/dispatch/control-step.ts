@@ -69,7 +69,13 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
 }
 
 function parseTask(message: Extract<ControlMessage, { run: string }>): StateMachineTask | undefined {
-  if (message.format === controlFormat.wake || message.step === 'expired' || message.token === undefined || message.entered === undefined) return undefined;
+  if (
+    message.format === controlFormat.wake ||
+    message.step === 'expired' ||
+    message.token === undefined ||
+    message.entered === undefined
+  )
+    return undefined;
   const { step, token, entered, execution } = message;
   return { step, token, entered, ...(execution === undefined ? {} : { execution }) };
 }

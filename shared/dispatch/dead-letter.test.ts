@@ -25,7 +25,8 @@ const kills = (harness: Harness, phase: string, line: string) =>
     5,
   );
 
-const phaseOf = (when: unknown): string | undefined => /"attribute":"phase","value":"([^"]+)"/.exec(JSON.stringify(when))?.[1];
+const phaseOf = (when: unknown): string | undefined =>
+  /"attribute":"phase","value":"([^"]+)"/.exec(JSON.stringify(when))?.[1];
 
 /** Delivers until the run's phase is `phase`. */
 async function until(harness: Harness, id: string, phase: string): Promise<Run> {
@@ -66,7 +67,9 @@ describe('a dead-lettered line (P1)', () => {
     kills(harness, 'applying', 'redeploy%3A1');
     const run = await harness.release(7, 'one', [{ id: 'a', things: { a: '1' } }]);
     expect(run.outcome).toBe('failed');
-    expect((await harness.report(run.id)).lines).toMatchObject([{ status: 'applied', problem: { code: 'REDEPLOY_FAILED' } }]);
+    expect((await harness.report(run.id)).lines).toMatchObject([
+      { status: 'applied', problem: { code: 'REDEPLOY_FAILED' } },
+    ]);
     expect(harness.provider.names()).toEqual(['a=1']);
     expect(consistencyViolations(harness)).toEqual([]);
   });
@@ -86,7 +89,11 @@ describe('a dead-lettered line (P1)', () => {
   test('is an error in planning, and blocks what needs it', async () => {
     const harness = createHarness();
     harness.memory.faults.fail(
-      (call) => call.op === 'write' && call.key.sk === 'LINE#a' && 'set' in call.change && call.change.set?.['result'] !== undefined,
+      (call) =>
+        call.op === 'write' &&
+        call.key.sk === 'LINE#a' &&
+        'set' in call.change &&
+        call.change.set?.['result'] !== undefined,
       new Error('the function died'),
       5,
     );
@@ -115,7 +122,14 @@ describe('a dead-lettered line (P1)', () => {
     const harness = createHarness();
     const run = await harness.release(7, 'one', chain);
     const items = harness.memory.items();
-    await handleDeadLine(harness.world(), { format: 1, run: run.id, round: 1, phase: 'applying', line: 'a', group: '7101' });
+    await handleDeadLine(harness.world(), {
+      format: 1,
+      run: run.id,
+      round: 1,
+      phase: 'applying',
+      line: 'a',
+      group: '7101',
+    });
     expect(harness.memory.items()).toEqual(items);
   });
 });
@@ -157,7 +171,8 @@ describe('a dead-lettered control step (P1)', () => {
     harness.pull(7, 'one', chain);
     const id = await harness.event('opened', 7, 'one');
     await until(harness, id, 'applying');
-    for (let line = harness.queues.take('lines'); line; line = harness.queues.take('lines')) await harness.deliver(line);
+    for (let line = harness.queues.take('lines'); line; line = harness.queues.take('lines'))
+      await harness.deliver(line);
     await handleDeadStep(harness.world(), dies(id));
     await handleDeadStep(harness.world(), dies(id));
     await harness.quiet();
@@ -165,23 +180,30 @@ describe('a dead-lettered control step (P1)', () => {
     expect(harness.provider.names()).toEqual(['b=in the way']);
   });
 
-  test.each([false, true])('is left to the schedule after six hours (claimed the step before crashing: %s)', async (claimed) => {
-    const harness = createHarness();
-    harness.pull(7, 'one', chain);
-    const id = await harness.event('opened', 7, 'one');
-    await until(harness, id, 'applying');
-    const requeued = [];
-    for (const hours of [0, 5, 2]) {
-      harness.clock.advance(hours * 3_600_000);
-      while (harness.queues.take());
-      if (claimed) await claimStep({ ...harness.world(), clock: { ...harness.clock, now: () => harness.clock.now() - 60_000 } }, await harness.run(id));
-      await handleDeadStep(harness.world(), dies(id));
-      requeued.push(harness.queues.waiting().length);
-    }
-    expect(requeued).toEqual([1, 1, 0]);
-    await harness.sweep();
-    expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'failed' });
-  });
+  test.each([false, true])(
+    'is left to the schedule after six hours (claimed the step before crashing: %s)',
+    async (claimed) => {
+      const harness = createHarness();
+      harness.pull(7, 'one', chain);
+      const id = await harness.event('opened', 7, 'one');
+      await until(harness, id, 'applying');
+      const requeued = [];
+      for (const hours of [0, 5, 2]) {
+        harness.clock.advance(hours * 3_600_000);
+        while (harness.queues.take());
+        if (claimed)
+          await claimStep(
+            { ...harness.world(), clock: { ...harness.clock, now: () => harness.clock.now() - 60_000 } },
+            await harness.run(id),
+          );
+        await handleDeadStep(harness.world(), dies(id));
+        requeued.push(harness.queues.waiting().length);
+      }
+      expect(requeued).toEqual([1, 1, 0]);
+      await harness.sweep();
+      expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'failed' });
+    },
+  );
 
   test('is ignored for a finished or waiting run', async () => {
     const harness = createHarness();
@@ -200,7 +222,9 @@ describe('a dead-lettered control step (P1)', () => {
     await handleDeadStep(harness.world(), queued.message);
     await harness.sweep();
     expect(harness.memory.items().filter((item) => item['item'] === 'run')).toEqual([]);
-    expect(harness.logged).toContainEqual(expect.objectContaining({ level: 'error', message: 'inbound event was dead-lettered' }));
+    expect(harness.logged).toContainEqual(
+      expect.objectContaining({ level: 'error', message: 'inbound event was dead-lettered' }),
+    );
   });
 
   test('ends the run the second time (I11)', async () => {

@@ -20,7 +20,10 @@ import { isClickId, isCommandId, runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import { failedResult, stopIfFailed } from './failed-line.ts';
 
-const retriesExhausted = (what: string): Problem => ({ code: 'INTERRUPTED', message: `${what} crashed repeatedly and reached the retry limit.` });
+const retriesExhausted = (what: string): Problem => ({
+  code: 'INTERRUPTED',
+  message: `${what} crashed repeatedly and reached the retry limit.`,
+});
 
 /** Claims a dead-lettered line job and marks it failed (P1). Retries later if another worker holds the claim. */
 export async function handleDeadLine(
@@ -30,14 +33,31 @@ export async function handleDeadLine(
 ): Promise<void> {
   const run = await readRun(ports.table, message.run);
   const line = await readRunLine(ports.table, message.run, message.line);
-  if (!run || !line || line.round !== message.round || line.phase !== message.phase || run.round !== message.round || run.phase !== message.phase) return;
+  if (
+    !run ||
+    !line ||
+    line.round !== message.round ||
+    line.phase !== message.phase ||
+    run.round !== message.round ||
+    run.phase !== message.phase
+  )
+    return;
   // mutation-point: dead-letter.repeat-tail
   if (line.result) return completeLine(ports, run, line);
   const answer = await claimLine(ports, line);
   if (answer === 'moved') return;
-  if ('live' in answer) throw new RetryLater(`line ${line.spec.id} is claimed by another worker`, (answer.live - ports.clock.now()) / 1000 + 1);
+  if ('live' in answer)
+    throw new RetryLater(
+      `line ${line.spec.id} is claimed by another worker`,
+      (answer.live - ports.clock.now()) / 1000 + 1,
+    );
   const result = failedResult(run, line, problem);
-  ports.log.error('line job was dead-lettered', { run: run.id, line: line.spec.id, phase: run.phase, code: problem.code });
+  ports.log.error('line job was dead-lettered', {
+    run: run.id,
+    line: line.spec.id,
+    phase: run.phase,
+    code: problem.code,
+  });
   if (!(await saveLine(ports, answer.claimed, { result }))) return;
   await stopIfFailed(ports, run, line.spec.id, result);
   await completeLine(ports, run, answer.claimed);
@@ -53,14 +73,20 @@ export async function handleDeadStep(ports: BasePorts, message: ControlMessage):
   if (message.format === controlFormat.cleanUp) return ports.log.error('clean-up was dead-lettered');
   if (message.format === controlFormat.missedEvents) return ports.log.error('search for lost events was dead-lettered');
   // The pending work is still marked in the table, so the sweep retries it.
-  if (message.format === controlFormat.dashboard) return ports.log.error('dashboard step was dead-lettered', { repository: message.group });
-  if (message.format === controlFormat.publish) return ports.log.error('publication was dead-lettered', { repository: message.group });
+  if (message.format === controlFormat.dashboard)
+    return ports.log.error('dashboard step was dead-lettered', { repository: message.group });
+  if (message.format === controlFormat.publish)
+    return ports.log.error('publication was dead-lettered', { repository: message.group });
   // The scan schedule has not advanced, so the same scans are requested again.
   if (message.format === controlFormat.scan)
-    return ports.log.error('scans could not be started', { repository: message.group, environment: message.environment });
+    return ports.log.error('scans could not be started', {
+      repository: message.group,
+      environment: message.environment,
+    });
   // The line also polls its tool job.
   if (message.format === controlFormat.toolEnded) return ports.log.error('tool job completion was dead-lettered');
-  if (isCommandId(message.run)) return storeCommandResult(ports, message.run, 'died', { problem: retriesExhausted('The command') });
+  if (isCommandId(message.run))
+    return storeCommandResult(ports, message.run, 'died', { problem: retriesExhausted('The command') });
   if (isClickId(message.run)) return handleDeadClick(ports, message.run);
   const item = await ports.table.get(runKey(message.run));
   if (item?.['kind'] === 'intake') return handleDeadEvent(ports, message.run);
@@ -82,8 +108,17 @@ export async function stopRun(ports: BasePorts, run: Run, problem: Problem): Pro
     await deleteRunSecrets(ports, run);
     // This function cannot reach GitHub or Slack, so the controller reports the failure.
     await markUnpublished(ports, run);
-    await saveRun(ports, claimed, { ...freed, phase: 'done', outcome: 'failed', status: 'failed' }, ['since', 'cursor']);
-    ports.log.info('run ended', { run: run.id, kind: run.kind, status: 'failed', environment: run.environment, scope: run.scope });
+    await saveRun(ports, claimed, { ...freed, phase: 'done', outcome: 'failed', status: 'failed' }, [
+      'since',
+      'cursor',
+    ]);
+    ports.log.info('run ended', {
+      run: run.id,
+      kind: run.kind,
+      status: 'failed',
+      environment: run.environment,
+      scope: run.scope,
+    });
     return queueStep(ports, run);
   }
   // No write was in progress in these phases, so the run ends as failed even if it has lost the lease.
@@ -96,7 +131,8 @@ export async function stopRun(ports: BasePorts, run: Run, problem: Problem): Pro
 
 /** Queues a crashed step again, until its deadline. After that, only a finishing line or the schedule wakes the run. */
 async function retryStep(ports: Pick<Ports, 'queues' | 'clock' | 'log'>, run: Run): Promise<void> {
-  if (ports.clock.now() - (run.stopping?.since ?? Date.parse(run.startedAt)) <= longestCrashLoop) return queueStep(ports, run);
+  if (ports.clock.now() - (run.stopping?.since ?? Date.parse(run.startedAt)) <= longestCrashLoop)
+    return queueStep(ports, run);
   ports.log.error('a control step keeps crashing and is left to the schedule', { run: run.id, phase: run.phase });
 }
 

@@ -31,7 +31,10 @@ export async function failStep(ports: BasePorts, id: string, problem: Problem): 
 /** The controller cannot queue these lines, so they would never drain. False: none is open. */
 async function failOpenLines(ports: BasePorts, run: Run, problem: Problem): Promise<boolean> {
   const open = await readOpenWork(ports, run);
-  const withoutLines: BasePorts = { ...ports, queues: { control: (...message) => ports.queues.control(...message), lines: async () => undefined } };
+  const withoutLines: BasePorts = {
+    ...ports,
+    queues: { control: (...message) => ports.queues.control(...message), lines: async () => undefined },
+  };
   await inBatches(open, ({ line }) => handleDeadLine(withoutLines, lineMessageOf(run, line), problem));
   return open.length > 0;
 }

@@ -18,14 +18,21 @@ export function failedStatus(run: Run): LineStatus {
 
 /** The result of a job that threw or crashed. A failed redeploy triggers no rollback (P8). */
 export const failedResult = (run: Run, { spec }: RunLine, problem: Problem): LineResult =>
-  spec.redeploy ? redeployFailed(spec, problem.message) : { changes: [], outputs: {}, status: failedStatus(run), problem };
+  spec.redeploy
+    ? redeployFailed(spec, problem.message)
+    : { changes: [], outputs: {}, status: failedStatus(run), problem };
 
 /** A failed or blocked line stops an apply: running lines finish, then the run rolls back. */
 const stopsTheRun = (run: Run, result: LineResult): boolean =>
   run.phase === 'applying' && appliesPlan(run.kind) && (result.status === 'failed' || result.status === 'blocked');
 
 /** Idempotent, and repeated on redelivery in case a crash interrupted it. */
-export async function stopIfFailed(ports: Pick<Ports, 'table' | 'ids' | 'log'>, run: Run, line: string, result: LineResult): Promise<void> {
+export async function stopIfFailed(
+  ports: Pick<Ports, 'table' | 'ids' | 'log'>,
+  run: Run,
+  line: string,
+  result: LineResult,
+): Promise<void> {
   if (run.stopping || !stopsTheRun(run, result)) return;
   const stopping = { cause: 'failed', round: run.round, ...(result.problem ? { problem: result.problem } : {}) };
   await write(ports, runKey(run.id), { set: { stopping } }, all(present, lacks('stopping')));

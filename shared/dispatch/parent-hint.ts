@@ -18,7 +18,12 @@ const declaredHint =
   'Check the provider block and the credential. If the project or other parent was deleted, point the line at a new one or remove the line. ' +
   'Its old resources count as gone in a prune or destroy.';
 
-export async function withParentHint({ table }: Pick<Ports, 'table'>, run: Run, { id }: LineSpec, result: LineResult): Promise<LineResult> {
+export async function withParentHint(
+  { table }: Pick<Ports, 'table'>,
+  run: Run,
+  { id }: LineSpec,
+  result: LineResult,
+): Promise<LineResult> {
   const { problem } = result;
   const removing = isRemoval(run.kind) || isRollingBack(run);
   if (!problem || !(removing ? mayBeGone(problem) : problem.code === 'PROVIDER_NOT_FOUND')) return result;
@@ -26,7 +31,8 @@ export async function withParentHint({ table }: Pick<Ports, 'table'>, run: Run, 
   if (entries.length === 0) return result;
   if (!removing) return entries.every(isIntent) ? result : { ...result, problem: { ...problem, hint: declaredHint } };
   // `forget` takes the whole line or its orphans, so it is no help for other resources beside ones that are meant to stay.
-  const isUnwanted = (entry: Entry): boolean => run.kind === 'destroy' || entry.orphan === true || entry.run === (run.options.undo ?? run.id);
+  const isUnwanted = (entry: Entry): boolean =>
+    run.kind === 'destroy' || entry.orphan === true || entry.run === (run.options.undo ?? run.id);
   const isWholeLine = entries.every(isUnwanted);
   if (!isWholeLine && (run.kind !== 'prune' || run.options.undo !== undefined)) return result;
   const forget = `lockkeeper forget ${shellQuote(id)}${isWholeLine ? '' : ' --orphans'}${scopeFlagsOf(run)}`;

@@ -11,7 +11,10 @@ import { readAhead } from '../table/read-ahead.ts';
  * These reads need not follow that of the run: secrets are stored and the lease is granted before a phase's messages are sent, and a pause is
  * only advisory. Other jobs than a plain apply read the ledger themselves: a scan, for example, must read the lease first.
  */
-export async function readForLine(ports: Pick<Ports, 'table' | 'clock'>, { run, scope, phase, spec, result }: RunLine): Promise<Table> {
+export async function readForLine(
+  ports: Pick<Ports, 'table' | 'clock'>,
+  { run, scope, phase, spec, result }: RunLine,
+): Promise<Table> {
   if (result) return ports.table;
   const secrets = runSecretsKey(run);
   if (scope === undefined || phase !== 'applying' || spec.stack || spec.redeploy) return readAhead(ports, [secrets]);

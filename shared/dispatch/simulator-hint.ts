@@ -21,5 +21,7 @@ const hint =
 /** For simulated runs: says that a line which calls an API of the user's choice may be valid although it failed. */
 export function withSimulatorHint({ adapter }: LineSpec, result: LineResult): LineResult {
   const { problem } = result;
-  return problem && mismatches.has(problem.code) && (adapter === 'http' || adapter === 'manual') ? { ...result, problem: { ...problem, hint } } : result;
+  return problem && mismatches.has(problem.code) && (adapter === 'http' || adapter === 'manual')
+    ? { ...result, problem: { ...problem, hint } }
+    : result;
 }

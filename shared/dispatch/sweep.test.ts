@@ -28,23 +28,27 @@ test('wakes an inbound event that was recorded but never queued (P2, P6)', async
   expect((await harness.run(id)).outcome).toBe('complete');
 });
 
-test.each(Array.from({ length: 8 }, (_, at) => at))('a run goes on although every message was lost after %i deliveries (I11)', async (deliveries) => {
-  const { harness, id } = await opened();
-  for (let at = 0; at < deliveries; at += 1) {
-    const next = harness.queues.take();
-    if (next) await harness.deliver(next);
-  }
-  loseMessages(harness);
-  for (let times = 0; times < 3; times += 1) await harness.sweep();
-  expect((await harness.run(id)).outcome).toBe('complete');
-  expect(consistencyViolations(harness)).toEqual([]);
-});
+test.each(Array.from({ length: 8 }, (_, at) => at))(
+  'a run goes on although every message was lost after %i deliveries (I11)',
+  async (deliveries) => {
+    const { harness, id } = await opened();
+    for (let at = 0; at < deliveries; at += 1) {
+      const next = harness.queues.take();
+      if (next) await harness.deliver(next);
+    }
+    loseMessages(harness);
+    for (let times = 0; times < 3; times += 1) await harness.sweep();
+    expect((await harness.run(id)).outcome).toBe('complete');
+    expect(consistencyViolations(harness)).toEqual([]);
+  },
+);
 
 test('unblocks the dependents of a finished line', async () => {
   const { harness, id } = await opened();
   const tail = (call: { op: string; change?: object }) => call.op === 'write' && 'drop' in (call.change ?? {});
   harness.memory.faults.fail(tail, new Error('died in its tail'), 5);
-  for (let next = harness.queues.take(); next && harness.provider.writes.length === 0; next = harness.queues.take()) await harness.deliver(next);
+  for (let next = harness.queues.take(); next && harness.provider.writes.length === 0; next = harness.queues.take())
+    await harness.deliver(next);
   harness.memory.faults.clear();
   loseMessages(harness);
   for (let times = 0; times < 3; times += 1) await harness.sweep();

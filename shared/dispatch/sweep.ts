@@ -25,21 +25,38 @@ const stalledAfterMs = 60_000;
 export async function sweep(ports: Pick<WorkerPorts, 'table' | 'queues' | 'clock'>): Promise<SweepCounts> {
   const now = ports.clock.now();
   const errors: unknown[] = [];
-  const carryOn = <T>(part: Promise<T>): Promise<T | undefined> => part.catch((error: unknown) => void errors.push(error));
-  const wake = async (status: string, before?: number): Promise<number> => (await carryOn(queueListed(status, before))) ?? 0;
+  const carryOn = <T>(part: Promise<T>): Promise<T | undefined> =>
+    part.catch((error: unknown) => void errors.push(error));
+  const wake = async (status: string, before?: number): Promise<number> =>
+    (await carryOn(queueListed(status, before))) ?? 0;
   const queueListed = async (status: string, before?: number): Promise<number> => {
-    const items = await ports.table.list({ index: 'due', partition: status, ...(before === undefined ? {} : { atMost: new Date(before).toISOString() }) });
+    const items = await ports.table.list({
+      index: 'due',
+      partition: status,
+      ...(before === undefined ? {} : { atMost: new Date(before).toISOString() }),
+    });
     for (const item of items)
-      await ports.queues.control({ format: controlFormat.wake, run: item['id'] as string, group: (item['repository'] as { id: string }).id });
+      await ports.queues.control({
+        format: controlFormat.wake,
+        run: item['id'] as string,
+        group: (item['repository'] as { id: string }).id,
+      });
     return items.length;
   };
   // mutation-point: sweep.stalled
   const still = (await wake('recorded', now - stalledAfterMs)) + (await wake('open', now - stalledAfterMs));
-  const due = (await wake('waiting', now)) + (await wake('failed', now)) + (await wake('untold', now)) + (await wake('deploying', now));
+  const due =
+    (await wake('waiting', now)) +
+    (await wake('failed', now)) +
+    (await wake('untold', now)) +
+    (await wake('deploying', now));
   // Wake all of them: only a run's own step can detect a missed decision, stop or expiry.
   // mutation-point: sweep.awaiting
   const parked = await wake('awaiting');
-  const others = { ...(await carryOn(sweepDashboards(ports, now - stalledAfterMs))), ...(await carryOn(sweepOutbox(ports))) };
+  const others = {
+    ...(await carryOn(sweepDashboards(ports, now - stalledAfterMs))),
+    ...(await carryOn(sweepOutbox(ports))),
+  };
   if (errors.length > 0) throw errors[0];
   return { still, due, parked, ...others };
 }

@@ -9,7 +9,12 @@ const nonce = () => stackKeys.sealing.nonce();
 const ended = (token: string): Queued => ({
   queue: 'control',
   at: 0,
-  message: { format: 7, look: 'tool-job', variables: [{ name: tokenVariable, value: token, type: 'PLAINTEXT' }], group: 'tool-job' },
+  message: {
+    format: 7,
+    look: 'tool-job',
+    variables: [{ name: tokenVariable, value: token, type: 'PLAINTEXT' }],
+    group: 'tool-job',
+  },
 });
 
 /** A run with two queued lines. */
@@ -20,8 +25,13 @@ async function applying() {
     { id: 'second', things: { second: '1' }, depends_on: ['first'] },
   ]);
   const run = await harness.event('opened', 1, 'one');
-  for (let taken = harness.queues.take('control'); taken; taken = harness.queues.take('control')) await harness.deliver(taken);
-  return { harness, run, lines: () => harness.queues.sent.flatMap((one) => (one.queue === 'lines' ? [one.message] : [])) };
+  for (let taken = harness.queues.take('control'); taken; taken = harness.queues.take('control'))
+    await harness.deliver(taken);
+  return {
+    harness,
+    run,
+    lines: () => harness.queues.sent.flatMap((one) => (one.queue === 'lines' ? [one.message] : [])),
+  };
 }
 
 test('the end of a tool job queues its line immediately', async () => {
@@ -35,7 +45,8 @@ test('the end of a tool job queues its line immediately', async () => {
 test('ignores events for unknown runs, unknown lines and finished runs', async () => {
   const { harness, run, lines } = await applying();
   const before = lines().length;
-  for (const token of ['', 'no token', createToolToken('01UNKNOWN', 0, nonce), createToolToken(run, 7, nonce)]) await harness.deliver(ended(token));
+  for (const token of ['', 'no token', createToolToken('01UNKNOWN', 0, nonce), createToolToken(run, 7, nonce)])
+    await harness.deliver(ended(token));
   expect(lines().length).toBe(before);
   await harness.quiet();
   const after = lines().length;

@@ -6,7 +6,10 @@ import { queueLines } from '../store/runs/phase.ts';
 import { readRun, readRunLines } from '../store/runs/run-store.ts';
 
 /** Queues a line as soon as its tool job ends. This only saves a polling delay: the line worker relies on its record and the mailbox, not on this event. */
-export async function handleToolEnded(ports: Pick<Ports, 'table' | 'queues'>, { variables }: ToolEndedMessage): Promise<void> {
+export async function handleToolEnded(
+  ports: Pick<Ports, 'table' | 'queues'>,
+  { variables }: ToolEndedMessage,
+): Promise<void> {
   const owner = parseToolToken(variables.find(({ name }) => name === tokenVariable)?.value ?? '');
   const run = owner && (await readRun(ports.table, owner.run));
   if (!run) return;

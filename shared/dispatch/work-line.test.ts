@@ -30,12 +30,19 @@ async function queued(changes: readonly object[] = pair) {
     group: '7101',
     ...more,
   });
-  return { harness, id, line, message, work: (name: string, more?: object) => workLine(harness.world(), message(name, more)) };
+  return {
+    harness,
+    id,
+    line,
+    message,
+    work: (name: string, more?: object) => workLine(harness.world(), message(name, more)),
+  };
 }
 
 /** Delivers control messages until none is ready. */
 async function deliverControl(harness: Harness): Promise<void> {
-  for (let next = harness.queues.take('control'); next; next = harness.queues.take('control')) await harness.deliver(next);
+  for (let next = harness.queues.take('control'); next; next = harness.queues.take('control'))
+    await harness.deliver(next);
 }
 
 test('a message that arrives early is retried without blocking its line', async () => {
@@ -109,7 +116,10 @@ describe('a result (P1.4)', () => {
 
   test.each(['done', 'never'] as const)('survives a lost response (%s)', async (effect) => {
     const { harness, id, work, line } = await queued();
-    harness.memory.faults.loseResponse((call) => call.op === 'write' && 'set' in call.change && call.change.set?.['result'] !== undefined, effect);
+    harness.memory.faults.loseResponse(
+      (call) => call.op === 'write' && 'set' in call.change && call.change.set?.['result'] !== undefined,
+      effect,
+    );
     await work('a');
     expect((await line('a')).result?.status).toBe('applied');
     await harness.quiet();
@@ -137,7 +147,9 @@ describe('a message (P2)', () => {
     const sent = harness.queues.sent.length;
     await work('a');
     expect(harness.provider.writes.length).toBe(writes);
-    expect(harness.queues.sent.slice(sent)).toEqual([expect.objectContaining({ message: expect.objectContaining({ line: 'b' }) })]);
+    expect(harness.queues.sent.slice(sent)).toEqual([
+      expect.objectContaining({ message: expect.objectContaining({ line: 'b' }) }),
+    ]);
   });
 });
 
@@ -180,7 +192,9 @@ describe('releasing dependents (P1.5)', () => {
       { id: 'c', things: { c: '1' }, depends_on: ['a', 'b'] },
     ]);
     await Promise.all([work('a'), work('b')]);
-    expect(harness.queues.waiting().filter((one) => one.queue === 'lines' && one.message.line === 'c').length).toBeGreaterThanOrEqual(1);
+    expect(
+      harness.queues.waiting().filter((one) => one.queue === 'lines' && one.message.line === 'c').length,
+    ).toBeGreaterThanOrEqual(1);
     await harness.quiet();
     expect((await harness.run(id)).outcome).toBe('complete');
   });
@@ -219,8 +233,12 @@ describe('entering a phase (P2)', () => {
     const id = await harness.event('opened', 7, 'one');
     await deliverControl(harness);
     const writes = harness.memory.writes;
-    const swap = writes.findIndex((one) => 'set' in one.change && one.change.set?.['phase'] === 'applying' && one.key.sk === 'META');
-    const items = writes.flatMap((one, at) => (one.key.pk === `RUN#${id}` && /^(LINE|OPEN)#/.test(one.key.sk) ? [at] : []));
+    const swap = writes.findIndex(
+      (one) => 'set' in one.change && one.change.set?.['phase'] === 'applying' && one.key.sk === 'META',
+    );
+    const items = writes.flatMap((one, at) =>
+      one.key.pk === `RUN#${id}` && /^(LINE|OPEN)#/.test(one.key.sk) ? [at] : [],
+    );
     expect(items).toHaveLength(4);
     expect(Math.max(...items)).toBeLessThan(swap);
   });
@@ -229,7 +247,11 @@ describe('entering a phase (P2)', () => {
     const { harness, id, work } = await queued();
     await work('a');
     const open = harness.memory.items().filter((item) => item.sk.startsWith('OPEN#'));
-    harness.queues.deliver({ queue: 'control', at: harness.clock.now(), message: { format: 1, run: id, group: '7101' } });
+    harness.queues.deliver({
+      queue: 'control',
+      at: harness.clock.now(),
+      message: { format: 1, run: id, group: '7101' },
+    });
     await deliverControl(harness);
     expect(harness.memory.items().filter((item) => item.sk.startsWith('OPEN#'))).toEqual(open);
     expect((await harness.lines(id))['a']?.result?.status).toBe('applied');

@@ -28,7 +28,8 @@ import { readForLine } from './read-for-line.ts';
 import { withSimulatorHint } from './simulator-hint.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
-const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { leaseTtlMs = timing.leaseTtl }: Run): number => Math.min(900, Math.floor(leaseTtlMs / 3000));
+const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { leaseTtlMs = timing.leaseTtl }: Run): number =>
+  Math.min(900, Math.floor(leaseTtlMs / 3000));
 
 /**
  * Runs one line job (P1). Drops messages of another round or phase, and only repeats the completion step for a finished line. Reads the run
@@ -52,21 +53,35 @@ export async function workLine(base: WorkerPorts, message: LineMessage): Promise
 }
 
 // mutation-point: line.same-phase
-const isSameWork = (at: { round: number; phase: string }, message: LineMessage): boolean => at.round === message.round && at.phase === message.phase;
+const isSameWork = (at: { round: number; phase: string }, message: LineMessage): boolean =>
+  at.round === message.round && at.phase === message.phase;
 
 /** Returns the claimed or already finished line, or undefined if it is now in another round or phase. */
-async function claim(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>, line: RunLine): Promise<RunLine | undefined> {
+async function claim(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
+  line: RunLine,
+): Promise<RunLine | undefined> {
   const outcome = await claimLine(ports, line);
   if (outcome === 'moved') {
     const now = await readRunLine(ports.table, line.run, line.spec.id);
     return now?.result && now.round === line.round && now.phase === line.phase ? now : undefined;
   }
   // mutation-point: line.retry-if-claimed
-  if ('live' in outcome) throw new RetryLater(`line ${line.spec.id} is claimed by another worker`, (outcome.live - ports.clock.now()) / 1000 + 1, 'claimed');
+  if ('live' in outcome)
+    throw new RetryLater(
+      `line ${line.spec.id} is claimed by another worker`,
+      (outcome.live - ports.clock.now()) / 1000 + 1,
+      'claimed',
+    );
   return outcome.claimed;
 }
 
-async function stopAndComplete(ports: Pick<Ports, 'table' | 'queues' | 'ids' | 'log'>, run: Run, line: RunLine, result: LineResult): Promise<void> {
+async function stopAndComplete(
+  ports: Pick<Ports, 'table' | 'queues' | 'ids' | 'log'>,
+  run: Run,
+  line: RunLine,
+  result: LineResult,
+): Promise<void> {
   await stopIfFailed(ports, run, line.spec.id, result);
   await completeLine(ports, run, line);
 }
@@ -82,31 +97,50 @@ async function workOrReleaseClaim(ports: WorkerPorts, run: Run, line: RunLine): 
 }
 
 /** A job outcome with its sensitive outputs encrypted. */
-type StorableOutcome = Exclude<JobOutcome, { result: LineResult }> | { readonly result: LineResult; readonly sealed?: string };
+type StorableOutcome =
+  | Exclude<JobOutcome, { result: LineResult }>
+  | { readonly result: LineResult; readonly sealed?: string };
 
 async function work(ports: WorkerPorts, run: Run, line: RunLine): Promise<StorableOutcome> {
   try {
     const held = await deferIfPaused(ports, run, line);
     if (held) return held;
     const secrets = await decryptRunSecrets(ports, run);
-    const outcome = await runLineJob(ports, run, line, secrets).catch((error: unknown) => outcomeOfError(ports, run, line, error));
-    return 'later' in outcome ? outcome : { result: outcome.result, ...encryptedOutputsOf(ports, secrets, line, outcome.secret) };
+    const outcome = await runLineJob(ports, run, line, secrets).catch((error: unknown) =>
+      outcomeOfError(ports, run, line, error),
+    );
+    return 'later' in outcome
+      ? outcome
+      : { result: outcome.result, ...encryptedOutputsOf(ports, secrets, line, outcome.secret) };
   } catch (error) {
     return outcomeOfError(ports, run, line, error);
   }
 }
 
 /** Converts an error to a failed result or a requeue. @throws RetryLater for conflicts and store errors. */
-function outcomeOfError(ports: Pick<Ports, 'redactor' | 'clock' | 'log'>, run: Run, line: RunLine, error: unknown): JobOutcome {
+function outcomeOfError(
+  ports: Pick<Ports, 'redactor' | 'clock' | 'log'>,
+  run: Run,
+  line: RunLine,
+  error: unknown,
+): JobOutcome {
   if (error instanceof RetryLater) throw error;
   if (error instanceof ParentBusy) return parentBusy(ports, run, line, error);
   if (error instanceof LedgerConflict) throw new RetryLater(error.message, 1);
   if (error instanceof ResponseLost) throw new RetryLater(error.message, 1, 'unavailable');
   const problem = maskProblem(ports, problemOf(error));
-  if (isPermanent(problem)) ports.log.error('a job failed permanently', { run: run.id, line: line.spec.id, code: problem.code, why: problem.message });
+  if (isPermanent(problem))
+    ports.log.error('a job failed permanently', {
+      run: run.id,
+      line: line.spec.id,
+      code: problem.code,
+      why: problem.message,
+    });
   else if (problem.code === 'STORE_UNREACHABLE') throw new RetryLater(problem.message, 2, 'unavailable');
-  if (problem.code === 'PROVIDER_AGAIN') return { later: secondsUntil(ports, problem), ...(problem.details?.['busy'] ? { busy: problem.message } : {}) };
-  if (problem.code === 'INTERNAL') ports.log.error('a job failed unexpectedly', { run: run.id, line: line.spec.id, problem });
+  if (problem.code === 'PROVIDER_AGAIN')
+    return { later: secondsUntil(ports, problem), ...(problem.details?.['busy'] ? { busy: problem.message } : {}) };
+  if (problem.code === 'INTERNAL')
+    ports.log.error('a job failed unexpectedly', { run: run.id, line: line.spec.id, problem });
   return { result: failedResult(run, line, problem) };
 }
 
@@ -134,7 +168,12 @@ const nothing = { changes: [], outputs: {} } as const;
  * Requeues the job with a delay and releases its claim. A pause longer than a third of the lease ends an apply's round (P3). Plans, rollbacks
  * and removals cannot resume, so they wait across several messages, up to their deadline.
  */
-async function requeue(ports: BasePorts & Pick<Ports, 'redactor' | 'registry'>, run: Run, line: RunLine, outcome: Requeue): Promise<void> {
+async function requeue(
+  ports: BasePorts & Pick<Ports, 'redactor' | 'registry'>,
+  run: Run,
+  line: RunLine,
+  outcome: Requeue,
+): Promise<void> {
   const now = ports.clock.now();
   const deferredSince = line.deferredSince ?? now;
   const waited = now - deferredSince;
@@ -145,13 +184,20 @@ async function requeue(ports: BasePorts & Pick<Ports, 'redactor' | 'registry'>, 
   if (isLongPause && (isResumable(run) || overdueLine(line.spec.id, waitsFor, waited + (requested - 1) * 1000)))
     return finish(ports, run, line, { result: longPauseResult(ports, run, requested) });
   const overdue = overdueLine(line.spec.id, waitsFor, waited, outcome.busy);
-  if (overdue) return finish(ports, run, line, { result: { ...failedResult(run, line, overdue), ...(outcome.notes ? { notes: outcome.notes } : {}) } });
+  if (overdue)
+    return finish(ports, run, line, {
+      result: { ...failedResult(run, line, overdue), ...(outcome.notes ? { notes: outcome.notes } : {}) },
+    });
   // Time lost to a busy provider does not count towards the shorter limit of a poll.
   const pollingSince = outcome.busy && line.pollingSince !== undefined ? now : outcome.pollingSince;
   const polling = pollingSince === undefined ? {} : { pollingSince };
-  const times = { deferredSince, ...(isLongPause && (line.notBefore ?? 0) <= now ? { notBefore: now + requested * 1000 } : {}) };
+  const times = {
+    deferredSince,
+    ...(isLongPause && (line.notBefore ?? 0) <= now ? { notBefore: now + requested * 1000 } : {}),
+  };
   // A planning job holds no claim to give up, and writes only to start its deadline or a pause.
-  if (isPlanning(run) && (line.deferredSince === undefined || 'notBefore' in times)) await savePlannedLine(ports, line, times);
+  if (isPlanning(run) && (line.deferredSince === undefined || 'notBefore' in times))
+    await savePlannedLine(ports, line, times);
   if (!isPlanning(run) && !(await saveLine(ports, line, { until: 0, ...times, ...polling }))) return;
   try {
     await queueLines(ports, run, [line.spec.id], seconds);
@@ -166,9 +212,14 @@ const isResumable = (run: Run): boolean => run.phase === 'applying' && appliesPl
 
 /** An apply pauses and resumes later. Other work fails. */
 function longPauseResult(ports: Pick<Ports, 'clock'>, run: Run, seconds: number): LineResult {
-  if (isResumable(run)) return { ...nothing, status: 'waiting', waitingFor: 'provider', resumeAt: ports.clock.now() + seconds * 1000 };
+  if (isResumable(run))
+    return { ...nothing, status: 'waiting', waitingFor: 'provider', resumeAt: ports.clock.now() + seconds * 1000 };
   const message = `The provider asks for a pause of ${seconds} s, which ends after the line's deadline.`;
-  return { ...nothing, status: failedStatus(run), problem: { code: 'PROVIDER_AGAIN', message, hint: 'Run `lockkeeper retry` after the pause.' } };
+  return {
+    ...nothing,
+    status: failedStatus(run),
+    problem: { code: 'PROVIDER_AGAIN', message, hint: 'Run `lockkeeper retry` after the pause.' },
+  };
 }
 
 /** Saves the result, stops the run on failure, then completes the line. After a crash, redelivery repeats the last two steps. */
@@ -199,7 +250,14 @@ function encryptedOutputsOf(
 ): { sealed?: string } {
   const seen = Object.fromEntries(ports.seen ?? []);
   if (needed === undefined && Object.keys(seen).length === 0) return {};
-  return { sealed: encryptOutputs(secrets.ofOutputs, line.run, line.spec.id, needed ?? { ...decryptLineOutputs(ports, secrets, line), ...seen }) };
+  return {
+    sealed: encryptOutputs(
+      secrets.ofOutputs,
+      line.run,
+      line.spec.id,
+      needed ?? { ...decryptLineOutputs(ports, secrets, line), ...seen },
+    ),
+  };
 }
 
 /** Masks a result for storage and drops effects whose names contain a secret. Sensitive outputs were already removed. */

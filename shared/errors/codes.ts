@@ -18,17 +18,38 @@ const note = (when: string, hint: string): CodeEntry => ({ exit: 0, consequence:
 
 export const codes = {
   PLAN_PARSE: refused('the plan file is not valid YAML', 'Fix the syntax error, then run `lockkeeper validate`.'),
-  PLAN_INVALID: refused('the plan file does not match the plan format', 'Fix the plan file. Run `lockkeeper validate` to list all errors.'),
+  PLAN_INVALID: refused(
+    'the plan file does not match the plan format',
+    'Fix the plan file. Run `lockkeeper validate` to list all errors.',
+  ),
   PLAN_DOUBTFUL: note(
     'a setting in the plan file is probably a mistake',
     'Correct the setting. If it is an intended environment name, add it to `environments`.',
   ),
-  VALUE_AMBIGUOUS: note('YAML may misinterpret an unquoted value', 'Put text in straight quotes; write numbers and booleans as JSON prints them.'),
-  PASSWORD_IN_URL: note('a literal URL in the plan file contains a password', 'Move the URL to a secret store, and change the password.'),
-  HOST_NAME_INVALID: note('the scope or branch name is not valid in a host name', 'The slug is a valid DNS label on every branch.'),
-  PLAN_MISSING: refused('the plan file was not found', 'Run `lockkeeper init` to create a plan file, or select one with --plan.'),
-  PLAN_TOO_LARGE: refused('the plan file is larger than 4 MiB, or its aliases expand too far', 'Split the plan, or replace the aliases with their values.'),
-  REF_UNKNOWN: refused('a reference points to an unknown line', 'Use the id of a line in this file, as `from: <line>.<output>`.'),
+  VALUE_AMBIGUOUS: note(
+    'YAML may misinterpret an unquoted value',
+    'Put text in straight quotes; write numbers and booleans as JSON prints them.',
+  ),
+  PASSWORD_IN_URL: note(
+    'a literal URL in the plan file contains a password',
+    'Move the URL to a secret store, and change the password.',
+  ),
+  HOST_NAME_INVALID: note(
+    'the scope or branch name is not valid in a host name',
+    'The slug is a valid DNS label on every branch.',
+  ),
+  PLAN_MISSING: refused(
+    'the plan file was not found',
+    'Run `lockkeeper init` to create a plan file, or select one with --plan.',
+  ),
+  PLAN_TOO_LARGE: refused(
+    'the plan file is larger than 4 MiB, or its aliases expand too far',
+    'Split the plan, or replace the aliases with their values.',
+  ),
+  REF_UNKNOWN: refused(
+    'a reference points to an unknown line',
+    'Use the id of a line in this file, as `from: <line>.<output>`.',
+  ),
   REF_CYCLE: refused('the lines have a dependency cycle', 'Remove one of the references in the cycle.'),
   REF_FILTERED: refused(
     'a reference points to a line that is excluded from this environment',
@@ -39,7 +60,10 @@ export const codes = {
     'a ${…} variable is unknown or has no value in this run',
     'Use one of the listed variables, or set the missing value with --branch, --sha or --pr.',
   ),
-  ENV_UNKNOWN: refused('the environment is not declared', 'Use one of the declared environments, or add it to `environments`.'),
+  ENV_UNKNOWN: refused(
+    'the environment is not declared',
+    'Use one of the declared environments, or add it to `environments`.',
+  ),
   ENV_NOT_APPROVED: refused(
     'the run changes a protected environment and needs approval',
     'Review the plan, then run `lockkeeper approve <digest>` or `lockkeeper reject <digest>`.',
@@ -48,7 +72,10 @@ export const codes = {
     'the environment is frozen, so new applies are blocked',
     'Wait for the freeze to end or run `lockkeeper unfreeze <environment>`. Then run `lockkeeper retry <run>`.',
   ),
-  PLAN_CORRUPT: run('a stored plan is missing or does not match its digest', 'Nothing was applied; start the run again.'),
+  PLAN_CORRUPT: run(
+    'a stored plan is missing or does not match its digest',
+    'Nothing was applied; start the run again.',
+  ),
   PLAN_STALE: {
     exit: 1,
     consequence: 'again',
@@ -56,7 +83,10 @@ export const codes = {
     hint: 'No action needed. Lockkeeper plans again and requests a new approval.',
   },
   NOTHING_TO_ABSORB: run('the line has no drift to absorb', 'No action needed. The live state matches the last apply.'),
-  CANNOT_ABSORB: run('the drift cannot be written to the plan file', 'Edit the plan file manually, or revert the drift with `lockkeeper reconcile <line>`.'),
+  CANNOT_ABSORB: run(
+    'the drift cannot be written to the plan file',
+    'Edit the plan file manually, or revert the drift with `lockkeeper reconcile <line>`.',
+  ),
   TICK_STALE: note(
     'the dashboard checkbox refers to changes that are out of date',
     'These changes were not applied. Review the updated row and select its checkbox again.',
@@ -65,25 +95,46 @@ export const codes = {
     'the identity or permissions of the user who selected a checkbox could not be verified',
     'Nothing was applied. Select the checkbox again when GitHub is available.',
   ),
-  DRIFT_GONE: note('some or all of the selected drift is already resolved, accepted or ignored', 'No action needed. The dashboard shows the current state.'),
+  DRIFT_GONE: note(
+    'some or all of the selected drift is already resolved, accepted or ignored',
+    'No action needed. The dashboard shows the current state.',
+  ),
   ALREADY_DECIDED: refused(
     'the user has already approved or rejected this plan',
     'The earlier decision still applies. Run `lockkeeper log <run>` to see the result.',
   ),
-  REJECTED: run('a user rejected the plan', 'The plan was not applied. Run `lockkeeper retry <run>` to plan again and request a new approval.'),
+  REJECTED: run(
+    'a user rejected the plan',
+    'The plan was not applied. Run `lockkeeper retry <run>` to plan again and request a new approval.',
+  ),
   EXPIRED: run(
     'the plan expired before it was approved or fully applied',
     'No further changes will be applied. Run `lockkeeper retry <run>` to plan again and request a new approval.',
   ),
-  CANCELLED: run('a user cancelled the run', 'Changes already applied remain. Run `lockkeeper undo <run>` to remove the resources that the run created.'),
-  RUN_OVER: refused('the run has already finished and cannot be cancelled', 'Run `lockkeeper undo <run>` to remove the resources that the run created.'),
+  CANCELLED: run(
+    'a user cancelled the run',
+    'Changes already applied remain. Run `lockkeeper undo <run>` to remove the resources that the run created.',
+  ),
+  RUN_OVER: refused(
+    'the run has already finished and cannot be cancelled',
+    'Run `lockkeeper undo <run>` to remove the resources that the run created.',
+  ),
   TOO_LATE: refused(
     'the decision cannot be withdrawn: it has taken effect, or is newer than the withdrawal comment',
     'Run `lockkeeper cancel <run>` to stop the run before its next change.',
   ),
-  QUESTION_UNKNOWN: refused('no open approval request matches the digest', 'Run `lockkeeper runs` to see which runs are waiting for approval.'),
-  APPROVER_NOT_A_PERSON: refused('the caller cannot be identified as a GitHub user', 'Map the AWS principal to a GitHub user in lockkeeper.yaml.'),
-  NOT_AN_APPROVER: refused('the user is not an approver for this environment', 'Ask one of the environment’s approvers.'),
+  QUESTION_UNKNOWN: refused(
+    'no open approval request matches the digest',
+    'Run `lockkeeper runs` to see which runs are waiting for approval.',
+  ),
+  APPROVER_NOT_A_PERSON: refused(
+    'the caller cannot be identified as a GitHub user',
+    'Map the AWS principal to a GitHub user in lockkeeper.yaml.',
+  ),
+  NOT_AN_APPROVER: refused(
+    'the user is not an approver for this environment',
+    'Ask one of the environment’s approvers.',
+  ),
   POLICY_INVALID: refused(
     'lockkeeper.yaml on the default branch is unreadable or invalid',
     'Fix lockkeeper.yaml. While it is invalid on the default branch, all applies are blocked.',
@@ -97,14 +148,32 @@ export const codes = {
     'Review this change carefully: the file controls approvers and access. It takes effect after the merge.',
   ),
   POLICY_DOUBTFUL: note('a setting in lockkeeper.yaml is probably a mistake', 'Correct or remove the setting.'),
-  SECRET_LITERAL: refused('a key that looks like a secret has a plaintext value', 'Put the value into a secret store and write `{ secret: env://NAME }`.'),
-  SECRET_READABLE: note('a secret is in a plain-text variable, or is a literal in the plan file', 'List it under `secrets`, as `{ secret: env://NAME }`.'),
-  SECRET_UNRESOLVED: line('a secret could not be read from its source', 'Set the variable or create the secret, then run again.'),
-  SECRET_IN_IDENTITY: line('a key, id or output would contain a secret value', 'Use a non-secret value to identify the resource.'),
-  RECIPE_NOT_MERGED: note('a recipe file differs from the default branch, where runs read it', 'Commit the file and merge it into the default branch first.'),
+  SECRET_LITERAL: refused(
+    'a key that looks like a secret has a plaintext value',
+    'Put the value into a secret store and write `{ secret: env://NAME }`.',
+  ),
+  SECRET_READABLE: note(
+    'a secret is in a plain-text variable, or is a literal in the plan file',
+    'List it under `secrets`, as `{ secret: env://NAME }`.',
+  ),
+  SECRET_UNRESOLVED: line(
+    'a secret could not be read from its source',
+    'Set the variable or create the secret, then run again.',
+  ),
+  SECRET_IN_IDENTITY: line(
+    'a key, id or output would contain a secret value',
+    'Use a non-secret value to identify the resource.',
+  ),
+  RECIPE_NOT_MERGED: note(
+    'a recipe file differs from the default branch, where runs read it',
+    'Commit the file and merge it into the default branch first.',
+  ),
   ADAPTER_UNKNOWN: refused('there is no such adapter', 'Use one of the listed adapters.'),
   OP_UNKNOWN: refused('the adapter has no such op', 'Use one of the listed ops.'),
-  PARAM_INVALID: refused('a parameter is unknown to the adapter or has an invalid value', 'Correct the parameter in the plan file.'),
+  PARAM_INVALID: refused(
+    'a parameter is unknown to the adapter or has an invalid value',
+    'Correct the parameter in the plan file.',
+  ),
   USAGE: refused('a flag or argument is invalid', 'Run `lockkeeper <command> --help`.'),
   STACK_EXISTS: refused(
     'the repository uses a deployed installation, and a local run would create a conflicting ledger',
@@ -114,8 +183,14 @@ export const codes = {
     'the provider releases new code without waiting for approval',
     'Turn off automatic promotion at the provider and add a `vercel.promote` line.',
   ),
-  NOT_PROMOTED: note('production builds are staged and no line promotes them', 'Add a `vercel.promote` line, or promote the deployment at the provider.'),
-  BUILD_SKIPPED: note('the provider skipped the build, so there is no deployment for the line to use', 'The line runs with the next commit that is built.'),
+  NOT_PROMOTED: note(
+    'production builds are staged and no line promotes them',
+    'Add a `vercel.promote` line, or promote the deployment at the provider.',
+  ),
+  BUILD_SKIPPED: note(
+    'the provider skipped the build, so there is no deployment for the line to use',
+    'The line runs with the next commit that is built.',
+  ),
   STACK_BYPASSED: note(
     'the run was local although the repository uses a deployed installation',
     'Use --stack next time. The changes from this run are recorded only in the local ledger.',
@@ -124,13 +199,22 @@ export const codes = {
     'no Lockkeeper installation has that name in this account and region',
     'Check --stack, AWS_PROFILE and AWS_REGION, or run `lockkeeper doctor --stack <name>`.',
   ),
-  COMMIT_NOT_PUSHED: refused('an installation can only run commits that have been pushed', 'Commit and push your changes, then run the command again.'),
+  COMMIT_NOT_PUSHED: refused(
+    'an installation can only run commits that have been pushed',
+    'Commit and push your changes, then run the command again.',
+  ),
   AWS_ACCESS: run(
     'AWS credentials are missing, invalid or lack a permission',
     'Check your AWS credentials. docs/guides/deploy.md lists the permissions for each command.',
   ),
-  STACK_INCOMPLETE: run('the installation is incomplete or misconfigured', 'Follow the instructions under each check marked `missing`.'),
-  STATE_FOLDER: refused('the state folder cannot be used', 'Check the folder’s permissions, or choose another with --state-dir.'),
+  STACK_INCOMPLETE: run(
+    'the installation is incomplete or misconfigured',
+    'Follow the instructions under each check marked `missing`.',
+  ),
+  STATE_FOLDER: refused(
+    'the state folder cannot be used',
+    'Check the folder’s permissions, or choose another with --state-dir.',
+  ),
   WRITE_FAILED: refused(
     'a file or the output cannot be written, usually because the disk is full or read-only',
     'Free some space or make the disk writable, then run the command again.',
@@ -139,7 +223,10 @@ export const codes = {
     'there is no local state to remove resources from',
     'Restore the state folder of the job that applied, name it with --state-dir, or use --stack.',
   ),
-  STATE_EPHEMERAL: note('local state in CI is lost when the job ends', 'Use a deployed installation with --stack, or keep the state folder between jobs.'),
+  STATE_EPHEMERAL: note(
+    'local state in CI is lost when the job ends',
+    'Use a deployed installation with --stack, or keep the state folder between jobs.',
+  ),
   NOT_FOUND: refused('the requested item was not found', 'Run `lockkeeper runs` to list recorded runs.'),
   RUN_NOT_OVER: refused(
     'the run has not finished, so it cannot be retried or undone',
@@ -149,7 +236,10 @@ export const codes = {
     'the line would change an existing resource that Lockkeeper does not manage',
     'Run `lockkeeper adopt <line>` to manage the resource, leave it unchanged with `{ keep: true }`, or use a different resource.',
   ),
-  NOTHING_TO_ACCEPT: line('the line has no drift to accept', 'This line needs no override. Run `lockkeeper apply`. Future drift will still be reported.'),
+  NOTHING_TO_ACCEPT: line(
+    'the line has no drift to accept',
+    'This line needs no override. Run `lockkeeper apply`. Future drift will still be reported.',
+  ),
   NOTHING_TO_ADOPT: line(
     'the line has no existing resource to adopt',
     'This line needs no override. Run `lockkeeper apply`. Resources that appear later will still need adopting.',
@@ -162,7 +252,10 @@ export const codes = {
     'drift was detected and `--fail-on-drift` is set',
     'Review the drift. Run `lockkeeper plan --reconcile` to preview reverting it, `lockkeeper absorb <line>` to copy it into the plan file, or `lockkeeper accept <line> --until 7d --reason "why"` to allow it temporarily.',
   ),
-  DRIFT_NOT_READ: run('the drift check cannot run with the given options', 'Run `lockkeeper drift --help` for the supported options.'),
+  DRIFT_NOT_READ: run(
+    'the drift check cannot run with the given options',
+    'Run `lockkeeper drift --help` for the supported options.',
+  ),
   DRIFT_RECORD_INVALID: run('a drift record is invalid', 'Fix the record, or the tool that produced it.'),
   DRIFT_INPUT_INVALID: run(
     'the drift input is truncated or in an unknown format',
@@ -172,9 +265,18 @@ export const codes = {
     'a Neon connection string holds the password of a parent, default or protected branch',
     'Reset the role’s password in Neon’s console, then run `lockkeeper apply`.',
   ),
-  PARAM_IGNORED: note('a parameter that applies only on creation differs from the existing resource', 'Change the parameter back, or replace the resource.'),
-  RESOURCE_NOT_READY: note('a resource exists, but is paused, queued or still being set up', 'Check the resource at the provider.'),
-  VALUE_SHARED: note('a preview can get a variable’s value that is not its own', 'Give each preview its own value, or use one that suits them all.'),
+  PARAM_IGNORED: note(
+    'a parameter that applies only on creation differs from the existing resource',
+    'Change the parameter back, or replace the resource.',
+  ),
+  RESOURCE_NOT_READY: note(
+    'a resource exists, but is paused, queued or still being set up',
+    'Check the resource at the provider.',
+  ),
+  VALUE_SHARED: note(
+    'a preview can get a variable’s value that is not its own',
+    'Give each preview its own value, or use one that suits them all.',
+  ),
   CHANGED_OUTSIDE: note(
     'Lockkeeper deleted a resource that it had created and that was later changed outside Lockkeeper',
     'If the resource is still needed, recreate it manually.',
@@ -201,10 +303,22 @@ export const codes = {
     'the line’s changes were applied, but the redeployment failed',
     'The changes were not rolled back. Run again to retry the deployment, or redeploy at the provider.',
   ),
-  WAIT_TIMEOUT: line('the wait for a provider, an event or another run timed out', 'Check the provider, then run again to continue.'),
-  MANUAL_STEP_PENDING: refused('a line is waiting for a manual step', 'Follow the instructions, then run `lockkeeper confirm <line>` to resume the run.'),
-  INTENT_UNRESOLVED: line('Lockkeeper could not check whether an interrupted create succeeded', 'Run again when the provider is available.'),
-  ROLLBACK_FAILED: line('a newly created resource could not be rolled back', 'The listed resources still exist. Run `lockkeeper undo <run>` to remove them.'),
+  WAIT_TIMEOUT: line(
+    'the wait for a provider, an event or another run timed out',
+    'Check the provider, then run again to continue.',
+  ),
+  MANUAL_STEP_PENDING: refused(
+    'a line is waiting for a manual step',
+    'Follow the instructions, then run `lockkeeper confirm <line>` to resume the run.',
+  ),
+  INTENT_UNRESOLVED: line(
+    'Lockkeeper could not check whether an interrupted create succeeded',
+    'Run again when the provider is available.',
+  ),
+  ROLLBACK_FAILED: line(
+    'a newly created resource could not be rolled back',
+    'The listed resources still exist. Run `lockkeeper undo <run>` to remove them.',
+  ),
   DESTROY_FAILED: line(
     'a resource could not be deleted',
     'The listed resources are still managed. When the provider is available, run `lockkeeper retry <run>`.',
@@ -218,18 +332,27 @@ export const codes = {
     'an infrastructure tool reported changes that differ from the approved plan',
     'Check the listed resources and run `lockkeeper tool-output <run> <line>`. These changes are not rolled back automatically.',
   ),
-  INIT_INCOMPLETE: note('`init` found something that it could not put in the plan', 'Complete the plan by hand before the first apply.'),
+  INIT_INCOMPLETE: note(
+    '`init` found something that it could not put in the plan',
+    'Complete the plan by hand before the first apply.',
+  ),
   TOOL_WARNING: note('a stack’s job noticed a problem that did not stop it', 'This warning does not block the run.'),
   STATE_NOT_LOCKED: note(
     'a stack’s backend has no state locking',
     'Turn on locking in the backend. Without it, simultaneous applies can overwrite each other’s state.',
   ),
-  WORKSPACE_KEPT: note('an unused workspace could not be deleted', 'Delete it with the tool, and allow `stacks.apply_role` to delete state files.'),
+  WORKSPACE_KEPT: note(
+    'an unused workspace could not be deleted',
+    'Delete it with the tool, and allow `stacks.apply_role` to delete state files.',
+  ),
   TOOL_LOCKED: fenced(
     'the wait for a stack’s state lock timed out',
     'Run again when the lock is released. Lockkeeper never breaks this lock. If it is stale, release it with the tool.',
   ),
-  TOOL_UNUSABLE: line('an infrastructure tool is missing or has an unsupported version', 'Install the tool, or set a supported version on the line.'),
+  TOOL_UNUSABLE: line(
+    'an infrastructure tool is missing or has an unsupported version',
+    'Install the tool, or set a supported version on the line.',
+  ),
   STATE_CHANGED: line(
     'a stack’s state is not the one that Lockkeeper recorded, or holds resources that Lockkeeper must not delete',
     'Correct the backend or restore the state, then run again. To start over with this state, run `lockkeeper forget <line>` first.',
@@ -246,18 +369,36 @@ export const codes = {
     'the stack’s source files are missing from the commit or unusable',
     'Fix the path that the message names. If it is missing from the commit, check `path` and `var_files` of the line.',
   ),
-  SOURCE_TOO_LARGE: run('the repository is too large for a tool job', 'Remove files that no stack needs, or mark them `export-ignore` in .gitattributes.'),
+  SOURCE_TOO_LARGE: run(
+    'the repository is too large for a tool job',
+    'Remove files that no stack needs, or mark them `export-ignore` in .gitattributes.',
+  ),
   ROLE_REFUSED: line(
     'the IAM role configured for a stack cannot be assumed',
     'Add the line worker’s role to the role’s trust policy, and use a role name that the template allows. Run `lockkeeper doctor` for details.',
   ),
   PROVIDER_TRANSIENT: line('the provider is overloaded or failing', 'Try again later.'),
-  PROVIDER_CONFLICT: line('the request conflicts with an existing resource at the provider', 'Check the conflicting resource at the provider.'),
-  PROVIDER_NOT_FOUND: line('the project or resource was not found at the provider', 'Check the provider block of the plan.'),
-  PROVIDER_AUTH: line('the provider credential is missing or was rejected', 'Set the provider’s credential variable to a valid value.'),
+  PROVIDER_CONFLICT: line(
+    'the request conflicts with an existing resource at the provider',
+    'Check the conflicting resource at the provider.',
+  ),
+  PROVIDER_NOT_FOUND: line(
+    'the project or resource was not found at the provider',
+    'Check the provider block of the plan.',
+  ),
+  PROVIDER_AUTH: line(
+    'the provider credential is missing or was rejected',
+    'Set the provider’s credential variable to a valid value.',
+  ),
   PROVIDER_INVALID: line('the provider rejected the request as invalid', 'Correct the rejected value, then run again.'),
-  PROVIDER_TIMEOUT: line('the request to the provider timed out', 'Run again. Lockkeeper finds and keeps any resources that were already created.'),
-  PROVIDER_RESPONSE: line('the provider returned an unexpected response', 'Run again. If the error persists, report it with this message.'),
+  PROVIDER_TIMEOUT: line(
+    'the request to the provider timed out',
+    'Run again. Lockkeeper finds and keeps any resources that were already created.',
+  ),
+  PROVIDER_RESPONSE: line(
+    'the provider returned an unexpected response',
+    'Run again. If the error persists, report it with this message.',
+  ),
   PROVIDER_AGAIN: {
     exit: 1,
     consequence: 'again',
@@ -279,8 +420,14 @@ export const codes = {
     hint: 'No action needed. A newer commit is already applied.',
   },
   SUPERSEDED: note('a later run replaced this one, or the pull request was closed', 'No action needed.'),
-  LOCK_HELD: fenced('another run holds the lease', 'Try again when the other run finishes. At the latest, its lease expires at the time shown.'),
-  LOCK_LOST: fenced('the lease expired and another run acquired it', 'No action needed. The other run completes or rolls back the work.'),
+  LOCK_HELD: fenced(
+    'another run holds the lease',
+    'Try again when the other run finishes. At the latest, its lease expires at the time shown.',
+  ),
+  LOCK_LOST: fenced(
+    'the lease expired and another run acquired it',
+    'No action needed. The other run completes or rolls back the work.',
+  ),
   RECEIPT_CORRUPT: run(
     'a stored receipt or item is corrupt',
     'Resources are still treated as managed. Run `lockkeeper recover` to preview a restore from the latest valid receipt.',
@@ -290,15 +437,27 @@ export const codes = {
     'Resources are still treated as managed. Run `lockkeeper recover` to preview a restore from the latest receipt.',
   ),
   RECEIPT_VERSION: run('a stored receipt or item has a newer format', 'Update Lockkeeper.'),
-  STORE_UNREACHABLE: run('the table, the bucket or a queue is unreachable', 'Check the endpoint and the credentials, then run again.'),
-  CODE_HOST: run('a request to GitHub failed', 'Check the GitHub App’s installation and permissions, then redeliver the event.'),
+  STORE_UNREACHABLE: run(
+    'the table, the bucket or a queue is unreachable',
+    'Check the endpoint and the credentials, then run again.',
+  ),
+  CODE_HOST: run(
+    'a request to GitHub failed',
+    'Check the GitHub App’s installation and permissions, then redeliver the event.',
+  ),
   GIT_FAILED: refused('a local git command failed', 'Fix the git error. Run the git command yourself for details.'),
   ISSUES_OFF: note(
     'the dashboard issue cannot be written',
     'Enable issues in the repository settings and give the GitHub App write access to them, or set `dashboard: {enabled: false}`. Runs are not affected.',
   ),
-  SURFACE_FAILED: note('the comment, check or Slack card could not be written', 'The run is not affected. Lockkeeper tries again every 15 minutes.'),
-  YAML_ANCHOR: note('a file uses YAML anchors', 'Consider replacing the anchors with their values to make the file easier to review.'),
+  SURFACE_FAILED: note(
+    'the comment, check or Slack card could not be written',
+    'The run is not affected. Lockkeeper tries again every 15 minutes.',
+  ),
+  YAML_ANCHOR: note(
+    'a file uses YAML anchors',
+    'Consider replacing the anchors with their values to make the file easier to review.',
+  ),
   RECEIPTS_IGNORED: note('the `receipts:` key is ignored', 'Remove the key: receipts always go to the bucket.'),
   MESSAGE_UNREADABLE: {
     exit: 1,
@@ -314,7 +473,10 @@ export const codes = {
     'a key that the stored state was written with is missing or was replaced',
     'Restore the key from a backup or an earlier version of its secret. If it is lost, run `lockkeeper keys reset` to see how to continue without it.',
   ),
-  KEY_INVALID: run('the fingerprint key or the sealing key cannot be used', 'Store at least 32 random characters in the key’s secret.'),
+  KEY_INVALID: run(
+    'the fingerprint key or the sealing key cannot be used',
+    'Store at least 32 random characters in the key’s secret.',
+  ),
   SECRET_SHORT: note('a secret shorter than four characters cannot be masked', 'Use a longer value.'),
   TEMPLATE_UNSUPPORTED: refused(
     'the template uses a feature that the local emulator does not support',

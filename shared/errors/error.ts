@@ -35,7 +35,8 @@ export class LockkeeperError extends Error {
 }
 
 /** Whether the job should retry later instead of failing. */
-export const isRetryableError = (error: LockkeeperError): boolean => error.code === 'STORE_UNREACHABLE' || error.code === 'PROVIDER_AGAIN';
+export const isRetryableError = (error: LockkeeperError): boolean =>
+  error.code === 'STORE_UNREACHABLE' || error.code === 'PROVIDER_AGAIN';
 
 /** Whether retrying cannot help: AWS denied the request, or a wait has passed its deadline. The line or run fails at once. */
 export const isPermanent = (problem: Problem): boolean => problem.details?.['permanent'] === true;
@@ -54,6 +55,10 @@ export function problemOf(thrown: unknown): Problem {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   const fault = diskFault(error);
   if (fault)
-    return { code: 'WRITE_FAILED', message: `${(error as { path?: string }).path ?? 'A file'} cannot be written: ${fault}.`, hint: codes.WRITE_FAILED.hint };
+    return {
+      code: 'WRITE_FAILED',
+      message: `${(error as { path?: string }).path ?? 'A file'} cannot be written: ${fault}.`,
+      hint: codes.WRITE_FAILED.hint,
+    };
   return { code: 'INTERNAL', message: error.message, hint: codes.INTERNAL.hint, details: { name: error.name } };
 }

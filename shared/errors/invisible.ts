@@ -19,13 +19,18 @@ const invisible = new RegExp(String.raw`(${spelling})|[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\
 
 /** Replaces each control or invisible character, unless it is part of the spelling of the word or emoji around it. */
 export const replaceInvisible = (text: string, replacement: (character: string) => string): string =>
-  /^[ -~]*$/.test(text) ? text : text.replace(invisible, (found: string, needed: string | undefined) => needed ?? replacement(found));
+  /^[ -~]*$/.test(text)
+    ? text
+    : text.replace(invisible, (found: string, needed: string | undefined) => needed ?? replacement(found));
 
 /** A character as JSON escapes it: `\u00a0`. */
-export const unicodeEscape = (character: string): string => character.replace(/[\s\S]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+export const unicodeEscape = (character: string): string =>
+  character.replace(/[\s\S]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** Escapes invisible characters, and blanks other than the plain space. */
-export const escapeInvisible = (text: string): string => replaceInvisible(text, unicodeEscape).replace(/(?![ \u3000])[\p{Zs}\u2800]/gu, unicodeEscape);
+export const escapeInvisible = (text: string): string =>
+  replaceInvisible(text, unicodeEscape).replace(/(?![ \u3000])[\p{Zs}\u2800]/gu, unicodeEscape);
 
 /** `U+00A0`. */
-export const codePointName = (character: string): string => `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
+export const codePointName = (character: string): string =>
+  `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;

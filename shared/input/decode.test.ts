@@ -12,7 +12,11 @@ it('decodes UTF-8 and UTF-16, with or without a byte order mark', () => {
 });
 
 it('refuses Latin-1, UTF-32 and truncated UTF-16', () => {
-  for (const bytes of [Buffer.from(text, 'latin1'), Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0), utf16(text).subarray(0, -1)])
+  for (const bytes of [
+    Buffer.from(text, 'latin1'),
+    Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0),
+    utf16(text).subarray(0, -1),
+  ])
     expect(decodeText(bytes)).toBeUndefined();
 });
 

@@ -89,6 +89,8 @@ describe('canonical JSON (RFC 8785)', () => {
   ])('refuses %s', (_what, value) => expect(() => canonicalJson(value)).toThrow(RangeError));
 
   test('handles nesting, keeps list order and omits undefined members', () => {
-    expect(canonicalJson({ b: [{ z: 1, a: [] }, 'x'], a: { d: undefined, c: {} } })).toBe('{"a":{"c":{}},"b":[{"a":[],"z":1},"x"]}');
+    expect(canonicalJson({ b: [{ z: 1, a: [] }, 'x'], a: { d: undefined, c: {} } })).toBe(
+      '{"a":{"c":{}},"b":[{"a":[],"z":1},"x"]}',
+    );
   });
 });

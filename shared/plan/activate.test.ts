@@ -5,8 +5,20 @@ import { activateLines } from './activate.ts';
 import { readPlan } from './read.ts';
 import { sampleRegistry } from './sample-registry.fixture.ts';
 
-const pullRequest: ReleaseContext = { environment: 'preview', scope: 'pr-42', branch: 'feat/x', sha: '0123456789abcdef0123', pullRequest: 42 };
-const production: ReleaseContext = { environment: 'production', scope: 'main', branch: 'main', sha: 'fedcba9876543210', pullRequest: undefined };
+const pullRequest: ReleaseContext = {
+  environment: 'preview',
+  scope: 'pr-42',
+  branch: 'feat/x',
+  sha: '0123456789abcdef0123',
+  pullRequest: 42,
+};
+const production: ReleaseContext = {
+  environment: 'production',
+  scope: 'main',
+  branch: 'main',
+  sha: 'fedcba9876543210',
+  pullRequest: undefined,
+};
 
 const planOf = (lines: string, head = '') => {
   const text = `version: 1\n${head}providers:\n  neon: { project: shop }\n  vercel: { project: shop }\nchanges:\n${lines}`;
@@ -30,14 +42,21 @@ const redirect = (id: string, more: string) => `  - { id: ${id}, adapter: clerk,
 
 describe('active lines', () => {
   it('include lines for this environment and unrestricted lines', () => {
-    const lines = redirect('a', 'url: x') + redirect('b', 'url: x, environments: [production]') + redirect('c', 'url: x, environments: [preview]');
+    const lines =
+      redirect('a', 'url: x') +
+      redirect('b', 'url: x, environments: [production]') +
+      redirect('c', 'url: x, environments: [preview]');
 
     expect(activate(lines).map((line) => line.id)).toEqual(['a', 'c']);
     expect(activate(lines, production).map((line) => line.id)).toEqual(['a', 'b']);
   });
 
   it('follow their dependencies, then file order', () => {
-    const lines = redirect('z', 'url: { from: m.id }, depends_on: [k]') + redirect('m', 'url: x') + redirect('k', 'url: x') + redirect('a', 'url: x');
+    const lines =
+      redirect('z', 'url: { from: m.id }, depends_on: [k]') +
+      redirect('m', 'url: x') +
+      redirect('k', 'url: x') +
+      redirect('a', 'url: x');
 
     expect(activate(lines).map((line) => line.id)).toEqual(['k', 'm', 'z', 'a']);
   });
@@ -152,7 +171,10 @@ describe('a run', () => {
   });
 
   it('reports the first error and lists all of them', () => {
-    const error = refusal(redirect('a', 'url: "${ctx.pr.number}"') + redirect('b', 'url: "${ctx.pr.number}"'), production);
+    const error = refusal(
+      redirect('a', 'url: "${ctx.pr.number}"') + redirect('b', 'url: "${ctx.pr.number}"'),
+      production,
+    );
 
     expect(error.message).toContain('line `a`');
     expect(error.problem.details).toMatchObject({

@@ -27,7 +27,12 @@ const unset: VariableOf = () => undefined;
  * @throws LockkeeperError ENV_UNKNOWN, REF_FILTERED (a dependency is excluded from the environment), REF_CYCLE, CTX_NULL, PARAM_INVALID, or
  * ADAPTER_UNKNOWN and OP_UNKNOWN for an unchecked plan. With several errors, throws the first and lists all in `details.problems`.
  */
-export function activateLines(plan: Plan, context: ReleaseContext, registry: OpRegistry, variable: VariableOf = unset): readonly ActiveLine[] {
+export function activateLines(
+  plan: Plan,
+  context: ReleaseContext,
+  registry: OpRegistry,
+  variable: VariableOf = unset,
+): readonly ActiveLine[] {
   assertEnvironmentDeclared(plan, context.environment);
   const active = plan.lines.flatMap((line, index) => (runsIn(line, context.environment) ? [{ line, index }] : []));
   const needs = new Map(active.map(({ line }) => [line.id, needsOf(line)]));
@@ -35,7 +40,11 @@ export function activateLines(plan: Plan, context: ReleaseContext, registry: OpR
   throwIfAny(filtered);
 
   const { ids, circles } = orderLines(needs);
-  if (circles[0] !== undefined) throw new LockkeeperError({ code: 'REF_CYCLE', message: `dependency cycle between lines: ${formatCycle(circles[0])}` });
+  if (circles[0] !== undefined)
+    throw new LockkeeperError({
+      code: 'REF_CYCLE',
+      message: `dependency cycle between lines: ${formatCycle(circles[0])}`,
+    });
 
   const problems: Problem[] = [];
   const ready = new Map<string, ActiveLine>();
@@ -52,7 +61,10 @@ export function activateLines(plan: Plan, context: ReleaseContext, registry: OpR
 }
 
 /** @throws LockkeeperError ENV_UNKNOWN */
-export function assertEnvironmentDeclared({ environments: known }: Pick<Plan, 'environments'>, environment: string): void {
+export function assertEnvironmentDeclared(
+  { environments: known }: Pick<Plan, 'environments'>,
+  environment: string,
+): void {
   if (known.includes(environment)) return;
   const message = `the environment ${quoted(environment)} is not declared${didYouMean(environment, known)}: use ${listed(known, 'or')}`;
   throw new LockkeeperError({ code: 'ENV_UNKNOWN', message, details: { known } });
@@ -60,7 +72,13 @@ export function assertEnvironmentDeclared({ environments: known }: Pick<Plan, 'e
 
 const runsIn = (line: PlanLine, environment: string): boolean => line.environments?.includes(environment) ?? true;
 
-function filteredNeeds(line: PlanLine, index: number, plan: Plan, active: ReadonlyMap<string, unknown>, environment: string): Problem[] {
+function filteredNeeds(
+  line: PlanLine,
+  index: number,
+  plan: Plan,
+  active: ReadonlyMap<string, unknown>,
+  environment: string,
+): Problem[] {
   const filtered = (id: string, path: PlanPath): Problem[] => {
     if (active.has(id)) return [];
     const message = `line ${quoted(line.id)}: depends on ${quoted(id)}, which does not run in ${quoted(environment)}: give both the same \`environments\``;
@@ -82,10 +100,19 @@ interface ActivationInput {
   readonly variable: VariableOf;
 }
 
-function activeLine(line: PlanLine, index: number, needs: readonly string[], plan: Plan, { context, registry, variable }: ActivationInput): ActiveLine {
+function activeLine(
+  line: PlanLine,
+  index: number,
+  needs: readonly string[],
+  plan: Plan,
+  { context, registry, variable }: ActivationInput,
+): ActiveLine {
   const op = registry.find(line.adapter, line.op);
   if (op === undefined)
-    throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `line ${quoted(line.id)}: there is no op ${quoted(`${line.adapter}.${line.op}`)}` });
+    throw new LockkeeperError({
+      code: 'OP_UNKNOWN',
+      message: `line ${quoted(line.id)}: there is no op ${quoted(`${line.adapter}.${line.op}`)}`,
+    });
   const { recipe } = line;
   // Check the written parameters first, so that errors use the names and positions in the plan file.
   if (recipe) interpolateParams(line, index, { params: recipe.schema }, plan, context);
@@ -97,17 +124,38 @@ function activeLine(line: PlanLine, index: number, needs: readonly string[], pla
   const own = credentials.length === 0 ? {} : { credentials };
   const declared = op.stack && line.dependsOn.length > 0 ? { dependsOn: line.dependsOn } : {};
   const origin = recipe && { recipe: { name: recipe.name, locator: recipe.locator }, fieldParams: recipe.fieldParams };
-  const isScoped = (name: string): boolean => name === 'name' || op.defaults(given, { ...context, scope: `${context.scope}0` })[name] !== params[name];
-  const defaultName = op.keyParams.find((name) => typeof params[name] === 'string' && !(name in given) && isScoped(name));
+  const isScoped = (name: string): boolean =>
+    name === 'name' || op.defaults(given, { ...context, scope: `${context.scope}0` })[name] !== params[name];
+  const defaultName = op.keyParams.find(
+    (name) => typeof params[name] === 'string' && !(name in given) && isScoped(name),
+  );
   const named = defaultName !== undefined && { defaultName };
-  return { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs, secrets: secretsIn(params), ...own, ...declared, ...origin, ...named };
+  return {
+    id: line.id,
+    adapter: line.adapter,
+    op: line.op,
+    params,
+    provider,
+    needs,
+    secrets: secretsIn(params),
+    ...own,
+    ...declared,
+    ...origin,
+    ...named,
+  };
 }
 
 /**
  * Interpolates `${ctx.…}` and converts strings that reference outputs to `TextForm`. Interpolated values are then validated against the op's
  * schema. Strings that still need an output are validated as templates.
  */
-function interpolateParams(line: PlanLine, index: number, op: Pick<Op, 'params'>, plan: Plan, context: ReleaseContext): Params {
+function interpolateParams(
+  line: PlanLine,
+  index: number,
+  op: Pick<Op, 'params'>,
+  plan: Plan,
+  context: ReleaseContext,
+): Params {
   const problems: Problem[] = [];
   const opening = `line ${quoted(line.id)}: `;
   const filled = new Map<string, string | TextForm>();
@@ -124,6 +172,15 @@ function interpolateParams(line: PlanLine, index: number, op: Pick<Op, 'params'>
   throwIfAny(problems);
   if (filled.size === 0) return line.params;
   const toValidate = mapTexts(line.params, (text) => (isText(filled.get(text)) ? text : (filled.get(text) ?? text)));
-  throwIfAny(shapeProblems({ code: 'PARAM_INVALID', schema: op.params, value: toValidate, path: ['changes', index], positionOf: plan.positionOf, opening }));
+  throwIfAny(
+    shapeProblems({
+      code: 'PARAM_INVALID',
+      schema: op.params,
+      value: toValidate,
+      path: ['changes', index],
+      positionOf: plan.positionOf,
+      opening,
+    }),
+  );
   return mapTexts(line.params, (text) => filled.get(text) ?? text);
 }

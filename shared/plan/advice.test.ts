@@ -4,7 +4,11 @@ import { readPlan } from './read.ts';
 
 function errorsOf(line: string, url = 'https://api.shop.example'): string[] {
   const providers = `launchdarkly: { project: shop, environment: test }, http: { shop: { base_url: "${url}", auth: { bearer_env: SHOP_TOKEN } } }`;
-  return readPlan(`version: 1\nproviders: { ${providers} }\nchanges: [{ id: a, ${line} }]`, 'plan.yaml', registry).problems.map(({ message }) => message);
+  return readPlan(
+    `version: 1\nproviders: { ${providers} }\nchanges: [{ id: a, ${line} }]`,
+    'plan.yaml',
+    registry,
+  ).problems.map(({ message }) => message);
 }
 
 const resource = 'adapter: http, op: resource, api: shop, create: { path: /hooks }';
@@ -27,9 +31,14 @@ it.each([
 });
 
 it('reports a missing key that a typo does not explain', () => {
-  expect(errorsOf(`${flag}, variaton: a`)).toEqual([expect.stringContaining('`flag` is missing'), expect.stringContaining('did you mean `variation`')]);
+  expect(errorsOf(`${flag}, variaton: a`)).toEqual([
+    expect.stringContaining('`flag` is missing'),
+    expect.stringContaining('did you mean `variation`'),
+  ]);
 });
 
 it('does not suggest https for a host that is never allowed', () => {
-  expect(errorsOf(`${flag}, flag: a`, 'http://localhost:4010')).toEqual([expect.stringContaining('not a public address (loopback)')]);
+  expect(errorsOf(`${flag}, flag: a`, 'http://localhost:4010')).toEqual([
+    expect.stringContaining('not a public address (loopback)'),
+  ]);
 });

@@ -23,14 +23,26 @@ const withLine = (line: string): PlanParseResult => read(`${head}  - { id: a, ${
 const valuesOf = (text: string): unknown => read(text).plan?.lines[0]?.params['values'];
 
 describe('an unquoted value', () => {
-  it.each(['1.10', '0123', '+15550100', '1e3', '12e45678', '0x1F', '0o17', '.5', '5.', '-0', '.inf', 'True', 'FALSE', '12345678901234567890'])(
-    '%s is text as typed',
-    (typed) => {
-      expect(valuesOf(withValues(`A: &a ${typed}`, 'B: *a'))).toEqual({ A: typed, B: typed });
-      const policy = policyFrom(`version: 1\nenvironments: { production: { stacks: { env: { A: ${typed} } } } }`);
-      expect(environmentPolicy(policy, 'production').stacks?.env).toEqual({ A: typed });
-    },
-  );
+  it.each([
+    '1.10',
+    '0123',
+    '+15550100',
+    '1e3',
+    '12e45678',
+    '0x1F',
+    '0o17',
+    '.5',
+    '5.',
+    '-0',
+    '.inf',
+    'True',
+    'FALSE',
+    '12345678901234567890',
+  ])('%s is text as typed', (typed) => {
+    expect(valuesOf(withValues(`A: &a ${typed}`, 'B: *a'))).toEqual({ A: typed, B: typed });
+    const policy = policyFrom(`version: 1\nenvironments: { production: { stacks: { env: { A: ${typed} } } } }`);
+    expect(environmentPolicy(policy, 'production').stacks?.env).toEqual({ A: typed });
+  });
 
   it('keeps its type where that loses nothing, or a tag asks for it', () => {
     expect(valuesOf(withValues('A: 8080', 'B: true', 'C: !!float 1.10'))).toEqual({ A: 8080, B: true, C: 1.1 });
@@ -52,14 +64,22 @@ describe('an unquoted value', () => {
       0,
     ],
     ['adapter: terraform, op: root, path: a, variables: { on: True }', { variables: { on: true } }, 1],
-    ['adapter: pulumi, op: stack, path: a, stack: dev, config: { v: 1.30, json: [1.50] }', { config: { v: '1.30', json: [1.5] } }, 1],
+    [
+      'adapter: pulumi, op: stack, path: a, stack: dev, config: { v: 1.30, json: [1.50] }',
+      { config: { v: '1.30', json: [1.5] } },
+      1,
+    ],
     [
       'adapter: http, op: action, api: json, path: "/{v}", vars: { v: 1.10 }, body: { price: 9.90, n: 2 }',
       { vars: { v: '1.10' }, body: { price: 9.9, n: 2 } },
       1,
     ],
     ['adapter: http, op: action, api: form, path: /sms, body: { to: +15550100 }', { body: { to: '+15550100' } }, 0],
-    ['adapter: http, op: list_item, api: json, parent: { path: /a, method: PUT }, list_path: l, shape: delimited, item: 010', { item: '010' }, 0],
+    [
+      'adapter: http, op: list_item, api: json, parent: { path: /a, method: PUT }, list_path: l, shape: delimited, item: 010',
+      { item: '010' },
+      0,
+    ],
   ])('follows the op, and warns where it is not sent as typed: %s', (line, params, count) => {
     const { plan, warnings } = withLine(line);
     expect(plan?.lines[0]?.params).toMatchObject(params);
@@ -71,7 +91,9 @@ describe('an unquoted value', () => {
     ['body: { id: .nan }', 'not a finite number'],
     ['idempotency_key: false', 'idempotency_key'],
   ])('is refused in %s', (param, message) => {
-    expect(withLine(`adapter: http, op: action, api: json, path: /a, ${param}`).problems[0]?.message).toContain(message);
+    expect(withLine(`adapter: http, op: action, api: json, path: /a, ${param}`).problems[0]?.message).toContain(
+      message,
+    );
   });
 });
 
@@ -113,38 +135,66 @@ describe('a file as saved or pasted', () => {
   });
 
   it('names UTF-16 in a policy that git has already decoded', () => {
-    expect(readPolicy(Buffer.from('\uFEFFversion: 1\n', 'utf16le').toString('utf8'), 'policy').problems[0]?.message).toContain('UTF-16');
+    expect(
+      readPolicy(Buffer.from('\uFEFFversion: 1\n', 'utf16le').toString('utf8'), 'policy').problems[0]?.message,
+    ).toContain('UTF-16');
   });
 
   it.each(['“a”', 'a\u00A0', '\u200Ba'])('warns about the value %j unless it is quoted', (value) => {
-    expect(read(withValues(`A: ${value}`, `B: "${value}"`)).warnings).toMatchObject([{ code: 'VALUE_AMBIGUOUS', at: { line: 13 } }]);
+    expect(read(withValues(`A: ${value}`, `B: "${value}"`)).warnings).toMatchObject([
+      { code: 'VALUE_AMBIGUOUS', at: { line: 13 } },
+    ]);
   });
 });
 
 describe('a literal key', () => {
-  it.each(['NEXT_PUBLIC_POSTHOG_KEY: a', 'VITE_MAPBOX_TOKEN: a', 'SUPABASE_ANON_KEY: a', 'CLERK_PUBLISHABLE_KEY: a', 'STRIPE_KEY: pk_live_a'])(
-    'is allowed in %s',
-    (row) => {
-      expect(read(withValues(row)).problems).toEqual([]);
-    },
-  );
+  it.each([
+    'NEXT_PUBLIC_POSTHOG_KEY: a',
+    'VITE_MAPBOX_TOKEN: a',
+    'SUPABASE_ANON_KEY: a',
+    'CLERK_PUBLISHABLE_KEY: a',
+    'STRIPE_KEY: pk_live_a',
+  ])('is allowed in %s', (row) => {
+    expect(read(withValues(row)).problems).toEqual([]);
+  });
 
-  it.each(['NEXT_PUBLIC_SECRET_KEY: a', 'VITE_PASSWORD: a', 'WEBSITE_KEY: a', 'INVITE_TOKEN: a', 'CLERK_PUBLISHABLE_KEY: sk_live_a'])(
-    'is refused in %s',
-    (row) => {
-      expect(read(withValues(row)).problems).toMatchObject([{ code: 'SECRET_LITERAL' }]);
-    },
-  );
+  it.each([
+    'NEXT_PUBLIC_SECRET_KEY: a',
+    'VITE_PASSWORD: a',
+    'WEBSITE_KEY: a',
+    'INVITE_TOKEN: a',
+    'CLERK_PUBLISHABLE_KEY: sk_live_a',
+  ])('is refused in %s', (row) => {
+    expect(read(withValues(row)).problems).toMatchObject([{ code: 'SECRET_LITERAL' }]);
+  });
 });
 
 it('gives every scope its own DNS label', () => {
-  const branches = ['main', 'Main', 'pr-1', 'fix/a', 'fix-a', 'Fix/A', 'fix.a', 'fix_a-', '修正', '機能', `${'x'.repeat(99)}1`, `${'x'.repeat(99)}2`];
-  const slugs = ['pr-1', ...branches.map((branch) => scopeName({ branch, defaultBranch: 'main', pullRequest: undefined }))].map(slugOf);
+  const branches = [
+    'main',
+    'Main',
+    'pr-1',
+    'fix/a',
+    'fix-a',
+    'Fix/A',
+    'fix.a',
+    'fix_a-',
+    '修正',
+    '機能',
+    `${'x'.repeat(99)}1`,
+    `${'x'.repeat(99)}2`,
+  ];
+  const slugs = [
+    'pr-1',
+    ...branches.map((branch) => scopeName({ branch, defaultBranch: 'main', pullRequest: undefined })),
+  ].map(slugOf);
   expect(slugs.slice(0, 2)).toEqual(['pr-1', 'main']);
   expect(new Set(slugs).size).toBe(slugs.length);
   for (const slug of slugs) expect(slug).toMatch(/^[a-z][a-z0-9-]{0,38}[a-z0-9]$/);
 });
 
 it('warns about a secret address that is written as a literal', () => {
-  expect(read(withValues('A: env://X', 'B: { secret: env://X }', 'C: https://x')).warnings).toMatchObject([{ code: 'VALUE_AMBIGUOUS', at: { line: 13 } }]);
+  expect(read(withValues('A: env://X', 'B: { secret: env://X }', 'C: https://x')).warnings).toMatchObject([
+    { code: 'VALUE_AMBIGUOUS', at: { line: 13 } },
+  ]);
 });

@@ -35,19 +35,29 @@ function opOf(line: PlanLine, index: number, plan: Plan, registry: OpRegistry, a
   const op = registry.find(line.adapter, line.op);
   if (op !== undefined) return op;
   const isAdapter = registry.adapters().includes(line.adapter);
-  const [code, what] = isAdapter ? (['OP_UNKNOWN', unknownOp] as const) : (['ADAPTER_UNKNOWN', unknownAdapter] as const);
+  const [code, what] = isAdapter
+    ? (['OP_UNKNOWN', unknownOp] as const)
+    : (['ADAPTER_UNKNOWN', unknownAdapter] as const);
   const at = plan.positionOf(['changes', index, isAdapter ? 'op' : 'adapter']);
-  add(() => ({ code, message: `line ${quoted(line.id)}: ${recipeAdvice(line) ?? what(registry, line.adapter, line.op)}`, at }));
+  add(() => ({
+    code,
+    message: `line ${quoted(line.id)}: ${recipeAdvice(line) ?? what(registry, line.adapter, line.op)}`,
+    at,
+  }));
   return undefined;
 }
 
 const recipeAdvice = ({ adapter, op }: PlanLine): string | undefined =>
-  Object.hasOwn(builtinRecipes.get(adapter)?.ops ?? {}, op) ? `this is a recipe: replace \`adapter\` and \`op\` with \`recipe: ${adapter}.${op}\`` : undefined;
+  Object.hasOwn(builtinRecipes.get(adapter)?.ops ?? {}, op)
+    ? `this is a recipe: replace \`adapter\` and \`op\` with \`recipe: ${adapter}.${op}\``
+    : undefined;
 
 function unknownOp(registry: OpRegistry, adapter: string, op: string): string {
   const known = registry.ops(adapter);
   const name = quoted(`${adapter}.${op}`);
-  const what = isReservedOp(adapter, op) ? `${name} is not supported in this version` : `there is no op ${name}${didYouMean(op, known)}`;
+  const what = isReservedOp(adapter, op)
+    ? `${name} is not supported in this version`
+    : `there is no op ${name}${didYouMean(op, known)}`;
   return `${what}: use ${listed(known, 'or')}`;
 }
 
@@ -61,28 +71,49 @@ function unknownAdapter(registry: OpRegistry, adapter: string): string {
 
 function validateParams(line: PlanLine, index: number, op: Op, plan: Plan, add: AddProblem): void {
   const { positionOf } = plan;
-  const input = { code: 'PARAM_INVALID', schema: op.params, value: line.recipe?.params ?? line.params, path: ['changes', index], positionOf } as const;
-  for (const problem of shapeProblems({ ...input, opening: `line ${quoted(line.id)}: `, extraKeys: lineKeys })) add(() => problem);
+  const input = {
+    code: 'PARAM_INVALID',
+    schema: op.params,
+    value: line.recipe?.params ?? line.params,
+    path: ['changes', index],
+    positionOf,
+  } as const;
+  for (const problem of shapeProblems({ ...input, opening: `line ${quoted(line.id)}: `, extraKeys: lineKeys }))
+    add(() => problem);
   const literal = op.adapter === 'http' ? literalVariableSecret(input.value, input.path) : undefined;
   const path = line.recipe && 'value' in line.params ? [...input.path, 'value'] : input.path;
-  if (literal) add(() => ({ code: literal.code, message: `line ${quoted(line.id)}: ${literal.message}`, at: positionOf(path, 'value') }));
+  if (literal)
+    add(() => ({
+      code: literal.code,
+      message: `line ${quoted(line.id)}: ${literal.message}`,
+      at: positionOf(path, 'value'),
+    }));
 }
 
 /** Plans from before these adapters existed may have an unused block of any shape, and must stay valid. */
 const uncheckedWhenUnused: readonly string[] = ['cloudflare', 'launchdarkly', 'netlify', 'planetscale', 'supabase'];
 
 /** Validates each provider block against the schema of every op that uses it. Unused blocks are validated too. */
-function validateProviderBlocks(plan: Plan, ops: readonly (Op | undefined)[], registry: OpRegistry, add: AddProblem): void {
+function validateProviderBlocks(
+  plan: Plan,
+  ops: readonly (Op | undefined)[],
+  registry: OpRegistry,
+  add: AddProblem,
+): void {
   const inUse = new Set(ops.filter((op) => op !== undefined));
   for (const adapter of Object.keys(plan.providers)) {
     if (!registry.adapters().includes(adapter)) {
       // A block for a reserved adapter is allowed. Only a line that uses it is an error.
       const at = () => plan.positionOf(['providers', adapter], 'key');
-      if (!isReservedAdapter(adapter)) add(() => ({ code: 'ADAPTER_UNKNOWN', message: `providers: ${unknownAdapter(registry, adapter)}`, at: at() }));
+      if (!isReservedAdapter(adapter))
+        add(() => ({ code: 'ADAPTER_UNKNOWN', message: `providers: ${unknownAdapter(registry, adapter)}`, at: at() }));
       continue;
     }
     const used = [...inUse].some((op) => op.adapter === adapter);
-    const any = used || uncheckedWhenUnused.includes(adapter) ? undefined : registry.find(adapter, registry.ops(adapter)[0] ?? '');
+    const any =
+      used || uncheckedWhenUnused.includes(adapter)
+        ? undefined
+        : registry.find(adapter, registry.ops(adapter)[0] ?? '');
     if (any !== undefined) inUse.add(any);
   }
   const reported = new Set<string>();
@@ -90,7 +121,14 @@ function validateProviderBlocks(plan: Plan, ops: readonly (Op | undefined)[], re
     const path = ['providers', op.adapter];
     const opening = `provider block ${quoted(op.adapter)}: `;
     const value = plan.providers[op.adapter] ?? {};
-    for (const problem of shapeProblems({ code: 'PLAN_INVALID', schema: op.provider, value, path, positionOf: blockPositions(op.adapter, plan), opening })) {
+    for (const problem of shapeProblems({
+      code: 'PLAN_INVALID',
+      schema: op.provider,
+      value,
+      path,
+      positionOf: blockPositions(op.adapter, plan),
+      opening,
+    })) {
       if (!reported.has(problem.message)) add(() => problem);
       reported.add(problem.message);
     }
@@ -132,6 +170,11 @@ function detectCycles(plan: Plan, add: AddProblem): void {
   for (const circle of circles) {
     const first = lines.get(circle[0] ?? '');
     const message = `dependency cycle between lines: ${formatCycle(circle)}: remove one of these references`;
-    add(() => ({ code: 'REF_CYCLE', message, ...(first && { at: first.at }), details: { circle: circle.slice(0, 100) } }));
+    add(() => ({
+      code: 'REF_CYCLE',
+      message,
+      ...(first && { at: first.at }),
+      details: { circle: circle.slice(0, 100) },
+    }));
   }
 }

@@ -38,7 +38,9 @@ export function expandRecipes(plan: Plan, catalog: RecipeCatalog, add: AddProble
       blocks.delete(api);
     }
   }
-  const lines = plan.lines.map((line, index) => (usesRecipe(line) ? expandLine(expansion, line, ['changes', index]) : line));
+  const lines = plan.lines.map((line, index) =>
+    usesRecipe(line) ? expandLine(expansion, line, ['changes', index]) : line,
+  );
   for (const problem of expansion.fileProblems) add(() => problem);
   const hasHttp = blocks.size > 0 || 'http' in plan.providers;
   const recipeApis = [...expansion.bound.keys()];
@@ -50,7 +52,8 @@ export function expandRecipes(plan: Plan, catalog: RecipeCatalog, add: AddProble
   };
 }
 
-const nameIn = ({ recipe }: Record<string, unknown>): string => (typeof recipe === 'string' ? recipe : JSON.stringify(recipe ?? null));
+const nameIn = ({ recipe }: Record<string, unknown>): string =>
+  typeof recipe === 'string' ? recipe : JSON.stringify(recipe ?? null);
 
 function expandLine(expansion: Expansion, line: PlanLine, path: PlanPath): PlanLine {
   const { plan, catalog, add } = expansion;
@@ -63,37 +66,69 @@ function expandLine(expansion: Expansion, line: PlanLine, path: PlanPath): PlanL
   }
   const { provider, recipe, op } = found;
   const schema = recipeLineSchema(op);
-  const problems = shapeProblems({ code: 'PARAM_INVALID', schema, value: line.params, path, positionOf: plan.positionOf, opening, extraKeys: lineKeys });
+  const problems = shapeProblems({
+    code: 'PARAM_INVALID',
+    schema,
+    value: line.params,
+    path,
+    positionOf: plan.positionOf,
+    opening,
+    extraKeys: lineKeys,
+  });
   const invalid = (key: string, message: string): number =>
     problems.push({ code: 'PARAM_INVALID', message: `${opening}${message}`, at: plan.positionOf([...path, key]) });
   // An action is never implied, so editing a recipe cannot turn a managed resource into one.
-  if (line.op !== op.kind && (line.op !== impliedOp || op.kind === 'action')) invalid('op', `the recipe ${quoted(name)} needs \`op: ${op.kind}\``);
+  if (line.op !== op.kind && (line.op !== impliedOp || op.kind === 'action'))
+    invalid('op', `the recipe ${quoted(name)} needs \`op: ${op.kind}\``);
   const api = typeof line.params['api'] === 'string' ? line.params['api'] : provider;
   const written = Object.keys(plan.providers['http'] ?? {});
   if (api === provider || written.includes(api)) bindApi(expansion, api, provider, recipe, [...path, 'recipe']);
-  else invalid('api', `\`providers.http\` has no API ${quoted(api)}${didYouMean(api, written)}: add it, or remove \`api\``);
+  else
+    invalid(
+      'api',
+      `\`providers.http\` has no API ${quoted(api)}${didYouMean(api, written)}: add it, or remove \`api\``,
+    );
   for (const problem of problems) add(() => problem);
   if (problems.length > 0) return line;
   return {
     ...line,
     op: op.kind,
-    recipe: { name, locator: locatorHash(recipe, op), schema, params: expandTemplate(op, api, line.params), fieldParams: fieldParams(op) },
+    recipe: {
+      name,
+      locator: locatorHash(recipe, op),
+      schema,
+      params: expandTemplate(op, api, line.params),
+      fieldParams: fieldParams(op),
+    },
   };
 }
 
-function reportMissing({ plan, catalog, add, fileProblems }: Expansion, name: string, path: PlanPath, opening: string): void {
+function reportMissing(
+  { plan, catalog, add, fileProblems }: Expansion,
+  name: string,
+  path: PlanPath,
+  opening: string,
+): void {
   const problems = catalog(providerOf(name))?.problems ?? [];
   for (const problem of problems) fileProblems.add(problem);
   if (problems.length > 0) return;
   const isOpInBlock = path[0] === 'providers' && findRecipeOp(catalog, name) !== undefined;
   add(() => {
-    const message = isOpInBlock ? `name the provider only: write \`recipe: ${providerOf(name)}\`` : unknownRecipe(catalog, name);
+    const message = isOpInBlock
+      ? `name the provider only: write \`recipe: ${providerOf(name)}\``
+      : unknownRecipe(catalog, name);
     return { code: 'PARAM_INVALID', message: `${opening}${message}`, at: plan.positionOf(path) };
   });
 }
 
 /** Applies a recipe's defaults to an API block. The plan's own keys win. */
-function bindApi({ plan, add, blocks, bound }: Expansion, api: string, provider: string, recipe: Recipe, path: PlanPath): void {
+function bindApi(
+  { plan, add, blocks, bound }: Expansion,
+  api: string,
+  provider: string,
+  recipe: Recipe,
+  path: PlanPath,
+): void {
   const report = (message: string): void => add(() => ({ code: 'PLAN_INVALID', message, at: plan.positionOf(path) }));
   const [owner, written] = [bound.get(api), blocks.get(api) ?? {}];
   if (owner !== undefined && owner !== provider)
@@ -101,13 +136,17 @@ function bindApi({ plan, add, blocks, bound }: Expansion, api: string, provider:
   if (owner !== undefined || !isPlainMap(written)) return;
   bound.set(api, provider);
   const { recipe: _name, ...own } = written;
-  const headers = isPlainMap(own['headers']) && { headers: { ...(recipe.api['headers'] as object | undefined), ...own['headers'] } };
+  const headers = isPlainMap(own['headers']) && {
+    headers: { ...(recipe.api['headers'] as object | undefined), ...own['headers'] },
+  };
   // A pull request must not be able to remove the need for approval.
   const production = recipe.api['production'] === true && { production: true };
   const block = { ...recipe.api, ...own, ...headers, ...production };
   if ('base_url' in block) blocks.set(api, block);
   else {
-    report(`the recipe ${quoted(provider)} needs the URL of your instance: add \`providers: ${flowYaml(exampleProviders(api, recipe).providers)}\``);
+    report(
+      `the recipe ${quoted(provider)} needs the URL of your instance: add \`providers: ${flowYaml(exampleProviders(api, recipe).providers)}\``,
+    );
     blocks.delete(api);
   }
 }

@@ -34,13 +34,19 @@ function formOf(map: Readonly<Record<string, unknown>>): FormName | undefined {
   return content === null || typeof content !== 'object' ? (only as FormName) : undefined;
 }
 
-const isInvalidForm = (map: Readonly<Record<string, unknown>>): boolean => isFormLike(map) && validateForm(map, [], 'line').length > 0;
+const isInvalidForm = (map: Readonly<Record<string, unknown>>): boolean =>
+  isFormLike(map) && validateForm(map, [], 'line').length > 0;
 
-export function validateForm(form: Readonly<Record<string, unknown>>, path: PlanPath, place: ValueLocation): readonly Violation[] {
+export function validateForm(
+  form: Readonly<Record<string, unknown>>,
+  path: PlanPath,
+  place: ValueLocation,
+): readonly Violation[] {
   const name = formOf(form) ?? 'from';
   const at = [...path, name];
   const violation = (code: Code, message: string): Violation[] => [{ code, message, path: at, of: 'value' }];
-  if (place === 'provider') return violation('PLAN_INVALID', `${examples[name]} is not supported in a provider block: use a literal value`);
+  if (place === 'provider')
+    return violation('PLAN_INVALID', `${examples[name]} is not supported in a provider block: use a literal value`);
   const extra = Object.keys(form).filter((key) => key !== name);
   const extraKeyErrors = extra.map((key): Violation => {
     const message = `${quoted(key)} cannot be combined with ${quoted(name)}: remove one of them`;
@@ -49,7 +55,12 @@ export function validateForm(form: Readonly<Record<string, unknown>>, path: Plan
   return [...extraKeyErrors, ...validateContent(name, form[name], at, violation)];
 }
 
-function validateContent(name: FormName, content: unknown, path: PlanPath, violation: (code: Code, message: string) => Violation[]): readonly Violation[] {
+function validateContent(
+  name: FormName,
+  content: unknown,
+  path: PlanPath,
+  violation: (code: Code, message: string) => Violation[],
+): readonly Violation[] {
   if (name === 'keep')
     return content === true
       ? []
@@ -57,17 +68,24 @@ function validateContent(name: FormName, content: unknown, path: PlanPath, viola
           'PLAN_INVALID',
           `\`keep\` takes \`true\`, not ${content === false ? '`false`' : describeType(content)}: write ${examples.keep}, or the value itself`,
         );
-  if (typeof content !== 'string') return violation('PLAN_INVALID', `\`${name}\` takes text, not ${describeType(content)}: write ${examples[name]}`);
+  if (typeof content !== 'string')
+    return violation('PLAN_INVALID', `\`${name}\` takes text, not ${describeType(content)}: write ${examples[name]}`);
   if (name === 'secret') {
     const placeholders = validatePlaceholders(content, path, { outputs: 'in the address of a secret' });
     if (placeholders.length > 0) return placeholders;
     const address = content.replaceAll(new RegExp(variablePattern, 'g'), 'x');
-    return parseReference(address) === undefined ? violation('PLAN_INVALID', unsupportedScheme(address) ?? describeInvalidReference(address)) : [];
+    return parseReference(address) === undefined
+      ? violation('PLAN_INVALID', unsupportedScheme(address) ?? describeInvalidReference(address))
+      : [];
   }
   const placeholders = validatePlaceholders(content, path, { outputs: 'in a reference', variables: 'in a reference' });
   if (placeholders.length > 0 || referencePattern.test(content)) return placeholders;
-  return violation('REF_UNKNOWN', `${quoted(content)} is not a valid output reference: write ${examples.from}, with the line's id before the dot`);
+  return violation(
+    'REF_UNKNOWN',
+    `${quoted(content)} is not a valid output reference: write ${examples.from}, with the line's id before the dot`,
+  );
 }
 
 /** Validates part of a plan against a schema. Skips invalid value forms, which `form-rules.ts` already reports. */
-export const shapeProblems = (input: Omit<SchemaCheck, 'alreadyReported'>): Problem[] => problemsOfShape({ ...input, alreadyReported: isInvalidForm });
+export const shapeProblems = (input: Omit<SchemaCheck, 'alreadyReported'>): Problem[] =>
+  problemsOfShape({ ...input, alreadyReported: isInvalidForm });

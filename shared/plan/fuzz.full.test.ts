@@ -43,7 +43,8 @@ function expectValidResult(input: string | Uint8Array): void {
     expect(at?.line).toBeLessThanOrEqual(lines);
     expect(at?.column).toBeGreaterThanOrEqual(1);
   }
-  const runnable = plan?.environments.includes('preview') && plan.lines.every((line) => line.environments === undefined);
+  const runnable =
+    plan?.environments.includes('preview') && plan.lines.every((line) => line.environments === undefined);
   if (plan !== undefined && runnable) {
     const context = { environment: 'preview', scope: 'pr-1', branch: 'b', sha: '0123456789', pullRequest: 1 };
     expect(activateLines(plan, context, sampleRegistry)).toHaveLength(plan.lines.length);
@@ -59,7 +60,9 @@ describe('the plan parser', () => {
     const yaml = fc.string({ unit: fc.constantFrom(...'-?:,[]{}#&*!|>\'"%@`<>=~ \n\t\\$ab01.ø'), maxLength: 120 });
     fc.assert(fc.property(yaml, expectValidResult), { numRuns: 2000 });
     fc.assert(
-      fc.property(yaml, (text) => expectValidResult(`version: 1\nchanges:\n  - id: a\n    adapter: neon\n    op: branch\n    name: ${text}`)),
+      fc.property(yaml, (text) =>
+        expectValidResult(`version: 1\nchanges:\n  - id: a\n    adapter: neon\n    op: branch\n    name: ${text}`),
+      ),
       { numRuns: 500 },
     );
   });
@@ -119,13 +122,19 @@ describe('the plan parser', () => {
         const text = pieces.join('');
         const head = { version: 1, providers: { neon: { project: 'p' }, vercel: { project: 'p' } } };
         const db = { id: 'db', adapter: 'neon', op: 'branch' };
-        const file = JSON.stringify({ ...head, changes: [db, { id: 'w', adapter: 'vercel', op: 'env', values: { A: text } }] });
+        const file = JSON.stringify({
+          ...head,
+          changes: [db, { id: 'w', adapter: 'vercel', op: 'env', values: { A: text } }],
+        });
         expectValidResult(file);
         const { plan } = readPlan(file, 'f', sampleRegistry);
         if (plan === undefined) return;
         const context = { environment: 'preview', scope: 'pr-1', branch: of, sha: '0123456789', pullRequest: 1 };
         const web = activateLines(plan, context, sampleRegistry)[1];
-        const resolved = resolveParams(web?.params ?? {}, { output: () => ({ value: '<host>', sensitive: true }), secret: () => undefined });
+        const resolved = resolveParams(web?.params ?? {}, {
+          output: () => ({ value: '<host>', sensitive: true }),
+          secret: () => undefined,
+        });
         const found = leaves(resolved).find(({ path }) => path === 'values.A')?.value;
         expect(found).toMatchObject({ kind: 'known', value: meant(text, of), sensitive: web?.needs.length === 1 });
       }),
@@ -140,7 +149,11 @@ describe('the plan parser', () => {
       fc.property(place, lineKey, fc.jsonValue({ maxDepth: 4 }), (key, inner, value) => {
         expectValidResult(JSON.stringify({ version: 1, changes: [], [key]: value }));
         expectValidResult(
-          JSON.stringify({ version: 1, changes: [{ id: 'w', adapter: 'vercel', op: 'env', [inner]: value }], providers: { vercel: { project: 'p' } } }),
+          JSON.stringify({
+            version: 1,
+            changes: [{ id: 'w', adapter: 'vercel', op: 'env', [inner]: value }],
+            providers: { vercel: { project: 'p' } },
+          }),
         );
         expectValidResult(JSON.stringify({ version: 1, changes: [], providers: { vercel: { project: value } } }));
       }),

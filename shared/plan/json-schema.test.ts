@@ -12,12 +12,21 @@ describe('the JSON Schema of the plan file', () => {
 
   it('requires version and changes, and rejects unknown top-level keys', () => {
     expect(schema['additionalProperties']).toBe(false);
-    expect(Object.keys(schema['properties'] ?? {})).toEqual(['version', 'environments', 'providers', 'rollback', 'receipts', 'changes']);
+    expect(Object.keys(schema['properties'] ?? {})).toEqual([
+      'version',
+      'environments',
+      'providers',
+      'rollback',
+      'receipts',
+      'changes',
+    ]);
     expect(schema['required']).toEqual(['version', 'changes']);
   });
 
   it('restricts a known op to its parameters and the common keys', () => {
-    const rule = schema['$defs']?.['line']?.['allOf']?.find((one) => JSON.stringify(one['if']).includes('"redirect_allow"'));
+    const rule = schema['$defs']?.['line']?.['allOf']?.find((one) =>
+      JSON.stringify(one['if']).includes('"redirect_allow"'),
+    );
     const line = schema['$defs']?.['clerk.redirect_allow'];
 
     expect(rule).toEqual({
@@ -25,13 +34,23 @@ describe('the JSON Schema of the plan file', () => {
       // biome-ignore lint/suspicious/noThenProperty: `then` is a keyword of JSON Schema; the object is data and never awaited.
       then: { $ref: '#/$defs/clerk.redirect_allow' },
     });
-    expect(Object.keys(line?.['properties'] ?? {}).sort()).toEqual(['adapter', 'depends_on', 'environments', 'id', 'op', 'url']);
+    expect(Object.keys(line?.['properties'] ?? {}).sort()).toEqual([
+      'adapter',
+      'depends_on',
+      'environments',
+      'id',
+      'op',
+      'url',
+    ]);
     expect(line?.['additionalProperties']).toBe(false);
     expect(line?.['required']).toEqual(['url']);
   });
 
   it('restricts a known adapter’s provider block to its keys', () => {
-    expect(schema['properties']?.['providers']?.['properties']?.['neon']).toMatchObject({ required: ['project'], additionalProperties: false });
+    expect(schema['properties']?.['providers']?.['properties']?.['neon']).toMatchObject({
+      required: ['project'],
+      additionalProperties: false,
+    });
   });
 
   it('has no dangling references', () => {
@@ -48,11 +67,27 @@ describe('the JSON Schema of the plan file', () => {
     const secretName = new RegExp(Object.keys(map?.['patternProperties'] ?? {})[0] ?? '(?!)');
     const refused = (written: string) => patterns.some((pattern) => pattern.test(written));
 
-    expect(['(pending ← a.b)', '<secret>', '${ctx.Env}', '${env.X}', '${'].map(refused)).toEqual([true, true, true, true, true]);
+    expect(['(pending ← a.b)', '<secret>', '${ctx.Env}', '${env.X}', '${'].map(refused)).toEqual([
+      true,
+      true,
+      true,
+      true,
+      true,
+    ]);
     expect(['${lines.db}', '${db.host}', '${lines.Db.x}', '$${a} ${b}'].map(refused)).toEqual([true, true, true, true]);
     expect(['pending', '${ctx.env}', '$5', 'a ${ctx.pr.number} b'].map(refused)).toEqual([false, false, false, false]);
-    expect(['${lines.db.host}/x', '$${HOME}', '${ctx.env}$${', '$$${x}'].map(refused)).toEqual([false, false, false, false]);
-    expect(['a_key', 'DB_PASSWORD', 'KEY', 'KEYS'].map((name) => secretName.test(name))).toEqual([true, true, false, false]);
+    expect(['${lines.db.host}/x', '$${HOME}', '${ctx.env}$${', '$$${x}'].map(refused)).toEqual([
+      false,
+      false,
+      false,
+      false,
+    ]);
+    expect(['a_key', 'DB_PASSWORD', 'KEY', 'KEYS'].map((name) => secretName.test(name))).toEqual([
+      true,
+      true,
+      false,
+      false,
+    ]);
   });
 
   it('can be generated without a registry', () => {

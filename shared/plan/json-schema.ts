@@ -21,7 +21,9 @@ const hasRecipe = { required: ['recipe'] };
 function withOps(schema: Json, registry: OpRegistry): Json {
   const definitions = { ...(schema['$defs'] as Json) };
   const line = definitions['line'] as Json;
-  const lineProperties = Object.fromEntries(Object.entries(line['properties'] as Json).filter(([name]) => lineKeys.includes(name)));
+  const lineProperties = Object.fromEntries(
+    Object.entries(line['properties'] as Json).filter(([name]) => lineKeys.includes(name)),
+  );
   const rules: Json[] = [];
   const blocks: Json = {};
   for (const op of allOps(registry)) {
@@ -36,10 +38,16 @@ function withOps(schema: Json, registry: OpRegistry): Json {
     rules.push({ if: is, then: { $ref: `#/$defs/${name}` } });
     blocks[op.adapter] ??= definitionOf(op.provider, definitions);
   }
-  definitions['line'] = { ...line, required: ['id'], anyOf: [{ required: ['adapter', 'op'] }, hasRecipe], allOf: rules };
+  definitions['line'] = {
+    ...line,
+    required: ['id'],
+    anyOf: [{ required: ['adapter', 'op'] }, hasRecipe],
+    allOf: rules,
+  };
   // A recipe may supply `base_url`, and only the parser can look it up.
   const api = (blocks['http'] as Json | undefined)?.['additionalProperties'] as Json | undefined;
-  if (api) Object.assign(api, { required: [], properties: { ...(api['properties'] as Json), recipe: { type: 'string' } } });
+  if (api)
+    Object.assign(api, { required: [], properties: { ...(api['properties'] as Json), recipe: { type: 'string' } } });
   const properties = { ...(schema['properties'] as Json) };
   properties['providers'] = { ...(properties['providers'] as Json), properties: blocks };
   return { ...schema, properties, $defs: definitions };

@@ -10,7 +10,12 @@ describe('the order of lines', () => {
   });
 
   it('is depth first, with dependencies sorted by id', () => {
-    expect(orderOf({ top: ['left', 'right'], right: ['base'], left: ['base'], base: [] }).ids).toEqual(['base', 'left', 'right', 'top']);
+    expect(orderOf({ top: ['left', 'right'], right: ['base'], left: ['base'], base: [] }).ids).toEqual([
+      'base',
+      'left',
+      'right',
+      'top',
+    ]);
   });
 
   it('ignores unknown dependencies', () => {
@@ -21,12 +26,15 @@ describe('the order of lines', () => {
     const graphs = fc.array(fc.array(fc.nat(30), { maxLength: 4 }), { minLength: 1, maxLength: 30 });
     fc.assert(
       fc.property(graphs, (rows) => {
-        const needs = new Map(rows.map((row, index) => [`l${index}`, row.filter((other) => other < index).map((other) => `l${other}`)]));
+        const needs = new Map(
+          rows.map((row, index) => [`l${index}`, row.filter((other) => other < index).map((other) => `l${other}`)]),
+        );
         const { ids, circles } = orderLines(new Map([...needs].reverse()));
 
         expect(circles).toEqual([]);
         expect(ids).toHaveLength(needs.size);
-        for (const [id, needed] of needs) for (const other of needed) expect(ids.indexOf(other)).toBeLessThan(ids.indexOf(id));
+        for (const [id, needed] of needs)
+          for (const other of needed) expect(ids.indexOf(other)).toBeLessThan(ids.indexOf(id));
       }),
     );
   });
@@ -52,6 +60,8 @@ describe('a dependency cycle', () => {
 
   it('is printed as a path, abbreviated if long', () => {
     expect(formatCycle(['a', 'b'])).toBe('a → b → a');
-    expect(formatCycle(Array.from({ length: 100 }, (_, index) => `l${index}`))).toBe('l0 → l1 → l2 → l3 → l4 → l5 → l6 → l7 → … 90 more … → l98 → l99 → l0');
+    expect(formatCycle(Array.from({ length: 100 }, (_, index) => `l${index}`))).toBe(
+      'l0 → l1 → l2 → l3 → l4 → l5 → l6 → l7 → … 90 more … → l98 → l99 → l0',
+    );
   });
 });

@@ -4,7 +4,8 @@ import { draftPlan } from './parse.ts';
 import { readPlan } from './read.ts';
 import { sampleRegistry } from './sample-registry.fixture.ts';
 
-const withLines = (body: string) => `version: 1\nproviders:\n  neon: { project: shop }\n  vercel: { project: shop }\nchanges:\n${body}`;
+const withLines = (body: string) =>
+  `version: 1\nproviders:\n  neon: { project: shop }\n  vercel: { project: shop }\nchanges:\n${body}`;
 
 const planOf = (text: string | Uint8Array) => {
   const { plan, problems, warnings } = readPlan(text, 'release.plan.yaml', sampleRegistry);
@@ -129,7 +130,10 @@ describe('a plan file', () => {
   });
 
   it.each([
-    ['a byte order mark of UTF-8', new Uint8Array([0xef, 0xbb, 0xbf, ...new TextEncoder().encode('version: 1\nchanges: []\n')])],
+    [
+      'a byte order mark of UTF-8',
+      new Uint8Array([0xef, 0xbb, 0xbf, ...new TextEncoder().encode('version: 1\nchanges: []\n')]),
+    ],
     ['Windows line ends', 'version: 1\r\nchanges: []\r\n'],
     ['a document start, a version and an end', '%YAML 1.2\n---\nversion: 1\nchanges: []\n...\n'],
     ['JSON', '{"version": 1, "changes": []}'],
@@ -138,9 +142,14 @@ describe('a plan file', () => {
     expect(planOf(text).plan.version).toBe(1);
   });
 
-  it.each(['git-branch', 'local', '{ bucket: x }'])('may say `receipts: %s`, which is ignored with one warning', (receipts) => {
-    expect(planOf(`version: 1\nreceipts: ${receipts}\nchanges: []\n`).warnings.map(({ code }) => code)).toEqual(['RECEIPTS_IGNORED']);
-  });
+  it.each(['git-branch', 'local', '{ bucket: x }'])(
+    'may say `receipts: %s`, which is ignored with one warning',
+    (receipts) => {
+      expect(planOf(`version: 1\nreceipts: ${receipts}\nchanges: []\n`).warnings.map(({ code }) => code)).toEqual([
+        'RECEIPTS_IGNORED',
+      ]);
+    },
+  );
 
   it('keeps provider blocks of reserved adapters', () => {
     const { plan } = planOf('version: 1\nproviders:\n  xata: { site: s }\nchanges: []\n');
@@ -149,7 +158,9 @@ describe('a plan file', () => {
   });
 
   it('takes the first map of a merge list for a key that several have', () => {
-    const { plan } = planOf(withLines('  - { id: w, adapter: vercel, op: env, values: { <<: [{ A: 1 }, { A: 2, B: 2 }], C: 3 } }\n'));
+    const { plan } = planOf(
+      withLines('  - { id: w, adapter: vercel, op: env, values: { <<: [{ A: 1 }, { A: 2, B: 2 }], C: 3 } }\n'),
+    );
 
     expect(plan.lines[0]?.params['values']).toEqual({ A: 1, B: 2, C: 3 });
   });
@@ -168,9 +179,16 @@ describe('a plan file', () => {
     ['a secret-looking name for what is live', 'DB_PASSWORD: { keep: true }'],
     ['a dollar sign without a brace', 'PRICE: "$5 {net}"'],
     ['text that mentions pending', 'A: "is (pending ← review)"'],
-    ['every variable', 'A: "${ctx.env} ${ctx.scope} ${ctx.git.branch} ${ctx.git.sha} ${ctx.git.short_sha} ${ctx.pr.number}"'],
+    [
+      'every variable',
+      'A: "${ctx.env} ${ctx.scope} ${ctx.git.branch} ${ctx.git.sha} ${ctx.git.short_sha} ${ctx.pr.number}"',
+    ],
   ])('accepts %s', (_, entry) => {
-    planOf(withLines(`  - { id: db, adapter: neon, op: branch }\n  - id: w\n    adapter: vercel\n    op: env\n    values:\n      ${entry}\n`));
+    planOf(
+      withLines(
+        `  - { id: db, adapter: neon, op: branch }\n  - id: w\n    adapter: vercel\n    op: env\n    values:\n      ${entry}\n`,
+      ),
+    );
   });
 });
 
@@ -213,7 +231,9 @@ changes:
   });
 
   it('are also reported for a line with an invalid id', () => {
-    const text = withLines('  - { id: Db, adapter: neon, op: brunch }\n  - { id: Db, adapter: neon, op: branch, depends_on: [web] }\n');
+    const text = withLines(
+      '  - { id: Db, adapter: neon, op: brunch }\n  - { id: Db, adapter: neon, op: branch, depends_on: [web] }\n',
+    );
     const { problems } = readPlan(text, 'release.plan.yaml', sampleRegistry);
 
     expect(problems.map(({ code, message }) => `${code} ${message}`)).toEqual([
@@ -227,7 +247,9 @@ changes:
 
   it('never show a value', () => {
     const { problems } = draftPlan(
-      withLines('  - { id: w, adapter: vercel, op: env, values: { A_KEY: hunter2hunter2, B: "(secret) hunter2hunter2", C: { secret: hunter2hunter2 } } }\n'),
+      withLines(
+        '  - { id: w, adapter: vercel, op: env, values: { A_KEY: hunter2hunter2, B: "(secret) hunter2hunter2", C: { secret: hunter2hunter2 } } }\n',
+      ),
       'f',
     );
     const broken = draftPlan('version: 1\nA_KEY: "hunter2hunter2\n', 'f').problems;

@@ -39,7 +39,8 @@ export function draftPlan(bytes: Uint8Array | string, file: string, choose?: Cho
   const { tree, hash } = read;
   if (isPlainMap(tree.value)) return draftFrom(tree, tree.value, hash);
   if (tree.problems.length > 0) return { problems: tree.problems.toSorted(byPosition), warnings: tree.warnings };
-  const what = tree.value === null ? 'the plan file is empty' : `a plan file must be a map, not ${describeType(tree.value)}`;
+  const what =
+    tree.value === null ? 'the plan file is empty' : `a plan file must be a map, not ${describeType(tree.value)}`;
   const message = `${what}: start it with \`version: 1\` and \`changes:\``;
   return { problems: [{ code: 'PLAN_INVALID', message, at: tree.positionOf([]) }], warnings: tree.warnings };
 }
@@ -48,7 +49,14 @@ const shape = fileSchema(z.unknown(), z.record(z.string(), z.unknown()));
 
 function draftFrom(tree: YamlTree, root: Record<string, unknown>, hash: string): PlanDraft {
   const { add, all } = collectProblems(tree.problems);
-  for (const problem of shapeProblems({ code: 'PLAN_INVALID', schema: shape, value: root, path: [], positionOf: tree.positionOf, opening: '' }))
+  for (const problem of shapeProblems({
+    code: 'PLAN_INVALID',
+    schema: shape,
+    value: root,
+    path: [],
+    positionOf: tree.positionOf,
+    opening: '',
+  }))
     add(() => problem);
   const providers = providerBlocks(root['providers'], tree, add);
   const declared = declaredEnvironments(root['environments']);
@@ -60,19 +68,35 @@ function draftFrom(tree: YamlTree, root: Record<string, unknown>, hash: string):
 
   const lines = unique.map(({ line }) => line);
   const indexes = unique.map(({ index }) => index);
-  const environments = [...new Set(declared ?? ['preview', 'production', ...lines.flatMap((line: PlanLine) => line.environments ?? [])])];
+  const environments = [
+    ...new Set(declared ?? ['preview', 'production', ...lines.flatMap((line: PlanLine) => line.environments ?? [])]),
+  ];
   const rollback = root['rollback'] === 'restore' && ({ rollback: 'restore' } as const);
-  const draft: Plan = { version: 1, ...rollback, environments, providers, lines, hash, positionOf: remapLinePositions(tree.positionOf, indexes) };
+  const draft: Plan = {
+    version: 1,
+    ...rollback,
+    environments,
+    providers,
+    lines,
+    hash,
+    positionOf: remapLinePositions(tree.positionOf, indexes),
+  };
   return {
     draft,
     problems: all(),
-    warnings: [...tree.warnings, ...receiptsWarning(root, tree), ...(declared ? [] : environmentTypoWarnings(placed, tree))].toSorted(byPosition),
+    warnings: [
+      ...tree.warnings,
+      ...receiptsWarning(root, tree),
+      ...(declared ? [] : environmentTypoWarnings(placed, tree)),
+    ].toSorted(byPosition),
   };
 }
 
 /** Validates the values of each provider block. Skips blocks that are not maps. */
 function providerBlocks(blocks: unknown, { positionOf }: YamlTree, add: AddProblem): Plan['providers'] {
-  const maps = Object.entries(isPlainMap(blocks) ? blocks : {}).filter((entry): entry is [string, Params] => isPlainMap(entry[1]));
+  const maps = Object.entries(isPlainMap(blocks) ? blocks : {}).filter((entry): entry is [string, Params] =>
+    isPlainMap(entry[1]),
+  );
   for (const [adapter, block] of maps) {
     const opening = `provider block ${quoted(adapter)}: `;
     for (const { code, message, path, of } of validateValues(block, ['providers', adapter], 'provider')) {
@@ -84,11 +108,15 @@ function providerBlocks(blocks: unknown, { positionOf }: YamlTree, add: AddProbl
 
 /** Returns undefined if `environments` is missing or malformed. Lines are then not checked against it. */
 function declaredEnvironments(declared: unknown): readonly string[] | undefined {
-  return Array.isArray(declared) && declared.length > 0 && declared.every((name) => typeof name === 'string') ? declared : undefined;
+  return Array.isArray(declared) && declared.length > 0 && declared.every((name) => typeof name === 'string')
+    ? declared
+    : undefined;
 }
 
 function idsIn(changes: readonly unknown[]): ReadonlySet<string> {
-  return new Set(changes.flatMap((entry) => (isPlainMap(entry) && typeof entry['id'] === 'string' ? [entry['id']] : [])));
+  return new Set(
+    changes.flatMap((entry) => (isPlainMap(entry) && typeof entry['id'] === 'string' ? [entry['id']] : [])),
+  );
 }
 
 /** Translates indexes in `lines` to indexes in `changes`, because a draft may omit entries. */
@@ -104,8 +132,13 @@ function remapLinePositions(positionOf: PositionOf, indexes: readonly number[]):
  * Warns about an environment that only one line uses and that resembles another name. Without an `environments` list, a typo would define a
  * new environment and the line would never run.
  */
-function environmentTypoWarnings(placed: readonly { readonly line: PlanLine; readonly index: number }[], { positionOf }: YamlTree): Problem[] {
-  const named = placed.flatMap(({ line, index }) => (line.environments ?? []).map((name, at) => ({ line, index, name, at })));
+function environmentTypoWarnings(
+  placed: readonly { readonly line: PlanLine; readonly index: number }[],
+  { positionOf }: YamlTree,
+): Problem[] {
+  const named = placed.flatMap(({ line, index }) =>
+    (line.environments ?? []).map((name, at) => ({ line, index, name, at })),
+  );
   return named.flatMap(({ line, index, name, at }) => {
     const others = ['preview', 'production', ...named.filter((one) => one.index !== index).map((one) => one.name)];
     const guess = others.includes(name) ? '' : didYouMean(name, others);
@@ -117,5 +150,11 @@ function environmentTypoWarnings(placed: readonly { readonly line: PlanLine; rea
 
 function receiptsWarning(root: Record<string, unknown>, { positionOf }: YamlTree): Problem[] {
   if (!('receipts' in root)) return [];
-  return [{ code: 'RECEIPTS_IGNORED', message: '`receipts` is ignored: receipts always go to the bucket', at: positionOf(['receipts'], 'key') }];
+  return [
+    {
+      code: 'RECEIPTS_IGNORED',
+      message: '`receipts` is ignored: receipts always go to the bucket',
+      at: positionOf(['receipts'], 'key'),
+    },
+  ];
 }

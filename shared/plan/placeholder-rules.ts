@@ -29,15 +29,21 @@ const known = [...variableNames.map((variable) => `\${${variable}}`), '${lines.<
 export function validatePlaceholders(text: string, path: PlanPath, limits?: InterpolationLimits): readonly Violation[] {
   if (!text.includes('${')) return [];
   const messages = textParts(text).flatMap((part) => validatePart(part, limits));
-  const escaped = limits?.variables !== undefined && text.includes('$${') ? [`\`$\${\` is not supported ${limits.variables}: use a literal value`] : [];
+  const escaped =
+    limits?.variables !== undefined && text.includes('$${')
+      ? [`\`$\${\` is not supported ${limits.variables}: use a literal value`]
+      : [];
   return [...new Set([...messages, ...escaped])].map((message) => ({ code: 'CTX_NULL', message, path, of: 'value' }));
 }
 
 function validatePart(part: TextPart, limits: InterpolationLimits | undefined): string[] {
   if (part.is === 'text') return [];
-  if (part.is === 'unclosed') return [`\`\${\` has no closing brace: write ${listed(known, 'or')}, or escape it as \`$\${\``];
+  if (part.is === 'unclosed')
+    return [`\`\${\` has no closing brace: write ${listed(known, 'or')}, or escape it as \`$\${\``];
   if (part.name.startsWith('{')) {
-    return [`${quoted(`\${${part.name}}}`)} is GitHub Actions syntax, which is not evaluated here: ${suggestFix(part.name.slice(1).trim())}`];
+    return [
+      `${quoted(`\${${part.name}}}`)} is GitHub Actions syntax, which is not evaluated here: ${suggestFix(part.name.slice(1).trim())}`,
+    ];
   }
   const written = `\${${part.name}}`;
   const where = part.is === 'output' ? limits?.outputs : isVariable(part.name) ? limits?.variables : undefined;

@@ -35,7 +35,9 @@ export const usesRecipe = ({ adapter, params }: PlanLine): boolean => adapter ==
 
 /** A recipe line may omit `adapter` and `op`. */
 const withImpliedKeys = (entry: unknown): unknown =>
-  isPlainMap(entry) && 'recipe' in entry && (entry['adapter'] ?? 'http') === 'http' ? { adapter: 'http', op: impliedOp, ...entry } : entry;
+  isPlainMap(entry) && 'recipe' in entry && (entry['adapter'] ?? 'http') === 'http'
+    ? { adapter: 'http', op: impliedOp, ...entry }
+    : entry;
 
 const selectorKeys = ['adapter', 'recipe'];
 
@@ -45,12 +47,21 @@ const misspelledKey = (entry: object): string | undefined =>
 
 function parseLine(entry: unknown, index: number, { positionOf }: YamlTree, add: AddProblem): PlanLine | undefined {
   const path: PlanPath = ['changes', index];
-  const opening = isPlainMap(entry) && typeof entry['id'] === 'string' ? `line ${quoted(entry['id'])}: ` : `entry ${index + 1} of \`changes\`: `;
+  const opening =
+    isPlainMap(entry) && typeof entry['id'] === 'string'
+      ? `line ${quoted(entry['id'])}: `
+      : `entry ${index + 1} of \`changes\`: `;
   const typo = isPlainMap(entry) ? misspelledKey(entry) : undefined;
   const shape: Problem[] =
     typo === undefined
       ? shapeProblems({ code: 'PLAN_INVALID', schema, value: entry, path, positionOf, opening })
-      : [{ code: 'PLAN_INVALID', message: `${opening}unknown key ${quoted(typo)}${didYouMean(typo, selectorKeys)}`, at: positionOf([...path, typo], 'key') }];
+      : [
+          {
+            code: 'PLAN_INVALID',
+            message: `${opening}unknown key ${quoted(typo)}${didYouMean(typo, selectorKeys)}`,
+            at: positionOf([...path, typo], 'key'),
+          },
+        ];
   for (const problem of shape) add(() => problem);
   if (!isPlainMap(entry)) return undefined;
 
@@ -59,11 +70,23 @@ function parseLine(entry: unknown, index: number, { positionOf }: YamlTree, add:
     add(() => ({ code, message: `${opening}${message}`, at: positionOf(at, of) }));
   if (shape.length > 0 && !anyIdSchema.safeParse(entry).success) return undefined;
   const { id, adapter, op, environments, depends_on: dependsOn = [] } = entry as z.infer<typeof schema>;
-  return { id, adapter, op, ...(environments && { environments }), dependsOn, params: params as Params, at: positionOf(path) };
+  return {
+    id,
+    adapter,
+    op,
+    ...(environments && { environments }),
+    dependsOn,
+    params: params as Params,
+    at: positionOf(path),
+  };
 }
 
 /** Reports duplicate ids and keeps the first line for each. */
-export function uniqueLines(lines: readonly IndexedLine[], { positionOf }: YamlTree, add: AddProblem): readonly IndexedLine[] {
+export function uniqueLines(
+  lines: readonly IndexedLine[],
+  { positionOf }: YamlTree,
+  add: AddProblem,
+): readonly IndexedLine[] {
   const first = new Map<string, IndexedLine>();
   for (const placed of lines) {
     const { line, index } = placed;
@@ -100,7 +123,12 @@ export function validateLineEnvironments(
 }
 
 /** Checks that `from` and `depends_on` refer to existing lines. `ids` includes malformed lines, to avoid follow-on errors. */
-export function validateDependencies(lines: readonly IndexedLine[], ids: ReadonlySet<string>, { positionOf }: YamlTree, add: AddProblem): void {
+export function validateDependencies(
+  lines: readonly IndexedLine[],
+  ids: ReadonlySet<string>,
+  { positionOf }: YamlTree,
+  add: AddProblem,
+): void {
   for (const { line, index } of lines) {
     const depended = line.dependsOn.map((id, item) => ({ line: id, path: ['depends_on', item] as PlanPath }));
     for (const { line: id, path } of [...depended, ...referencesIn(line.params)]) {

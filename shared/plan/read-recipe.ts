@@ -41,7 +41,10 @@ export function readRecipe(bytes: Uint8Array | string, provider: string, registr
   const problems =
     malformed.length > 0
       ? malformed
-      : [...apiProblems(recipe, registry, check), ...Object.entries(recipe.ops).flatMap(([name, op]) => opProblems(op, ['ops', name], registry, check))];
+      : [
+          ...apiProblems(recipe, registry, check),
+          ...Object.entries(recipe.ops).flatMap(([name, op]) => opProblems(op, ['ops', name], registry, check)),
+        ];
   return problems.length === 0 ? { recipe, problems, warnings } : { problems: problems.toSorted(byPosition) };
 }
 
@@ -54,11 +57,16 @@ function checker(positionOf: PositionOf): Checker {
   const opening = (path: Path): string => (path.length === 0 ? '' : `${quoted(path.join('.'))}: `);
   return {
     problem: (path, message) => ({ code: 'PLAN_INVALID', message: `${opening(path)}${message}`, at: positionOf(path) }),
-    shape: (schema, value, path) => (schema ? shapeProblems({ code: 'PLAN_INVALID', schema, value, path, positionOf, opening: opening(path) }) : []),
+    shape: (schema, value, path) =>
+      schema ? shapeProblems({ code: 'PLAN_INVALID', schema, value, path, positionOf, opening: opening(path) }) : [],
   };
 }
 
-function apiProblems({ api, base_url_example = 'https://api.example.com' }: Recipe, registry: OpRegistry, check: Checker): Problem[] {
+function apiProblems(
+  { api, base_url_example = 'https://api.example.com' }: Recipe,
+  registry: OpRegistry,
+  check: Checker,
+): Problem[] {
   const invalid = [...unsupportedFeatures('api', api, ['api']), ...validateValues(api, ['api'], 'provider')];
   if (invalid.length > 0) return invalid.map(({ path, message }) => check.problem(path, message));
   return check.shape(registry.find('http', 'resource')?.provider, { api: { base_url: base_url_example, ...api } }, []);
@@ -70,14 +78,19 @@ function opProblems(op: RecipeOp, at: Path, registry: OpRegistry, check: Checker
   const undeclared = uses.filter(({ name, as }) => as !== 'path' && !Object.hasOwn(params, name));
   const problems = [
     ...undeclared.map(({ name, path }) =>
-      check.problem([...at, 'http', ...path], `there is no parameter ${quoted(name)}${didYouMean(name, Object.keys(params))}: declare it under \`params\``),
+      check.problem(
+        [...at, 'http', ...path],
+        `there is no parameter ${quoted(name)}${didYouMean(name, Object.keys(params))}: declare it under \`params\``,
+      ),
     ),
     ...Object.entries(params).flatMap(([name, param]) => {
       const own = uses.filter((use) => use.name === name);
       const path = [...at, 'params', name];
       const message = declarationProblem(name, param, own);
       if (message !== undefined) return [check.problem(path, message)];
-      return (['default', 'example'] as const).flatMap((key) => check.shape(paramSchema(param, own).optional(), param[key], [...path, key]));
+      return (['default', 'example'] as const).flatMap((key) =>
+        check.shape(paramSchema(param, own).optional(), param[key], [...path, key]),
+      );
     }),
   ];
   return problems.length > 0 ? problems : templateProblems(op, [...at, 'http'], registry, check);
@@ -85,29 +98,45 @@ function opProblems(op: RecipeOp, at: Path, registry: OpRegistry, check: Checker
 
 function declarationProblem(name: string, param: RecipeParam, uses: readonly ParamUse[]): string | undefined {
   const isNumber = param.type === 'integer' || param.type === 'number';
-  if ([...lineKeys, ...recipeKeys, 'credential'].includes(name)) return 'this name is a key of the line itself: choose another';
+  if ([...lineKeys, ...recipeKeys, 'credential'].includes(name))
+    return 'this name is a key of the line itself: choose another';
   if (uses.length === 0) return `\`http\` does not use this parameter: add \`{ param: ${name} }\` there, or remove it`;
-  if (param.required && param.default !== undefined) return 'a required parameter cannot have a default: remove one of them';
+  if (param.required && param.default !== undefined)
+    return 'a required parameter cannot have a default: remove one of them';
   if (!param.required && param.default === undefined && uses.some(({ as }) => as === 'path'))
     return 'a path uses this parameter: set `required: true` or a `default`';
-  if (['list', 'map', 'secret'].includes(param.type) && uses.some(({ as }) => as !== 'value')) return `a ${param.type} cannot be used in a path or a \`join\``;
+  if (['list', 'map', 'secret'].includes(param.type) && uses.some(({ as }) => as !== 'value'))
+    return `a ${param.type} cannot be used in a path or a \`join\``;
   if (param.pattern !== undefined && param.type !== 'string') return '`pattern` needs `type: string`';
-  if ((param.min ?? param.max) !== undefined && !isNumber) return '`min` and `max` need `type: integer` or `type: number`';
-  return param.enum?.some((choice) => typeof choice !== (isNumber ? 'number' : param.type)) ? `\`enum\` has a value that is not a ${param.type}` : undefined;
+  if ((param.min ?? param.max) !== undefined && !isNumber)
+    return '`min` and `max` need `type: integer` or `type: number`';
+  return param.enum?.some((choice) => typeof choice !== (isNumber ? 'number' : param.type))
+    ? `\`enum\` has a value that is not a ${param.type}`
+    : undefined;
 }
 
 /** Expands the template with sample values and validates the result as a plan line. */
 function templateProblems(op: RecipeOp, at: Path, registry: OpRegistry, check: Checker): Problem[] {
-  const samples = Object.entries(op.params ?? {}).map(([name, { example: _example, ...param }]) => [name, sampleValue(name, param)]);
+  const samples = Object.entries(op.params ?? {}).map(([name, { example: _example, ...param }]) => [
+    name,
+    sampleValue(name, param),
+  ]);
   const expanded = expandTemplate(op, 'api', Object.fromEntries(samples));
   const invalid = [
     ...unsupportedFeatures('line', expanded, at),
     // A parameter may fill a field such as `lookup_key`. Only the template's own literals can be secrets.
     ...validateValues(op.http, at, 'line').filter(({ code }) => code === 'SECRET_LITERAL'),
     ...validateValues(expanded, at, 'line').filter(({ code }) => code !== 'SECRET_LITERAL'),
-    ...referencesIn(expanded).map(({ path }) => ({ path: [...at, ...path], message: 'a recipe cannot refer to a line: take the value as a parameter' })),
+    ...referencesIn(expanded).map(({ path }) => ({
+      path: [...at, ...path],
+      message: 'a recipe cannot refer to a line: take the value as a parameter',
+    })),
   ];
   if (invalid.length > 0) return invalid.map(({ path, message }) => check.problem(path, message));
   const examples = Object.entries(op.params ?? {}).map(([name, param]) => [name, sampleValue(name, param)]);
-  return check.shape(registry.find('http', op.kind)?.params, expandTemplate(op, 'api', Object.fromEntries(examples)), at);
+  return check.shape(
+    registry.find('http', op.kind)?.params,
+    expandTemplate(op, 'api', Object.fromEntries(examples)),
+    at,
+  );
 }

@@ -14,7 +14,12 @@ import { unsupportedInPlan } from './unsupported.ts';
 import { passwordWarnings, secretAddressWarnings } from './url-warnings.ts';
 
 /** Parses a plan file and validates it against the ops, so that the user sees all errors at once. */
-export function readPlan(bytes: Uint8Array | string, file: string, registry: OpRegistry, recipes: RecipeFiles = () => undefined): PlanParseResult {
+export function readPlan(
+  bytes: Uint8Array | string,
+  file: string,
+  registry: OpRegistry,
+  recipes: RecipeFiles = () => undefined,
+): PlanParseResult {
   const known = recipeCatalog(recipes, registry);
   const used = new Set<string>();
   const catalog: RecipeCatalog = (provider) => {
@@ -32,7 +37,10 @@ export function readPlan(bytes: Uint8Array | string, file: string, registry: OpR
     ? {
         plan: draft,
         problems: everything,
-        warnings: [...[...warnings, ...passwordWarnings(draft), ...secretAddressWarnings(draft)].toSorted(byPosition), ...inRecipes],
+        warnings: [
+          ...[...warnings, ...passwordWarnings(draft), ...secretAddressWarnings(draft)].toSorted(byPosition),
+          ...inRecipes,
+        ],
       }
     : { problems: everything, warnings };
 }
@@ -49,11 +57,22 @@ function scalarReading(registry: OpRegistry, catalog: RecipeCatalog): ChooseRead
     const [adapter, name] = [valueAt(line, ['adapter']), valueAt(line, ['op'])];
     const recipe = (adapter ?? 'http') === 'http' ? valueAt(line, ['recipe']) : undefined;
     const found = typeof recipe === 'string' ? findRecipeOp(catalog, recipe) : undefined;
-    if (found) return found.op.params?.[path.join('.')]?.type === 'string' ? 'text' : readingBySchema(recipeLineSchema(found.op), path, scalar);
+    if (found)
+      return found.op.params?.[path.join('.')]?.type === 'string'
+        ? 'text'
+        : readingBySchema(recipeLineSchema(found.op), path, scalar);
     const op = typeof adapter === 'string' && typeof name === 'string' ? registry.find(adapter, name) : undefined;
     if (!op) return 'parsed';
     const reading = readingBySchema(op.params, path, scalar);
     if (reading !== 'ambiguous') return reading;
-    return op.keepsType?.({ path, value: scalar.value, source: scalar.source, line, block: valueAt(root, ['providers', op.adapter]) }) ? reading : 'text';
+    return op.keepsType?.({
+      path,
+      value: scalar.value,
+      source: scalar.source,
+      line,
+      block: valueAt(root, ['providers', op.adapter]),
+    })
+      ? reading
+      : 'text';
   };
 }

@@ -30,7 +30,10 @@ export function recipeCatalog(files: RecipeFiles, registry: OpRegistry): RecipeC
 export const providerOf = (name: string): string => name.split('.')[0] ?? '';
 
 /** Looks up `<provider>.<op>`. */
-export function findRecipeOp(catalog: RecipeCatalog, name: string): { provider: string; recipe: Recipe; op: RecipeOp } | undefined {
+export function findRecipeOp(
+  catalog: RecipeCatalog,
+  name: string,
+): { provider: string; recipe: Recipe; op: RecipeOp } | undefined {
   const provider = providerOf(name);
   const recipe = catalog(provider)?.recipe;
   const op = Object.entries(recipe?.ops ?? {}).find(([key]) => `${provider}.${key}` === name)?.[1];
@@ -43,6 +46,7 @@ export function unknownRecipe(catalog: RecipeCatalog, name: string): string {
   const ops = Object.keys(catalog(provider)?.recipe?.ops ?? {}).map((op) => `${provider}.${op}`);
   if (ops.length > 0) return `there is no recipe ${quoted(name)}${didYouMean(name, ops)}: use ${listed(ops, 'or')}`;
   const define = `define it in ${recipePath(namePattern.test(provider) ? provider : '<provider>')} on the default branch (runs ignore uncommitted and unmerged recipes)`;
-  if (unsupportedRecipes.includes(provider)) return `the recipe ${quoted(name)} is not supported in this version: ${define}`;
+  if (unsupportedRecipes.includes(provider))
+    return `the recipe ${quoted(name)} is not supported in this version: ${define}`;
   return `there is no recipe ${quoted(name)}${didYouMean(provider, builtinRecipes.keys())}: choose one from \`lockkeeper recipes\`, or ${define}`;
 }

@@ -23,8 +23,15 @@ function buildSchema({ kind, destroy, http, params = {} }: RecipeOp): z.ZodType 
     const schema = paramSchema(param, uses.get(name) ?? []);
     return [name, param.required ? schema : schema.optional()];
   });
-  const removal = kind !== 'action' && { destroy: z.enum(destroy === 'never' ? ['keep'] : ['delete', 'keep']).optional() };
-  return z.strictObject({ ...Object.fromEntries(fields), recipe: z.string(), api: z.string().min(1).optional(), ...removal });
+  const removal = kind !== 'action' && {
+    destroy: z.enum(destroy === 'never' ? ['keep'] : ['delete', 'keep']).optional(),
+  };
+  return z.strictObject({
+    ...Object.fromEntries(fields),
+    recipe: z.string(),
+    api: z.string().min(1).optional(),
+    ...removal,
+  });
 }
 
 /** Accepts a literal of the parameter's type, and each value form that works everywhere the template uses it. */
@@ -51,20 +58,28 @@ function literalSchema({ type, enum: choices, pattern, example, min, max }: Reci
     return number.min(min ?? Number.MIN_SAFE_INTEGER).max(max ?? Number.MAX_SAFE_INTEGER);
   }
   const suggestion = typeof example === 'string' ? `, as in \`${example}\`` : '';
-  return pattern === undefined ? z.string() : z.string().regex(new RegExp(pattern), `must match \`${pattern}\`${suggestion}`);
+  return pattern === undefined
+    ? z.string()
+    : z.string().regex(new RegExp(pattern), `must match \`${pattern}\`${suggestion}`);
 }
 
-const isIdentifying = ({ as, path }: ParamUse): boolean => as === 'path' || /^(item$|(vars|find|read)\.)/.test(path.join('.'));
+const isIdentifying = ({ as, path }: ParamUse): boolean =>
+  as === 'path' || /^(item$|(vars|find|read)\.)/.test(path.join('.'));
 const isWholeField = ({ path }: ParamUse): boolean => path.length === 2 && path[0] === 'fields';
 
 function formProblem(given: unknown, { type }: RecipeParam, uses: readonly ParamUse[]): string | undefined {
-  if (isKeep(given)) return uses.every(isWholeField) ? undefined : 'this parameter has no live value of its own to `keep`: give it a value';
+  if (isKeep(given))
+    return uses.every(isWholeField)
+      ? undefined
+      : 'this parameter has no live value of its own to `keep`: give it a value';
   if (type === 'secret' && typeof given === 'string' && outputsInText(given).length === 0)
     return 'a secret cannot be a literal: write `{ secret: env://NAME }`';
-  if (type === 'map' && (isFrom(given) || isSecret(given))) return 'must be a map: put the reference under one of its keys';
+  if (type === 'map' && (isFrom(given) || isSecret(given)))
+    return 'must be a map: put the reference under one of its keys';
   if (given === '' && uses.some(isIdentifying)) return 'this value identifies the resource, so it cannot be empty';
   if (!isSecret(given)) return undefined;
-  if (uses.some(isIdentifying)) return 'this value identifies the resource, so it cannot be a secret: use a literal or `{ from: line.output }`';
+  if (uses.some(isIdentifying))
+    return 'this value identifies the resource, so it cannot be a secret: use a literal or `{ from: line.output }`';
   return uses.some(({ as }) => as === 'text')
     ? 'this value is joined with other text, so it cannot be a secret: use a literal or `{ from: line.output }`'
     : undefined;

@@ -17,9 +17,19 @@ ops:
 `;
 
 it('keeps a recipe’s text as typed, and warns where JSON gets another number', () => {
-  const { plan, problems, warnings } = readPlan('version: 1\nchanges: [{ id: up, recipe: uptime.check }]', 'plan.yaml', registry, () => recipe);
+  const { plan, problems, warnings } = readPlan(
+    'version: 1\nchanges: [{ id: up, recipe: uptime.check }]',
+    'plan.yaml',
+    registry,
+    () => recipe,
+  );
   expect(problems).toEqual([]);
   expect(plan?.providers).toMatchObject({ http: { uptime: { headers: { 'x-version': '2.10' } } } });
-  expect(plan?.lines[0]?.recipe?.params).toMatchObject({ vars: { region: '007' }, fields: { zip: '01067', interval: 60, name: 'v2.10', ratio: 1.5 } });
-  expect(warnings).toMatchObject([{ code: 'VALUE_AMBIGUOUS', at: { file: 'lockkeeper-recipes/uptime.yaml', line: 12 } }]);
+  expect(plan?.lines[0]?.recipe?.params).toMatchObject({
+    vars: { region: '007' },
+    fields: { zip: '01067', interval: 60, name: 'v2.10', ratio: 1.5 },
+  });
+  expect(warnings).toMatchObject([
+    { code: 'VALUE_AMBIGUOUS', at: { file: 'lockkeeper-recipes/uptime.yaml', line: 12 } },
+  ]);
 });

@@ -15,13 +15,18 @@ export function recipeScalarReading(registry: OpRegistry): ChooseReading {
       if (type === 'string') return 'text';
       return (type === 'list' || type === 'map') && !scalar.roundTrips ? 'ambiguous' : 'parsed';
     }
-    const op = section === 'ops' && part === 'http' ? registry.find('http', String(valueAt(root, ['ops', name, 'kind']))) : undefined;
+    const op =
+      section === 'ops' && part === 'http'
+        ? registry.find('http', String(valueAt(root, ['ops', name, 'kind'])))
+        : undefined;
     if (!op) return readingBySchema(schema, path, scalar);
     // A part that prints as it was typed keeps its type, and so the recipe its stored hash.
     if (inner.at(-2) === 'join') return scalar.roundTrips ? 'parsed' : 'text';
     const reading = readingBySchema(op.params, inner, scalar);
     if (reading !== 'ambiguous') return reading;
     const line = { ...(valueAt(root, ['ops', name, 'http']) as object), api: 'api' };
-    return op.keepsType?.({ path: inner, value: scalar.value, source: scalar.source, line, block: root }) ? reading : 'text';
+    return op.keepsType?.({ path: inner, value: scalar.value, source: scalar.source, line, block: root })
+      ? reading
+      : 'text';
   };
 }

@@ -43,8 +43,14 @@ describe('a recipe line', () => {
   });
 
   it('joins an output with text and depends on its line', () => {
-    const [, line] = activate([dns, 'recipe: stripe.webhook_endpoint, name: n, url: { from: l0.hostname }, path: /hook']);
-    expect(line).toMatchObject({ needs: ['l0'], params: { fields: { url: { parts: [{ from: 'l0.hostname' }, '/hook'] } } } });
+    const [, line] = activate([
+      dns,
+      'recipe: stripe.webhook_endpoint, name: n, url: { from: l0.hostname }, path: /hook',
+    ]);
+    expect(line).toMatchObject({
+      needs: ['l0'],
+      params: { fields: { url: { parts: [{ from: 'l0.hostname' }, '/hook'] } } },
+    });
   });
 
   it.each(['1.10', '007', '8080', 'true'])('keeps the unquoted text %s as typed', (typed) => {
@@ -54,10 +60,15 @@ describe('a recipe line', () => {
   it('lets a block override defaults, but not remove the need for approval', () => {
     const apis = 'eu: { recipe: github, headers: { X-Team: web } }, uptime: { production: false }';
     const [hook, check] = activate(
-      ['recipe: github.repo_webhook, api: eu, owner: o, repo: r, url: "https://a.example"', 'recipe: uptime.check, name: n'],
+      [
+        'recipe: github.repo_webhook, api: eu, owner: o, repo: r, url: "https://a.example"',
+        'recipe: uptime.check, name: n',
+      ],
       apis,
     );
-    expect(hook?.provider).toMatchObject({ eu: { headers: { 'X-Team': 'web', 'X-GitHub-Api-Version': '2022-11-28' } } });
+    expect(hook?.provider).toMatchObject({
+      eu: { headers: { 'X-Team': 'web', 'X-GitHub-Api-Version': '2022-11-28' } },
+    });
     expect(check?.provider).toMatchObject({ uptime: { production: true } });
   });
 
@@ -66,11 +77,15 @@ describe('a recipe line', () => {
   });
 
   it('checks a pattern again after interpolation', () => {
-    expect(() => activate(['recipe: turso.database_branch, organization: o, parent: p, name: "${ctx.git.branch}"'])).toThrow('`name`: must match');
+    expect(() =>
+      activate(['recipe: turso.database_branch, organization: o, parent: p, name: "${ctx.git.branch}"']),
+    ).toThrow('`name`: must match');
   });
 
   it('keeps an action’s trigger when the recipe changes', () => {
-    const [before, after] = [own, own.replace('/ping', '/v2/ping')].map((uptime) => activate(['op: action, recipe: uptime.ping'], '', { uptime })[0]?.params);
+    const [before, after] = [own, own.replace('/ping', '/v2/ping')].map(
+      (uptime) => activate(['op: action, recipe: uptime.ping'], '', { uptime })[0]?.params,
+    );
     expect(after).toEqual({ ...before, path: '/v2/ping', trigger: [['recipe', 'uptime.ping']] });
   });
 
@@ -102,7 +117,9 @@ describe('a recipe line', () => {
     [`${dns}, comment: { secret: "bws://id" }`, 'not supported'],
     ['adapter: cloud_run, op: revision', 'not supported'],
   ])('%s is one error at its line', (line, message) => {
-    expect(read([dns, line]).problems).toMatchObject([{ message: expect.stringContaining(message), at: { file: 'plan.yaml', line: 5 } }]);
+    expect(read([dns, line]).problems).toMatchObject([
+      { message: expect.stringContaining(message), at: { file: 'plan.yaml', line: 5 } },
+    ]);
   });
 
   it.each([
@@ -130,17 +147,29 @@ describe('a recipe file', () => {
     ['interval:', 'api_token: abc, interval:', 11, 'looks like a secret'],
     ['path: /ping', 'path: ping', 14, 'must start with'],
   ])('with %s changed to %s is reported once, at line %i', (from, to, line, message) => {
-    const { problems } = read(['recipe: uptime.check, name: a', 'recipe: uptime.check, name: b'], '', { uptime: own.replace(from, to) });
-    expect(problems.filter((problem) => problem.message.includes(message))).toMatchObject([{ at: { file: 'lockkeeper-recipes/uptime.yaml', line } }]);
+    const { problems } = read(['recipe: uptime.check, name: a', 'recipe: uptime.check, name: b'], '', {
+      uptime: own.replace(from, to),
+    });
+    expect(problems.filter((problem) => problem.message.includes(message))).toMatchObject([
+      { at: { file: 'lockkeeper-recipes/uptime.yaml', line } },
+    ]);
   });
 
-  it.each(['', '[]', 'api: {', 'api: {}\nops: {}', 'api: {}\nops: { a: { kind: resource, http: { vars: 1, read: null } } }'])('%j is invalid', (text) => {
+  it.each([
+    '',
+    '[]',
+    'api: {',
+    'api: {}\nops: {}',
+    'api: {}\nops: { a: { kind: resource, http: { vars: 1, read: null } } }',
+  ])('%j is invalid', (text) => {
     expect(readRecipe(text, 'uptime', registry).problems).not.toEqual([]);
   });
 
   it.each([...builtinRecipes])('could hold the built-in %s, whose example lines are valid', (provider, recipe) => {
     expect(readRecipe(JSON.stringify(recipe), provider, registry).problems).toEqual([]);
     for (const { example, providers = '{}' } of listRecipe(provider, recipe, registry))
-      expect(readPlan(`version: 1\nproviders: ${providers}\nchanges:\n- ${example}`, 'plan.yaml', registry)).toMatchObject({ problems: [], warnings: [] });
+      expect(
+        readPlan(`version: 1\nproviders: ${providers}\nchanges:\n- ${example}`, 'plan.yaml', registry),
+      ).toMatchObject({ problems: [], warnings: [] });
   });
 });

@@ -1,4 +1,13 @@
-import { isFrom, isKeep, isSecret, isText, type Params, type PlanLine, type PlanPath, type PlanValue } from '../model/config/plan.ts';
+import {
+  isFrom,
+  isKeep,
+  isSecret,
+  isText,
+  type Params,
+  type PlanLine,
+  type PlanPath,
+  type PlanValue,
+} from '../model/config/plan.ts';
 import { outputsInText } from './template.ts';
 
 /** A reference to another line's output, from `{ from }` or `${lines.…}`. `path` locates it in the parameters. */
@@ -12,8 +21,10 @@ export interface Reference {
 export function referencesIn(params: Params): readonly Reference[] {
   const found: Reference[] = [];
   eachValue(params, (value, path) => {
-    if (isFrom(value) && value.from.includes('.')) found.push({ ...splitReference(value.from), path: [...path, 'from'] });
-    if (typeof value === 'string') found.push(...outputsInText(value).map((from) => ({ ...splitReference(from), path })));
+    if (isFrom(value) && value.from.includes('.'))
+      found.push({ ...splitReference(value.from), path: [...path, 'from'] });
+    if (typeof value === 'string')
+      found.push(...outputsInText(value).map((from) => ({ ...splitReference(from), path })));
   });
   return found;
 }
@@ -22,7 +33,8 @@ export function referencesIn(params: Params): readonly Reference[] {
 export function outputsIn(params: Params): readonly Pick<Reference, 'line' | 'output'>[] {
   const found: Pick<Reference, 'line' | 'output'>[] = [];
   eachValue(params, (value) => {
-    if (isText(value)) found.push(...value.parts.flatMap((part) => (typeof part === 'string' ? [] : [splitReference(part.from)])));
+    if (isText(value))
+      found.push(...value.parts.flatMap((part) => (typeof part === 'string' ? [] : [splitReference(part.from)])));
     else if (isFrom(value)) found.push(splitReference(value.from));
   });
   return found;
@@ -67,7 +79,8 @@ function eachValue(params: Params, visit: (value: PlanValue, path: PlanPath) => 
     visit(value, path);
     // A draft may contain null in place of an invalid value.
     if (typeof value !== 'object' || value === null || isFrom(value) || isSecret(value) || isKeep(value)) return;
-    for (const [name, inside] of Object.entries(value)) walk(inside as PlanValue, [...path, Array.isArray(value) ? Number(name) : name]);
+    for (const [name, inside] of Object.entries(value))
+      walk(inside as PlanValue, [...path, Array.isArray(value) ? Number(name) : name]);
   };
   for (const [name, value] of Object.entries(params)) walk(value, [name]);
 }

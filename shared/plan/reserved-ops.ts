@@ -7,4 +7,5 @@ export const reservedOps: Readonly<Record<string, readonly string[]>> = {
 };
 
 export const isReservedAdapter = (adapter: string): boolean => Object.hasOwn(reservedOps, adapter);
-export const isReservedOp = (adapter: string, op: string): boolean => isReservedAdapter(adapter) && (reservedOps[adapter] ?? []).includes(op);
+export const isReservedOp = (adapter: string, op: string): boolean =>
+  isReservedAdapter(adapter) && (reservedOps[adapter] ?? []).includes(op);

@@ -8,7 +8,10 @@ const known: Readonly<Record<string, Scalar>> = { 'db.host': 'h.example', 'db.to
 function resolved(form: Params[string]): Value {
   const params = resolveParams(
     { p: form },
-    { output: (line, output) => ({ value: known[`${line}.${output}`], sensitive: output === 'token' }), secret: () => undefined },
+    {
+      output: (line, output) => ({ value: known[`${line}.${output}`], sensitive: output === 'token' }),
+      secret: () => undefined,
+    },
   );
   return leaves(params)[0]?.value as Value;
 }
@@ -33,6 +36,8 @@ describe('a string that references outputs', () => {
     expect(pendingIn(value)).toEqual(['web.url']);
     expect(outputsOf(value).map(({ ref }) => ref)).toEqual(['db.host', 'web.url', 'db.token']);
     expect(sideOf(value)).toEqual({ state: 'pending', ref: 'as it is written', on: ['web.url'] });
-    expect(fieldHashes(undefined, value)).toEqual({ hashesKnown: { 'db.host': hashOfValue('h.example'), 'db.token': hashOfValue('token-of-db') } });
+    expect(fieldHashes(undefined, value)).toEqual({
+      hashesKnown: { 'db.host': hashOfValue('h.example'), 'db.token': hashOfValue('token-of-db') },
+    });
   });
 });

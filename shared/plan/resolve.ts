@@ -1,5 +1,22 @@
-import { isFrom, isKeep, isSecret, isText, type Params, type PlanValue, type Scalar, type TextForm } from '../model/config/plan.ts';
-import { isValue, type OncePart, type Output, type Resolved, type ResolvedParams, type TextPiece, type Value } from '../model/op/value.ts';
+import {
+  isFrom,
+  isKeep,
+  isSecret,
+  isText,
+  type Params,
+  type PlanValue,
+  type Scalar,
+  type TextForm,
+} from '../model/config/plan.ts';
+import {
+  isValue,
+  type OncePart,
+  type Output,
+  type Resolved,
+  type ResolvedParams,
+  type TextPiece,
+  type Value,
+} from '../model/op/value.ts';
 import type { Fingerprint } from '../secrets/fingerprint.ts';
 import { splitReference } from './references.ts';
 
@@ -39,7 +56,8 @@ function resolveText({ from, parts: written }: TextForm, sources: ValueSources):
   const resolved = written.map((part) => (typeof part === 'string' ? part : resolveOutput(part.from, sources)));
   const parts = resolved.filter((part) => typeof part === 'string' || part.kind !== 'keep') as TextPiece[];
   const sensitive = parts.some((part) => typeof part !== 'string' && part.sensitive);
-  if (parts.some((part) => typeof part !== 'string' && part.kind === 'pending')) return { kind: 'pending', ref: from, sensitive, parts };
+  if (parts.some((part) => typeof part !== 'string' && part.kind === 'pending'))
+    return { kind: 'pending', ref: from, sensitive, parts };
   const pieces = resolved.flatMap((part): readonly OncePart[] => (typeof part === 'string' ? [part] : onceOf(part)));
   const once = pieces.every((piece) => typeof piece === 'string') ? {} : { once: pieces };
   if (parts.length < resolved.length) return { kind: 'keep', ref: from, ...once };
@@ -48,7 +66,8 @@ function resolveText({ from, parts: written }: TextForm, sources: ValueSources):
 }
 
 const textOf = (value: Value): string => (value.kind === 'known' ? String(value.value) : '');
-const onceOf = (value: Value): readonly OncePart[] => ((value.kind === 'known' || value.kind === 'keep') && value.once ? value.once : [textOf(value)]);
+const onceOf = (value: Value): readonly OncePart[] =>
+  (value.kind === 'known' || value.kind === 'keep') && value.once ? value.once : [textOf(value)];
 
 function resolveOutput(from: string, sources: ValueSources): Output | Extract<Value, { kind: 'keep' }> {
   const { line, output } = splitReference(from);
@@ -62,7 +81,9 @@ function resolveOutput(from: string, sources: ValueSources): Output | Extract<Va
 
 function resolveSecret(reference: string, sources: ValueSources): Value {
   const value = sources.secret(reference);
-  return value === undefined ? { kind: 'unresolved', ref: reference } : { kind: 'known', value, sensitive: true, ref: reference };
+  return value === undefined
+    ? { kind: 'unresolved', ref: reference }
+    : { kind: 'known', value, sensitive: true, ref: reference };
 }
 
 /** Every leaf of a parameter tree, with its dotted path. */
@@ -71,7 +92,8 @@ export function leaves(params: ResolvedParams): { path: string; value: Value }[]
   const walk = (node: Resolved, path: string): void => {
     if (Array.isArray(node)) for (const [index, item] of node.entries()) walk(item as Resolved, `${path}.${index}`);
     else if (isValue(node)) found.push({ path, value: node });
-    else for (const [name, child] of Object.entries(node)) walk(child as Resolved, path === '' ? name : `${path}.${name}`);
+    else
+      for (const [name, child] of Object.entries(node)) walk(child as Resolved, path === '' ? name : `${path}.${name}`);
   };
   walk(params as Resolved, '');
   return found;

@@ -8,7 +8,10 @@ const unused = (): never => {
   throw new LockkeeperError({ code: 'INTERNAL', message: 'sample ops cannot be executed' });
 };
 
-type Sample = Pick<Op, 'adapter' | 'name' | 'params' | 'provider'> & { readonly outputs: readonly string[]; readonly defaults?: Op['defaults'] };
+type Sample = Pick<Op, 'adapter' | 'name' | 'params' | 'provider'> & {
+  readonly outputs: readonly string[];
+  readonly defaults?: Op['defaults'];
+};
 
 function sampleOp({ outputs, defaults = (params) => params, ...sample }: Sample): Op {
   return {
@@ -31,7 +34,9 @@ function sampleOp({ outputs, defaults = (params) => params, ...sample }: Sample)
 }
 
 const project = z.strictObject({ project: z.string().min(1), team: z.string().min(1).optional() });
-const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, 'use letters, digits and underscores, and do not start with a digit');
+const variableName = z
+  .string()
+  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, 'use letters, digits and underscores, and do not start with a digit');
 
 const ops: readonly Op[] = [
   sampleOp({
@@ -53,8 +58,20 @@ const ops: readonly Op[] = [
     }),
     outputs: ['preview_url', 'deployment_id'],
   }),
-  sampleOp({ adapter: 'vercel', name: 'deploy', provider: project, params: z.strictObject({}), outputs: ['preview_url', 'deployment_id'] }),
-  sampleOp({ adapter: 'clerk', name: 'redirect_allow', provider: z.strictObject({}), params: z.strictObject({ url: value(z.string()) }), outputs: ['id'] }),
+  sampleOp({
+    adapter: 'vercel',
+    name: 'deploy',
+    provider: project,
+    params: z.strictObject({}),
+    outputs: ['preview_url', 'deployment_id'],
+  }),
+  sampleOp({
+    adapter: 'clerk',
+    name: 'redirect_allow',
+    provider: z.strictObject({}),
+    params: z.strictObject({ url: value(z.string()) }),
+    outputs: ['id'],
+  }),
 ];
 
 export const sampleRegistry: OpRegistry = {

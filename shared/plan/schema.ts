@@ -33,13 +33,24 @@ export function lineSchema(parameter: z.ZodType) {
 export function fileSchema(line: z.ZodType, block: z.ZodType) {
   return z.strictObject({
     version: z.literal(1),
-    environments: environments.optional().meta({ description: 'Valid environment names. Default: `preview`, `production` and any name that a line uses.' }),
-    providers: z.record(z.string(), block).optional().meta({ description: 'Settings for each adapter, such as the project, team or account.' }),
-    rollback: z.enum(['remove', 'restore']).optional().meta({
-      description: 'How a failed run rolls back. `remove` (default) deletes the resources it created. `restore` first restores the values it updated.',
+    environments: environments.optional().meta({
+      description: 'Valid environment names. Default: `preview`, `production` and any name that a line uses.',
     }),
-    receipts: z.unknown().optional().meta({ description: 'Ignored: receipts always go to the bucket.', deprecated: true }),
-    changes: z.array(line).meta({ description: 'The lines of the plan. Dependencies determine their order, then position in the file.' }),
+    providers: z
+      .record(z.string(), block)
+      .optional()
+      .meta({ description: 'Settings for each adapter, such as the project, team or account.' }),
+    rollback: z.enum(['remove', 'restore']).optional().meta({
+      description:
+        'How a failed run rolls back. `remove` (default) deletes the resources it created. `restore` first restores the values it updated.',
+    }),
+    receipts: z
+      .unknown()
+      .optional()
+      .meta({ description: 'Ignored: receipts always go to the bucket.', deprecated: true }),
+    changes: z
+      .array(line)
+      .meta({ description: 'The lines of the plan. Dependencies determine their order, then position in the file.' }),
   });
 }
 
@@ -55,13 +66,21 @@ const formLike = {
   ],
 };
 
-const text = z.string().meta({ not: { anyOf: [{ pattern: displayTextPattern.source }, { pattern: unknownPlaceholderPattern.source }] } });
-const noLiteral = { not: { type: ['string', 'number'], not: { type: 'string', pattern: publishableValuePattern.source } } };
+const text = z
+  .string()
+  .meta({ not: { anyOf: [{ pattern: displayTextPattern.source }, { pattern: unknownPlaceholderPattern.source }] } });
+const noLiteral = {
+  not: { type: ['string', 'number'], not: { type: 'string', pattern: publishableValuePattern.source } },
+};
 /**
  * Forbids literals, including list items, under secret-looking names. The `$ref` is needed because `patternProperties` exempts a key from
  * `additionalProperties`.
  */
-const secretNames = { patternProperties: { [secretNamePattern.source]: { allOf: [{ $ref: '#/$defs/value' }, { ...noLiteral, items: noLiteral }] } } };
+const secretNames = {
+  patternProperties: {
+    [secretNamePattern.source]: { allOf: [{ $ref: '#/$defs/value' }, { ...noLiteral, items: noLiteral }] },
+  },
+};
 
 /** Any parameter value. Rejects malformed value forms, unknown `${…}`, literal secrets and placeholders pasted from plan output. */
 const planValue: z.ZodType = z
@@ -80,7 +99,14 @@ const planValue: z.ZodType = z
       )
       .meta({ not: formLike, ...secretNames }),
   ])
-  .meta({ id: 'value', description: 'A literal, `{ from: line.output }`, `{ secret: env://NAME }`, `{ keep: true }`, or a list or map of those.' });
+  .meta({
+    id: 'value',
+    description:
+      'A literal, `{ from: line.output }`, `{ secret: env://NAME }`, `{ keep: true }`, or a list or map of those.',
+  });
 
 /** Used only for the JSON Schema. The parser validates values separately to give better messages. */
-export const wholeFile = fileSchema(lineSchema(planValue).meta({ id: 'line', ...secretNames }), z.record(z.string(), planValue).meta(secretNames));
+export const wholeFile = fileSchema(
+  lineSchema(planValue).meta({ id: 'line', ...secretNames }),
+  z.record(z.string(), planValue).meta(secretNames),
+);

@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { scopeName, scopeOwner } from './scope.ts';
 
-const branch = (name: string, defaultBranch: string | undefined = 'main') => scopeName({ pullRequest: undefined, branch: name, defaultBranch });
+const branch = (name: string, defaultBranch: string | undefined = 'main') =>
+  scopeName({ pullRequest: undefined, branch: name, defaultBranch });
 
 describe('a scope (R1.17)', () => {
   it('is the pull request’s number wherever there is one, even from a branch called main', () => {
@@ -38,9 +39,12 @@ describe('a scope (R1.17)', () => {
     );
   });
 
-  it.each(['', 'pr-0', 'pr-7x', 'branch-', 'branch-a/b', 'branch-~2f', 'branch-~FF', 'master'])('%j has no owner', (name) => {
-    expect(scopeOwner(name)).toBeUndefined();
-  });
+  it.each(['', 'pr-0', 'pr-7x', 'branch-', 'branch-a/b', 'branch-~2f', 'branch-~FF', 'master'])(
+    '%j has no owner',
+    (name) => {
+      expect(scopeOwner(name)).toBeUndefined();
+    },
+  );
 
   it('is unique per branch and needs no escaping', () => {
     const names = fc.string({ minLength: 1, unit: 'grapheme' });

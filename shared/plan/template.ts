@@ -62,7 +62,10 @@ const outputText = (from: string): string => `\${${outputPrefix}${from}}`;
  * Substitutes variables and resolves escapes in a single pass. Returns a string, a `TextForm` if outputs are referenced, or the first variable
  * without a value.
  */
-export function interpolateText(text: string, context: ReleaseContext): string | TextForm | { readonly missing: string } {
+export function interpolateText(
+  text: string,
+  context: ReleaseContext,
+): string | TextForm | { readonly missing: string } {
   const parts: (string | FromForm)[] = [];
   const add = (piece: string): void => {
     const last = parts.at(-1);
@@ -84,4 +87,5 @@ export function interpolateText(text: string, context: ReleaseContext): string |
 }
 
 /** Serializes parts to a template that parses back to the same parts. Users see this text, and approvals are bound to it. */
-const toTemplate = (parts: TextForm['parts']): string => parts.map((part) => (typeof part === 'string' ? escapeText(part) : outputText(part.from))).join('');
+const toTemplate = (parts: TextForm['parts']): string =>
+  parts.map((part) => (typeof part === 'string' ? escapeText(part) : outputText(part.from))).join('');

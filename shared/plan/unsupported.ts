@@ -6,14 +6,18 @@ import { valueAt } from '../yaml/shape-problems.ts';
 import type { Violation } from './placeholder-rules.ts';
 
 /** Providers for which Sponson has recipes and Lockkeeper has none. */
-export const unsupportedRecipes: readonly string[] = `ably amplify azure_swa bugsnag cloud_run configcat convex firebase firebase_hosting flagsmith gcs
+export const unsupportedRecipes: readonly string[] =
+  `ably amplify azure_swa bugsnag cloud_run configcat convex firebase firebase_hosting flagsmith gcs
   growthbook honeycomb inngest kinde mailgun mongodb_atlas newrelic postmark_server prisma qstash rollbar s3 sanity sendgrid split stytch twilio
   vercel`.split(/\s+/);
 
 /** Explains an unresolvable secret address if Sponson has its scheme. */
 export function unsupportedScheme(address: string): string | undefined {
   const scheme = /^(azure-kv|bws|infisical|op-connect):\/\//.exec(address)?.[0];
-  return scheme && `the secret source ${quoted(scheme)} is not supported in this version: provide the value as \`env://NAME\``;
+  return (
+    scheme &&
+    `the secret source ${quoted(scheme)} is not supported in this version: provide the value as \`env://NAME\``
+  );
 }
 
 /** A key, or one of its values if `value` is set, and the alternative to it. */
@@ -37,9 +41,16 @@ const features: Readonly<Record<'api' | 'line', readonly Feature[]>> = {
   line: [
     { key: 'credential', instead: 'name a variable under the API’s `auth`' },
     ...['create', 'update'].map((request) => ({ key: `${request}.headers`, instead: 'set the API’s `headers`' })),
-    ...['read_method', 'if_missing', 'when_empty', 'write_list_path'].map((key) => ({ key: `parent.${key}`, instead: terraform })),
+    ...['read_method', 'if_missing', 'when_empty', 'write_list_path'].map((key) => ({
+      key: `parent.${key}`,
+      instead: terraform,
+    })),
     { key: 'parent.send', value: /^collection$/, instead: 'use `field`, `parent` or a list of fields' },
-    ...requests.map((request) => ({ key: `${request}.path`, value: /\{\+\w+\}/, instead: 'write the unencoded part into the path' })),
+    ...requests.map((request) => ({
+      key: `${request}.path`,
+      value: /\{\+\w+\}/,
+      instead: 'write the unencoded part into the path',
+    })),
   ],
 };
 
@@ -50,7 +61,14 @@ export function unsupportedFeatures(kind: keyof typeof features, map: unknown, a
     const match = typeof found === 'string' ? value?.exec(found)?.[0] : undefined;
     if (found === undefined || (value && match === undefined)) return [];
     const message = `${match === undefined ? '' : `${quoted(match)} in `}${quoted(key)} is not supported in this version: ${instead}`;
-    return [{ code: kind === 'api' ? 'PLAN_INVALID' : 'PARAM_INVALID', message, path: [...at, ...key.split('.')], of: value ? 'value' : 'key' }];
+    return [
+      {
+        code: kind === 'api' ? 'PLAN_INVALID' : 'PARAM_INVALID',
+        message,
+        path: [...at, ...key.split('.')],
+        of: value ? 'value' : 'key',
+      },
+    ];
   });
 }
 
@@ -60,11 +78,16 @@ export function unsupportedInPlan({ providers, lines, positionOf }: Plan): Probl
   return [
     ...['http', 'manual'].flatMap((adapter) =>
       Object.entries(providers[adapter] ?? {}).flatMap(([api, block]) =>
-        toProblems(`provider block ${quoted(`${adapter}.${api}`)}`, unsupportedFeatures('api', block, ['providers', adapter, api])),
+        toProblems(
+          `provider block ${quoted(`${adapter}.${api}`)}`,
+          unsupportedFeatures('api', block, ['providers', adapter, api]),
+        ),
       ),
     ),
     ...lines.flatMap(({ id, adapter, params }, index) =>
-      adapter === 'http' ? toProblems(`line ${quoted(id)}`, unsupportedFeatures('line', params, ['changes', index])) : [],
+      adapter === 'http'
+        ? toProblems(`line ${quoted(id)}`, unsupportedFeatures('line', params, ['changes', index]))
+        : [],
     ),
   ];
 }

@@ -29,12 +29,19 @@ function inAnyCase(ending: string): string {
 }
 
 /** Validates a map's keys and values recursively. `path` is the map's location in the file. */
-export function validateValues(map: Readonly<Record<string, unknown>>, path: PlanPath, place: ValueLocation): readonly Violation[] {
+export function validateValues(
+  map: Readonly<Record<string, unknown>>,
+  path: PlanPath,
+  place: ValueLocation,
+): readonly Violation[] {
   return Object.entries(map).flatMap(([name, value]) => {
     const at = [...path, name];
     const violations = validateValue(value, at, place);
     if (!name.includes('${')) return violations;
-    return [{ code: 'CTX_NULL', message: '`${…}` is not supported in keys: use a literal key', path: at, of: 'key' } as const, ...violations];
+    return [
+      { code: 'CTX_NULL', message: '`${…}` is not supported in keys: use a literal key', path: at, of: 'key' } as const,
+      ...violations,
+    ];
   });
 }
 
@@ -63,8 +70,19 @@ function validateLiteral(value: Scalar, path: PlanPath, place: ValueLocation): r
     ...violations,
     ...(display === null
       ? []
-      : [{ code: 'PLAN_INVALID', message: `${pasted}: write \`{ from: line.output }\` or \`{ secret: env://NAME }\``, path, of: 'value' } as const]),
-    ...validatePlaceholders(value, path, place === 'line' ? undefined : { outputs: 'in a provider block', variables: 'in a provider block' }),
+      : [
+          {
+            code: 'PLAN_INVALID',
+            message: `${pasted}: write \`{ from: line.output }\` or \`{ secret: env://NAME }\``,
+            path,
+            of: 'value',
+          } as const,
+        ]),
+    ...validatePlaceholders(
+      value,
+      path,
+      place === 'line' ? undefined : { outputs: 'in a provider block', variables: 'in a provider block' },
+    ),
   ];
 }
 
@@ -72,9 +90,20 @@ function validateLiteral(value: Scalar, path: PlanPath, place: ValueLocation): r
 function detectLiteralSecret(value: Scalar, path: PlanPath, place: ValueLocation): Violation[] {
   const name = lastKey(path);
   if (typeof value === 'boolean' || publishableValuePattern.test(String(value))) return [];
-  if (!secretNamePattern.test(name) && !(secretValuePattern.test(String(value)) && publicNamePattern.test(name))) return [];
-  const instead = place === 'line' ? 'store the value as a secret and write `{ secret: env://NAME }`' : 'name the variable that holds it instead';
-  return [{ code: 'SECRET_LITERAL', message: `${quoted(name)} looks like a secret but has a literal value: ${instead}`, path, of: 'value' }];
+  if (!secretNamePattern.test(name) && !(secretValuePattern.test(String(value)) && publicNamePattern.test(name)))
+    return [];
+  const instead =
+    place === 'line'
+      ? 'store the value as a secret and write `{ secret: env://NAME }`'
+      : 'name the variable that holds it instead';
+  return [
+    {
+      code: 'SECRET_LITERAL',
+      message: `${quoted(name)} looks like a secret but has a literal value: ${instead}`,
+      path,
+      of: 'value',
+    },
+  ];
 }
 
 const lastKey = (path: PlanPath): string => String(path.findLast((step) => typeof step === 'string') ?? '');

@@ -17,10 +17,19 @@ export function literalVariableSecret(params: Params, path: PlanPath): Violation
       .at(-1),
   );
   const item = isPlainMap(params['item']) ? valueAt(params, ['item', String(params['key_field'])]) : params['item'];
-  const identifying = ['vars', 'find.match', 'read.graphql.variables'].flatMap((at) => membersAt(params, at).map(([, value]) => value));
-  const names = [...identifying, ...inPaths, item].filter((name): name is string => typeof name === 'string' && /^\w+$/.test(name));
-  const members = [...Object.entries(params), ...['fields', 'item', 'create.body', 'create.graphql.variables'].flatMap((at) => membersAt(params, at))];
-  const values = members.filter(([field, value]) => /value$/i.test(field) && typeof value !== 'object' && !String(value).startsWith('{fields.'));
+  const identifying = ['vars', 'find.match', 'read.graphql.variables'].flatMap((at) =>
+    membersAt(params, at).map(([, value]) => value),
+  );
+  const names = [...identifying, ...inPaths, item].filter(
+    (name): name is string => typeof name === 'string' && /^\w+$/.test(name),
+  );
+  const members = [
+    ...Object.entries(params),
+    ...['fields', 'item', 'create.body', 'create.graphql.variables'].flatMap((at) => membersAt(params, at)),
+  ];
+  const values = members.filter(
+    ([field, value]) => /value$/i.test(field) && typeof value !== 'object' && !String(value).startsWith('{fields.'),
+  );
   const pairs = names.flatMap((name) => values.flatMap(([, value]) => validateValues({ [name]: value }, path, 'line')));
   return pairs.find(({ code }) => code === 'SECRET_LITERAL');
 }

@@ -10,9 +10,19 @@ const reserved = new Set(['level', 'time', 'message', 'requestId', 'traceId', 's
 
 /** The keys and lower-case levels that metric filters and the runbook read. */
 class LineFormatter extends LogFormatter {
-  formatAttributes({ logLevel, message, lambdaContext, xRayTraceId }: UnformattedAttributes, { time, ...fields }: LogAttributes): LogItem {
+  formatAttributes(
+    { logLevel, message, lambdaContext, xRayTraceId }: UnformattedAttributes,
+    { time, ...fields }: LogAttributes,
+  ): LogItem {
     return new LogItem({
-      attributes: { level: logLevel.toLowerCase(), time, message, requestId: lambdaContext?.awsRequestId, traceId: xRayTraceId, ...fields },
+      attributes: {
+        level: logLevel.toLowerCase(),
+        time,
+        message,
+        requestId: lambdaContext?.awsRequestId,
+        traceId: xRayTraceId,
+        ...fields,
+      },
     });
   }
 }
@@ -30,7 +40,12 @@ class SingleStreamLogger extends Logger {
  * Powertools Logger behind the redactor: one JSON object per line. Values are masked before the logger sees them, so that a secret
  * can neither leak nor break the JSON. `write` receives the line with its newline.
  */
-export function jsonLog(redactor: Redactor, clock: Pick<Clock, 'now'>, write: (line: string) => void, context?: Context): Log {
+export function jsonLog(
+  redactor: Redactor,
+  clock: Pick<Clock, 'now'>,
+  write: (line: string) => void,
+  context?: Context,
+): Log {
   // The level is fixed because alarms count info lines.
   const logger = new SingleStreamLogger({ logLevel: 'INFO', sampleRateValue: 0, logFormatter: new LineFormatter() });
   logger.write = write;
@@ -38,7 +53,9 @@ export function jsonLog(redactor: Redactor, clock: Pick<Clock, 'now'>, write: (l
   const at =
     (level: 'info' | 'warn' | 'error') =>
     (message: string, fields: Record<string, unknown> = {}): void => {
-      const plain = Object.fromEntries(Object.entries(fields).map(([name, value]) => [reserved.has(name) ? `field_${name}` : name, loggable(value)]));
+      const plain = Object.fromEntries(
+        Object.entries(fields).map(([name, value]) => [reserved.has(name) ? `field_${name}` : name, loggable(value)]),
+      );
       logger[level](redactor.mask(message), { ...redactor.maskJson(plain), time: new Date(clock.now()).toISOString() });
     };
   return { info: at('info'), warn: at('warn'), error: at('error') };
@@ -48,7 +65,13 @@ export function jsonLog(redactor: Redactor, clock: Pick<Clock, 'now'>, write: (l
 function loggable(value: unknown): unknown {
   if (value instanceof Error) {
     const { name, message, stack } = value;
-    return { name, message, ...('code' in value ? { code: value.code } : {}), stack, ...(value.cause === undefined ? {} : { cause: loggable(value.cause) }) };
+    return {
+      name,
+      message,
+      ...('code' in value ? { code: value.code } : {}),
+      stack,
+      ...(value.cause === undefined ? {} : { cause: loggable(value.cause) }),
+    };
   }
   if (value instanceof Set || Array.isArray(value)) return [...value].map(loggable);
   if (typeof value !== 'object' || value === null || value instanceof Date) return value;

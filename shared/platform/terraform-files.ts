@@ -24,6 +24,10 @@ export function optionalText(file: string): string {
 export function readDeclarations(folder: string, tool: string): Declarations {
   const names = readdirSync(folder).filter(isConfigurationFile);
   const isRead = (name: string): boolean =>
-    /\.tofu(?:\.json)?$/.test(name) ? tool === 'tofu' : tool !== 'tofu' || !names.includes(name.replace(/\.tf(\.json)?$/, '.tofu$1'));
-  return declarationsIn(Object.fromEntries(names.filter(isRead).map((name) => [name, optionalText(join(folder, name))])));
+    /\.tofu(?:\.json)?$/.test(name)
+      ? tool === 'tofu'
+      : tool !== 'tofu' || !names.includes(name.replace(/\.tf(\.json)?$/, '.tofu$1'));
+  return declarationsIn(
+    Object.fromEntries(names.filter(isRead).map((name) => [name, optionalText(join(folder, name))])),
+  );
 }

@@ -1,4 +1,13 @@
-import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -20,7 +29,9 @@ function* failsHalfWay() {
 
 it('leaves no new file, and the old content, when the disk fills up', () => {
   writeFileSync(join(folder, 'old'), 'before');
-  expect(() => writing('new', () => createFile(join(folder, 'new'), failsHalfWay()))).toThrow('new cannot be written: the disk is full (ENOSPC).');
+  expect(() => writing('new', () => createFile(join(folder, 'new'), failsHalfWay()))).toThrow(
+    'new cannot be written: the disk is full (ENOSPC).',
+  );
   expect(() => replaceFile(join(folder, 'old'), failsHalfWay())).toThrow(full);
   expect([readdirSync(folder), readFileSync(join(folder, 'old'), 'utf8')]).toEqual([['old'], 'before']);
 });
@@ -30,7 +41,11 @@ it('replaces the target of a link and keeps its permissions', () => {
   createFile(file, 'before', 0o640);
   symlinkSync(file, link);
   replaceFile(link, 'after');
-  expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777, lstatSync(link).isSymbolicLink()]).toEqual(['after', 0o640, true]);
+  expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777, lstatSync(link).isSymbolicLink()]).toEqual([
+    'after',
+    0o640,
+    true,
+  ]);
 });
 
 it('never calls a full disk a bug', () => {

@@ -20,7 +20,8 @@ import { LockkeeperError } from '../errors/error.ts';
 type Content = Uint8Array | Iterable<string>;
 
 function writeTo(descriptor: number, content: Content): void {
-  for (const piece of typeof content === 'string' || content instanceof Uint8Array ? [content] : content) writeFileSync(descriptor, piece);
+  for (const piece of typeof content === 'string' || content instanceof Uint8Array ? [content] : content)
+    writeFileSync(descriptor, piece);
 }
 
 function withFile(file: string, flags: string, mode: number | undefined, use: (descriptor: number) => void): void {
@@ -51,7 +52,9 @@ export function createFile(file: string, content: Content, mode?: number): void 
 export function replaceFile(file: string, content: Content, mode?: number): void {
   const existing = statSync(file, { throwIfNoEntry: false });
   // A device or pipe cannot be renamed over, and /dev/stdout must stay the file that the shell opened.
-  const isInPlace = existing ? !existing.isFile() || /^\/(?:dev\/(?:std|fd\/)|proc\/)/.test(file) : lstatSync(file, { throwIfNoEntry: false }) !== undefined;
+  const isInPlace = existing
+    ? !existing.isFile() || /^\/(?:dev\/(?:std|fd\/)|proc\/)/.test(file)
+    : lstatSync(file, { throwIfNoEntry: false }) !== undefined;
   if (isInPlace) {
     withFile(file, 'w', mode, (descriptor) => writeTo(descriptor, content));
     return;
@@ -86,7 +89,11 @@ export function appendToFile(file: string, text: string): void {
 }
 
 /** WRITE_FAILED if the disk is at fault. Otherwise USAGE with `hint`, because the user chose the path. */
-export function writeError(name: string, cause: unknown, hint = 'Check that the folder exists and that you may write there.'): LockkeeperError {
+export function writeError(
+  name: string,
+  cause: unknown,
+  hint = 'Check that the folder exists and that you may write there.',
+): LockkeeperError {
   const fault = diskFault(cause);
   const message = `${name} cannot be written: ${fault ?? (cause as NodeJS.ErrnoException).code ?? 'unknown error'}.`;
   return new LockkeeperError(fault ? { code: 'WRITE_FAILED', message } : { code: 'USAGE', message, hint }, { cause });

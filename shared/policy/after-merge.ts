@@ -11,7 +11,9 @@ export function canPlanBeforeMerge(policy: Policy, environment: string): boolean
 
 /** The plans and environments that a merge would write and the pull request itself does not. */
 export function mergeRuns(policy: Policy, defaultBranch: string): readonly EventRun[] {
-  const before = new Set(runsFor(policy, { kind: 'pull_request' }).map(({ plan, environment }) => JSON.stringify([plan, environment])));
+  const before = new Set(
+    runsFor(policy, { kind: 'pull_request' }).map(({ plan, environment }) => JSON.stringify([plan, environment])),
+  );
   return runsFor(policy, { kind: 'push', branch: defaultBranch, defaultBranch }).filter(
     ({ plan, environment }) => !before.has(JSON.stringify([plan, environment])),
   );
@@ -22,7 +24,13 @@ export function mergeRuns(policy: Policy, defaultBranch: string): readonly Event
  * @param variables the credential variables that the op uses.
  * @param isStack whether the op runs an infrastructure tool.
  */
-export function deferralReason(policy: Policy, environment: string, line: ActiveLine, variables: readonly string[], isStack = false): string | undefined {
+export function deferralReason(
+  policy: Policy,
+  environment: string,
+  line: ActiveLine,
+  variables: readonly string[],
+  isStack = false,
+): string | undefined {
   const { readCredentials, planOnPullRequest } = environmentPolicy(policy, environment);
   if (isStack && !planOnPullRequest) return 'planning it would run code from the pull request';
   const callsHttp = line.adapter === 'http' || (line.adapter === 'manual' && line.params['verify'] !== undefined);

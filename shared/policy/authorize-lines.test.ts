@@ -14,7 +14,8 @@ const line = (part: Partial<ActiveLine>): ActiveLine => ({
   secrets: [],
   ...part,
 });
-const inProduction = (block: NonNullable<PolicyContent['environments']>[string]) => policyOf({ version: 1, environments: { production: block } });
+const inProduction = (block: NonNullable<PolicyContent['environments']>[string]) =>
+  policyOf({ version: 1, environments: { production: block } });
 const denied = (policy: ReturnType<typeof policyOf>, one: Partial<ActiveLine>, environment = 'production') =>
   authorizeLines(policy, environment, [line(one)]).map(({ message }) => message);
 
@@ -23,28 +24,41 @@ describe('secrets', () => {
     expect(denied(policyOf(), { secrets: ['env://A', 'env://_b2'] })).toEqual([]);
   });
 
-  it.each(['env://preview/KEY', 'env://../preview/KEY', 'env://', 'env://2A', 'keychain://a/b', 'A'])('reject the invalid address %s', (reference) => {
-    expect(denied(policyOf(), { secrets: [reference] })).toEqual([expect.stringMatching(/^line `web`: .*env:\/\/NAME/)]);
-    expect(denied(inProduction({ secrets: ['env://*'] }), { secrets: [reference] })).toHaveLength(1);
-  });
+  it.each(['env://preview/KEY', 'env://../preview/KEY', 'env://', 'env://2A', 'keychain://a/b', 'A'])(
+    'reject the invalid address %s',
+    (reference) => {
+      expect(denied(policyOf(), { secrets: [reference] })).toEqual([
+        expect.stringMatching(/^line `web`: .*env:\/\/NAME/),
+      ]);
+      expect(denied(inProduction({ secrets: ['env://*'] }), { secrets: [reference] })).toHaveLength(1);
+    },
+  );
 
   it('from other sources must be listed or under the environment’s prefix', () => {
     const own = ['aws-sm://lockkeeper/production/KEY', 'ssm:///lockkeeper/production/KEY'];
     const others = ['aws-sm://app/key#field', 'ssm://app', 'doppler://shop/dev/KEY', 'op://vault/an item/field'];
 
     expect(denied(policyOf(), { secrets: own })).toEqual([]);
-    expect(denied(policyOf(), { secrets: others })).toEqual(others.map((one) => expect.stringContaining(`\`${one}\` may not be used in \`production\``)));
-    expect(denied(inProduction({ secrets: ['aws-sm://app/*', 'ssm://*', 'doppler://shop/*', 'op://vault/*'] }), { secrets: others })).toEqual([]);
+    expect(denied(policyOf(), { secrets: others })).toEqual(
+      others.map((one) => expect.stringContaining(`\`${one}\` may not be used in \`production\``)),
+    );
+    expect(
+      denied(inProduction({ secrets: ['aws-sm://app/*', 'ssm://*', 'doppler://shop/*', 'op://vault/*'] }), {
+        secrets: others,
+      }),
+    ).toEqual([]);
     expect(denied(inProduction({ secrets: ['env://*'] }), { secrets: own })).toHaveLength(2);
   });
 
-  it.each(['aws-sm://lockkeeper/sealing-key', 'aws-sm://lockkeeper/preview/KEY', 'ssm:///lockkeeper/preview/KEY', 'ssm://lockkeeper/x'])(
-    'never allow %s, even if listed',
-    (reference) => {
-      const policy = inProduction({ secrets: ['aws-sm://*', 'ssm://*', reference] });
-      expect(denied(policy, { secrets: [reference] })).toEqual([expect.stringContaining('no policy can allow it')]);
-    },
-  );
+  it.each([
+    'aws-sm://lockkeeper/sealing-key',
+    'aws-sm://lockkeeper/preview/KEY',
+    'ssm:///lockkeeper/preview/KEY',
+    'ssm://lockkeeper/x',
+  ])('never allow %s, even if listed', (reference) => {
+    const policy = inProduction({ secrets: ['aws-sm://*', 'ssm://*', reference] });
+    expect(denied(policy, { secrets: [reference] })).toEqual([expect.stringContaining('no policy can allow it')]);
+  });
 
   it('are limited to the allow-list, which the error shows', () => {
     const policy = inProduction({ secrets: ['env://STRIPE_*', 'env://DATABASE_URL'] });
@@ -57,7 +71,9 @@ describe('secrets', () => {
   });
 
   it('are all denied by an empty list', () => {
-    expect(denied(inProduction({ secrets: [] }), { secrets: ['env://A'] })).toEqual([expect.stringContaining('allowed: none')]);
+    expect(denied(inProduction({ secrets: [] }), { secrets: ['env://A'] })).toEqual([
+      expect.stringContaining('allowed: none'),
+    ]);
   });
 
   it('are not limited by another environment’s list', () => {
@@ -80,22 +96,30 @@ describe('credentials', () => {
     expect(using(policy, ['VERCEL_TOKEN', 'VERCEL_TOKEN'])).toEqual([
       'line `web`: the credential `VERCEL_TOKEN` may not be used in `production` (allowed: `NEON_*` and `CLERK_SECRET_KEY`); add it to `environments.production.credentials` in lockkeeper.yaml',
     ]);
-    expect(using(inProduction({ credentials: [] }), ['VERCEL_TOKEN'])).toEqual([expect.stringContaining('allowed: none')]);
+    expect(using(inProduction({ credentials: [] }), ['VERCEL_TOKEN'])).toEqual([
+      expect.stringContaining('allowed: none'),
+    ]);
     expect(using(policy, [])).toEqual([]);
   });
 
   it('named in a provider block count as secrets unless listed', () => {
     const named = { credentials: ['STATUS_TOKEN'] };
 
-    expect(using(inProduction({ secrets: [] }), ['STATUS_TOKEN'], named)).toEqual([expect.stringContaining('the secret `env://STATUS_TOKEN`')]);
+    expect(using(inProduction({ secrets: [] }), ['STATUS_TOKEN'], named)).toEqual([
+      expect.stringContaining('the secret `env://STATUS_TOKEN`'),
+    ]);
     expect(using(inProduction({ secrets: [], credentials: ['STATUS_*'] }), ['STATUS_TOKEN'], named)).toEqual([]);
-    expect(using(inProduction({ secrets: ['env://STATUS_TOKEN'], credentials: [] }), ['STATUS_TOKEN'], named)).toEqual([]);
+    expect(using(inProduction({ secrets: ['env://STATUS_TOKEN'], credentials: [] }), ['STATUS_TOKEN'], named)).toEqual(
+      [],
+    );
     expect(using(inProduction({ secrets: [], credentials: [] }), ['STATUS_TOKEN'], named)).toHaveLength(1);
   });
 });
 
 describe('provider blocks', () => {
-  const policy = inProduction({ providers: { vercel: [{ project: 'shop', team: 'acme' }, { project: 'docs' }], clerk: [{}] } });
+  const policy = inProduction({
+    providers: { vercel: [{ project: 'shop', team: 'acme' }, { project: 'docs' }], clerk: [{}] },
+  });
 
   it('are unrestricted by default', () => {
     expect(denied(policyOf(), { provider: { project: 'anything' } })).toEqual([]);
@@ -117,8 +141,12 @@ describe('provider blocks', () => {
   });
 
   it('of any unlisted adapter are refused', () => {
-    expect(denied(policy, { adapter: 'neon', provider: { project: 'shop' } })).toEqual([expect.stringContaining('the adapter `neon` may not be used')]);
-    expect(denied(policy, { adapter: 'constructor' })).toEqual([expect.stringContaining('the adapter `constructor` may not be used')]);
+    expect(denied(policy, { adapter: 'neon', provider: { project: 'shop' } })).toEqual([
+      expect.stringContaining('the adapter `neon` may not be used'),
+    ]);
+    expect(denied(policy, { adapter: 'constructor' })).toEqual([
+      expect.stringContaining('the adapter `constructor` may not be used'),
+    ]);
     expect(denied(inProduction({ providers: {} }), {})).toHaveLength(1);
   });
 
@@ -136,7 +164,11 @@ describe('provider blocks', () => {
 });
 
 describe('hosts of http lines', () => {
-  const http = (base_url: string): Partial<ActiveLine> => ({ adapter: 'http', params: { api: 'status' }, provider: { status: { base_url } } });
+  const http = (base_url: string): Partial<ActiveLine> => ({
+    adapter: 'http',
+    params: { api: 'status' },
+    provider: { status: { base_url } },
+  });
   const policy = inProduction({ http_hosts: ['api.example.com', 'api.example.com:8443'] });
 
   it('are all denied by default', () => {
@@ -162,13 +194,20 @@ describe('hosts of http lines', () => {
     expect(denied(policy, http(address))).toEqual([expect.stringContaining('may not be reached')]);
   });
 
-  it.each(['http://169.254.169.254', 'https://localhost:8080', 'http://0x7f.1', 'http://2130706433', 'http://[::1]', 'https://10.0.0.1', 'http://①②⑦.0.0.1'])(
-    'never allow %s, even if listed [SEC-25]',
-    (address) => {
-      const listed = inProduction({ http_hosts: [new URL(address).host] });
-      expect(denied(listed, http(address))).toEqual([expect.stringMatching(/is not a public address \(.+\): no policy can allow it$/)]);
-    },
-  );
+  it.each([
+    'http://169.254.169.254',
+    'https://localhost:8080',
+    'http://0x7f.1',
+    'http://2130706433',
+    'http://[::1]',
+    'https://10.0.0.1',
+    'http://①②⑦.0.0.1',
+  ])('never allow %s, even if listed [SEC-25]', (address) => {
+    const listed = inProduction({ http_hosts: [new URL(address).host] });
+    expect(denied(listed, http(address))).toEqual([
+      expect.stringMatching(/is not a public address \(.+\): no policy can allow it$/),
+    ]);
+  });
 
   it('receive only credentials that the secrets list allows', () => {
     const strict = inProduction({ http_hosts: ['api.example.com'], secrets: ['env://STATUS_*'] });
@@ -185,7 +224,9 @@ describe('hosts of http lines', () => {
     ['of no API', {}, { status: { base_url: 'https://api.example.com' } }],
     ['that another line gives', { api: { from: 'a.b' } }, { status: { base_url: 'https://api.example.com' } }],
   ] as const)('%s cannot be determined and are refused', (_, params, provider) => {
-    expect(denied(policy, { adapter: 'http', params, provider })).toEqual([expect.stringContaining('cannot be checked before the run')]);
+    expect(denied(policy, { adapter: 'http', params, provider })).toEqual([
+      expect.stringContaining('cannot be checked before the run'),
+    ]);
   });
 });
 

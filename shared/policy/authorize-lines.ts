@@ -43,13 +43,19 @@ export function authorizeLines(
       ...(isStack(line) ? deniedTool(lists) : []),
     ].map((why): Problem => {
       const hint = why.endsWith(neverAllowed) && { hint: nonPublicHint };
-      return { code: 'POLICY_DENIED', message: `line ${quoted(line.id)}: ${why}`, ...hint, details: { line: line.id, environment } };
+      return {
+        code: 'POLICY_DENIED',
+        message: `line ${quoted(line.id)}: ${why}`,
+        ...hint,
+        details: { line: line.id, environment },
+      };
     }),
   );
 }
 
 export const isSecretAllowed = (policy: Policy, environment: string, reference: string): boolean =>
-  deniedSecrets({ secrets: [reference] }, { ...environmentPolicy(policy, environment), environment, called: () => '' }).length === 0;
+  deniedSecrets({ secrets: [reference] }, { ...environmentPolicy(policy, environment), environment, called: () => '' })
+    .length === 0;
 
 /** The default secret name prefix. Secret sources enforce the installation's actual prefix. */
 const prefix = 'lockkeeper';
@@ -73,9 +79,12 @@ function deniedSecrets(
         `${quoted(text)} is under the reserved prefix ${quoted(`${prefix}/`)} but outside ${quoted(`${prefix}/${environment}/`)}: no policy can allow it`,
       ];
     const allowList = lists.secrets ?? ['env://*'];
-    if (allowList.some((glob) => matchesGlob(glob, text)) || (lists.secrets === undefined && ownership === 'own')) return [];
+    if (allowList.some((glob) => matchesGlob(glob, text)) || (lists.secrets === undefined && ownership === 'own'))
+      return [];
     const allowed = allowList.length === 0 ? 'allowed: none' : `allowed: ${listed(allowList)}`;
-    return [`the secret ${quoted(text)} may not be used in ${quoted(environment)} (${allowed}); add it to ${called('secrets')}`];
+    return [
+      `the secret ${quoted(text)} may not be used in ${quoted(environment)} (${allowed}); add it to ${called('secrets')}`,
+    ];
   });
 }
 
@@ -87,9 +96,14 @@ function deniedCredentials(
 ): readonly string[] {
   const { credentials: allowList } = lists;
   if (allowList === undefined) return [];
-  const denied = [...new Set(variables)].filter((name) => !credentials.includes(name) && !allowList.some((glob) => matchesGlob(glob, name)));
+  const denied = [...new Set(variables)].filter(
+    (name) => !credentials.includes(name) && !allowList.some((glob) => matchesGlob(glob, name)),
+  );
   const allowed = allowList.length === 0 ? 'allowed: none' : `allowed: ${listed(allowList)}`;
-  return denied.map((name) => `the credential ${quoted(name)} may not be used in ${quoted(environment)} (${allowed}); add it to ${called('credentials')}`);
+  return denied.map(
+    (name) =>
+      `the credential ${quoted(name)} may not be used in ${quoted(environment)} (${allowed}); add it to ${called('credentials')}`,
+  );
 }
 
 function ownershipIn(reference: SecretReference, environment: string): ReturnType<typeof secretOwnership> {
@@ -99,19 +113,31 @@ function ownershipIn(reference: SecretReference, environment: string): ReturnTyp
 
 /** Infrastructure tools execute code from the commit, so the policy must opt in. */
 const deniedTool = ({ environment, called, stacks }: AllowLists): readonly string[] =>
-  stacks === undefined ? [`infrastructure tools may not be run in ${quoted(environment)}; set ${called('stacks')} (\`{}\` enables them with defaults)`] : [];
+  stacks === undefined
+    ? [
+        `infrastructure tools may not be run in ${quoted(environment)}; set ${called('stacks')} (\`{}\` enables them with defaults)`,
+      ]
+    : [];
 
-function deniedBlock({ adapter, provider }: ActiveLine, { environment, called, providers }: AllowLists): readonly string[] {
+function deniedBlock(
+  { adapter, provider }: ActiveLine,
+  { environment, called, providers }: AllowLists,
+): readonly string[] {
   if (providers === undefined) return [];
   const allowed = Object.hasOwn(providers, adapter) ? (providers[adapter] ?? []) : [];
   if (allowed.some((block) => blockMatches(provider, block))) return [];
-  if (allowed.length === 0) return [`the adapter ${quoted(adapter)} may not be used in ${quoted(environment)}; add it to ${called('providers')}`];
+  if (allowed.length === 0)
+    return [
+      `the adapter ${quoted(adapter)} may not be used in ${quoted(environment)}; add it to ${called('providers')}`,
+    ];
   const blocks = listed(
     allowed.map((block) => JSON.stringify(block)),
     'or',
     5,
   );
-  return [`the provider block of ${quoted(adapter)} may not be used in ${quoted(environment)}: it must match ${blocks}; see ${called('providers')}`];
+  return [
+    `the provider block of ${quoted(adapter)} may not be used in ${quoted(environment)}: it must match ${blocks}; see ${called('providers')}`,
+  ];
 }
 
 function deniedHosts(line: ActiveLine, lists: AllowLists): readonly string[] {
@@ -122,22 +148,34 @@ function deniedHosts(line: ActiveLine, lists: AllowLists): readonly string[] {
 const neverAllowed = 'no policy can allow it';
 
 function deniedHost(host: string | undefined, { environment, called, httpHosts }: AllowLists): readonly string[] {
-  if (host === undefined) return ['the host cannot be checked before the run: set a literal `base_url` in the provider block and remove `base_url_env`'];
+  if (host === undefined)
+    return [
+      'the host cannot be checked before the run: set a literal `base_url` in the provider block and remove `base_url_env`',
+    ];
   const kind = blockedHostKind(host);
   if (kind !== undefined) return [`the host ${quoted(host)} is not a public address (${kind}): ${neverAllowed}`];
   if (httpHosts.includes(host)) return [];
   const allowed = httpHosts.length === 0 ? 'allowed: none' : `allowed: ${listed(httpHosts)}`;
-  return [`the host ${quoted(host)} may not be reached from ${quoted(environment)} (${allowed}); add it to ${called('http_hosts')}`];
+  return [
+    `the host ${quoted(host)} may not be reached from ${quoted(environment)} (${allowed}); add it to ${called('http_hosts')}`,
+  ];
 }
 
 /** Deep partial match. Maps may have extra keys, lists must match item by item, and scalars must be equal. */
 export function blockMatches(value: unknown, expected: unknown): boolean {
   if (Array.isArray(expected))
-    return Array.isArray(value) && value.length === expected.length && expected.every((item, index) => blockMatches(value[index], item));
+    return (
+      Array.isArray(value) &&
+      value.length === expected.length &&
+      expected.every((item, index) => blockMatches(value[index], item))
+    );
   // An unquoted `project: 123` is text in the plan, and a number here.
   if (typeof expected === 'number' && typeof value === 'string') return value === String(expected);
   if (!isPlainMap(expected)) return Object.is(value, expected);
-  return isPlainMap(value) && Object.entries(expected).every(([key, inside]) => Object.hasOwn(value, key) && blockMatches(value[key], inside));
+  return (
+    isPlainMap(value) &&
+    Object.entries(expected).every(([key, inside]) => Object.hasOwn(value, key) && blockMatches(value[key], inside))
+  );
 }
 
 /** Returns the hosts of the line's API and its OAuth2 token endpoint. A host is undefined if the plan alone does not determine it. */
@@ -148,7 +186,10 @@ function hostsOf({ params, provider }: ActiveLine): readonly (string | undefined
   const host = hostOf(block['base_url']);
   const oauth = isPlainMap(block['auth']) ? block['auth']['oauth2_client_credentials'] : undefined;
   if (!isPlainMap(oauth)) return [host];
-  return [host, oauth['token_url_env'] === undefined ? hostOf(oauth['token_url'], String(block['base_url'])) : undefined];
+  return [
+    host,
+    oauth['token_url_env'] === undefined ? hostOf(oauth['token_url'], String(block['base_url'])) : undefined,
+  ];
 }
 
 /** Returns the host in lower case, with any non-default port. */

@@ -22,17 +22,20 @@ export function validateDriftRules(root: Root, positionOf: PositionOf, add: AddP
     if (isPlainMap(value) && ['line', 'resource', 'path'].every((key) => value[key] === undefined))
       refuse(path, 'this rule would ignore all drift: set `line`, `resource` or `path`');
   }
-  for (const { value, path } of selectStrings(root, [...rules, 'path'])) validatePath(value, (message) => refuse(path, message));
+  for (const { value, path } of selectStrings(root, [...rules, 'path']))
+    validatePath(value, (message) => refuse(path, message));
   for (const { value, path } of selectStrings(root, ['environments', '*', 'drift', 'show', '*'])) {
     const [, attribute] = value.split('#');
-    if (attribute !== undefined && parseShowPattern(`*#${attribute}`) === undefined) validatePath(attribute, (message) => refuse(path, message));
+    if (attribute !== undefined && parseShowPattern(`*#${attribute}`) === undefined)
+      validatePath(attribute, (message) => refuse(path, message));
   }
 }
 
 /** Keys are matched literally, so a bare `*` is rejected as a mistaken wildcard. */
 function validatePath(path: string, refuse: (message: string) => void): void {
   const segments = parseAttributePath(path);
-  if (segments === undefined) refuse(`${quoted(path)} is not a valid path: write keys as \`a.b\` or \`a["b.c"]\`, and list indexes as \`a[0]\``);
+  if (segments === undefined)
+    refuse(`${quoted(path)} is not a valid path: write keys as \`a.b\` or \`a["b.c"]\`, and list indexes as \`a[0]\``);
   else if (segments.includes('*') && !path.includes('"*"'))
     refuse(
       `wildcards are not supported: a path already includes everything below it, so write ${segments[0] === '*' ? 'the key' : quoted(path.slice(0, path.indexOf('*')).replace(/\.$/, ''))}`,
@@ -44,7 +47,10 @@ export function shownTypeWarnings(root: Root, positionOf: PositionOf, types: rea
   const adapters = new Set(types.map((type) => type.split('.')[0]));
   return selectStrings(root, ['environments', '*', 'drift', 'show', '*']).flatMap(({ value, path }): Problem[] => {
     const [type = ''] = value.split('#');
-    const isLikelyTypo = !types.includes(type) && type.includes('.') && (adapters.has(type.split('.')[0]) || nearest(type, types) !== undefined);
+    const isLikelyTypo =
+      !types.includes(type) &&
+      type.includes('.') &&
+      (adapters.has(type.split('.')[0]) || nearest(type, types) !== undefined);
     if (!isLikelyTypo) return [];
     const message = `unknown resource type ${quoted(type)}${didYouMean(type, types)}: use ${listed(types, 'or')}, or another tool’s resource type`;
     return [{ code: 'POLICY_DOUBTFUL', message, at: positionOf(path) }];
@@ -60,9 +66,13 @@ export function unknownLineWarnings(policy: Policy, environment: string, lines: 
   const { drift } = environmentPolicy(policy, environment);
   const referenced = [
     ...(drift.lines ?? []).map((line) => ({ line, what: 'drift.lines', so: 'the entry has no effect' })),
-    ...drift.ignore.flatMap(({ line }) => (line === undefined ? [] : [{ line, what: 'drift.ignore', so: 'the rule has no effect' }])),
+    ...drift.ignore.flatMap(({ line }) =>
+      line === undefined ? [] : [{ line, what: 'drift.ignore', so: 'the rule has no effect' }],
+    ),
   ];
-  const unknown = new Map(referenced.filter(({ line }) => !lines.includes(line)).map((one) => [`${one.what} ${one.line}`, one]));
+  const unknown = new Map(
+    referenced.filter(({ line }) => !lines.includes(line)).map((one) => [`${one.what} ${one.line}`, one]),
+  );
   return [...unknown.values()].map(({ line, what, so }) => ({
     code: 'POLICY_DOUBTFUL',
     message: `${policyPath}: ${quoted(what)} for ${environment} refers to ${quoted(line)}, which is not a line in that environment${didYouMean(line, lines)}: ${so}.`,

@@ -57,13 +57,33 @@ describe('the policy parser', () => {
     const yaml = fc.string({ unit: fc.constantFrom(...'-?:,[]{}#&*!|>\'"%@`<>=~ \n\t\\$ab01.ø'), maxLength: 120 });
     fc.assert(fc.property(yaml, expectValidResult), { numRuns: 1000 });
     fc.assert(
-      fc.property(yaml, (text) => expectValidResult(`version: 1\nenvironments:\n  production:\n    approvers: ${text}`)),
+      fc.property(yaml, (text) =>
+        expectValidResult(`version: 1\nenvironments:\n  production:\n    approvers: ${text}`),
+      ),
       { numRuns: 500 },
     );
   });
 
   it('never throws for a policy with a part cut out, doubled, moved or replaced', () => {
-    const patches = ['', 'null', '{}', '[]', '- ', ': ', '*block', '&b ', '"', '\n', '  ', '\t', '1e999', '!!str ', '__proto__: x', 'production', '/'];
+    const patches = [
+      '',
+      'null',
+      '{}',
+      '[]',
+      '- ',
+      ': ',
+      '*block',
+      '&b ',
+      '"',
+      '\n',
+      '  ',
+      '\t',
+      '1e999',
+      '!!str ',
+      '__proto__: x',
+      'production',
+      '/',
+    ];
     fc.assert(
       fc.property(damaged(sample, patches), (text) => expectValidResult(text)),
       { numRuns: 2000 },
@@ -77,8 +97,12 @@ describe('the policy parser', () => {
       fc.property(place, key, fc.jsonValue({ maxDepth: 4 }), (top, inner, value) => {
         expectValidResult(JSON.stringify({ version: 1, [top]: value }));
         expectValidResult(JSON.stringify({ version: 1, environments: { production: { [inner]: value } } }));
-        expectValidResult(JSON.stringify({ version: 1, environments: { production: { approvers: [{ github: 'ada', aws: value }] } } }));
-        expectValidResult(JSON.stringify({ version: 1, plans: [{ name: 'main', path: 'a.yaml', events: { push: value } }] }));
+        expectValidResult(
+          JSON.stringify({ version: 1, environments: { production: { approvers: [{ github: 'ada', aws: value }] } } }),
+        );
+        expectValidResult(
+          JSON.stringify({ version: 1, plans: [{ name: 'main', path: 'a.yaml', events: { push: value } }] }),
+        );
         expectValidResult(JSON.stringify({ version: 1, plans: [{ name: value, path: value }] }));
       }),
       { numRuns: 500 },

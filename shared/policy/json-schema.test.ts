@@ -15,7 +15,10 @@ const whole = {
   environments: {
     production: {
       protected: true,
-      approvers: [{ github: 'ada', aws: 'arn:aws:iam::111122223333:role/ada', slack: 'U024BE7LH' }, { team: 'acme/releases' }],
+      approvers: [
+        { github: 'ada', aws: 'arn:aws:iam::111122223333:role/ada', slack: 'U024BE7LH' },
+        { team: 'acme/releases' },
+      ],
       required: 2,
       allow_self: false,
       recheck: true,
@@ -28,14 +31,23 @@ const whole = {
       read_credentials: { NEON_API_KEY: 'NEON_READ_KEY' },
       slack: { channel: 'C024BE91L', mention: 'S0614TZR7' },
       lease_ttl: '30m',
-      drift: { enabled: true, schedule: '6h', notify: false, ignore: [{ line: 'db', path: 'tags', reason: 'set by the owner' }] },
+      drift: {
+        enabled: true,
+        schedule: '6h',
+        notify: false,
+        ignore: [{ line: 'db', path: 'tags', reason: 'set by the owner' }],
+      },
       plan_on_pull_request: true,
     },
   },
 };
 
 function allPaths(value: unknown, path: readonly (string | number)[] = []): (readonly (string | number)[])[] {
-  const inside = Array.isArray(value) ? [...value.entries()] : typeof value === 'object' && value !== null ? Object.entries(value) : [];
+  const inside = Array.isArray(value)
+    ? [...value.entries()]
+    : typeof value === 'object' && value !== null
+      ? Object.entries(value)
+      : [];
   return [path, ...inside.flatMap(([key, item]) => allPaths(item, [...path, key]))];
 }
 
@@ -61,7 +73,8 @@ describe('the JSON Schema of the policy file', () => {
     const walk = (node: unknown, name: string): void => {
       if (typeof node !== 'object' || node === null) return;
       const { properties } = node as { readonly properties?: Record<string, { readonly description?: string }> };
-      for (const [key, property] of Object.entries(properties ?? {})) if (!property.description) silent.push(`${name}.${key}`);
+      for (const [key, property] of Object.entries(properties ?? {}))
+        if (!property.description) silent.push(`${name}.${key}`);
       for (const [key, inside] of Object.entries(node)) walk(inside, `${name}.${key}`);
     };
     walk(policyJsonSchema(), '');
@@ -75,8 +88,25 @@ describe('the JSON Schema of the policy file', () => {
   });
 
   it('agrees with the parser for any value at any path', () => {
-    const values = [null, true, 7, '', 'text', '@', '/a/../b.yaml', 'env://A', '12h', [], ['x', 'x y'], {}, { else: 1 }, [{}]];
-    const judged = allPaths(whole).flatMap((path) => values.map((value) => ({ path, value, file: withAt(whole, path, value) })));
+    const values = [
+      null,
+      true,
+      7,
+      '',
+      'text',
+      '@',
+      '/a/../b.yaml',
+      'env://A',
+      '12h',
+      [],
+      ['x', 'x y'],
+      {},
+      { else: 1 },
+      [{}],
+    ];
+    const judged = allPaths(whole).flatMap((path) =>
+      values.map((value) => ({ path, value, file: withAt(whole, path, value) })),
+    );
     const verdicts = judged.map(({ path, value, file }) => ({
       at: `${path.join('.')} = ${JSON.stringify(value)}`,
       reader: policySchema.safeParse(file).success,

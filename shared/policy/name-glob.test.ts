@@ -25,7 +25,11 @@ describe('a name glob', () => {
     const letters = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 12 });
     const pattern = fc.string({ unit: fc.constantFrom('a', 'b', '*'), maxLength: 8 });
     fc.assert(
-      fc.property(pattern, letters, (glob, name) => matchesGlob(glob, name) === new RegExp(`^${glob.replaceAll('*', '.*')}$`).test(name)),
+      fc.property(
+        pattern,
+        letters,
+        (glob, name) => matchesGlob(glob, name) === new RegExp(`^${glob.replaceAll('*', '.*')}$`).test(name),
+      ),
       {
         numRuns: 2000,
       },

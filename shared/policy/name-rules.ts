@@ -12,8 +12,16 @@ type Root = Readonly<Record<string, unknown>>;
 
 export function validateNames(root: Root, positionOf: PositionOf, add: AddProblem): void {
   const refuse = (at: StringMatch, message: string) =>
-    add(() => ({ code: 'POLICY_INVALID', message: `${quoted(at.path.join('.'))}: ${message}`, at: positionOf(at.path) }));
-  const requireUnique = (texts: readonly StringMatch[], message: (first: string) => string, normalize = (text: string) => text) => {
+    add(() => ({
+      code: 'POLICY_INVALID',
+      message: `${quoted(at.path.join('.'))}: ${message}`,
+      at: positionOf(at.path),
+    }));
+  const requireUnique = (
+    texts: readonly StringMatch[],
+    message: (first: string) => string,
+    normalize = (text: string) => text,
+  ) => {
     const first = new Map<string, StringMatch>();
     for (const text of texts) {
       const earlier = first.get(normalize(text.value));
@@ -25,10 +33,18 @@ export function validateNames(root: Root, positionOf: PositionOf, add: AddProble
     }
   };
 
-  requireUnique(selectStrings(root, ['plans', '*', 'name']), (first) => `the name is already used by the plan at ${first}: choose another`);
+  requireUnique(
+    selectStrings(root, ['plans', '*', 'name']),
+    (first) => `the name is already used by the plan at ${first}: choose another`,
+  );
   const paths = selectStrings(root, ['plans', '*', 'path']);
-  requireUnique(paths, (first) => `the file is already used by the plan at ${first}, and both would manage the same resources: remove one`);
-  for (const path of paths) if (path.value === policyPath) refuse(path, `${quoted(policyPath)} is the policy file: use the path of a plan file`);
+  requireUnique(
+    paths,
+    (first) => `the file is already used by the plan at ${first}, and both would manage the same resources: remove one`,
+  );
+  for (const path of paths)
+    if (path.value === policyPath)
+      refuse(path, `${quoted(policyPath)} is the policy file: use the path of a plan file`);
   for (const { path } of selectValues(root, ['environments', '*'])) {
     const logins = selectStrings(root, [...path, 'approvers', '*', 'github']);
     requireUnique(
@@ -59,7 +75,10 @@ function validateReadCredentials(root: Root, refuse: (at: StringMatch, message: 
     const variables = isPlainMap(value) ? Object.keys(value) : [];
     for (const secret of selectStrings(root, [...path, '*'])) {
       if (variables.includes(secret.value))
-        refuse(secret, `${quoted(secret.value)} is a write credential of this environment: use a separate, read-only secret`);
+        refuse(
+          secret,
+          `${quoted(secret.value)} is a write credential of this environment: use a separate, read-only secret`,
+        );
     }
   }
 }
@@ -71,23 +90,38 @@ interface EventList {
 
 function eventLists(root: Root): readonly EventList[] {
   const maps = [...selectValues(root, ['events']), ...selectValues(root, ['plans', '*', 'events'])];
-  return maps.flatMap(({ path }) => ['pull_request', 'push'].map((event) => ({ event, names: selectStrings(root, [...path, event, '*']) })));
+  return maps.flatMap(({ path }) =>
+    ['pull_request', 'push'].map((event) => ({ event, names: selectStrings(root, [...path, event, '*']) })),
+  );
 }
 
 /** Without this check, a misspelled environment would silently never run. */
-function validateEventEnvironments({ event, names }: EventList, declared: readonly string[], refuse: (at: StringMatch, message: string) => void): void {
+function validateEventEnvironments(
+  { event, names }: EventList,
+  declared: readonly string[],
+  refuse: (at: StringMatch, message: string) => void,
+): void {
   for (const name of names) {
     if (event === 'pull_request' && name.value === alwaysProtected) {
-      refuse(name, `pull requests cannot target ${quoted(alwaysProtected)}, because unreviewed code could read its secrets: list it under \`push\``);
+      refuse(
+        name,
+        `pull requests cannot target ${quoted(alwaysProtected)}, because unreviewed code could read its secrets: list it under \`push\``,
+      );
     } else if (!declared.includes(name.value)) {
       const instead = `use ${listed(declared, 'or')}, or give it a block under \`environments\``;
-      refuse(name, `the environment ${quoted(name.value)} is not declared${didYouMean(name.value, declared)}: ${instead}`);
+      refuse(
+        name,
+        `the environment ${quoted(name.value)} is not declared${didYouMean(name.value, declared)}: ${instead}`,
+      );
     }
   }
 }
 
 const environmentsOf = (root: Root): readonly string[] => [
-  ...new Set([...defaultEnvironments, ...selectValues(root, ['environments', '*']).map(({ path }) => String(path.at(-1)))]),
+  ...new Set([
+    ...defaultEnvironments,
+    ...selectValues(root, ['environments', '*']).map(({ path }) => String(path.at(-1))),
+  ]),
 ];
 
 /** Settings that apply only to protected environments. */
@@ -112,7 +146,9 @@ export function environmentWarnings(root: Root, positionOf: PositionOf): readonl
     const name = String(path.at(-1));
     const meant = !defaultEnvironments.includes(name) && nearest(name, defaultEnvironments) !== undefined;
     if (name === alwaysProtected || meant || !isPlainMap(value) || value['protected'] === true) continue;
-    const unusedKey = approvalKeys.find((key) => value[key] !== undefined && !(key === 'approvers' && onlyMapsPrincipals(value)));
+    const unusedKey = approvalKeys.find(
+      (key) => value[key] !== undefined && !(key === 'approvers' && onlyMapsPrincipals(value)),
+    );
     if (unusedKey === undefined) continue;
     const message = `${quoted(unusedKey)} has no effect because ${quoted(name)} is not protected: add \`protected: true\``;
     warnings.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf([...path, unusedKey], 'key') });
@@ -121,7 +157,11 @@ export function environmentWarnings(root: Root, positionOf: PositionOf): readonl
 }
 
 /** Provider rules for an unknown adapter match no line. */
-export function unknownAdapterWarnings(root: Root, positionOf: PositionOf, adapters: readonly string[]): readonly Problem[] {
+export function unknownAdapterWarnings(
+  root: Root,
+  positionOf: PositionOf,
+  adapters: readonly string[],
+): readonly Problem[] {
   return selectValues(root, ['environments', '*', 'providers', '*']).flatMap(({ path }): Problem[] => {
     const name = String(path.at(-1));
     if (adapters.includes(name)) return [];
@@ -132,5 +172,9 @@ export function unknownAdapterWarnings(root: Root, positionOf: PositionOf, adapt
 
 /** Approvers also identify AWS callers, such as a CI role. An explicit `protected: false` shows that protection was not just forgotten. */
 function onlyMapsPrincipals({ protected: isProtected, approvers }: Readonly<Record<string, unknown>>): boolean {
-  return isProtected === false && Array.isArray(approvers) && approvers.every((approver) => isPlainMap(approver) && approver['aws'] !== undefined);
+  return (
+    isProtected === false &&
+    Array.isArray(approvers) &&
+    approvers.every((approver) => isPlainMap(approver) && approver['aws'] !== undefined)
+  );
 }

@@ -20,14 +20,22 @@ export function validateNumbers(root: Root, positionOf: PositionOf, add: AddProb
   for (const { path } of selectValues(root, ['environments', '*'])) {
     const [required] = selectValues(root, [...path, 'required']);
     const approverCount = countApprovers(root, path);
-    if (required !== undefined && approverCount !== undefined && typeof required.value === 'number' && required.value > approverCount)
+    if (
+      required !== undefined &&
+      approverCount !== undefined &&
+      typeof required.value === 'number' &&
+      required.value > approverCount
+    )
       refuse(
         required,
         `only ${approverCount === 1 ? 'one approver is' : `${approverCount} approvers are`} listed: use ${approverCount} or less, or add approvers`,
       );
     for (const lease of selectStrings(root, [...path, 'lease_ttl'])) {
       if (leasePattern.test(lease.value) && durationMs(lease.value) < leastLeaseMs)
-        refuse(lease, `the lease is too short to cover a line’s retries: this installation requires \`${Math.ceil(leastLeaseMs / 1000)}s\` or more`);
+        refuse(
+          lease,
+          `the lease is too short to cover a line’s retries: this installation requires \`${Math.ceil(leastLeaseMs / 1000)}s\` or more`,
+        );
     }
   }
 }
@@ -36,13 +44,18 @@ export function validateNumbers(root: Root, positionOf: PositionOf, add: AddProb
 function countApprovers(root: Root, path: PathMatch['path']): number | undefined {
   const people = selectStrings(root, [...path, 'approvers', '*', 'github']);
   const teams = selectValues(root, [...path, 'approvers', '*', 'team']);
-  return people.length === 0 || teams.length > 0 ? undefined : new Set(people.map(({ value }) => value.toLowerCase())).size;
+  return people.length === 0 || teams.length > 0
+    ? undefined
+    : new Set(people.map(({ value }) => value.toLowerCase())).size;
 }
 
 /** Warns about a `time_limit` that a role's credentials would not outlast. */
 export function timeLimitWarnings(root: Readonly<Record<string, unknown>>, positionOf: PositionOf): Problem[] {
   return selectValues(root, ['environments', '*', 'stacks']).flatMap(({ value, path }): Problem[] => {
-    const isCapped = isPlainMap(value) && (value['plan_role'] ?? value['apply_role']) && durationMs(String(value['time_limit'])) > roleTimeLimitMs;
+    const isCapped =
+      isPlainMap(value) &&
+      (value['plan_role'] ?? value['apply_role']) &&
+      durationMs(String(value['time_limit'])) > roleTimeLimitMs;
     const message = `under a role the tool is interrupted after ${roleTimeLimitMs / 60_000} minutes, before its credentials expire: lower \`time_limit\``;
     return isCapped ? [{ code: 'POLICY_DOUBTFUL', message, at: positionOf([...path, 'time_limit']) }] : [];
   });

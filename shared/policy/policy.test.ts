@@ -29,7 +29,9 @@ describe('without a file', () => {
 
   it('the main plan applies to preview on pull requests and to production on push', () => {
     expect(runsFor(policy, pullRequest)).toEqual([{ plan: 'main', path: 'release.plan.yaml', environment: 'preview' }]);
-    expect(runsFor(policy, push('trunk'))).toEqual([{ plan: 'main', path: 'release.plan.yaml', environment: 'production' }]);
+    expect(runsFor(policy, push('trunk'))).toEqual([
+      { plan: 'main', path: 'release.plan.yaml', environment: 'production' },
+    ]);
   });
 
   it('a push to another branch starts nothing', () => {
@@ -37,7 +39,12 @@ describe('without a file', () => {
   });
 
   it('only production is protected, maintainers approve, and requests expire in a day', () => {
-    expect(['production', 'preview', 'Production', 'constructor'].map((name) => isProtected(policy, name))).toEqual([true, false, false, false]);
+    expect(['production', 'preview', 'Production', 'constructor'].map((name) => isProtected(policy, name))).toEqual([
+      true,
+      false,
+      false,
+      false,
+    ]);
     expect(approversOf(policy, 'production')).toBeUndefined();
     expect(expiresOf(policy, 'production')).toBe(24 * hour);
   });
@@ -116,7 +123,10 @@ environments:
   });
 
   it('warns about a name that resembles production', () => {
-    const { policy: read, warnings } = readPolicy('version: 1\nenvironments:\n  Production: { approvers: [{ github: ada }] }\n', 'f');
+    const { policy: read, warnings } = readPolicy(
+      'version: 1\nenvironments:\n  Production: { approvers: [{ github: ada }] }\n',
+      'f',
+    );
 
     expect(warnings).toMatchObject([{ code: 'POLICY_DOUBTFUL', at: { line: 3, column: 3 } }]);
     expect(warnings[0]?.message).toContain('do not apply to `production`');
@@ -178,11 +188,17 @@ environments:
 
   it('maps only listed Slack member ids to users', () => {
     expect(loginForSlackMember(policy, 'U024BE7LH')).toBe('ada');
-    expect([loginForSlackMember(policy, 'U024BE7L'), loginForSlackMember(policyOf(), 'U024BE7LH')]).toEqual([undefined, undefined]);
+    expect([loginForSlackMember(policy, 'U024BE7L'), loginForSlackMember(policyOf(), 'U024BE7LH')]).toEqual([
+      undefined,
+      undefined,
+    ]);
   });
 
   it('warns about approval settings in an unprotected environment', () => {
-    const { warnings } = readPolicy('version: 1\nenvironments:\n  qa: { required: 2 }\n  test: { recheck: true }\n', 'f');
+    const { warnings } = readPolicy(
+      'version: 1\nenvironments:\n  qa: { required: 2 }\n  test: { recheck: true }\n',
+      'f',
+    );
 
     expect(warnings.map(({ code, message }) => [code, message.includes('add `protected: true`')])).toEqual([
       ['POLICY_DOUBTFUL', true],
@@ -206,7 +222,9 @@ describe('recheck after approval (R4.16)', () => {
   });
 
   it('applies if any of the run’s environments requires it', () => {
-    const policy = policyFrom('environments: { production: { recheck: false }, staging: { protected: true, recheck: true } }');
+    const policy = policyFrom(
+      'environments: { production: { recheck: false }, staging: { protected: true, recheck: true } }',
+    );
 
     expect(requiresRecheck(policy, ['production', 'staging'])).toBe(true);
     expect(requiresRecheck(policy, ['production'])).toBe(false);
@@ -248,5 +266,7 @@ it.each([
   ['approvers: [{ github: ci, aws: "arn:aws:iam::123456789012:role/ci" }]', 1],
   ['protected: false, approvers: [{ github: ci }]', 1],
 ])('an unprotected environment with %s has %i warnings', (settings, count) => {
-  expect(readPolicy(`version: 1\nenvironments: { preview: { ${settings} } }`, 'lockkeeper.yaml').warnings).toHaveLength(count);
+  expect(readPolicy(`version: 1\nenvironments: { preview: { ${settings} } }`, 'lockkeeper.yaml').warnings).toHaveLength(
+    count,
+  );
 });

@@ -25,7 +25,9 @@ export const defaultEnvironments: readonly string[] = ['preview', 'production'];
 export const alwaysProtected = 'production';
 
 /** The default environments plus those declared in the policy. */
-export const environmentsIn = (policy: Policy): readonly string[] => [...new Set([...defaultEnvironments, ...Object.keys(policy.environments)])];
+export const environmentsIn = (policy: Policy): readonly string[] => [
+  ...new Set([...defaultEnvironments, ...Object.keys(policy.environments)]),
+];
 
 const defaultPlan: NonNullable<PolicyContent['plans']>[number] = { name: 'main', path: 'release.plan.yaml' };
 const defaultEnvironment: EnvironmentPolicy = environmentOf({});
@@ -43,7 +45,9 @@ export function policyOf(content: PolicyContent = { version: 1 }): Policy {
     ...(content.checks !== undefined && { checks: content.checks }),
     ...(content.exclude_bots !== undefined && { excludeBots: content.exclude_bots }),
     dashboard: dashboardOf(content.dashboard),
-    environments: Object.fromEntries(Object.entries(content.environments ?? {}).map(([name, block]) => [name, environmentOf(block)])),
+    environments: Object.fromEntries(
+      Object.entries(content.environments ?? {}).map(([name, block]) => [name, environmentOf(block)]),
+    ),
   };
 }
 
@@ -54,7 +58,17 @@ function eventsOf(settings: PolicyContent['events'], fallback: PlanEvents): Plan
 type EnvironmentContent = NonNullable<PolicyContent['environments']>[string];
 type ApproverContent = NonNullable<EnvironmentContent['approvers']>[number];
 
-function environmentOf({ approvers, secrets, credentials, providers, recheck, slack, lease_ttl, stacks, ...settings }: EnvironmentContent): EnvironmentPolicy {
+function environmentOf({
+  approvers,
+  secrets,
+  credentials,
+  providers,
+  recheck,
+  slack,
+  lease_ttl,
+  stacks,
+  ...settings
+}: EnvironmentContent): EnvironmentPolicy {
   return {
     protected: settings.protected ?? false,
     ...(approvers && splitApprovers(approvers)),
@@ -77,7 +91,13 @@ function environmentOf({ approvers, secrets, credentials, providers, recheck, sl
   };
 }
 
-function stacksOf({ plan_role, apply_role, env = {}, secrets = {}, time_limit = defaultTimeLimit }: NonNullable<EnvironmentContent['stacks']>): StacksPolicy {
+function stacksOf({
+  plan_role,
+  apply_role,
+  env = {},
+  secrets = {},
+  time_limit = defaultTimeLimit,
+}: NonNullable<EnvironmentContent['stacks']>): StacksPolicy {
   return {
     ...(plan_role !== undefined && { planRole: plan_role }),
     ...(apply_role !== undefined && { applyRole: apply_role }),
@@ -111,14 +131,33 @@ function driftOf({
   show,
 }: NonNullable<EnvironmentContent['drift']> = {}): DriftPolicy {
   const ignored = ignore.map(({ reason, ...of }) => ({ ...omitUndefined(of), reason }));
-  return { enabled, scheduleMs: durationMs(schedule), ...(lines && { lines }), notify, ignore: ignored, ...(show && { show }) };
+  return {
+    enabled,
+    scheduleMs: durationMs(schedule),
+    ...(lines && { lines }),
+    notify,
+    ignore: ignored,
+    ...(show && { show }),
+  };
 }
 
 const omitUndefined = <T extends object>(of: T): { [K in keyof T]?: NonNullable<T[K]> } =>
-  Object.fromEntries(Object.entries(of).filter(([, value]) => value !== undefined)) as { [K in keyof T]?: NonNullable<T[K]> };
+  Object.fromEntries(Object.entries(of).filter(([, value]) => value !== undefined)) as {
+    [K in keyof T]?: NonNullable<T[K]>;
+  };
 
-function dashboardOf({ enabled, label = defaultLabel, title = defaultTitle, pictures }: NonNullable<PolicyContent['dashboard']> = {}): DashboardPolicy {
-  return { ...(enabled !== undefined && { enabled }), label, title, ...(pictures !== undefined && { pictures: pictures.replace(/\/$/, '') }) };
+function dashboardOf({
+  enabled,
+  label = defaultLabel,
+  title = defaultTitle,
+  pictures,
+}: NonNullable<PolicyContent['dashboard']> = {}): DashboardPolicy {
+  return {
+    ...(enabled !== undefined && { enabled }),
+    label,
+    title,
+    ...(pictures !== undefined && { pictures: pictures.replace(/\/$/, '') }),
+  };
 }
 
 /** Defaults to true if any environment has drift scans enabled. */
@@ -127,14 +166,16 @@ export const hasDashboard = ({ dashboard, environments }: Policy): boolean =>
 
 /** Returns an environment's settings, or the defaults. `Object.hasOwn` handles names such as `constructor`. */
 export const environmentPolicy = (policy: Policy, environment: string): EnvironmentPolicy =>
-  (Object.hasOwn(policy.environments, environment) ? policy.environments[environment] : undefined) ?? defaultEnvironment;
+  (Object.hasOwn(policy.environments, environment) ? policy.environments[environment] : undefined) ??
+  defaultEnvironment;
 
 /** Whether changes to the environment require approval. */
 export const isProtected = (policy: Policy, environment: string): boolean =>
   environment === alwaysProtected || environmentPolicy(policy, environment).protected;
 
 /** Undefined means that anyone who currently has `maintain` or `admin` on the repository may approve. */
-export const approversOf = (policy: Policy, environment: string): readonly Approver[] | undefined => environmentPolicy(policy, environment).approvers;
+export const approversOf = (policy: Policy, environment: string): readonly Approver[] | undefined =>
+  environmentPolicy(policy, environment).approvers;
 
 /**
  * For display: the logins and teams (`team acme/releases`) that may approve in all these environments, without resolving team membership.
@@ -148,24 +189,33 @@ export function approversOfAll(policy: Policy, environments: readonly string[]):
   });
   const named = [...new Map(lists.flatMap(({ names }) => names.map((name) => [name.toLowerCase(), name]))).values()];
   const isEligible = (name: string) =>
-    lists.every(({ names, teams }) => teams || name.startsWith('team ') || names.some((one) => one.toLowerCase() === name.toLowerCase()));
+    lists.every(
+      ({ names, teams }) =>
+        teams || name.startsWith('team ') || names.some((one) => one.toLowerCase() === name.toLowerCase()),
+    );
   return lists.length === 0 ? undefined : named.filter(isEligible);
 }
 
 /** For display: the strictest `required` and `allow_self` among these environments. */
-export const quorumOf = (policy: Policy, environments: readonly string[]): { readonly required: number; readonly allowSelf: boolean } => ({
+export const quorumOf = (
+  policy: Policy,
+  environments: readonly string[],
+): { readonly required: number; readonly allowSelf: boolean } => ({
   required: Math.max(1, ...environments.map((environment) => environmentPolicy(policy, environment).required)),
   allowSelf: environments.every((environment) => environmentPolicy(policy, environment).allowSelf),
 });
 
 /** The approval channels that all of these environments allow. Undefined if none of them sets a limit. */
 export function channelsOf(policy: Policy, environments: readonly string[]): readonly ApprovalChannel[] | undefined {
-  const limits = environments.map((environment) => environmentPolicy(policy, environment).approvalChannels).filter((limit) => limit !== undefined);
+  const limits = environments
+    .map((environment) => environmentPolicy(policy, environment).approvalChannels)
+    .filter((limit) => limit !== undefined);
   return limits[0]?.filter((channel) => limits.every((limit) => limit.includes(channel)));
 }
 
 /** Teams whose active members may approve or reject. */
-export const teamsOf = (policy: Policy, environment: string): readonly string[] => environmentPolicy(policy, environment).teams ?? [];
+export const teamsOf = (policy: Policy, environment: string): readonly string[] =>
+  environmentPolicy(policy, environment).teams ?? [];
 
 /** Whether live state is checked again after approval. `recheck` defaults to the value of `ci_only`. One environment that requires it is enough. */
 export const requiresRecheck = (policy: Policy, environments: readonly string[]): boolean =>
@@ -177,7 +227,8 @@ export const requiresRecheck = (policy: Policy, environments: readonly string[])
 const resolveRecheck = (explicit: boolean | undefined, ciOnly: boolean): boolean => explicit ?? ciOnly;
 
 /** Lifetime of an approval request, in milliseconds. */
-export const expiresOf = (policy: Policy, environment: string): number => environmentPolicy(policy, environment).expiresMs;
+export const expiresOf = (policy: Policy, environment: string): number =>
+  environmentPolicy(policy, environment).expiresMs;
 
 /** Maps a caller's ARN, as `sts:GetCallerIdentity` reports it, to a GitHub login. The mapping applies to all environments and does not authorize the user. */
 export function loginForPrincipal(policy: Policy, caller: string): string | undefined {
@@ -195,7 +246,9 @@ export function loginForSlackMember(policy: Policy, member: string): string | un
 export const slackOf = (policy: Policy, environments: readonly string[]): SlackTarget | undefined =>
   environments.map((environment) => environmentPolicy(policy, environment).slack).find((place) => place !== undefined);
 
-export type PolicyEvent = { readonly kind: 'pull_request' } | { readonly kind: 'push'; readonly branch: string; readonly defaultBranch: string };
+export type PolicyEvent =
+  | { readonly kind: 'pull_request' }
+  | { readonly kind: 'push'; readonly branch: string; readonly defaultBranch: string };
 
 /** A plan and environment that an event triggers. */
 export interface EventRun {
@@ -208,7 +261,11 @@ export interface EventRun {
 export function runsFor(policy: Policy, event: PolicyEvent): readonly EventRun[] {
   if (event.kind === 'push' && event.branch !== event.defaultBranch) return [];
   return policy.plans.flatMap(({ name, path, events }) =>
-    (event.kind === 'push' ? events.push : events.pullRequest).map((environment) => ({ plan: name, path, environment })),
+    (event.kind === 'push' ? events.push : events.pullRequest).map((environment) => ({
+      plan: name,
+      path,
+      environment,
+    })),
   );
 }
 
@@ -217,5 +274,7 @@ export function isExcludedBot({ excludeBots }: Policy, { openedBy }: Pick<PullRe
   if (!excludeBots || !openedBy) return false;
   if (excludeBots === true) return openedBy.bot;
   const login = openedBy.login.toLowerCase();
-  return excludeBots.map((listed) => listed.toLowerCase()).some((listed) => login === listed || login === `${listed}[bot]`);
+  return excludeBots
+    .map((listed) => listed.toLowerCase())
+    .some((listed) => login === listed || login === `${listed}[bot]`);
 }

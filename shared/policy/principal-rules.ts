@@ -12,7 +12,11 @@ interface Mapping {
 }
 
 /** Each AWS principal must map to one user across the file, or one caller could count as two approvers. */
-export function validatePrincipals(root: Readonly<Record<string, unknown>>, positionOf: PositionOf, add: AddProblem): void {
+export function validatePrincipals(
+  root: Readonly<Record<string, unknown>>,
+  positionOf: PositionOf,
+  add: AddProblem,
+): void {
   const families = new Map<string, Mapping[]>();
   for (const { path } of selectValues(root, ['environments', '*', 'approvers', '*'])) {
     const [arn] = selectStrings(root, [...path, 'aws']);
@@ -24,7 +28,12 @@ export function validatePrincipals(root: Readonly<Record<string, unknown>>, posi
     const family = families.get(principal.family) ?? [];
     families.set(principal.family, family);
     const other = family.find((earlier) => earlier.login !== mapped.login && overlap(earlier, mapped));
-    if (other !== undefined) add(() => ({ code: 'POLICY_INVALID', message: conflictMessage(mapped, other, positionOf), at: positionOf(arn.path) }));
+    if (other !== undefined)
+      add(() => ({
+        code: 'POLICY_INVALID',
+        message: conflictMessage(mapped, other, positionOf),
+        at: positionOf(arn.path),
+      }));
     if (!family.some(({ login, one }) => login === mapped.login && one === mapped.one)) family.push(mapped);
   }
 }
@@ -38,7 +47,11 @@ function conflictMessage({ arn }: Mapping, other: Mapping, positionOf: PositionO
 }
 
 /** Each Slack member must map to one user across the file. */
-export function validateSlackMembers(root: Readonly<Record<string, unknown>>, positionOf: PositionOf, add: AddProblem): void {
+export function validateSlackMembers(
+  root: Readonly<Record<string, unknown>>,
+  positionOf: PositionOf,
+  add: AddProblem,
+): void {
   const first = new Map<string, { readonly login: string; readonly slack: StringMatch }>();
   for (const { path } of selectValues(root, ['environments', '*', 'approvers', '*'])) {
     const [slack] = selectStrings(root, [...path, 'slack']);

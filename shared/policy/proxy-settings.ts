@@ -19,7 +19,11 @@ export function proxySettings(environment: Readonly<Record<string, string | unde
   if (!http && !https) return undefined;
   // Clients disagree on whether `example.com` covers its subdomains, so both forms are listed.
   const hosts = exempt.map((entry) => entry.replace(/^\*?\./, '')).flatMap((host) => [host, `.${host}`]);
-  return { HTTP_PROXY: http, HTTPS_PROXY: https || http, NO_PROXY: ['localhost', '127.0.0.1', '[::1]', ...hosts].join(',') };
+  return {
+    HTTP_PROXY: http,
+    HTTPS_PROXY: https || http,
+    NO_PROXY: ['localhost', '127.0.0.1', '[::1]', ...hosts].join(','),
+  };
 }
 
 function addressOf(name: string, value: string): string {
@@ -37,7 +41,9 @@ function addressOf(name: string, value: string): string {
 export function proxyFor(url: URL, settings: ProxySettings): URL | undefined {
   const secure = url.protocol === 'https:';
   const names = [url.hostname, `${url.hostname}:${url.port || (secure ? 443 : 80)}`];
-  const exempt = settings.NO_PROXY.split(',').some((entry) => names.some((name) => (entry.startsWith('.') ? name.endsWith(entry) : name === entry)));
+  const exempt = settings.NO_PROXY.split(',').some((entry) =>
+    names.some((name) => (entry.startsWith('.') ? name.endsWith(entry) : name === entry)),
+  );
   const address = secure ? settings.HTTPS_PROXY : settings.HTTP_PROXY;
   return exempt || address === '' ? undefined : new URL(address);
 }

@@ -32,12 +32,17 @@ describe('an address is refused', () => {
     expect(nonPublicKind(address)).toBe(kind);
   });
 
-  test.each(['8.8.8.8', '1.1.1.1', '172.32.0.1', '100.128.0.1', '169.253.1.1', '2606:4700::1111', '2a00:1450:4001::200e'])(
-    'and a public one is not: %s',
-    (address) => {
-      expect(nonPublicKind(address)).toBeUndefined();
-    },
-  );
+  test.each([
+    '8.8.8.8',
+    '1.1.1.1',
+    '172.32.0.1',
+    '100.128.0.1',
+    '169.253.1.1',
+    '2606:4700::1111',
+    '2a00:1450:4001::200e',
+  ])('and a public one is not: %s', (address) => {
+    expect(nonPublicKind(address)).toBeUndefined();
+  });
 });
 
 describe('a non-public host is recognized without DNS', () => {

@@ -72,4 +72,5 @@ export function nonPublicHostKind(hostname: string): string | undefined {
   return /(^|\.)localhost\.?$/i.test(host) ? 'loopback' : undefined;
 }
 
-export const nonPublicHint = 'Use the API’s public address. To try a plan without the API, keep that address and add `--sim`.';
+export const nonPublicHint =
+  'Use the API’s public address. To try a plan without the API, keep that address and add `--sim`.';

@@ -53,13 +53,21 @@ export function readPolicy(
   const { value, positionOf, problems, warnings } = read.tree;
   if (!isPlainMap(value)) {
     if (problems.length > 0) return { problems: problems.toSorted(byPosition), warnings };
-    const what = value === null ? 'the policy file is empty' : `a policy file must be a map, not ${describeType(value)}`;
+    const what =
+      value === null ? 'the policy file is empty' : `a policy file must be a map, not ${describeType(value)}`;
     const message = `${what}: start it with \`version: 1\`, or delete it to use the defaults`;
     return { problems: [{ code: 'POLICY_INVALID', message, at: positionOf([]) }], warnings };
   }
 
   const { add, all } = collectProblems(problems);
-  const shape = shapeProblems({ code: 'POLICY_INVALID', schema: policySchema, value, path: [], positionOf, opening: '' });
+  const shape = shapeProblems({
+    code: 'POLICY_INVALID',
+    schema: policySchema,
+    value,
+    path: [],
+    positionOf,
+    opening: '',
+  });
   for (const problem of shape) add(() => problem);
   validateNames(value, positionOf, add);
   validateDriftRules(value, positionOf, add);
@@ -71,10 +79,19 @@ export function readPolicy(
     ...(adapters === undefined ? [] : unknownAdapterWarnings(value, positionOf, adapters)),
     ...(types === undefined ? [] : shownTypeWarnings(value, positionOf, types)),
   ];
-  const allWarnings = [...warnings, ...environmentWarnings(value, positionOf), ...timeLimitWarnings(value, positionOf), ...unknownNames].toSorted(byPosition);
+  const allWarnings = [
+    ...warnings,
+    ...environmentWarnings(value, positionOf),
+    ...timeLimitWarnings(value, positionOf),
+    ...unknownNames,
+  ].toSorted(byPosition);
   if (allProblems.length > 0) return { problems: allProblems, warnings: allWarnings };
   const policy = policyOf(policySchema.parse(value));
-  return { policy, problems: [], warnings: [...allWarnings, ...sessionNameWarnings(policy, value, positionOf)].toSorted(byPosition) };
+  return {
+    policy,
+    problems: [],
+    warnings: [...allWarnings, ...sessionNameWarnings(policy, value, positionOf)].toSorted(byPosition),
+  };
 }
 
 /**

@@ -24,7 +24,10 @@ export const selectStrings = (root: unknown, pattern: Path): readonly StringMatc
 
 function children({ value, path }: PathMatch, step: string | number): readonly PathMatch[] {
   if (!Array.isArray(value) && !isPlainMap(value)) return [];
-  if (step !== '*') return Object.hasOwn(value, step) ? [{ value: (value as Record<string, unknown>)[step], path: [...path, step] }] : [];
+  if (step !== '*')
+    return Object.hasOwn(value, step)
+      ? [{ value: (value as Record<string, unknown>)[step], path: [...path, step] }]
+      : [];
   const inside = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
   return inside.map(([key, item]) => ({ value: item, path: [...path, key] }));
 }

@@ -15,7 +15,11 @@ export const sessionNameRemedy =
 /** Whether another person could have obtained this ARN by choosing its name: a session of a role that several approvers share, or a federated user. */
 export function hasCallerChosenName(policy: Policy, caller: string): boolean {
   const approvers = Object.values(policy.environments).flatMap((environment) => environment.approvers ?? []);
-  if (identityCenterSession.test(caller) || approvers.some(({ aws = '', awsNameEnforced }) => awsNameEnforced && matchesPrincipal(aws, caller))) return false;
+  if (
+    identityCenterSession.test(caller) ||
+    approvers.some(({ aws = '', awsNameEnforced }) => awsNameEnforced && matchesPrincipal(aws, caller))
+  )
+    return false;
   if (caller.includes(':federated-user/')) return true;
   const family = parsePrincipal(caller)?.family;
   const sharing = approvers.filter(({ aws }) => aws !== undefined && parsePrincipal(aws)?.family === family);
@@ -23,7 +27,11 @@ export function hasCallerChosenName(policy: Policy, caller: string): boolean {
 }
 
 /** A warning for each approver whom somebody else could impersonate that way. */
-export function sessionNameWarnings(policy: Policy, root: Readonly<Record<string, unknown>>, positionOf: PositionOf): Problem[] {
+export function sessionNameWarnings(
+  policy: Policy,
+  root: Readonly<Record<string, unknown>>,
+  positionOf: PositionOf,
+): Problem[] {
   return selectStrings(root, ['environments', '*', 'approvers', '*', 'aws'])
     .filter(({ value }) => hasCallerChosenName(policy, value))
     .map(({ path }) => ({

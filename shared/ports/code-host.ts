@@ -202,9 +202,19 @@ export interface UpsertOptions {
 /** Pull request comments and check runs, identified by the code host's ids. */
 export interface HostChannels {
   /** Updates comment `known` when it still exists, else the one that carries `marker`, else creates it. Returns its id. */
-  upsertComment(repository: Repository, pullRequest: number, marker: string, body: string, known?: number, options?: UpsertOptions): Promise<number>;
+  upsertComment(
+    repository: Repository,
+    pullRequest: number,
+    marker: string,
+    body: string,
+    known?: number,
+    options?: UpsertOptions,
+  ): Promise<number>;
   /** The comments that this App wrote on a pull request, oldest first. */
-  ownComments(repository: Repository, pullRequest: number): Promise<readonly { readonly id: number; readonly body: string }[]>;
+  ownComments(
+    repository: Repository,
+    pullRequest: number,
+  ): Promise<readonly { readonly id: number; readonly body: string }[]>;
   /** Does nothing if the comment is gone. */
   deleteComment(repository: Repository, id: number): Promise<void>;
   /** Updates the newest check run that is `known` or has that name, commit and external id. Creates one instead of reopening a completed one. Returns its id. */
@@ -240,16 +250,24 @@ export interface HostIssues {
   /** Open and closed issues created by this App that have the label and whose first line matches the marker, lowest number first. */
   find(repository: Repository, label: string, marker: RegExp): Promise<readonly Issue[]>;
   /** Opens an issue. If the response is lost, searches by label and marker instead of retrying. */
-  create(repository: Repository, issue: { readonly title: string; readonly body: string; readonly label: string; readonly marker: RegExp }): Promise<Issue>;
+  create(
+    repository: Repository,
+    issue: { readonly title: string; readonly body: string; readonly label: string; readonly marker: RegExp },
+  ): Promise<Issue>;
   /** Undefined if the issue was deleted or transferred. */
   read(repository: Repository, number: number): Promise<Issue | undefined>;
   /** Returns false if the issue no longer exists. */
-  write(repository: Repository, number: number, change: { readonly body?: string; readonly title?: string; readonly open?: boolean }): Promise<boolean>;
+  write(
+    repository: Repository,
+    number: number,
+    change: { readonly body?: string; readonly title?: string; readonly open?: boolean },
+  ): Promise<boolean>;
   /** Body revisions, newest first, up to and including the first one older than `since` (ISO 8601). At most 100. */
   edits(repository: Repository, number: number, since?: string): Promise<readonly IssueEdit[]>;
 }
 
-export const hasWriteAccess = (permission: Permission): boolean => permission === 'write' || permission === 'maintain' || permission === 'admin';
+export const hasWriteAccess = (permission: Permission): boolean =>
+  permission === 'write' || permission === 'maintain' || permission === 'admin';
 
 /** A repository that the App can read. `node` is the code host's id for reading many repositories at once. */
 export interface InstalledRepository {

@@ -18,7 +18,11 @@ export const present: Condition = { is: 'present' };
 export const absent: Condition = { is: 'absent' };
 export const has = (attribute: string): Condition => ({ is: 'attributePresent', attribute });
 export const lacks = (attribute: string): Condition => ({ is: 'attributeAbsent', attribute });
-export const equal = (attribute: string, value: string | number | boolean): Condition => ({ is: 'equal', attribute, value });
+export const equal = (attribute: string, value: string | number | boolean): Condition => ({
+  is: 'equal',
+  attribute,
+  value,
+});
 /** The attribute exists and is not above `value`. */
 export const atMost = (attribute: string, value: number): Condition => ({ is: 'atMost', attribute, value });
 /** The attribute exists and is below `value`. */

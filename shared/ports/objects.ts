@@ -5,7 +5,9 @@ export interface StoredObject {
 }
 
 /** `stored: false` means that the precondition failed (HTTP 412). */
-export type PutResult = { readonly stored: true; readonly etag: string; readonly version: string } | { readonly stored: false };
+export type PutResult =
+  | { readonly stored: true; readonly etag: string; readonly version: string }
+  | { readonly stored: false };
 
 /**
  * The versioned bucket. After a lost response, a put checks whether it succeeded and otherwise retries.

@@ -7,9 +7,14 @@ export const isCredentialName = (name: string): boolean => credentialName.test(n
  * Removes credentials from the environment of a child process, whose hooks and helpers would inherit them.
  * @param allowed matches the names of variables to keep anyway.
  */
-export function withoutCredentials(environment: Readonly<Record<string, string | undefined>>, allowed = /^$/): Record<string, string | undefined> {
+export function withoutCredentials(
+  environment: Readonly<Record<string, string | undefined>>,
+  allowed = /^$/,
+): Record<string, string | undefined> {
   return Object.fromEntries(
-    Object.entries(environment).filter(([name, value]) => allowed.test(name) || (!isCredentialName(name) && credentialParts(value ?? '').length === 0)),
+    Object.entries(environment).filter(
+      ([name, value]) => allowed.test(name) || (!isCredentialName(name) && credentialParts(value ?? '').length === 0),
+    ),
   );
 }
 
@@ -32,7 +37,9 @@ function userinfo(value: string): string[] {
 
 /** `password=…` of a key-value connection string, quoted or not. */
 function assigned(value: string): string[] {
-  return captured(value, /(?:^|[\s;])(?:password|pwd)\s*=\s*('(?:[^'\\]|\\.)*'|[^\s;]+)/gi).map((part) => part.replace(/^'(.*)'$/s, '$1'));
+  return captured(value, /(?:^|[\s;])(?:password|pwd)\s*=\s*('(?:[^'\\]|\\.)*'|[^\s;]+)/gi).map((part) =>
+    part.replace(/^'(.*)'$/s, '$1'),
+  );
 }
 
 function captured(value: string, pattern: RegExp): string[] {

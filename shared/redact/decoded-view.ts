@@ -31,7 +31,11 @@ interface Replacement {
  * Replaces each match of `pattern` with the result of `decode`: undefined keeps the match, and an empty string removes it as a separator.
  * Returns undefined if nothing was replaced.
  */
-export function decodeView(base: DecodedView, pattern: RegExp, decode: (match: RegExpExecArray) => string | undefined): DecodedView | undefined {
+export function decodeView(
+  base: DecodedView,
+  pattern: RegExp,
+  decode: (match: RegExpExecArray) => string | undefined,
+): DecodedView | undefined {
   const replacements: Replacement[] = [];
   const parts: string[] = [];
   let [copied, length] = [0, 0];
@@ -48,9 +52,11 @@ export function decodeView(base: DecodedView, pattern: RegExp, decode: (match: R
   parts.push(base.text.slice(copied));
 
   /** The last replacement that starts at or before `at`. */
-  const replacementAt = (at: number): Replacement | undefined => replacements[lastWhere(replacements, (replacement) => replacement.at <= at)];
+  const replacementAt = (at: number): Replacement | undefined =>
+    replacements[lastWhere(replacements, (replacement) => replacement.at <= at)];
   /** Maps an offset outside any replacement to the base text. */
-  const baseOffset = (at: number, replacement: Replacement | undefined): number => (replacement ? replacement.until + at - replacement.to : at);
+  const baseOffset = (at: number, replacement: Replacement | undefined): number =>
+    replacement ? replacement.until + at - replacement.to : at;
 
   return {
     text: parts.join(''),

@@ -10,9 +10,46 @@ interface EscapeScheme {
 }
 
 const named: Readonly<Record<string, string>> = {
-  ...{ amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: '\u00a0', sol: '/', bsol: '\\', num: '#', percnt: '%', dollar: '$', excl: '!' },
-  ...{ ast: '*', plus: '+', comma: ',', period: '.', colon: ':', semi: ';', equals: '=', quest: '?', commat: '@', Hat: '^', lowbar: '_' },
-  ...{ grave: '`', lpar: '(', rpar: ')', lsqb: '[', lbrack: '[', rsqb: ']', rbrack: ']', lcub: '{', lbrace: '{', rcub: '}', rbrace: '}' },
+  ...{
+    amp: '&',
+    lt: '<',
+    gt: '>',
+    quot: '"',
+    apos: "'",
+    nbsp: '\u00a0',
+    sol: '/',
+    bsol: '\\',
+    num: '#',
+    percnt: '%',
+    dollar: '$',
+    excl: '!',
+  },
+  ...{
+    ast: '*',
+    plus: '+',
+    comma: ',',
+    period: '.',
+    colon: ':',
+    semi: ';',
+    equals: '=',
+    quest: '?',
+    commat: '@',
+    Hat: '^',
+    lowbar: '_',
+  },
+  ...{
+    grave: '`',
+    lpar: '(',
+    rpar: ')',
+    lsqb: '[',
+    lbrack: '[',
+    rsqb: ']',
+    rbrack: ']',
+    lcub: '{',
+    lbrace: '{',
+    rcub: '}',
+    rbrace: '}',
+  },
   ...{ verbar: '|', vert: '|', tilde: '~', hyphen: '-', dash: '-', Tab: '\t', NewLine: '\n' },
 };
 
@@ -20,21 +57,36 @@ const entities: EscapeScheme = {
   trigger: '&',
   pattern: /&(?:#(\d{1,7})|#[xX]([0-9a-fA-F]{1,6})|([A-Za-z]{2,7}));/g,
   unfinished: /&(?:#\d{0,7}|#[xX][0-9a-fA-F]{0,6}|[A-Za-z]{0,7})$/,
-  read: ([, decimal, hex, name]) => (name === undefined ? character(Number.parseInt(decimal ?? hex ?? '', decimal === undefined ? 16 : 10)) : own(named, name)),
+  read: ([, decimal, hex, name]) =>
+    name === undefined
+      ? character(Number.parseInt(decimal ?? hex ?? '', decimal === undefined ? 16 : 10))
+      : own(named, name),
 };
 
-const short: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', '"': '"', "'": "'", '/': '/', '\\': '\\' };
+const short: Readonly<Record<string, string>> = {
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  '"': '"',
+  "'": "'",
+  '/': '/',
+  '\\': '\\',
+};
 
 const backslashes: EscapeScheme = {
   trigger: '\\',
   pattern: /\\(?:u([0-9a-fA-F]{4})|u\{([0-9a-fA-F]{1,6})\}|x([0-9a-fA-F]{2})|(["'\\/bfnrt]))/g,
   unfinished: /\\(?:u[0-9a-fA-F]{0,3}|u\{[0-9a-fA-F]{0,6}|x[0-9a-fA-F]?)?$/,
-  read: ([, unit, point, byte, letter]) => (letter === undefined ? character(Number.parseInt(unit ?? point ?? byte ?? '', 16)) : own(short, letter)),
+  read: ([, unit, point, byte, letter]) =>
+    letter === undefined ? character(Number.parseInt(unit ?? point ?? byte ?? '', 16)) : own(short, letter),
 };
 
 const percents: EscapeScheme = {
   trigger: '%',
-  pattern: /%(?:[0-7][0-9a-f]|[cd][0-9a-f]%[89ab][0-9a-f]|e[0-9a-f](?:%[89ab][0-9a-f]){2}|f[0-7](?:%[89ab][0-9a-f]){3})/gi,
+  pattern:
+    /%(?:[0-7][0-9a-f]|[cd][0-9a-f]%[89ab][0-9a-f]|e[0-9a-f](?:%[89ab][0-9a-f]){2}|f[0-7](?:%[89ab][0-9a-f]){3})/gi,
   unfinished: /(?:%[c-f][0-9a-f](?:%[89ab][0-9a-f]){0,2}(?:%[0-9a-f]?)?|%[0-9a-f]?)$/i,
   read: ([text]) => {
     try {
@@ -67,7 +119,8 @@ export interface Decoding {
 }
 
 /** Whether a complete text has no escape, line break or separated bytes. */
-export const hasOneDecoding = (text: string): boolean => !hasTrigger(text) && !hasBreak(text, false) && !separatedBytes.test(text);
+export const hasOneDecoding = (text: string): boolean =>
+  !hasTrigger(text) && !hasBreak(text, false) && !separatedBytes.test(text);
 
 const hasTrigger = (text: string): boolean => schemes.some(({ trigger }) => text.includes(trigger));
 
@@ -103,10 +156,16 @@ function unescapedViews(plain: DecodedView): DecodedView[] {
   return [...single, ...deep];
 }
 
-const anyEscape = new RegExp(schemes.map(({ pattern }) => pattern.source.replaceAll(/\((?!\?)/g, '(?:')).join('|'), 'gi');
+const anyEscape = new RegExp(
+  schemes.map(({ pattern }) => pattern.source.replaceAll(/\((?!\?)/g, '(?:')).join('|'),
+  'gi',
+);
 /** Finds the scheme for a match of {@link anyEscape} by its first character. */
 const oneEscape = new Map(
-  schemes.map(({ trigger, pattern, read }) => [trigger, { read, pattern: new RegExp(`^${pattern.source}$`, pattern.flags.replace('g', '')) }]),
+  schemes.map(({ trigger, pattern, read }) => [
+    trigger,
+    { read, pattern: new RegExp(`^${pattern.source}$`, pattern.flags.replace('g', '')) },
+  ]),
 );
 
 function unescapeAll(view: DecodedView): DecodedView | undefined {
@@ -118,17 +177,22 @@ function unescapeAll(view: DecodedView): DecodedView | undefined {
   });
 }
 
-const hasBreak = (text: string, more: boolean): boolean => text.includes('\n') || text.includes('\r') || (more && /[ \t]$/.test(text));
+const hasBreak = (text: string, more: boolean): boolean =>
+  text.includes('\n') || text.includes('\r') || (more && /[ \t]$/.test(text));
 
 /** Returns the start of a truncated escape sequence at the end of the text, or `text.length` if there is none. */
 export function partialEscapeStart(text: string): number {
   const tail = text.slice(-longestEscape);
-  const starts = schemes.map(({ trigger, unfinished }) => (tail.includes(trigger) ? tail.search(unfinished) : -1)).filter((at) => at >= 0);
+  const starts = schemes
+    .map(({ trigger, unfinished }) => (tail.includes(trigger) ? tail.search(unfinished) : -1))
+    .filter((at) => at >= 0);
   return starts.length === 0 ? text.length : text.length - tail.length + Math.min(...starts);
 }
 
 const longestEscape = 16;
 
-const own = (names: Readonly<Record<string, string>>, name: string): string | undefined => (Object.hasOwn(names, name) ? names[name] : undefined);
+const own = (names: Readonly<Record<string, string>>, name: string): string | undefined =>
+  Object.hasOwn(names, name) ? names[name] : undefined;
 
-const character = (point: number): string | undefined => (point > 0 && point <= 0x10ffff ? String.fromCodePoint(point) : undefined);
+const character = (point: number): string | undefined =>
+  point > 0 && point <= 0x10ffff ? String.fromCodePoint(point) : undefined;

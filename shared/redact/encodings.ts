@@ -33,8 +33,11 @@ export function base64Forms(value: string): string[] {
     const first = Math.ceil((before * 8) / 6);
     const end = ((before + bytes.length - 2) * 8) / 6;
     const standard = bytes.toString('base64', 2 - before);
-    const alphabets = /[+/]/.test(standard) ? [standard, standard.replaceAll('+', '-').replaceAll('/', '_')] : [standard];
-    for (const text of alphabets) forms.push(text.slice(first), text.slice(first, Math.ceil(end)), text.slice(first, Math.floor(end)));
+    const alphabets = /[+/]/.test(standard)
+      ? [standard, standard.replaceAll('+', '-').replaceAll('/', '_')]
+      : [standard];
+    for (const text of alphabets)
+      forms.push(text.slice(first), text.slice(first, Math.ceil(end)), text.slice(first, Math.floor(end)));
   }
   return forms;
 }
@@ -55,7 +58,8 @@ export function htmlForms(value: string): string[] {
 export function fullyEscapedForms(value: string): string[] {
   const everyByte = hexForm(value).replace(/../g, '%$&');
   const points = Array.from(value, (char) => char.codePointAt(0) ?? 0);
-  const byNumber = (mark: string, written: readonly string[]) => written.map((number) => `&#${mark}${number};`).join('');
+  const byNumber = (mark: string, written: readonly string[]) =>
+    written.map((number) => `&#${mark}${number};`).join('');
   const hex = points.map((point) => point.toString(16));
   const numbered = [
     byNumber('', points.map(String)),

@@ -1,4 +1,12 @@
-import { base64Forms, flattenedForms, fullyEscapedForms, hexForm, htmlForms, jsonForms, percentForms } from './encodings.ts';
+import {
+  base64Forms,
+  flattenedForms,
+  fullyEscapedForms,
+  hexForm,
+  htmlForms,
+  jsonForms,
+  percentForms,
+} from './encodings.ts';
 
 /** Shorter values would match too much ordinary text. They are counted for a warning but not masked. */
 export const minSecretLength = 4;

@@ -9,7 +9,8 @@ test('masks secrets that share a prefix, and their fragments, while more are reg
     const secret = token(index);
     expect(redactor.mask(secret)).toBe(secret);
     redactor.register(secret);
-    for (const text of [secret, secret.slice(0, 16), secret.slice(-16), token(100)]) expect(redactor.mask(`<${text}>`)).toBe(`<${redacted}>`);
+    for (const text of [secret, secret.slice(0, 16), secret.slice(-16), token(100)])
+      expect(redactor.mask(`<${text}>`)).toBe(`<${redacted}>`);
   }
   redactor.register('key-x');
   expect(redactor.mask('key-x key-y')).toBe(`${redacted} key-y`);

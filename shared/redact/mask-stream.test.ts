@@ -39,7 +39,9 @@ test('the result does not depend on chunk boundaries', () => {
       fc.array(fc.stringMatching(/^[a-d]{0,6}$/), { maxLength: 12 }),
       fc.nat(20),
       (values, around, at) => {
-        const chunks = around.flatMap((text, index) => (index === at % around.length ? [text, ...(values[0] ?? '')] : [text]));
+        const chunks = around.flatMap((text, index) =>
+          index === at % around.length ? [text, ...(values[0] ?? '')] : [text],
+        );
         const whole = createRedactor();
         for (const one of values) whole.register(one);
         expect(streamed(values, chunks).join('')).toBe(whole.mask(chunks.join('')));

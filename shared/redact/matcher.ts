@@ -28,7 +28,8 @@ export function createMatcher(): Matcher {
   function add(forms: readonly Form[]): void {
     for (const form of forms) {
       const before = known.get(form.text);
-      if (before && (before.fragment ?? Number.POSITIVE_INFINITY) <= (form.fragment ?? Number.POSITIVE_INFINITY)) continue;
+      if (before && (before.fragment ?? Number.POSITIVE_INFINITY) <= (form.fragment ?? Number.POSITIVE_INFINITY))
+        continue;
       if (before) starts.drop(before);
       known.set(form.text, form);
       starts.put(form);
@@ -120,7 +121,8 @@ function hashAt(text: string, at: number): number {
   );
 }
 
-const properPrefixes = (text: string): string[] => Array.from({ length: text.length - 1 }, (_, last) => text.slice(0, last + 1));
+const properPrefixes = (text: string): string[] =>
+  Array.from({ length: text.length - 1 }, (_, last) => text.slice(0, last + 1));
 
 /** The filter grows from 4,096 to 262,144 slots. */
 const [minBits, maxBits] = [12, 18];
@@ -145,7 +147,8 @@ function createBuckets(needleOf: (form: Form) => string) {
     for (const each of full ? buckets.keys() : [first]) hashes[hashAt(each, 0) >>> (32 - bits)] = 1;
   }
 
-  const bucket = (text: string, at: number): readonly Form[] => buckets.get(text.slice(at, at + minSecretLength)) ?? none;
+  const bucket = (text: string, at: number): readonly Form[] =>
+    buckets.get(text.slice(at, at + minSecretLength)) ?? none;
 
   /** Similar secrets, such as connection strings, crowd one bucket. It is then indexed by as many characters as its shortest match has. */
   function candidates(text: string, at: number): readonly Form[] {
@@ -153,7 +156,10 @@ function createBuckets(needleOf: (form: Form) => string) {
     if (forms.length <= crowded) return forms;
     let index = narrowed.get(forms);
     if (!index) {
-      const width = forms.reduce((least, form) => Math.min(least, form.text.length, form.fragment ?? least), Number.POSITIVE_INFINITY);
+      const width = forms.reduce(
+        (least, form) => Math.min(least, form.text.length, form.fragment ?? least),
+        Number.POSITIVE_INFINITY,
+      );
       index = { width, byPrefix: Map.groupBy(forms, (form) => needleOf(form).slice(0, width)) };
       narrowed.set(forms, index);
     }

@@ -77,13 +77,21 @@ describe('the environment', () => {
       EMPTY_SECRET: '',
       GONE_SECRET: undefined,
     });
-    expect(redactor.mask('neon-value vercel-value passwd-value apikey-value pw-in-url')).toBe(Array(5).fill(redacted).join(' '));
+    expect(redactor.mask('neon-value vercel-value passwd-value apikey-value pw-in-url')).toBe(
+      Array(5).fill(redacted).join(' '),
+    );
     expect(redactor.mask('/home/me dvorak postgres://me')).toBe('/home/me dvorak postgres://me');
   });
 });
 
 test('a child process gets only the credentials it needs (I1)', () => {
-  const environment = { PATH: '/bin', VERCEL_TOKEN: 'v', GH_TOKEN: 'g', DATABASE_URL: 'postgres://me:pw-in-url@db/app', HOME: '/home/me' };
+  const environment = {
+    PATH: '/bin',
+    VERCEL_TOKEN: 'v',
+    GH_TOKEN: 'g',
+    DATABASE_URL: 'postgres://me:pw-in-url@db/app',
+    HOME: '/home/me',
+  };
   expect(withoutCredentials(environment)).toEqual({ PATH: '/bin', HOME: '/home/me' });
   expect(withoutCredentials(environment, /^GH_/)).toEqual({ PATH: '/bin', GH_TOKEN: 'g', HOME: '/home/me' });
 });
@@ -91,7 +99,14 @@ test('a child process gets only the credentials it needs (I1)', () => {
 describe('JSON', () => {
   test('strings and keys are masked, except exempt fields (R1.104, R1.105)', () => {
     const redactor = withValues('complete', 'tok-1234');
-    expect(redactor.maskJson({ status: 'complete', note: 'complete', 'x tok-1234': [{ a: 'tok-1234' }], codes: [1, null, true] })).toEqual({
+    expect(
+      redactor.maskJson({
+        status: 'complete',
+        note: 'complete',
+        'x tok-1234': [{ a: 'tok-1234' }],
+        codes: [1, null, true],
+      }),
+    ).toEqual({
       status: 'complete',
       note: redacted,
       'x [REDACTED]': [{ a: redacted }],
@@ -112,28 +127,42 @@ describe('JSON', () => {
   test('the exempt fields are configurable', () => {
     const redactor = createRedactor(new Set(['verdict']));
     redactor.register('fine-value');
-    expect(redactor.maskJson({ verdict: 'fine-value', status: 'fine-value' })).toEqual({ verdict: 'fine-value', status: redacted });
+    expect(redactor.maskJson({ verdict: 'fine-value', status: 'fine-value' })).toEqual({
+      verdict: 'fine-value',
+      status: redacted,
+    });
   });
 
   test('masked keys stay distinct', () => {
-    expect(withValues('tok-1234', 'tok-5678').maskJson({ 'tok-1234': 1, 'tok-5678': 2 })).toEqual({ [redacted]: 1, '[REDACTED] (2)': 2 });
+    expect(withValues('tok-1234', 'tok-5678').maskJson({ 'tok-1234': 1, 'tok-5678': 2 })).toEqual({
+      [redacted]: 1,
+      '[REDACTED] (2)': 2,
+    });
   });
 
   test('sets and maps are walked, and a key called __proto__ stays a key', () => {
     const redactor = withValues('tok-1234');
     expect(redactor.maskJson(new Set(['tok-1234', 'b']))).toEqual(new Set([redacted, 'b']));
     expect(redactor.maskJson(new Map([['tok-1234', 'tok-1234']]))).toEqual(new Map([[redacted, redacted]]));
-    expect(JSON.stringify(redactor.maskJson(JSON.parse('{"__proto__":"tok-1234"}')))).toBe('{"__proto__":"[REDACTED]"}');
+    expect(JSON.stringify(redactor.maskJson(JSON.parse('{"__proto__":"tok-1234"}')))).toBe(
+      '{"__proto__":"[REDACTED]"}',
+    );
   });
 
   test('a number is masked when it is a registered value of six digits or more, and only then', () => {
     const redactor = withValues('845213', '1767');
-    expect(redactor.maskJson({ pin: 845213, at: 1767225600000, year: 1767 })).toEqual({ pin: redacted, at: 1767225600000, year: 1767 });
+    expect(redactor.maskJson({ pin: 845213, at: 1767225600000, year: 1767 })).toEqual({
+      pin: redacted,
+      at: 1767225600000,
+      year: 1767,
+    });
   });
 
   test('a number is masked after losing leading zeros, its sign or precision', () => {
     const redactor = withValues('007123', '-482913', '90071992547409931234');
-    expect(redactor.maskJson([7123, 482913, -7123, 90071992547409931234n, Number('90071992547409931234'), 7124])).toEqual([...Array(5).fill(redacted), 7124]);
+    expect(
+      redactor.maskJson([7123, 482913, -7123, 90071992547409931234n, Number('90071992547409931234'), 7124]),
+    ).toEqual([...Array(5).fill(redacted), 7124]);
   });
 
   test('the input is not mutated', () => {

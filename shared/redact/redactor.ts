@@ -89,7 +89,8 @@ export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Reda
     });
   }
 
-  const isSecretNumber = (value: number | bigint): boolean => numbers.size > 0 && numbers.has(Number(value < 0 ? -value : value));
+  const isSecretNumber = (value: number | bigint): boolean =>
+    numbers.size > 0 && numbers.has(Number(value < 0 ? -value : value));
 
   function maskReady(text: string): { masked: string; rest: string } {
     const spans = scanner.spans(text);

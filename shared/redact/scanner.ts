@@ -28,7 +28,10 @@ export function createScanner(): Scanner {
 
   function spansIn({ view, joined }: Decoding): Span[] {
     if (mayBeFullyEscaped(view.text)) addDeferred();
-    const found = [...matcher.spans(view.text), ...(hexRun.test(view.text) ? hexMatcher.spans(lowerHex(view.text)) : [])];
+    const found = [
+      ...matcher.spans(view.text),
+      ...(hexRun.test(view.text) ? hexMatcher.spans(lowerHex(view.text)) : []),
+    ];
     return found.flatMap((span) => {
       const kept = joined ? acrossBreak(span, view) : span;
       return kept ? [{ start: view.startOf(kept.start), end: view.endOf(kept.end - 1) }] : [];
@@ -47,7 +50,10 @@ export function createScanner(): Scanner {
     const decodings = decodingsOf(text.slice(0, cut), true);
     const ends = decodings.map((decoding) => {
       const { view } = decoding;
-      const open = Math.min(openEnd(matcher, view.text, decoding.joined), openEnd(hexMatcher, lowerHex(view.text), decoding.joined));
+      const open = Math.min(
+        openEnd(matcher, view.text, decoding.joined),
+        openEnd(hexMatcher, lowerHex(view.text), decoding.joined),
+      );
       return open < view.text.length ? view.startOf(open) : cut;
     });
     return alignToEscapes(decodings, Math.min(cut, ...ends));
@@ -71,7 +77,9 @@ function openEnd(matcher: Matcher, text: string, joined: Decoding['joined']): nu
 
 /** Keeps a match in joined text only if it crosses a break. Other decodings find the rest. */
 function acrossBreak(span: Span, view: Decoding['view']): Span | undefined {
-  return view.breakIn(span.start, span.end) !== undefined && span.end - span.start >= minMatchAcrossBreak ? span : undefined;
+  return view.breakIn(span.start, span.end) !== undefined && span.end - span.start >= minMatchAcrossBreak
+    ? span
+    : undefined;
 }
 
 /** Moves an offset back until it splits no escape sequence in any decoding. */

@@ -42,7 +42,8 @@ const listed = (news: readonly NewDrift[], as: Code): string[] => [
 
 /** Also counts earlier drift, so that readers do not assume it was resolved. */
 function headline({ plan, environment, lines }: Findings, news: readonly NewDrift[], as: Code): string {
-  const known = lines.flatMap(({ resources }) => resources).filter(({ drifted }) => drifted !== undefined).length - news.length;
+  const known =
+    lines.flatMap(({ resources }) => resources).filter(({ drifted }) => drifted !== undefined).length - news.length;
   const earlierNote = known <= 0 ? '' : `, plus ${known} reported earlier`;
   return `New drift in ${as(environment)}${plan === 'main' ? '' : ` (plan ${as(plan)})`}: ${count(news.length, 'resource')}${earlierNote}`;
 }
@@ -51,12 +52,19 @@ function headline({ plan, environment, lines }: Findings, news: readonly NewDrif
 type NoticeTarget = Pick<CommandContext, 'stack' | 'plan'>;
 
 /** Suggests repair, absorb or accept. A stack's drift has to be absorbed in its own source files. */
-function nextStepsText({ environment, repository }: Findings, news: readonly LineFinding[], at: NoticeTarget, as: Code): string {
-  if (news.every((line) => line.stack)) return 'To revert the drift, select **Repair** on the dashboard. To keep it, update the stack’s source files.';
+function nextStepsText(
+  { environment, repository }: Findings,
+  news: readonly LineFinding[],
+  at: NoticeTarget,
+  as: Code,
+): string {
+  if (news.every((line) => line.stack))
+    return 'To revert the drift, select **Repair** on the dashboard. To keep it, update the stack’s source files.';
   const lines = news.filter((line) => !line.stack);
   const line = lines[0]?.id;
   const others = lines.length > 1 ? ' Do the same for the other lines.' : '';
-  const typed = (words: string) => as(completeCommand(`lockkeeper ${words}`, { ...at, environment, branch: repository.defaultBranch, line }), 600);
+  const typed = (words: string) =>
+    as(completeCommand(`lockkeeper ${words}`, { ...at, environment, branch: repository.defaultBranch, line }), 600);
   return `To revert the drift, select **Repair** on the dashboard. To copy it into the plan file, run ${typed('absorb <line>')}. To allow it temporarily, run ${typed('accept <line> --until 7d --reason "why"')}.${others}`;
 }
 
@@ -80,10 +88,18 @@ export function renderDriftNotice(
 }
 
 /** Renders the drift notice for Slack. @param id the block id used to find the message again. */
-export function slackDriftNotice(id: string, findings: Findings, lines: readonly LineFinding[], at: NoticeTarget = {}): ChatMessage {
+export function slackDriftNotice(
+  id: string,
+  findings: Findings,
+  lines: readonly LineFinding[],
+  at: NoticeTarget = {},
+): ChatMessage {
   const news = findNewDrift(lines);
   const { owner, name } = findings.repository;
   const head = `🔀 ${headline(findings, news, slackCode)} of ${slackCode(`${owner}/${name}`, 140)}`;
   const text = [head, ...listed(news, slackCode).map((row) => `• ${row}`)].join('\n');
-  return { text: head, blocks: [section(text, id), context(nextStepsText(findings, lines, at, slackCode).replaceAll('**', '*'))] };
+  return {
+    text: head,
+    blocks: [section(text, id), context(nextStepsText(findings, lines, at, slackCode).replaceAll('**', '*'))],
+  };
 }

@@ -9,7 +9,9 @@ import type { SecretSet } from '../secrets/secret-set.ts';
 import { withForeignLabels } from './foreign-labels.ts';
 import type { Ports, WorkerPorts } from './ports.ts';
 
-export const contextOf = (run: Pick<Run, 'environment' | 'scope' | 'branch' | 'commit' | 'pullRequest'>): ReleaseContext => ({
+export const contextOf = (
+  run: Pick<Run, 'environment' | 'scope' | 'branch' | 'commit' | 'pullRequest'>,
+): ReleaseContext => ({
   environment: run.environment,
   scope: run.scope,
   branch: run.branch,
@@ -21,7 +23,10 @@ export const contextOf = (run: Pick<Run, 'environment' | 'scope' | 'branch' | 'c
 export function opOf(ports: Pick<Ports, 'registry'>, at: { adapter: string; op: string }): Op {
   const op = ports.registry.find(at.adapter, at.op);
   if (op) return withForeignLabels(op);
-  throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `This version of Lockkeeper has no op ${at.adapter}.${at.op}.` });
+  throw new LockkeeperError({
+    code: 'OP_UNKNOWN',
+    message: `This version of Lockkeeper has no op ${at.adapter}.${at.op}.`,
+  });
 }
 
 /** Whether a line is a Terraform, OpenTofu or Pulumi stack. */
@@ -29,7 +34,10 @@ export const isStack = (ports: Pick<Ports, 'registry'>, at: { adapter: string; o
   ports.registry.find(at.adapter, at.op)?.stack !== undefined;
 
 /** The adapter's credentials plus any that the provider block names. */
-export const credentialsOf = (op: Op, provider: ProviderBlock): readonly CredentialSpec[] => [...op.credentials, ...(op.credentialsFor?.(provider) ?? [])];
+export const credentialsOf = (op: Op, provider: ProviderBlock): readonly CredentialSpec[] => [
+  ...op.credentials,
+  ...(op.credentialsFor?.(provider) ?? []),
+];
 
 /** Binds a line's op to its credentials, its provider's ids and the job's deadline. */
 export async function bindLineOp(
@@ -40,14 +48,23 @@ export async function bindLineOp(
   guard: WriteGuard,
 ): Promise<{ op: Op; call: OpCall }> {
   const op = opOf(ports, line.spec);
-  const bound = ports.bindOp(op, { line: line.spec.id, credentials: secrets.credentials, provider: line.spec.provider, context: contextOf(run), guard });
+  const bound = ports.bindOp(op, {
+    line: line.spec.id,
+    credentials: secrets.credentials,
+    provider: line.spec.provider,
+    context: contextOf(run),
+    guard,
+  });
   const identity = line.spec.account ?? (await identityOf(op, run, bound));
   return { op, call: { ...bound, identity } };
 }
 
 /** Resolves a provider block to the provider's ids. A stack is identified by the repository that contains its code. */
-export const identityOf = (op: Op, { repository }: Pick<Run, 'repository'>, bound: Omit<OpCall, 'identity'>): Promise<Record<string, string>> =>
-  op.stack ? Promise.resolve({ repository: repository.id }) : op.identity(bound);
+export const identityOf = (
+  op: Op,
+  { repository }: Pick<Run, 'repository'>,
+  bound: Omit<OpCall, 'identity'>,
+): Promise<Record<string, string>> => (op.stack ? Promise.resolve({ repository: repository.id }) : op.identity(bound));
 
 /** Masks secrets in a problem so that it can be stored and displayed. */
 export function maskProblem(ports: Pick<WorkerPorts, 'redactor'>, problem: Problem): Problem {

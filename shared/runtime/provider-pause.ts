@@ -6,9 +6,11 @@ import { pauseKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import type { Ports } from './ports.ts';
 
-const accountHash = (spec: Pick<LineSpec, 'provider' | 'account'>): string => sha256(JSON.stringify(spec.account ?? spec.provider)).slice(0, 32);
+const accountHash = (spec: Pick<LineSpec, 'provider' | 'account'>): string =>
+  sha256(JSON.stringify(spec.account ?? spec.provider)).slice(0, 32);
 
-export const providerPauseKey = (spec: Pick<LineSpec, 'adapter' | 'provider' | 'account'>): Key => pauseKey(spec.adapter, accountHash(spec));
+export const providerPauseKey = (spec: Pick<LineSpec, 'adapter' | 'provider' | 'account'>): Key =>
+  pauseKey(spec.adapter, accountHash(spec));
 
 /** When the provider account's Retry-After ends (epoch ms), or undefined if it is not paused. */
 export async function pausedUntil(
@@ -27,5 +29,10 @@ export async function pauseProvider(
   until: number,
 ): Promise<void> {
   const ttl = Math.ceil(until / 1000) + 3600;
-  await write(ports, providerPauseKey(spec), { put: { pausedUntil: until, ttl } }, any(absent, below('pausedUntil', until)));
+  await write(
+    ports,
+    providerPauseKey(spec),
+    { put: { pausedUntil: until, ttl } },
+    any(absent, below('pausedUntil', until)),
+  );
 }

@@ -10,11 +10,19 @@ import { grantLease } from '../store/lease/lease.ts';
 
 const HOUR = 3_600_000;
 const changes = [{ id: 'a', things: { x: '1' } }];
-const timedOut = (text: string) => ({ code: 'WAIT_TIMEOUT', message: expect.stringContaining(text), hint: expect.stringContaining('lockkeeper retry') });
+const timedOut = (text: string) => ({
+  code: 'WAIT_TIMEOUT',
+  message: expect.stringContaining(text),
+  hint: expect.stringContaining('lockkeeper retry'),
+});
 
 function rateLimitForEver(harness: Harness): void {
   const refuse = (): never => {
-    throw new LockkeeperError({ code: 'PROVIDER_AGAIN', message: 'slow down', details: { at: harness.clock.now() + 290_000 } });
+    throw new LockkeeperError({
+      code: 'PROVIDER_AGAIN',
+      message: 'slow down',
+      details: { at: harness.clock.now() + 290_000 },
+    });
   };
   harness.provider.faults.before(() => true, refuse, Infinity);
 }
@@ -23,17 +31,20 @@ function outage(): never {
   throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub is down' });
 }
 
-test.each(['plan', 'apply', 'destroy'] as const)('%s: a line that is rate-limited for an hour fails', async (intent) => {
-  const harness = createHarness('deployed', { timing });
-  harness.pull(7, 'one', changes);
-  if (intent === 'destroy') await harness.command({ commit: 'one' }).then(() => harness.quiet());
-  rateLimitForEver(harness);
-  const start = harness.clock.now();
-  const id = await harness.command({ commit: 'one', intent });
-  await harness.quiet();
-  expect((await harness.report(id)).lines).toMatchObject([{ problem: timedOut('one hour') }]);
-  expect(Math.floor((harness.clock.now() - start) / HOUR)).toBe(1);
-});
+test.each(['plan', 'apply', 'destroy'] as const)(
+  '%s: a line that is rate-limited for an hour fails',
+  async (intent) => {
+    const harness = createHarness('deployed', { timing });
+    harness.pull(7, 'one', changes);
+    if (intent === 'destroy') await harness.command({ commit: 'one' }).then(() => harness.quiet());
+    rateLimitForEver(harness);
+    const start = harness.clock.now();
+    const id = await harness.command({ commit: 'one', intent });
+    await harness.quiet();
+    expect((await harness.report(id)).lines).toMatchObject([{ problem: timedOut('one hour') }]);
+    expect(Math.floor((harness.clock.now() - start) / HOUR)).toBe(1);
+  },
+);
 
 test.each<PortFault>(['before', 'after', 'lost'])(
   'a planning line keeps its deadline despite a duplicate message and a fault at that write: %s',
@@ -73,7 +84,10 @@ test('a run stops waiting for a lease after 48 hours', async () => {
   harness.pull(7, 'one', changes);
   const id = await harness.command({ commit: 'one', options: { busy: 'wait' } });
   await harness.quiet();
-  expect(await harness.run(id)).toMatchObject({ outcome: 'failed', problem: { code: 'LOCK_HELD', message: expect.stringContaining('48 hours') } });
+  expect(await harness.run(id)).toMatchObject({
+    outcome: 'failed',
+    problem: { code: 'LOCK_HELD', message: expect.stringContaining('48 hours') },
+  });
   expect(harness.provider.writes).toEqual([]);
 });
 
@@ -103,6 +117,9 @@ test('an approved run stops waiting for GitHub after 24 hours', async () => {
   };
   await wake(harness, run);
   await harness.quiet();
-  expect(await harness.run(run.id)).toMatchObject({ outcome: 'failed', problem: timedOut('GitHub was still unreachable') });
+  expect(await harness.run(run.id)).toMatchObject({
+    outcome: 'failed',
+    problem: timedOut('GitHub was still unreachable'),
+  });
   expect(harness.provider.writes).toEqual([]);
 });

@@ -7,13 +7,22 @@ import { type Problem, permanentError } from '../errors/error.ts';
 const HOUR = 3_600_000;
 
 const lineWaits = {
-  provider: { ms: HOUR, text: 'one hour for its provider, which keeps asking it to retry later', check: 'the provider’s rate limits and status' },
+  provider: {
+    ms: HOUR,
+    text: 'one hour for its provider, which keeps asking it to retry later',
+    check: 'the provider’s rate limits and status',
+  },
   // Longer than the longest `time_limit`, with room for restarts.
   tool: { ms: 24 * HOUR, text: '24 hours for its tool job to end', check: 'that the job’s build has stopped' },
 } as const;
 
 /** The problem of a line that has requeued itself for too long; undefined while it may go on. */
-export function overdueLine(line: string, waitsFor: keyof typeof lineWaits, waitedMs: number, lastAnswer?: string): Problem | undefined {
+export function overdueLine(
+  line: string,
+  waitsFor: keyof typeof lineWaits,
+  waitedMs: number,
+  lastAnswer?: string,
+): Problem | undefined {
   const { ms, text, check } = lineWaits[waitsFor];
   if (waitedMs <= ms) return undefined;
   return {

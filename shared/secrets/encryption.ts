@@ -30,13 +30,15 @@ export function encrypt(key: EncryptionKey, plaintext: string, associatedData: s
 /** @throws LockkeeperError SEAL_UNREADABLE for a wrong key, wrong associated data, unknown format or modified ciphertext. */
 export function decrypt(key: EncryptionKey, encrypted: string, associatedData: string): string {
   const [format, keyId, nonce, body, ...more] = encrypted.split('.');
-  if (format !== version || !keyId || !nonce || !body || more.length > 0) throw unreadable('this version does not support its format');
+  if (format !== version || !keyId || !nonce || !body || more.length > 0)
+    throw unreadable('this version does not support its format');
   if (!canDecrypt(key, encrypted) && key.retired?.includes(keyId))
     throw unreadable(
       `its key ${keyId} was retired or lost`,
       'Apply a plan that has this line, so that the value is stored again, then repeat this command. Or forget the line, which leaves its resources in place.',
     );
-  if (!canDecrypt(key, encrypted)) throw unreadable(`it was encrypted with key ${keyId}, but the current key is ${key.id}`);
+  if (!canDecrypt(key, encrypted))
+    throw unreadable(`it was encrypted with key ${keyId}, but the current key is ${key.id}`);
 
   const bytes = Buffer.from(body, 'base64url');
   const nonceBytes = Buffer.from(nonce, 'base64url');
@@ -57,4 +59,8 @@ export function decrypt(key: EncryptionKey, encrypted: string, associatedData: s
 const authenticated = (keyId: string, associatedData: string) => Buffer.from(`${version}.${keyId}\n${associatedData}`);
 
 const unreadable = (why: string, hint?: string) =>
-  new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `Cannot decrypt a stored value: ${why}.`, ...(hint && { hint }) });
+  new LockkeeperError({
+    code: 'SEAL_UNREADABLE',
+    message: `Cannot decrypt a stored value: ${why}.`,
+    ...(hint && { hint }),
+  });

@@ -28,4 +28,5 @@ export function compareFingerprints(a: Fingerprint, b: Fingerprint): 'same' | 'd
   return macs[0] === macs[1] ? 'same' : 'different';
 }
 
-const underKey = (of: Fingerprint, id: string): Fingerprint | undefined => underPreviousKeys.get(of)?.find(({ key }) => key === id);
+const underKey = (of: Fingerprint, id: string): Fingerprint | undefined =>
+  underPreviousKeys.get(of)?.find(({ key }) => key === id);

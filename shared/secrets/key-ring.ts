@@ -12,7 +12,10 @@ export interface Keys {
 }
 
 /** @throws LockkeeperError KEY_INVALID */
-export const keysOf = (secrets: Readonly<Record<KeyUse, string>>, randomBytes: (count: number) => Uint8Array): Keys => ({
+export const keysOf = (
+  secrets: Readonly<Record<KeyUse, string>>,
+  randomBytes: (count: number) => Uint8Array,
+): Keys => ({
   fingerprint: fingerprintKey(secrets.fingerprint),
   sealing: encryptionKey(secrets.sealing, randomBytes),
 });
@@ -23,9 +26,16 @@ export async function reloadableKeys(read: () => Promise<Keys>): Promise<Keys> {
 }
 
 /** The ids of the current key and of its previous keys. */
-export const ringIds = ({ id, previous = [] }: FingerprintKey | EncryptionKey): string[] => [id, ...previous.map((key) => key.id)];
+export const ringIds = ({ id, previous = [] }: FingerprintKey | EncryptionKey): string[] => [
+  id,
+  ...previous.map((key) => key.id),
+];
 
 /** Whether state may name this key: it is available, or an operator has given it up. */
-export const isAccountedFor = (key: FingerprintKey | EncryptionKey, id: string): boolean => ringIds(key).includes(id) || key.retired?.includes(id) === true;
+export const isAccountedFor = (key: FingerprintKey | EncryptionKey, id: string): boolean =>
+  ringIds(key).includes(id) || key.retired?.includes(id) === true;
 
-export const ringsOf = (keys: Keys): Record<KeyUse, string[]> => ({ fingerprint: ringIds(keys.fingerprint), sealing: ringIds(keys.sealing) });
+export const ringsOf = (keys: Keys): Record<KeyUse, string[]> => ({
+  fingerprint: ringIds(keys.fingerprint),
+  sealing: ringIds(keys.sealing),
+});

@@ -33,7 +33,11 @@ test('a run’s key depends on both the installation’s key and a 24-byte salt'
   const stack = encryptionKey(secret, (length) => new Uint8Array(length).fill(++count));
   const salts = [freshSalt(stack), freshSalt(stack)] as const;
   expect(Buffer.from(salts[0], 'base64url')).toHaveLength(24);
-  const ids = [stack, ...salts.map((salt) => deriveRunKey(stack, salt)), deriveRunKey(encryptionKey(secret.replace('0', '1'), zeros), salts[0])];
+  const ids = [
+    stack,
+    ...salts.map((salt) => deriveRunKey(stack, salt)),
+    deriveRunKey(encryptionKey(secret.replace('0', '1'), zeros), salts[0]),
+  ];
   expect(new Set(ids.map(({ key }) => Buffer.from(key).toString('hex'))).size).toBe(4);
   expect(deriveRunKey(stack, salts[0]).key).toEqual(deriveRunKey(stack, salts[0]).key);
   expect(deriveRunKey(stack, salts[0]).id).not.toBe(deriveRunKey(stack, salts[1]).id);

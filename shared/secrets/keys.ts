@@ -37,7 +37,11 @@ export function encryptionKey(secret: string, randomBytes: (count: number) => Ui
 
 function ringOf<Key>(secret: string, keyOf: (text: string) => Key): Key {
   const { key, previous, retired } = parseKeySecret(secret);
-  return { ...keyOf(key), ...(previous.length > 0 && { previous: previous.map(keyOf) }), ...(retired.length > 0 && { retired }) };
+  return {
+    ...keyOf(key),
+    ...(previous.length > 0 && { previous: previous.map(keyOf) }),
+    ...(retired.length > 0 && { retired }),
+  };
 }
 
 /** The salt is stored with the run. Decryption needs both the salt and the installation's key. */
@@ -47,7 +51,12 @@ export const freshSalt = ({ nonce }: EncryptionKey): string => Buffer.concat([no
 export function deriveRunKey(rootKey: EncryptionKey, salt: string): EncryptionKey {
   const key = createHmac('sha256', rootKey.key).update(`lockkeeper key of a run\n${salt}`).digest();
   const id = hashOf(`lockkeeper key of a run, id\n${salt}`).toString('hex').slice(0, 8);
-  return { key, id, nonce: rootKey.nonce, ...(rootKey.previous && { previous: rootKey.previous.map((old) => deriveRunKey(old, salt)) }) };
+  return {
+    key,
+    id,
+    nonce: rootKey.nonce,
+    ...(rootKey.previous && { previous: rootKey.previous.map((old) => deriveRunKey(old, salt)) }),
+  };
 }
 
 /** Derives a key per drift document member, so that equal values in two members have different fingerprints. */
@@ -58,7 +67,10 @@ export function deriveMemberKey({ id, key }: FingerprintKey, member: string): Fi
 
 function derive(text: string, use: 'fingerprint' | 'sealing'): { id: string; key: Uint8Array } {
   if (text.length < minSecretLength) {
-    throw new LockkeeperError({ code: 'KEY_INVALID', message: `The ${use} key is shorter than ${minSecretLength} characters.` });
+    throw new LockkeeperError({
+      code: 'KEY_INVALID',
+      message: `The ${use} key is shorter than ${minSecretLength} characters.`,
+    });
   }
   const key = hashOf(`lockkeeper ${use} key\n${text}`);
   const id = hashOf(`lockkeeper ${use} key id\n${text}`).toString('hex').slice(0, 8);

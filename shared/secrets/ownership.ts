@@ -4,7 +4,8 @@
  */
 
 /** Strips the ARN prefix and leading slashes. */
-const bareName = (id: string): string => id.replace(/^arn:[^:]*:(?:secretsmanager:[^:]*:[^:]*:secret:|ssm:[^:]*:[^:]*:parameter)/, '').replace(/^\/+/, '');
+const bareName = (id: string): string =>
+  id.replace(/^arn:[^:]*:(?:secretsmanager:[^:]*:[^:]*:secret:|ssm:[^:]*:[^:]*:parameter)/, '').replace(/^\/+/, '');
 
 /**
  * `own`: under this environment's prefix. `forbidden`: an internal secret or another environment's, which no plan may use. `outside`: not

@@ -5,7 +5,10 @@ test.each([
   ['env://STRIPE_KEY', { scheme: 'env', name: 'STRIPE_KEY' }],
   ['aws-sm://app/key', { scheme: 'aws-sm', id: 'app/key' }],
   ['aws-sm://app/key#field', { scheme: 'aws-sm', id: 'app/key', key: 'field' }],
-  ['aws-sm://arn:aws:secretsmanager:eu-west-1:111122223333:secret:app/key-AbCdEf', { scheme: 'aws-sm', id: expect.stringContaining('app/key-AbCdEf') }],
+  [
+    'aws-sm://arn:aws:secretsmanager:eu-west-1:111122223333:secret:app/key-AbCdEf',
+    { scheme: 'aws-sm', id: expect.stringContaining('app/key-AbCdEf') },
+  ],
   ['ssm:///app/key', { scheme: 'ssm', name: '/app/key' }],
   ['doppler://project/config/NAME', { scheme: 'doppler', project: 'project', config: 'config', name: 'NAME' }],
   ['op://vault/an item/section/field', { scheme: 'op', address: 'op://vault/an item/section/field' }],
@@ -41,7 +44,9 @@ describe('an invalid reference', () => {
     expect(told).toMatch(
       /no secret source `keychain:\/\/`.*env:\/\/NAME.*aws-sm:\/\/id#KEY.*ssm:\/\/name.*`doppler:\/\/project\/config\/NAME`, `op:\/\/vault\/item\/field`/,
     );
-    expect([told, describeInvalidReference('hush'), describeInvalidReference('doppler://hush')].join()).not.toContain('hush');
+    expect([told, describeInvalidReference('hush'), describeInvalidReference('doppler://hush')].join()).not.toContain(
+      'hush',
+    );
   });
 
   test('with a known scheme shows that scheme’s syntax', () => {

@@ -39,7 +39,8 @@ export function parseReference(text: string): SecretReference | undefined {
   const parts = partsOf(text);
   if (parts === undefined || !isScheme(parts.scheme)) return undefined;
   const { scheme, rest } = parts;
-  if (!schemes[scheme].rest.test(rest) || rest.split(/[/#]/).some((segment) => segment.startsWith('-'))) return undefined;
+  if (!schemes[scheme].rest.test(rest) || rest.split(/[/#]/).some((segment) => segment.startsWith('-')))
+    return undefined;
   return referenceOf(scheme, rest, text);
 }
 
@@ -78,7 +79,8 @@ function partsOf(text: string): { scheme: string; rest: string } | undefined {
 /** Explains why {@link parseReference} rejected the text. Quotes only the scheme, in case the user pasted the secret itself. */
 export function describeInvalidReference(text: string): string {
   const scheme = partsOf(text)?.scheme;
-  if (scheme === undefined) return `expected a secret address: write \`{ secret: env://NAME }\`, or one of ${supportedForms}`;
+  if (scheme === undefined)
+    return `expected a secret address: write \`{ secret: env://NAME }\`, or one of ${supportedForms}`;
   if (!isScheme(scheme)) return `there is no secret source ${quoted(`${scheme}://`)}: use ${supportedForms}`;
   return `invalid ${quoted(`${scheme}://`)} address: write ${listed([schemes[scheme].form])}, with no segment empty or starting with \`-\``;
 }

@@ -8,12 +8,18 @@ import { decryptSecretSet, encryptSecretSet, resolveSecretSet, type SecretSet } 
 import type { SecretSource } from './source.ts';
 
 const key = encryptionKey('a'.repeat(64), randomBytes);
-const set: SecretSet = { references: { 'env://A': 'value-of-a' }, failures: { 'env://B': 'B is not set' }, credentials: { NEON_API_KEY: 'neon-credential' } };
+const set: SecretSet = {
+  references: { 'env://A': 'value-of-a' },
+  failures: { 'env://B': 'B is not set' },
+  credentials: { NEON_API_KEY: 'neon-credential' },
+};
 
 test('a set decrypts only for its run', () => {
   const sealed = encryptSecretSet(key, 'run-1', set);
   expect(decryptSecretSet(key, 'run-1', sealed, createRedactor())).toEqual(set);
-  expect(() => decryptSecretSet(key, 'run-2', sealed, createRedactor())).toThrow(expect.objectContaining({ code: 'SEAL_UNREADABLE' }));
+  expect(() => decryptSecretSet(key, 'run-2', sealed, createRedactor())).toThrow(
+    expect.objectContaining({ code: 'SEAL_UNREADABLE' }),
+  );
 });
 
 test('decrypting registers the values for redaction, but not the failure reasons', () => {
@@ -30,7 +36,9 @@ test('an encrypted set reveals no value', () => {
 
 test('a set of another shape is unreadable', () => {
   const sealed = encrypt(key, JSON.stringify({ references: {} }), 'secrets of run run-1');
-  expect(() => decryptSecretSet(key, 'run-1', sealed, createRedactor())).toThrow(expect.objectContaining({ code: 'SEAL_UNREADABLE' }));
+  expect(() => decryptSecretSet(key, 'run-1', sealed, createRedactor())).toThrow(
+    expect.objectContaining({ code: 'SEAL_UNREADABLE' }),
+  );
 });
 
 test('resolves each name once, keeps failure reasons, omits missing credentials and registers values (R1.31, R1.32)', async () => {
@@ -45,7 +53,13 @@ test('resolves each name once, keeps failure reasons, omits missing credentials 
     },
   };
   const redactor = createRedactor();
-  const resolved = await resolveSecretSet(source, 'preview', ['env://A', 'env://B', 'env://A'], ['NEON_API_KEY', 'CLERK_SECRET_KEY'], redactor);
+  const resolved = await resolveSecretSet(
+    source,
+    'preview',
+    ['env://A', 'env://B', 'env://A'],
+    ['NEON_API_KEY', 'CLERK_SECRET_KEY'],
+    redactor,
+  );
   expect(resolved).toEqual(set);
   expect(asked.sort()).toEqual(['preview/A', 'preview/B', 'preview/CLERK_SECRET_KEY', 'preview/NEON_API_KEY']);
   expect(redactor.contains('value-of-a')).toBe(true);
@@ -59,7 +73,9 @@ test('an unavailable source fails its references, and throws for a credential (R
   };
   const { failures } = await resolveSecretSet(away, 'preview', ['aws-sm://a'], [], createRedactor());
   expect(failures).toEqual({ 'aws-sm://a': 'reading the secret failed' });
-  await expect(resolveSecretSet(away, 'preview', [], ['NEON_API_KEY'], createRedactor())).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
+  await expect(resolveSecretSet(away, 'preview', [], ['NEON_API_KEY'], createRedactor())).rejects.toMatchObject({
+    code: 'STORE_UNREACHABLE',
+  });
 });
 
 test('resolves with limited concurrency', async () => {

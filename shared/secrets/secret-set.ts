@@ -56,7 +56,10 @@ async function resolveOne(source: SecretSource, environment: string, text: strin
 /** Limited because some sources start a process per secret. */
 const concurrency = 8;
 
-async function resolveAll(names: readonly string[], resolve: (name: string) => Promise<Resolution>): Promise<[string, Resolution][]> {
+async function resolveAll(
+  names: readonly string[],
+  resolve: (name: string) => Promise<Resolution>,
+): Promise<[string, Resolution][]> {
   const left = [...new Set(names)];
   const found: [string, Resolution][] = [];
   async function work(): Promise<void> {
@@ -75,13 +78,17 @@ export function encryptSecretSet(key: EncryptionKey, runId: string, set: SecretS
 export function decryptSecretSet(key: EncryptionKey, runId: string, encrypted: string, redactor: Redactor): SecretSet {
   const parsed = secretSet.safeParse(JSON.parse(decrypt(key, encrypted, associatedDataFor(runId))));
   if (!parsed.success)
-    throw new LockkeeperError({ code: 'SEAL_UNREADABLE', message: 'The run’s secrets were encrypted by an incompatible version of Lockkeeper.' });
+    throw new LockkeeperError({
+      code: 'SEAL_UNREADABLE',
+      message: 'The run’s secrets were encrypted by an incompatible version of Lockkeeper.',
+    });
   registerSet(parsed.data, redactor);
   return parsed.data;
 }
 
 function registerSet(set: SecretSet, redactor: Redactor): void {
-  for (const [name, value] of [...Object.entries(set.references), ...Object.entries(set.credentials)]) redactor.register(value, name);
+  for (const [name, value] of [...Object.entries(set.references), ...Object.entries(set.credentials)])
+    redactor.register(value, name);
 }
 
 const associatedDataFor = (runId: string) => `secrets of run ${runId}`;

@@ -11,7 +11,8 @@ export function applyChange(key: Key, before: Item | undefined, change: Change):
   const item: Record<string, unknown> = { ...before };
   for (const [name, value] of Object.entries(change.set ?? {})) if (value !== undefined) item[name] = value;
   for (const name of change.remove ?? []) delete item[name];
-  for (const [name, members] of Object.entries(change.add ?? {})) item[name] = new Set([...setOf(name, item[name]), ...members]);
+  for (const [name, members] of Object.entries(change.add ?? {}))
+    item[name] = new Set([...setOf(name, item[name]), ...members]);
   for (const [name, members] of Object.entries(change.drop ?? {}))
     item[name] = new Set([...setOf(name, item[name])].filter((member) => !members.includes(member)));
   return stored({ ...item, ...key });

@@ -29,7 +29,8 @@ export function evaluateCondition(condition: Condition, item: Item | undefined):
 
 /** As in DynamoDB, comparing different types is false. */
 const isBelow = (value: unknown, bound: number | string): boolean =>
-  (typeof value === 'number' && typeof bound === 'number' && value < bound) || (typeof value === 'string' && typeof bound === 'string' && value < bound);
+  (typeof value === 'number' && typeof bound === 'number' && value < bound) ||
+  (typeof value === 'string' && typeof bound === 'string' && value < bound);
 
 function compared(item: Item | undefined, attribute: string, holds: (value: number) => boolean): boolean {
   const value = item?.[attribute];

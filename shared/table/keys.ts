@@ -16,12 +16,16 @@ export interface ScopeAddress {
  */
 function encodePart(text: string): string {
   if (!text.isWellFormed())
-    throw new LockkeeperError({ code: 'INTERNAL', message: 'A name contains invalid Unicode (a lone surrogate) and cannot be used as a key.' });
+    throw new LockkeeperError({
+      code: 'INTERNAL',
+      message: 'A name contains invalid Unicode (a lone surrogate) and cannot be used as a key.',
+    });
   return encodeURIComponent(text);
 }
 
 /** The scope as one string: `<repo>#<plan>#<env>#<scope>`; equal strings are equal scopes. */
-export const scopeKey = (at: ScopeAddress): string => [at.repository, at.plan, at.environment, at.scope].map(encodePart).join('#');
+export const scopeKey = (at: ScopeAddress): string =>
+  [at.repository, at.plan, at.environment, at.scope].map(encodePart).join('#');
 
 /** The inverse of {@link scopeKey}. */
 export function scopeAddress(key: string): ScopeAddress {
@@ -30,7 +34,8 @@ export function scopeAddress(key: string): ScopeAddress {
 }
 
 /** Like {@link scopeKey} with slashes, for object keys. */
-export const scopePath = (at: ScopeAddress): string => [at.repository, at.plan, at.environment, at.scope].map(encodePart).join('/');
+export const scopePath = (at: ScopeAddress): string =>
+  [at.repository, at.plan, at.environment, at.scope].map(encodePart).join('/');
 
 /** Formats a scope key or partition key for display. */
 export const scopeText = (scope: string): string =>
@@ -45,7 +50,10 @@ export const leaseKey = (scope: string): Key => ({ pk: scopePartition(scope), sk
 export const headKey = (scope: string): Key => ({ pk: scopePartition(scope), sk: 'HEAD' });
 export const channelKey = (scope: string): Key => ({ pk: scopePartition(scope), sk: 'SURFACE' });
 export const ledgerPrefix = 'LEDGER#';
-export const ledgerKey = (scope: string, line: string): Key => ({ pk: scopePartition(scope), sk: `${ledgerPrefix}${encodePart(line)}` });
+export const ledgerKey = (scope: string, line: string): Key => ({
+  pk: scopePartition(scope),
+  sk: `${ledgerPrefix}${encodePart(line)}`,
+});
 
 /** A user's override for one line (`lift` allows adoption). Not fenced, and separate from the ledger. */
 export const overrideKey = (scope: string, kind: 'accept' | 'lift' | 'confirm', line: string): Key => ({
@@ -61,7 +69,10 @@ export const shownStateKey = (scope: string, kind: 'accept' | 'lift', line: stri
 
 /** Scan findings for one line. Not fenced, and separate from the ledger. */
 export const driftFoundPrefix = 'DRIFT#';
-export const driftFoundKey = (scope: string, line: string): Key => ({ pk: scopePartition(scope), sk: `${driftFoundPrefix}${encodePart(line)}` });
+export const driftFoundKey = (scope: string, line: string): Key => ({
+  pk: scopePartition(scope),
+  sk: `${driftFoundPrefix}${encodePart(line)}`,
+});
 
 export const claimKey = (identityHash: string): Key => ({ pk: `CLAIM#${identityHash}`, sk: 'CLAIM' });
 /** How far the uses that older versions did not record have been derived from receipts. */
@@ -69,16 +80,28 @@ export const derivedUsesKey: Key = { pk: 'MIGRATION#uses', sk: 'PROGRESS' };
 
 /** The lock on a parent object shared by several lines. */
 export const parentLockKey = (identityHash: string): Key => ({ pk: `PARENT#${identityHash}`, sk: 'LEASE' });
-export const pauseKey = (adapter: string, account: string): Key => ({ pk: `PROVIDER#${encodePart(adapter)}#${encodePart(account)}`, sk: 'PAUSE' });
+export const pauseKey = (adapter: string, account: string): Key => ({
+  pk: `PROVIDER#${encodePart(adapter)}#${encodePart(account)}`,
+  sk: 'PAUSE',
+});
 
 /** An environment's freeze, which covers all plans and scopes of the repository. */
-export const freezeKey = (repository: string, environment: string): Key => ({ pk: `ENV#${encodePart(repository)}#${encodePart(environment)}`, sk: 'FREEZE' });
+export const freezeKey = (repository: string, environment: string): Key => ({
+  pk: `ENV#${encodePart(repository)}#${encodePart(environment)}`,
+  sk: 'FREEZE',
+});
 
 /** An environment's scan schedule, shared by all plans. */
-export const scanKey = (repository: string, environment: string): Key => ({ pk: `ENV#${encodePart(repository)}#${encodePart(environment)}`, sk: 'SCAN' });
+export const scanKey = (repository: string, environment: string): Key => ({
+  pk: `ENV#${encodePart(repository)}#${encodePart(environment)}`,
+  sk: 'SCAN',
+});
 
 /** Looks up a repository by name. Lowercased because GitHub names are case-insensitive. */
-export const repositoryNameKey = (owner: string, name: string): Key => ({ pk: `NAME#${encodePart(`${owner}/${name}`.toLowerCase())}`, sk: 'REPOSITORY' });
+export const repositoryNameKey = (owner: string, name: string): Key => ({
+  pk: `NAME#${encodePart(`${owner}/${name}`.toLowerCase())}`,
+  sk: 'REPOSITORY',
+});
 
 /** What was last handled of a repository's default branch and pull requests. */
 export const repositoryPartition = (repository: string): string => `REPO#${encodePart(repository)}`;
@@ -105,7 +128,10 @@ export const runPartition = (run: string): string => `RUN#${run}`;
 export const runKey = (run: string): Key => ({ pk: runPartition(run), sk: 'META' });
 export const runSecretsKey = (run: string): Key => ({ pk: runPartition(run), sk: 'SEALED' });
 export const linePrefix = 'LINE#';
-export const lineKey = (run: string, line: string): Key => ({ pk: runPartition(run), sk: `${linePrefix}${encodePart(line)}` });
+export const lineKey = (run: string, line: string): Key => ({
+  pk: runPartition(run),
+  sk: `${linePrefix}${encodePart(line)}`,
+});
 // mutation-point: phase.work-key
 export const openPrefix = (round: number, phase: string): string => `OPEN#${round}#${phase}#`;
 export const openKey = (run: string, round: number, phase: string, line: string): Key => ({
@@ -117,23 +143,38 @@ export const logKey = (run: string, id: string): Key => ({ pk: runPartition(run)
 
 /** Items with the location and key of state that a tool job could not save to its backend. */
 export const unsavedStatePrefix = (line: string): string => `UNSAVED#${encodePart(line)}#`;
-export const unsavedStateKey = (run: string, line: string, token: string): Key => ({ pk: runPartition(run), sk: `${unsavedStatePrefix(line)}${token}` });
+export const unsavedStateKey = (run: string, line: string, token: string): Key => ({
+  pk: runPartition(run),
+  sk: `${unsavedStatePrefix(line)}${token}`,
+});
 
 /** The users who requested a run from the dashboard. */
 export const requesterPrefix = 'TICKED#';
-export const requesterKey = (run: string, login: string): Key => ({ pk: runPartition(run), sk: `${requesterPrefix}${encodePart(login)}` });
+export const requesterKey = (run: string, login: string): Key => ({
+  pk: runPartition(run),
+  sk: `${requesterPrefix}${encodePart(login)}`,
+});
 
 /** The location of a run's chat message, by purpose, so that it is edited instead of posted again. */
-export const chatKey = (run: string, purpose: string): Key => ({ pk: runPartition(run), sk: `CHAT#${encodePart(purpose)}` });
+export const chatKey = (run: string, purpose: string): Key => ({
+  pk: runPartition(run),
+  sk: `CHAT#${encodePart(purpose)}`,
+});
 
 /** The reason why a round went stale. Written once; the first cause wins (P7). */
 export const staleKey = (run: string, round: number): Key => ({ pk: runPartition(run), sk: `${stalePrefix}${round}` });
 export const stalePrefix = 'STALE#';
 
 export const planPartition = (digest: string): string => `PLAN#${digest}`;
-export const approvalRequestKey = (digest: string, run: string, q: number): Key => ({ pk: planPartition(digest), sk: `QUESTION#${run}#${q}` });
+export const approvalRequestKey = (digest: string, run: string, q: number): Key => ({
+  pk: planPartition(digest),
+  sk: `QUESTION#${run}#${q}`,
+});
 /** The location and key of a stack line's full diff. */
-export const planDiffKey = (digest: string, line: string): Key => ({ pk: planPartition(digest), sk: `DIFF#${encodePart(line)}` });
+export const planDiffKey = (digest: string, line: string): Key => ({
+  pk: planPartition(digest),
+  sk: `DIFF#${encodePart(line)}`,
+});
 // mutation-point: decision.key-prefix
 export const decisionPrefix = (run: string, q: number): string => `DECISION#${run}#${q}#`;
 export const decisionKey = (digest: string, run: string, q: number, person: string): Key => ({
@@ -152,7 +193,8 @@ export const rowKey = (repository: string, plan: string, environment: string, li
   sk: `${rowPrefix}${encodePart(plan)}#${encodePart(environment)}${line === undefined ? '' : `#${encodePart(line)}`}`,
 });
 /** The rows of a plan's stacks. */
-export const stackRowPrefix = (plan: string, environment: string): string => `${rowPrefix}${encodePart(plan)}#${encodePart(environment)}#`;
+export const stackRowPrefix = (plan: string, environment: string): string =>
+  `${rowPrefix}${encodePart(plan)}#${encodePart(environment)}#`;
 export const dashboardRequestPrefix = 'TICK#';
 /** @param checkbox the checkbox id, already encoded. */
 export const dashboardRequestKey = (repository: string, checkbox: string): Key => ({

@@ -1,18 +1,28 @@
 import type { Key } from '../ports/table.ts';
 
 /** Names in these keys come from plans and policies, and may hold a lone surrogate. */
-const parts = (...names: readonly (string | number)[]): string => names.map((name) => encodeURIComponent(String(name).toWellFormed())).join('#');
+const parts = (...names: readonly (string | number)[]): string =>
+  names.map((name) => encodeURIComponent(String(name).toWellFormed())).join('#');
 
 const partition = (...names: readonly (string | number)[]): string => `OUTBOX#${parts(...names)}`;
 
-export const commitChecks = (repository: string, commit: string) => ({ pk: partition(repository, commit), prefix: 'CHECK#' });
+export const commitChecks = (repository: string, commit: string) => ({
+  pk: partition(repository, commit),
+  prefix: 'CHECK#',
+});
 export const checkOutboxPrefix = (name: string): string => `CHECK#${parts(name)}#`;
 export const checkOutboxKey = (repository: string, commit: string, name: string, owner: string): Key => ({
   pk: partition(repository, commit),
   sk: `${checkOutboxPrefix(name)}${parts(owner)}`,
 });
-export const policyOutboxKey = (repository: string, commit: string): Key => ({ pk: partition(repository, commit), sk: 'POLICY' });
+export const policyOutboxKey = (repository: string, commit: string): Key => ({
+  pk: partition(repository, commit),
+  sk: 'POLICY',
+});
 
-export const commentOutboxKey = (repository: string, issue: number, marker: string): Key => ({ pk: partition(repository, issue, marker), sk: 'COMMENT' });
+export const commentOutboxKey = (repository: string, issue: number, marker: string): Key => ({
+  pk: partition(repository, issue, marker),
+  sk: 'COMMENT',
+});
 export const sectionPrefix = 'SECTION#';
 export const sectionKey = ({ pk }: Key, plan: string): Key => ({ pk, sk: `${sectionPrefix}${parts(plan)}` });

@@ -7,7 +7,8 @@ export type Read = Key | { readonly pk: string; readonly prefix: string };
 /** How long a result may be used, in ms. A job that stalls for longer reads again. */
 export const readAheadMs = 250;
 
-const covers = (read: Read, key: Key): boolean => read.pk === key.pk && ('sk' in read ? read.sk === key.sk : key.sk.startsWith(read.prefix));
+const covers = (read: Read, key: Key): boolean =>
+  read.pk === key.pk && ('sk' in read ? read.sk === key.sk : key.sk.startsWith(read.prefix));
 
 /**
  * Sends reads in parallel and waits for all of them. The returned table answers the first matching request with that result or error, unless it
@@ -35,7 +36,9 @@ export async function readAhead(
   return {
     get: (key) => take((read) => 'sk' in read && covers(read, key))?.then(([item]) => item) ?? table.get(key),
     query: (pk, prefix, limit) =>
-      take((read) => 'prefix' in read && read.pk === pk && read.prefix === prefix)?.then((items) => items.slice(0, limit)) ?? table.query(pk, prefix, limit),
+      take((read) => 'prefix' in read && read.pk === pk && read.prefix === prefix)?.then((items) =>
+        items.slice(0, limit),
+      ) ?? table.query(pk, prefix, limit),
     list: (query) => table.list(query),
     write(key, change, when) {
       unused = unused.filter(({ read }) => !covers(read, key));

@@ -53,7 +53,10 @@ describe('a conditional write recognizes itself by its writeId (P4)', () => {
 test('a failed condition returns the current item', async () => {
   const { writer, other } = harness();
   await write(other, key, { put: { from: 'other' } }, absent);
-  expect(await write(writer, key, { put: { from: 'us' } }, absent)).toMatchObject({ won: false, found: { from: 'other' } });
+  expect(await write(writer, key, { put: { from: 'us' } }, absent)).toMatchObject({
+    won: false,
+    found: { from: 'other' },
+  });
 });
 
 test('a lost write that was then overwritten does not count as won', async () => {
@@ -64,7 +67,12 @@ test('a lost write that was then overwritten does not count as won', async () =>
     (call) => call.op === 'get',
     () => memory.table.write(key, { set: { version: 'three', writeId: 'three', from: 'other' } }, always),
   );
-  const result = await write(writer, key, (writeId) => ({ set: { version: writeId, from: 'us' } }), equal('version', 'one'));
+  const result = await write(
+    writer,
+    key,
+    (writeId) => ({ set: { version: writeId, from: 'us' } }),
+    equal('version', 'one'),
+  );
   expect(result).toMatchObject({ won: false, found: { from: 'other' } });
   expect(peek()).toMatchObject({ from: 'other' });
 });
@@ -82,13 +90,16 @@ test('a write is recognized by its version after a set update', async () => {
   expect(memory.peek('P', 'S')?.['notes']).toEqual(new Set(['came in between']));
 });
 
-test.each<Effect>(['done', 'never'])('a delete with a lost response (%s) succeeds if the item is gone', async (effect) => {
-  const { memory, writer, other, peek } = harness();
-  await write(other, key, { put: { a: 1 } }, absent);
-  memory.faults.loseResponse(written('P'), effect);
-  expect(await write(writer, key, { delete: true }, present)).toMatchObject({ won: true });
-  expect(peek()).toBeUndefined();
-});
+test.each<Effect>(['done', 'never'])(
+  'a delete with a lost response (%s) succeeds if the item is gone',
+  async (effect) => {
+    const { memory, writer, other, peek } = harness();
+    await write(other, key, { put: { a: 1 } }, absent);
+    memory.faults.loseResponse(written('P'), effect);
+    expect(await write(writer, key, { delete: true }, present)).toMatchObject({ won: true });
+    expect(peek()).toBeUndefined();
+  },
+);
 
 test('throws after two lost responses', async () => {
   const { memory, writer } = harness();

@@ -3,7 +3,9 @@ import type { Ids } from '../ports/ids.ts';
 import { type Change, type Item, type Key, ResponseLost, type Table } from '../ports/table.ts';
 
 /** `won`: the write took effect, even if its response was lost. Otherwise `found` is the current item, read with strong consistency. */
-export type WriteResult = { readonly won: true; readonly writeId: string; readonly before?: Item } | { readonly won: false; readonly found: Item | undefined };
+export type WriteResult =
+  | { readonly won: true; readonly writeId: string; readonly before?: Item }
+  | { readonly won: false; readonly found: Item | undefined };
 
 export interface Writer {
   readonly table: Table;
@@ -17,13 +19,19 @@ export interface Writer {
  * @param change may be a function of the id, for items that use it as their version.
  * @throws ResponseLost if both attempts get no response.
  */
-export async function write({ table, ids }: Writer, key: Key, change: Change | ((writeId: string) => Change), when: Condition): Promise<WriteResult> {
+export async function write(
+  { table, ids }: Writer,
+  key: Key,
+  change: Change | ((writeId: string) => Change),
+  when: Condition,
+): Promise<WriteResult> {
   const writeId = ids.fresh();
   const stamped = stamp(typeof change === 'function' ? change(writeId) : change, writeId);
   for (let attempt = 1; ; attempt += 1) {
     try {
       const response = await table.write(key, stamped, when);
-      if (response.applied) return response.before === undefined ? { won: true, writeId } : { won: true, writeId, before: response.before };
+      if (response.applied)
+        return response.before === undefined ? { won: true, writeId } : { won: true, writeId, before: response.before };
       const found = await table.get(key);
       return isOurs(stamped, found, writeId) ? { won: true, writeId } : { won: false, found };
     } catch (error) {

@@ -25,7 +25,8 @@ export async function resumeIfDue(ports: Ports, run: Run): Promise<void> {
 
 /** Completes cleanup that a crash may have interrupted after the run ended, or retries a failed destroy that is due. */
 export async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
-  if (run.question && run.honoured?.q !== run.question.q) await closeApprovalRequest(ports, { ...run.question, run: run.id });
+  if (run.question && run.honoured?.q !== run.question.q)
+    await closeApprovalRequest(ports, { ...run.question, run: run.id });
   if (!(await republish(ports, run))) await repairCard(ports, run);
   if (isResumeDue(ports, run)) return void (await resumeRun(ports, run));
   await releaseAndWake(ports, run);
@@ -35,4 +36,5 @@ export async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
 }
 
 /** A provider's rate limit has ended, or a failed destroy is due for retry. */
-const isResumeDue = (ports: Pick<Ports, 'clock'>, run: Run): boolean => run.resumeAt !== undefined && run.resumeAt <= ports.clock.now();
+const isResumeDue = (ports: Pick<Ports, 'clock'>, run: Run): boolean =>
+  run.resumeAt !== undefined && run.resumeAt <= ports.clock.now();

@@ -71,10 +71,14 @@ const workflows: Readonly<Record<RunKind, Workflow>> = {
 
 /** The control step of each phase. Every step can be repeated after a crash. */
 export const phaseSteps: Readonly<Record<Phase, Step>> = {
-  preparing: unlessStopped((ports, run) => (isRechecking(run) ? resumeRecheck : workflows[initialKind(run.intent)].prepare)(ports, run)),
+  preparing: unlessStopped((ports, run) =>
+    (isRechecking(run) ? resumeRecheck : workflows[initialKind(run.intent)].prepare)(ports, run),
+  ),
   planning: afterAllLines(async (ports, run) => {
     if (isCancelled(run)) return endCancelled(ports, run);
-    return run.gated ? finishPlanning(ports, run, await readLinesOfRound(ports.table, run)) : startFinalizing(ports, run);
+    return run.gated
+      ? finishPlanning(ports, run, await readLinesOfRound(ports.table, run))
+      : startFinalizing(ports, run);
   }),
   awaiting: async (ports, run, task) => {
     if (!task) await republish(ports, run);
@@ -123,7 +127,10 @@ function afterAllLines(next: Step): Step {
   return async (ports, run) => {
     // Lines that are read alongside the open work could predate the last result, so they are used only if each has one.
     const areFinished = (lines: readonly Item[]): boolean => lines.every((line) => line['result'] !== undefined);
-    const [open, table] = await together([readOpenWork(ports, run), readAhead(ports, [{ pk: runPartition(run.id), prefix: linePrefix }], areFinished)]);
+    const [open, table] = await together([
+      readOpenWork(ports, run),
+      readAhead(ports, [{ pk: runPartition(run.id), prefix: linePrefix }], areFinished),
+    ]);
     // mutation-point: phase.done-check
     if (open.length === 0) return next({ ...ports, table }, run);
     await requeueOpenWork(ports, run, open);
@@ -141,7 +148,8 @@ async function startFinalizing(ports: Ports, run: Run): Promise<void> {
   await phaseSteps.settling({ ...ports, table }, settling);
 }
 
-const endCancelled = (ports: Ports, run: Run): Promise<void> => closeEarly(ports, run, 'cancelled', 'The run was cancelled.', run.stopping?.problem);
+const endCancelled = (ports: Ports, run: Run): Promise<void> =>
+  closeEarly(ports, run, 'cancelled', 'The run was cancelled.', run.stopping?.problem);
 
 /** Rolls back earlier rounds, or ends the run if they created nothing (P1). Approved changes from earlier rounds are kept, as after any failed replan. */
 async function endCrashedPrepare(ports: Ports, run: Run): Promise<void> {

@@ -10,7 +10,10 @@ export const pairsOf = (map: YAMLMap): readonly YamlPair[] => map.items as YamlP
 export const startOf = (node: Node): number => node.range?.[0] ?? 0;
 
 /** Resolves all aliases in one pass. Also returns the first anchored node. */
-export function aliasTargets(root: ParsedNode | null): { readonly targets: AliasTargets; readonly firstAnchored: Node | undefined } {
+export function aliasTargets(root: ParsedNode | null): {
+  readonly targets: AliasTargets;
+  readonly firstAnchored: Node | undefined;
+} {
   const targets = new Map<Alias, Node>();
   const anchors = new Map<string, Node>();
   let firstAnchored: Node | undefined;
@@ -43,7 +46,8 @@ export const isMergeKey = (key: Node | null): boolean => isScalar(key) && typeof
 /** Returns the key as typed, so `007` stays `007`. Undefined for an empty, map or list key. */
 export function keyName(key: Node | null, targets: AliasTargets): string | undefined {
   const node = key !== null && isAlias(key) ? targets.get(key) : key;
-  if (!isScalar(node) || typeof node.value === 'symbol' || (node.value === null && !/^null$/i.test(node.source ?? ''))) return undefined;
+  if (!isScalar(node) || typeof node.value === 'symbol' || (node.value === null && !/^null$/i.test(node.source ?? '')))
+    return undefined;
   return node.source ?? String(node.value);
 }
 

@@ -15,8 +15,14 @@ const invisibleMessage = (found: string): string =>
 /** These are errors anywhere in the file. */
 const foreignLines: readonly Mistake[] = [
   { pattern: /^(?:<{7}|>{7})(?= |$)/m, message: () => 'this is a git merge conflict marker: resolve the conflict' },
-  { pattern: /^(?:```|~~~)/m, message: () => 'this is a Markdown code fence: remove the opening and closing fence lines' },
-  { pattern: /^(?:diff --git |@@ -\d|\+ ?version:)/m, message: () => 'this is a diff: copy the file itself, without the `+` and `-` column' },
+  {
+    pattern: /^(?:```|~~~)/m,
+    message: () => 'this is a Markdown code fence: remove the opening and closing fence lines',
+  },
+  {
+    pattern: /^(?:diff --git |@@ -\d|\+ ?version:)/m,
+    message: () => 'this is a diff: copy the file itself, without the `+` and `-` column',
+  },
   { pattern: /^\{\\rtf/, message: () => 'the file is rich text (RTF): save it as plain text' },
   { pattern: /^\s*<(?:!doctype|html)/i, message: () => 'the file is an HTML page: download the raw file instead' },
 ];
@@ -29,8 +35,14 @@ const inLine: readonly Mistake[] = [
   { pattern: /(?<=^ *)[–—•−](?= )/, message: () => 'this is a typographic dash or bullet: start a list item with `-`' },
   { pattern: /(?<=^[ -]*[\w.-]+: +)[“”‘’„]/, message: () => 'this is a curly quote: use straight quotes' },
   { pattern: /(?<=^ *(?:export )?\w+)=/, message: () => 'this is `.env` syntax: write `NAME: value`' },
-  { pattern: /(?<=^ *\w+):(?=[^\s/:][^:]*$)/, message: () => 'a space is missing after this colon: write `key: value`' },
-  { pattern: /\$\{(?<=^[^#]*[:-] [[{](?:[^"']|"[^"]*"|'[^']*')*)/, message: () => 'a value with `${…}` inside `{ }` or `[ ]` needs quotes: put it in quotes' },
+  {
+    pattern: /(?<=^ *\w+):(?=[^\s/:][^:]*$)/,
+    message: () => 'a space is missing after this colon: write `key: value`',
+  },
+  {
+    pattern: /\$\{(?<=^[^#]*[:-] [[{](?:[^"']|"[^"]*"|'[^']*')*)/,
+    message: () => 'a value with `${…}` inside `{ }` or `[ ]` needs quotes: put it in quotes',
+  },
 ];
 
 /** Bounds the work of the patterns on one line. */
@@ -41,7 +53,9 @@ export function pasteMistake(text: string, errorAt: number): [message: string, o
   const start = errorAt === 0 ? 0 : text.lastIndexOf('\n', errorAt - 1) + 1;
   const [line = '', next = ''] = text.slice(start).split('\n', 2);
   return (
-    firstIn(foreignLines, text, 0) ?? firstIn(inLine, line.slice(0, longestLine), start) ?? firstIn(inLine, next.slice(0, longestLine), start + line.length + 1)
+    firstIn(foreignLines, text, 0) ??
+    firstIn(inLine, line.slice(0, longestLine), start) ??
+    firstIn(inLine, next.slice(0, longestLine), start + line.length + 1)
   );
 }
 

@@ -12,7 +12,11 @@ export function positionsIn(document: YamlDocument, targets: AliasTargets): Posi
     for (const [index, step] of path.entries()) {
       const inside = resolveAlias(node, targets);
       const keyWanted = of === 'key' && index === path.length - 1;
-      const found = isSeq(inside) ? itemAt(inside.items, step) : isMap(inside) ? entryAt(pairNamed(inside, String(step)), keyWanted) : undefined;
+      const found = isSeq(inside)
+        ? itemAt(inside.items, step)
+        : isMap(inside)
+          ? entryAt(pairNamed(inside, String(step)), keyWanted)
+          : undefined;
       if (found === undefined) break;
       node = found.node;
       offset = found.offset ?? offset;

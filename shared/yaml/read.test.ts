@@ -4,7 +4,11 @@ import { policyFile } from '../policy/policy-file.ts';
 import { readYaml } from './read.ts';
 
 it('reports the file and kind of each call when the same text is read again', () => {
-  expect([readYaml('a: [', 'one', planFile), readYaml('a: [', 'two', planFile), readYaml('a: [', 'two', policyFile)]).toMatchObject([
+  expect([
+    readYaml('a: [', 'one', planFile),
+    readYaml('a: [', 'two', planFile),
+    readYaml('a: [', 'two', policyFile),
+  ]).toMatchObject([
     { problems: [{ code: 'PLAN_PARSE', at: { file: 'one' } }] },
     { problems: [{ code: 'PLAN_PARSE', at: { file: 'two' } }] },
     { problems: [{ code: 'POLICY_INVALID', at: { file: 'two' } }] },
@@ -13,5 +17,8 @@ it('reports the file and kind of each call when the same text is read again', ()
 
 it('builds new values when the same text is read again', () => {
   const read = (reading: 'text' | 'parsed') => readYaml('a: 1.10', 'one', planFile, () => reading);
-  expect([read('text'), read('parsed')]).toMatchObject([{ tree: { value: { a: '1.10' } } }, { tree: { value: { a: 1.1 } } }]);
+  expect([read('text'), read('parsed')]).toMatchObject([
+    { tree: { value: { a: '1.10' } } },
+    { tree: { value: { a: 1.1 } } },
+  ]);
 });

@@ -2,7 +2,9 @@ import { z } from 'zod';
 
 /** Lists the keys allowed at a path, across all union branches, for spelling suggestions. Empty for records and unknown paths. */
 export function knownKeys(schema: z.ZodType, path: readonly PropertyKey[]): readonly string[] {
-  return [...new Set(schemasAt(schema, path).flatMap((one) => (one instanceof z.ZodObject ? Object.keys(one.shape) : [])))];
+  return [
+    ...new Set(schemasAt(schema, path).flatMap((one) => (one instanceof z.ZodObject ? Object.keys(one.shape) : []))),
+  ];
 }
 
 /** Returns the first `examples` entry of the schema at a path, if any. */
@@ -36,10 +38,13 @@ function childSchemas(schema: z.ZodType, step: PropertyKey): readonly z.ZodType[
 
 /** Unwraps optional, default, union and similar wrappers to their underlying schemas. */
 function unwrap(schema: z.ZodType): readonly z.ZodType[] {
-  if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable || schema instanceof z.ZodReadonly) return unwrap(schema.unwrap() as z.ZodType);
-  if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodLazy) return unwrap(schema.unwrap() as z.ZodType);
+  if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable || schema instanceof z.ZodReadonly)
+    return unwrap(schema.unwrap() as z.ZodType);
+  if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodLazy)
+    return unwrap(schema.unwrap() as z.ZodType);
   if (schema instanceof z.ZodUnion) return schema.options.flatMap((option) => unwrap(option as z.ZodType));
-  if (schema instanceof z.ZodIntersection) return [schema.def.left, schema.def.right].flatMap((side) => unwrap(side as z.ZodType));
+  if (schema instanceof z.ZodIntersection)
+    return [schema.def.left, schema.def.right].flatMap((side) => unwrap(side as z.ZodType));
   if (schema instanceof z.ZodPipe) return unwrap(schema.in as z.ZodType);
   return [schema];
 }

@@ -27,11 +27,17 @@ type Issue = z.core.$ZodIssue;
 
 export function shapeProblems(check: SchemaCheck): Problem[] {
   const result = check.schema.safeParse(check.value);
-  return result.success ? [] : withoutTypoEffects(result.error.issues, [], check).flatMap((issue) => problemsOf(issue, [], check));
+  return result.success
+    ? []
+    : withoutTypoEffects(result.error.issues, [], check).flatMap((issue) => problemsOf(issue, [], check));
 }
 
 /** A misspelled key also leaves the intended key missing, and can break the rules of its map. Only the misspelling is reported. */
-function withoutTypoEffects(issues: readonly Issue[], outer: readonly PropertyKey[], { schema, value }: SchemaCheck): readonly Issue[] {
+function withoutTypoEffects(
+  issues: readonly Issue[],
+  outer: readonly PropertyKey[],
+  { schema, value }: SchemaCheck,
+): readonly Issue[] {
   const isMissing = (path: readonly PropertyKey[]): boolean => valueAt(value, [...outer, ...path]) === undefined;
   const intended = issues.flatMap((issue) => {
     if (issue.code !== 'unrecognized_keys') return [];
@@ -54,17 +60,28 @@ function problemsOf(issue: Issue, outer: readonly PropertyKey[], check: SchemaCh
   const value = valueAt(check.value, path);
   if (path.length > 0 && isPlainMap(value) && check.alreadyReported?.(value) === true) return [];
   const pasted = pastedSyntax(issue, value);
-  if (pasted !== undefined && path.length > 0) return [problem(`${check.opening}${quoted(path.join('.'))} ${pasted}`, path, 'value', check)];
+  if (pasted !== undefined && path.length > 0)
+    return [problem(`${check.opening}${quoted(path.join('.'))} ${pasted}`, path, 'value', check)];
   if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(key, path, check));
   if (issue.code === 'invalid_union') {
     const meant = intendedBranch(issue.errors);
-    if (meant !== undefined) return withoutTypoEffects(meant, path, check).flatMap((inner) => withQuoteAdvice(problemsOf(inner, path, check), issue, inner));
+    if (meant !== undefined)
+      return withoutTypoEffects(meant, path, check).flatMap((inner) =>
+        withQuoteAdvice(problemsOf(inner, path, check), issue, inner),
+      );
   }
   const subject = path.length === 0 ? 'this' : quoted(path.join('.'));
   const absent = value === undefined || value === null;
   const own = issue.code === 'invalid_key' ? issue.issues[0] : issue;
   if (own !== undefined && hasCustomMessage(own)) {
-    return [problem(`${check.opening}${path.length === 0 ? '' : `${subject}: `}${own.message}`, path, issue.code === 'invalid_key' ? 'key' : 'value', check)];
+    return [
+      problem(
+        `${check.opening}${path.length === 0 ? '' : `${subject}: `}${own.message}`,
+        path,
+        issue.code === 'invalid_key' ? 'key' : 'value',
+        check,
+      ),
+    ];
   }
   const message = absent
     ? `${subject} is missing: ${describeMissing(issue, path, check.schema)}`
@@ -76,7 +93,8 @@ const quoteAdvice = '. If the value is JSON text, put it in single quotes';
 
 /** Unquoted JSON parses as a map with unknown keys, where the union would have taken it as text. */
 function withQuoteAdvice(problems: Problem[], union: Issue, inner: Issue): Problem[] {
-  if (inner.code !== 'unrecognized_keys' || inner.path.length > 0 || !acceptedKinds(union).includes('text')) return problems;
+  if (inner.code !== 'unrecognized_keys' || inner.path.length > 0 || !acceptedKinds(union).includes('text'))
+    return problems;
   return problems.map((one) => ({ ...one, message: one.message + quoteAdvice }));
 }
 
@@ -84,18 +102,35 @@ function withQuoteAdvice(problems: Problem[], union: Issue, inner: Issue): Probl
 function pastedSyntax(issue: Issue, value: unknown): string | undefined {
   if (issue.code !== 'invalid_type' || issue.expected !== 'record') return undefined;
   const first: unknown = Array.isArray(value) ? value[0] : value;
-  return typeof first === 'string' && /^(export )?\w+ ?=/.test(first) ? 'takes a map, not `.env` syntax: write each line as `NAME: value`' : undefined;
+  return typeof first === 'string' && /^(export )?\w+ ?=/.test(first)
+    ? 'takes a map, not `.env` syntax: write each line as `NAME: value`'
+    : undefined;
 }
 
 function unknownKey(key: string, path: readonly PropertyKey[], check: SchemaCheck): Problem {
   const known = [...knownKeys(check.schema, path), ...(path.length === 0 ? (check.extraKeys ?? []) : [])];
   if (known.includes(key))
-    return problem(`${check.opening}${quoted(key)} cannot be combined with the other keys here: remove it`, [...path, key], 'key', check);
+    return problem(
+      `${check.opening}${quoted(key)} cannot be combined with the other keys here: remove it`,
+      [...path, key],
+      'key',
+      check,
+    );
   const instead = known.length === 0 ? 'remove it; no keys are allowed here' : `valid keys are ${listed(known)}`;
-  return problem(`${check.opening}unknown key ${quoted(key)}${didYouMean(key, known)}: ${instead}`, [...path, key], 'key', check);
+  return problem(
+    `${check.opening}unknown key ${quoted(key)}${didYouMean(key, known)}: ${instead}`,
+    [...path, key],
+    'key',
+    check,
+  );
 }
 
-function problem(message: string, path: readonly PropertyKey[], of: 'key' | 'value', { code, positionOf, path: base }: SchemaCheck): Problem {
+function problem(
+  message: string,
+  path: readonly PropertyKey[],
+  of: 'key' | 'value',
+  { code, positionOf, path: base }: SchemaCheck,
+): Problem {
   const steps = path.map((step) => (typeof step === 'symbol' ? String(step) : step));
   return { code, message, at: positionOf([...base, ...steps], of) };
 }
@@ -104,14 +139,21 @@ function problem(message: string, path: readonly PropertyKey[], of: 'key' | 'val
 function intendedBranch(branches: readonly (readonly Issue[])[]): readonly Issue[] | undefined {
   const unknownKeys = (issues: readonly Issue[]): number =>
     issues.flatMap((issue) => (issue.code === 'unrecognized_keys' && issue.path.length === 0 ? issue.keys : [])).length;
-  const [best, ...others] = branches.filter((issues) => !issues.some(isOtherKind)).sort((a, b) => unknownKeys(a) - unknownKeys(b));
-  return best && others.length > 0 && unknownKeys(best) > 0 ? best.filter((issue) => issue.code === 'unrecognized_keys') : best;
+  const [best, ...others] = branches
+    .filter((issues) => !issues.some(isOtherKind))
+    .sort((a, b) => unknownKeys(a) - unknownKeys(b));
+  return best && others.length > 0 && unknownKeys(best) > 0
+    ? best.filter((issue) => issue.code === 'unrecognized_keys')
+    : best;
 }
 
 /** Whether the branch expects a different type of value. */
 function isOtherKind(issue: Issue): boolean {
   if (issue.path.length > 0) return false;
-  return issue.code === 'invalid_type' || (issue.code === 'invalid_union' && issue.errors.every((branch) => branch.some(isOtherKind)));
+  return (
+    issue.code === 'invalid_type' ||
+    (issue.code === 'invalid_union' && issue.errors.every((branch) => branch.some(isOtherKind)))
+  );
 }
 
 function acceptedKinds(issue: Issue): readonly string[] {
@@ -130,7 +172,12 @@ function describeMissing(issue: Issue, path: readonly PropertyKey[], schema: z.Z
 function describeIssue(issue: Issue, path: readonly PropertyKey[], value: unknown, schema: z.ZodType): string {
   const absent = value === undefined || value === null;
   const last = path.at(-1);
-  if (typeof value === 'string' && typeof last === 'string' && issue.code === 'invalid_type' && issue.expected === 'array') {
+  if (
+    typeof value === 'string' &&
+    typeof last === 'string' &&
+    issue.code === 'invalid_type' &&
+    issue.expected === 'array'
+  ) {
     return `must be a list: write \`${last}: [${value.length <= 40 ? value : '…'}]\``;
   }
   const isFraction = issue.code === 'invalid_type' && issue.expected === 'int' && typeof value === 'number';
@@ -141,12 +188,16 @@ function describeIssue(issue: Issue, path: readonly PropertyKey[], value: unknow
   };
   switch (issue.code) {
     case 'invalid_type':
-      return absent ? `write ${expected(issue.expected)}${asIn(', as in ')}` : `must be ${expected(issue.expected)}${not}${asIn(': for example, ')}`;
+      return absent
+        ? `write ${expected(issue.expected)}${asIn(', as in ')}`
+        : `must be ${expected(issue.expected)}${not}${asIn(': for example, ')}`;
     case 'invalid_union': {
       const kinds = [...new Set(acceptedKinds(issue))];
       const plain = kinds.length > 1 ? kinds.filter((kind) => kind !== 'a map') : kinds;
       const typeNames = plain.length === 0 ? 'another value' : plain.join(' or ');
-      return absent ? `write ${typeNames}` : `must be ${typeNames}${not}${typeof value === 'object' && kinds.includes('text') ? quoteAdvice : ''}`;
+      return absent
+        ? `write ${typeNames}`
+        : `must be ${typeNames}${not}${typeof value === 'object' && kinds.includes('text') ? quoteAdvice : ''}`;
     }
     case 'invalid_value': {
       const allowed = issue.values.map(String);
@@ -155,9 +206,13 @@ function describeIssue(issue: Issue, path: readonly PropertyKey[], value: unknow
       return absent ? `write ${listed(allowed, 'or')}` : `must be ${listed(allowed, 'or')}${meant}`;
     }
     case 'invalid_format':
-      return issue.format === 'regex' ? `must match the pattern ${quoted(String(issue.pattern))}` : `is not a valid ${issue.format}`;
+      return issue.format === 'regex'
+        ? `must match the pattern ${quoted(String(issue.pattern))}`
+        : `is not a valid ${issue.format}`;
     case 'too_small':
-      return issue.minimum === 1 && issue.origin !== 'number' ? 'is empty: give it a value, or remove the key' : `is below the minimum of ${issue.minimum}`;
+      return issue.minimum === 1 && issue.origin !== 'number'
+        ? 'is empty: give it a value, or remove the key'
+        : `is below the minimum of ${issue.minimum}`;
     case 'too_big':
       return `exceeds the maximum of ${issue.maximum}`;
     default:

@@ -16,7 +16,13 @@ export function fileText(bytes: Uint8Array | string, file: string, kind: FileKin
     return { problem: { code: size, message: `the ${kind.noun} is too large; ${limit}: split it`, at: start } };
   }
   if ((raw[0] === 0xff && raw[1] === 0xfe) || (raw[0] === 0xfe && raw[1] === 0xff)) {
-    return { problem: { code: syntax, message: 'the file starts with the byte order mark of UTF-16: save it as UTF-8', at: start } };
+    return {
+      problem: {
+        code: syntax,
+        message: 'the file starts with the byte order mark of UTF-16: save it as UTF-8',
+        at: start,
+      },
+    };
   }
   if (raw.subarray(0, 16).filter((byte) => byte === 0).length >= 4) {
     return { problem: { code: syntax, message: 'the file is UTF-16, UTF-32 or binary: save it as UTF-8', at: start } };
@@ -24,7 +30,13 @@ export function fileText(bytes: Uint8Array | string, file: string, kind: FileKin
   // YAML allows a lone CR as a line break; the parser does not. Offsets stay the same.
   const text = decodeUtf8(raw)?.replace(/\r(?!\n)/g, '\n');
   if (text === undefined) {
-    return { problem: { code: syntax, message: 'this byte is not UTF-8: save the file as UTF-8', at: { file, ...firstBadByte(raw) } } };
+    return {
+      problem: {
+        code: syntax,
+        message: 'this byte is not UTF-8: save the file as UTF-8',
+        at: { file, ...firstBadByte(raw) },
+      },
+    };
   }
   const control = controlCharacter(text, file, kind);
   if (control !== undefined) return { problem: control };
@@ -35,14 +47,19 @@ export function fileText(bytes: Uint8Array | string, file: string, kind: FileKin
 function firstBadByte(bytes: Uint8Array): { line: number; column: number } {
   let line = 1;
   let from = 0;
-  for (let end = lineEnd(bytes, from); decodeUtf8(bytes.subarray(from, end)) !== undefined && end < bytes.length; end = lineEnd(bytes, from)) {
+  for (
+    let end = lineEnd(bytes, from);
+    decodeUtf8(bytes.subarray(from, end)) !== undefined && end < bytes.length;
+    end = lineEnd(bytes, from)
+  ) {
     line += 1;
     from = end;
   }
   const decoder = new TextDecoder('utf-8', { fatal: true });
   let column = 1;
   try {
-    for (let at = from; at < bytes.length; at += 1) column += decoder.decode(bytes.subarray(at, at + 1), { stream: true }).length;
+    for (let at = from; at < bytes.length; at += 1)
+      column += decoder.decode(bytes.subarray(at, at + 1), { stream: true }).length;
   } catch {
     // The decoder stopped at the invalid byte, so `column` is its position.
   }

@@ -8,7 +8,16 @@ import { quoted } from '../errors/quoted.ts';
 import { MAX_DEPTH } from './depth.ts';
 import type { YamlDocument } from './document.ts';
 import type { FileKind } from './file-kind.ts';
-import { type AliasTargets, aliasTargets, isMergeKey, keyName, mergeSources, pairsOf, startOf, type YamlPair } from './map.ts';
+import {
+  type AliasTargets,
+  aliasTargets,
+  isMergeKey,
+  keyName,
+  mergeSources,
+  pairsOf,
+  startOf,
+  type YamlPair,
+} from './map.ts';
 import { pastedKeyMistake, pastedValueWarning } from './paste-mistakes.ts';
 import type { PositionOf } from './path.ts';
 import { positionsIn } from './positions.ts';
@@ -54,7 +63,11 @@ export function yamlTree(document: YamlDocument, choose: ChooseReading = () => '
 /** A node starts after its anchor. */
 function anchorWarning(document: YamlDocument, anchored: Node): Problem {
   const at = document.position(Math.max(document.text.lastIndexOf('&', startOf(anchored)), 0));
-  return { code: 'YAML_ANCHOR', message: `the ${document.kind.noun} uses YAML anchors: they are supported, but make it harder to review`, at };
+  return {
+    code: 'YAML_ANCHOR',
+    message: `the ${document.kind.noun} uses YAML anchors: they are supported, but make it harder to review`,
+    at,
+  };
 }
 
 function readTree(
@@ -74,7 +87,8 @@ function readTree(
 
   const refuse = (what: keyof FileKind['codes'], message: string, node: Node): null => {
     const offset = startOf(node);
-    if (!reported.has(offset)) problems.push({ code: document.kind.codes[what], message, at: document.position(offset) });
+    if (!reported.has(offset))
+      problems.push({ code: document.kind.codes[what], message, at: document.position(offset) });
     reported.add(offset);
     if (problems.length >= MAX_PROBLEMS) throw new Stopped();
     return null;
@@ -91,7 +105,11 @@ function readTree(
     characters += length;
     if (values <= MAX_VALUES && characters <= MAX_CHARACTERS) return;
     const limits = `${MAX_VALUES} values or ${MAX_CHARACTERS} characters`;
-    refuse('size', `the ${document.kind.noun} has more than ${limits} after expanding aliases: split it, or use fewer aliases`, outermost ?? node);
+    refuse(
+      'size',
+      `the ${document.kind.noun} has more than ${limits} after expanding aliases: split it, or use fewer aliases`,
+      outermost ?? node,
+    );
     throw new Stopped();
   };
 
@@ -99,10 +117,15 @@ function readTree(
     if (node === null) return null;
     spend(isScalar(node) ? (node.source?.length ?? 0) : 0, node);
     if (isAlias(node)) return readAlias(node, depth);
-    if (node.tag !== undefined && !TAGS.includes(node.tag)) return refuse('syntax', `the tag ${quoted(node.tag)} is not supported: remove it`, node);
+    if (node.tag !== undefined && !TAGS.includes(node.tag))
+      return refuse('syntax', `the tag ${quoted(node.tag)} is not supported: remove it`, node);
     if (isScalar(node)) return readScalar(node);
     if (depth > MAX_DEPTH)
-      return refuse('syntax', `maps and lists may nest at most ${MAX_DEPTH} levels deep after expanding aliases: reduce the nesting`, outermost ?? node);
+      return refuse(
+        'syntax',
+        `maps and lists may nest at most ${MAX_DEPTH} levels deep after expanding aliases: reduce the nesting`,
+        outermost ?? node,
+      );
     if (isSeq(node)) return node.items.map((item) => read(item as Node | null, depth + 1));
     if (isMap(node)) return readMap(node, depth);
     return refuse('syntax', 'expected a map, a list or a scalar value', node);
@@ -117,7 +140,8 @@ function readTree(
         `the alias ${name} has no matching anchor above it: define one, or use a literal value (text that starts with \`*\` needs quotes)`,
         alias,
       );
-    if (expanding.has(target)) return refuse('syntax', `the alias ${name} is used inside its own anchor: use a literal value`, alias);
+    if (expanding.has(target))
+      return refuse('syntax', `the alias ${name} is used inside its own anchor: use a literal value`, alias);
     const outer = outermost;
     outermost ??= alias;
     expanding.add(target);
@@ -130,8 +154,14 @@ function readTree(
   const readScalar = (scalar: Scalar): unknown => {
     const { value } = scalar;
     if (typeof value === 'string') {
-      if (value.length > MAX_TEXT) return refuse('shape', `this text has ${value.length} characters; the limit is ${MAX_TEXT}: shorten it`, scalar);
-      if (value.includes('\0') || !value.isWellFormed()) return refuse('shape', 'this text contains NUL or an unpaired surrogate: remove that escape', scalar);
+      if (value.length > MAX_TEXT)
+        return refuse(
+          'shape',
+          `this text has ${value.length} characters; the limit is ${MAX_TEXT}: shorten it`,
+          scalar,
+        );
+      if (value.includes('\0') || !value.isWellFormed())
+        return refuse('shape', 'this text contains NUL or an unpaired surrogate: remove that escape', scalar);
       if (scalar.type === 'PLAIN') warn(pastedValueWarning(value), scalar);
       return value;
     }
@@ -141,9 +171,11 @@ function readTree(
 
   const readUnquoted = ({ node: scalar, value, source }: Unquoted, reading: Reading): unknown => {
     if (reading === 'text' && source.length <= MAX_TEXT) return source;
-    if (reading === 'ambiguous') warn(`this is sent as a ${typeof value}, not as typed: put it in quotes if it is text`, scalar);
+    if (reading === 'ambiguous')
+      warn(`this is sent as a ${typeof value}, not as typed: put it in quotes if it is text`, scalar);
     if (typeof value !== 'number') return value;
-    if (!Number.isFinite(value)) return refuse('shape', 'this is not a finite number: put it in quotes if it is text', scalar);
+    if (!Number.isFinite(value))
+      return refuse('shape', 'this is not a finite number: put it in quotes if it is text', scalar);
     if (Number.isSafeInteger(value) || !/^[-+]?\d+$/.test(source)) return value;
     return refuse('shape', 'this number is too large to represent exactly: put it in quotes', scalar);
   };
@@ -196,5 +228,7 @@ function readTree(
   };
 
   const root = read(document.root, 1);
-  return mapUnquoted(root, (scalar, path) => readUnquoted(scalar, scalar.node.tag === undefined ? choose(scalar, path, root) : 'parsed'));
+  return mapUnquoted(root, (scalar, path) =>
+    readUnquoted(scalar, scalar.node.tag === undefined ? choose(scalar, path, root) : 'parsed'),
+  );
 }

@@ -34,16 +34,27 @@ export function readingBySchema(schema: z.ZodType, path: Path, { value, source, 
   const options = schemasAt(schema, path);
   const accepts = (candidate: unknown): boolean => options.some((option) => option.safeParse(candidate).success);
   // No schema accepts `.inf`; what matters is whether it takes numbers.
-  if (accepts(Number.isFinite(Number(value)) ? value : 0)) return !roundTrips && accepts(source) ? 'ambiguous' : 'parsed';
+  if (accepts(Number.isFinite(Number(value)) ? value : 0))
+    return !roundTrips && accepts(source) ? 'ambiguous' : 'parsed';
   // `parent: false` is an attempt to turn something off, not a name. In a map of free names, `DEBUG: false` is text.
-  if (typeof value === 'boolean' && !schemasAt(schema, path.slice(0, -1)).some((parent) => parent instanceof z.ZodRecord)) return 'parsed';
+  if (
+    typeof value === 'boolean' &&
+    !schemasAt(schema, path.slice(0, -1)).some((parent) => parent instanceof z.ZodRecord)
+  )
+    return 'parsed';
   return accepts(source) ? 'text' : 'parsed';
 }
 
 /** A copy of the data with each `Unquoted` converted. */
-export function mapUnquoted(value: unknown, convert: (scalar: Unquoted, path: Path) => unknown, path: Path = []): unknown {
+export function mapUnquoted(
+  value: unknown,
+  convert: (scalar: Unquoted, path: Path) => unknown,
+  path: Path = [],
+): unknown {
   if (value instanceof Unquoted) return convert(value, path);
   if (Array.isArray(value)) return value.map((item, index) => mapUnquoted(item, convert, [...path, index]));
   if (!isPlainMap(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapUnquoted(item, convert, [...path, key])]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [key, mapUnquoted(item, convert, [...path, key])]),
+  );
 }

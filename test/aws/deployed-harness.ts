@@ -7,7 +7,13 @@ import type { Harness } from '../support/harness/harness.ts';
 import { createPoller, type Jobs } from '../support/harness/poller.ts';
 
 /** The timeouts of a deployed installation. */
-export const timing: Timing = { leaseTtl: 900_000, skew: 30_000, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
+export const timing: Timing = {
+  leaseTtl: 900_000,
+  skew: 30_000,
+  functionTimeout: 100_000,
+  storeTimeout: 5_000,
+  httpTimeout: 30_000,
+};
 
 /** An error as the AWS SDK throws it. */
 export const awsError = (name: string, message: string, httpStatusCode = 400): Error =>
@@ -42,8 +48,15 @@ export function jobsOf(harness: Harness, change: (of: keyof Jobs, world: Ports) 
 }
 
 /** Delivers every message in simulated time, with the template's concurrency and visibility time-out. Returns the simulated seconds. */
-export async function drain(harness: Harness, jobs: Jobs = jobsOf(harness), waits: Waits = simulatedWaits(harness.clock.now)): Promise<number> {
+export async function drain(
+  harness: Harness,
+  jobs: Jobs = jobsOf(harness),
+  waits: Waits = simulatedWaits(harness.clock.now),
+): Promise<number> {
   const start = harness.clock.now();
-  await playOut({ ...harness, deliver: createPoller(harness.queues, harness.clock, jobs, 600).deliver }, waits, { control: 10, lines: 50 });
+  await playOut({ ...harness, deliver: createPoller(harness.queues, harness.clock, jobs, 600).deliver }, waits, {
+    control: 10,
+    lines: 50,
+  });
   return (harness.clock.now() - start) / 1000;
 }

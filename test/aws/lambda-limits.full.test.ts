@@ -39,7 +39,8 @@ test('a resource that is ready at the 100th poll completes', async () => {
   sim.control.set({ rest: { readyMs: 86_400_000 } });
   let polls = 0;
   beforeWorker = () => {
-    if (++polls === 100) sim.control.edit('rest.set', { in: collection('slow', 0), name: 'main', body: { status: 'ready' } });
+    if (++polls === 100)
+      sim.control.edit('rest.set', { in: collection('slow', 0), name: 'main', body: { status: 'ready' } });
   };
   const { run } = await openAndRun(
     harness,

@@ -19,8 +19,16 @@ export const collection = (name: string, at: number): string => `/${host}/v1/${n
 export function resourcePlan(name: string, lines: number, more: (at: number) => object = () => ({})): string {
   const changes = Array.from({ length: lines }, (_, at) => {
     const path = `/${name}${at}s`;
-    const requests = { find: { path, list_path: '/items', match: { name: 'main' } }, read: { path: `${path}/{id}` }, create: { method: 'POST', path } };
+    const requests = {
+      find: { path, list_path: '/items', match: { name: 'main' } },
+      read: { path: `${path}/{id}` },
+      create: { method: 'POST', path },
+    };
     return { id: `l${at}`, adapter: 'http', op: 'resource', api: 'hooks', ...requests, ...more(at) };
   });
-  return JSON.stringify({ version: 1, providers: { http: { hooks: { base_url: `https://${host}/v1`, auth: { bearer_env: 'HOOKS_TOKEN' } } } }, changes });
+  return JSON.stringify({
+    version: 1,
+    providers: { http: { hooks: { base_url: `https://${host}/v1`, auth: { bearer_env: 'HOOKS_TOKEN' } } } },
+    changes,
+  });
 }

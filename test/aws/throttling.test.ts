@@ -29,11 +29,26 @@ test('a write that the DynamoDB emulator throttles is retried through the SDK an
   onTestFinished(close);
   const environment = { ...emulated, AWS_ENDPOINT_URL_DYNAMODB: url };
   const client = dynamoReads(environment);
-  await client.send(new CreateTableCommand({ ...sample['State']?.Properties, TableName: 'state', BillingMode: 'PAY_PER_REQUEST' } as CreateTableInput));
-  await expect.poll(async () => (await client.send(new DescribeTableCommand({ TableName: 'state' }))).Table?.TableStatus).toBe('ACTIVE');
-  const table = dynamoTable({ name: 'state', writes: dynamoWrites(environment), reads: dynamoReads(environment), writeTimeout: 120_000, clock });
+  await client.send(
+    new CreateTableCommand({
+      ...sample['State']?.Properties,
+      TableName: 'state',
+      BillingMode: 'PAY_PER_REQUEST',
+    } as CreateTableInput),
+  );
+  await expect
+    .poll(async () => (await client.send(new DescribeTableCommand({ TableName: 'state' }))).Table?.TableStatus)
+    .toBe('ACTIVE');
+  const table = dynamoTable({
+    name: 'state',
+    writes: dynamoWrites(environment),
+    reads: dynamoReads(environment),
+    writeTimeout: 120_000,
+    clock,
+  });
 
-  for (const sk of ['1', '2', '3']) await table.write({ pk: 'hot', sk }, { put: { filling: 'x'.repeat(350_000) } }, absent);
+  for (const sk of ['1', '2', '3'])
+    await table.write({ pk: 'hot', sk }, { put: { filling: 'x'.repeat(350_000) } }, absent);
   await table.write({ pk: 'cold', sk: '1' }, { put: {} }, absent);
   expect(clock.slept).toEqual([]);
   expect(await table.write({ pk: 'hot', sk: '4' }, { put: {} }, absent)).toEqual({ applied: true });
@@ -61,11 +76,13 @@ test('a 1,000-line run completes against a table that throttles at the partition
       throw throttle;
     };
     const client = { send } as unknown as DynamoDBDocumentClient;
-    await dynamoTable({ name: 'state', writes: client, reads: client, writeTimeout: timing.storeTimeout, clock: { now, sleep: waits.wait } }).write(
-      key,
-      change,
-      when,
-    );
+    await dynamoTable({
+      name: 'state',
+      writes: client,
+      reads: client,
+      writeTimeout: timing.storeTimeout,
+      clock: { now, sleep: waits.wait },
+    }).write(key, change, when);
     return harness.memory.table.write(key, change, when);
   };
   harness.pull(
@@ -92,19 +109,25 @@ test.each([
   ['control', 'META'],
   ['lines', 'claim'],
   ['lines', 'ledger'],
-])('a minute of throttling in the %s job (%s writes) is logged and delays the run by less than the visibility time-out', async (job, writes) => {
-  const harness = createHarness('deployed', { timing });
-  harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
-  const id = await harness.event('opened', 7, 'one');
-  const until = harness.clock.now() + 60_000;
-  const jobs = jobsOf(harness, (of, { table }) => {
-    const write: Table['write'] = async (key, ...rest) => {
-      if (of === job && harness.clock.now() < until && key.pk.startsWith('RUN#') === (writes !== 'ledger')) throw awsRequestError('writing', throttle);
-      return table.write(key, ...rest);
-    };
-    return { table: { ...table, write } };
-  });
-  expect(await drain(harness, jobs)).toBeLessThan(200);
-  expect(await harness.run(id)).toMatchObject({ outcome: 'complete' });
-  expect(harness.logged.find(({ message }) => message.startsWith('a job failed'))?.fields?.['why']).toContain('ThrottlingException');
-});
+])(
+  'a minute of throttling in the %s job (%s writes) is logged and delays the run by less than the visibility time-out',
+  async (job, writes) => {
+    const harness = createHarness('deployed', { timing });
+    harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
+    const id = await harness.event('opened', 7, 'one');
+    const until = harness.clock.now() + 60_000;
+    const jobs = jobsOf(harness, (of, { table }) => {
+      const write: Table['write'] = async (key, ...rest) => {
+        if (of === job && harness.clock.now() < until && key.pk.startsWith('RUN#') === (writes !== 'ledger'))
+          throw awsRequestError('writing', throttle);
+        return table.write(key, ...rest);
+      };
+      return { table: { ...table, write } };
+    });
+    expect(await drain(harness, jobs)).toBeLessThan(200);
+    expect(await harness.run(id)).toMatchObject({ outcome: 'complete' });
+    expect(harness.logged.find(({ message }) => message.startsWith('a job failed'))?.fields?.['why']).toContain(
+      'ThrottlingException',
+    );
+  },
+);

@@ -14,7 +14,12 @@ export interface AwsTarget {
 }
 
 export const emulatorAt = (url: string): AwsTarget => ({
-  environment: { AWS_REGION: 'us-east-1', AWS_ACCESS_KEY_ID: 'emulator-key-id', AWS_SECRET_ACCESS_KEY: 'emulator-secret-key', AWS_ENDPOINT_URL: url },
+  environment: {
+    AWS_REGION: 'us-east-1',
+    AWS_ACCESS_KEY_ID: 'emulator-key-id',
+    AWS_SECRET_ACCESS_KEY: 'emulator-secret-key',
+    AWS_ENDPOINT_URL: url,
+  },
   pollSeconds: 0,
   roleArn: 'arn:aws:iam::000000000000:role/contract',
 });

@@ -32,10 +32,20 @@ async function account({ exitCode, onStart, ...limits }: Account) {
   const program: BuildProgram = (_entry, variables) => {
     const { promise: ended, resolve } = Promise.withResolvers<number | null>();
     if (exitCode !== undefined) resolve(exitCode);
-    else runner.spawn(String(variables['CODEBUILD_BUILD_ID']), { token: String(variables[tokenVariable]), purpose: 'apply', timeoutMs: 480 * minute });
+    else
+      runner.spawn(String(variables['CODEBUILD_BUILD_ID']), {
+        token: String(variables[tokenVariable]),
+        purpose: 'apply',
+        timeoutMs: 480 * minute,
+      });
     return { pid: undefined, ended, terminate: () => resolve(0), kill: () => resolve(null) };
   };
-  const builds = createBuilds(program, { put: () => 'unused', stamped: () => ({}) as BusEvent }, () => undefined, harness.clock.now);
+  const builds = createBuilds(
+    program,
+    { put: () => 'unused', stamped: () => ({}) as BusEvent },
+    () => undefined,
+    harness.clock.now,
+  );
   builds.add({ name: 'tools', entry: 'job', variables: {}, timeoutMinutes: 480 });
   Object.assign(builds.limits, limits);
   const operations = buildOperations(builds);
@@ -52,7 +62,10 @@ async function account({ exitCode, onStart, ...limits }: Account) {
     server.close().closeAllConnections();
     await builds.stop(0);
   });
-  const client = codebuild({ ...emulated, AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+  const client = codebuild({
+    ...emulated,
+    AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+  });
   const real = codebuildRunner({ client, projects: { plan: 'tools', apply: 'tools' }, clock: harness.clock });
   Object.assign(runner.tools, real, { state: (job: string) => runner.step().then(() => real.state(job)) });
 
@@ -60,42 +73,58 @@ async function account({ exitCode, onStart, ...limits }: Account) {
     const run = await harness.release(7, 'one', [stackLine('net', variables)]);
     return (await harness.report(run.id)).lines[0];
   }
-  const stored = (): string => JSON.stringify([harness.memory.items(), harness.logged, harness.bucket.keys().map((key) => harness.bucket.bodies(key))]);
+  const stored = (): string =>
+    JSON.stringify([
+      harness.memory.items(),
+      harness.logged,
+      harness.bucket.keys().map((key) => harness.bucket.bodies(key)),
+    ]);
   return { stacks, harness, release, stored, starts: () => starts };
 }
 
-const quotaFull = (): ServiceError => new ServiceError('AccountLimitExceededException', 'Cannot have more than 1 builds in queue for the account');
+const quotaFull = (): ServiceError =>
+  new ServiceError('AccountLimitExceededException', 'Cannot have more than 1 builds in queue for the account');
 
 test('a quota of zero fails the line promptly with AWS’s message, and records no resource', async () => {
   const { harness, release, starts } = await account({ concurrent: 0 });
   expect(await release()).toMatchObject({
     status: 'failed',
-    problem: { code: 'TOOL_FAILED', message: expect.stringMatching(/Cannot have more than 0 builds in queue for the account.*lockkeeper doctor/) },
+    problem: {
+      code: 'TOOL_FAILED',
+      message: expect.stringMatching(/Cannot have more than 0 builds in queue for the account.*lockkeeper doctor/),
+    },
   });
   expect(starts()).toBe(2);
   expect((await readLedgerLine(harness.memory.table, scopeOf(7), 'net'))?.entries ?? []).toEqual([]);
 });
 
-test.each(['before', 'after', 'lost'] as const)('a fault (%s) while the refused job’s mailbox is closed still ends with AWS’s message', async (fate) => {
-  const { harness, release } = await account({
-    concurrent: 0,
-    onStart: (count): void => (count === 2 ? harness.fates.plan(0, fate, (name) => name === 'objects.put') : undefined),
-  });
-  expect((await release())?.problem?.message).toContain('Cannot have more than 0 builds');
-  expect(harness.fates.met()).toContain('hello');
-});
+test.each(['before', 'after', 'lost'] as const)(
+  'a fault (%s) while the refused job’s mailbox is closed still ends with AWS’s message',
+  async (fate) => {
+    const { harness, release } = await account({
+      concurrent: 0,
+      onStart: (count): void =>
+        count === 2 ? harness.fates.plan(0, fate, (name) => name === 'objects.put') : undefined,
+    });
+    expect((await release())?.problem?.message).toContain('Cannot have more than 0 builds');
+    expect(harness.fates.met()).toContain('hello');
+  },
+);
 
-test.each(['AccessDeniedException', 'ResourceNotFoundException', 'InvalidInputException'])('%s fails the line promptly, with secrets masked', async (type) => {
-  const { harness, release, starts, stored } = await account({
-    onStart() {
-      throw new ServiceError(type, 'the reason, with canary-in-a-refusal');
-    },
-  });
-  harness.secrets.set('PASSWORD', 'canary-in-a-refusal');
-  expect((await release({ a: { secret: 'env://PASSWORD' } }))?.problem?.message).toContain(`(${type}): the reason`);
-  expect(starts()).toBe(2);
-  expect(stored()).not.toContain('canary-in-a-refusal');
-});
+test.each(['AccessDeniedException', 'ResourceNotFoundException', 'InvalidInputException'])(
+  '%s fails the line promptly, with secrets masked',
+  async (type) => {
+    const { harness, release, starts, stored } = await account({
+      onStart() {
+        throw new ServiceError(type, 'the reason, with canary-in-a-refusal');
+      },
+    });
+    harness.secrets.set('PASSWORD', 'canary-in-a-refusal');
+    expect((await release({ a: { secret: 'env://PASSWORD' } }))?.problem?.message).toContain(`(${type}): the reason`);
+    expect(starts()).toBe(2);
+    expect(stored()).not.toContain('canary-in-a-refusal');
+  },
+);
 
 test('a full quota makes the line wait, logs why, and does not use up the job’s time', async () => {
   let startedAt = 0;
@@ -107,7 +136,9 @@ test('a full quota makes the line wait, logs why, and does not use up the job’
   });
   expect(await release()).toMatchObject({ status: 'applied' });
   expect(stored()).toContain('Cannot have more than 1 builds');
-  expect((await readLedgerLine(harness.memory.table, scopeOf(7), 'net'))?.external?.deadline).toBe(startedAt + 80 * minute);
+  expect((await readLedgerLine(harness.memory.table, scopeOf(7), 'net'))?.external?.deadline).toBe(
+    startedAt + 80 * minute,
+  );
 });
 
 test('a quota that stays full ends the wait with AWS’s message', async () => {
@@ -117,22 +148,30 @@ test('a quota that stays full ends the wait with AWS’s message', async () => {
     },
   });
   putPolicy(harness, stacksPolicy({ time_limit: '1m' }));
-  expect(await release()).toMatchObject({ status: 'failed', problem: { message: expect.stringContaining('Cannot have more than 1 builds') } });
+  expect(await release()).toMatchObject({
+    status: 'failed',
+    problem: { message: expect.stringContaining('Cannot have more than 1 builds') },
+  });
 });
 
 test('a build that fails before the tool starts is reported with its id, phase and reason', async () => {
   const { release } = await account({ exitCode: 127 });
-  expect((await release())?.problem?.message).toMatch(/CodeBuild build tools:[\w-]{36} .*phase BUILD.*COMMAND_EXECUTION_ERROR.*exit status 127/);
+  expect((await release())?.problem?.message).toMatch(
+    /CodeBuild build tools:[\w-]{36} .*phase BUILD.*COMMAND_EXECUTION_ERROR.*exit status 127/,
+  );
 });
 
 test.each([
   [45, 40, /limits builds to 45 minutes/, /Raise `stacks.time_limit`/],
   [480, 60, /Raise `stacks.time_limit`/, /limits builds/],
-])('with builds capped at %i minutes the tool gets %i, and a time-out names the limit that applied', async (timeoutMinutes, given, cause, other) => {
-  const { stacks, release } = await account({ timeoutMinutes });
-  stacks.instead = () => ({ format: 1, words: '', ...toolFailed('timed-out') });
-  const message = (await release())?.problem?.message;
-  expect(stacks.runner.began[0]?.work.timeoutMs).toBe(given * minute);
-  expect(message).toMatch(cause);
-  expect(message).not.toMatch(other);
-});
+])(
+  'with builds capped at %i minutes the tool gets %i, and a time-out names the limit that applied',
+  async (timeoutMinutes, given, cause, other) => {
+    const { stacks, release } = await account({ timeoutMinutes });
+    stacks.instead = () => ({ format: 1, words: '', ...toolFailed('timed-out') });
+    const message = (await release())?.problem?.message;
+    expect(stacks.runner.began[0]?.work.timeoutMs).toBe(given * minute);
+    expect(message).toMatch(cause);
+    expect(message).not.toMatch(other);
+  },
+);

@@ -26,7 +26,11 @@ const clock = { now: (): number => Date.UTC(2026, 0, 5) + elapsed, sleep: async 
 const sim = await startSim({ now: clock.now, watch: (exchange) => void exchanges.push(exchange) });
 const { control } = sim;
 const bind = opBinder({ baseUrls: apiUrls(sim.urls), redact: (text) => text, clock });
-const credentials = { SUPABASE_ACCESS_TOKEN: 'token', PLANETSCALE_SERVICE_TOKEN_ID: 'id', PLANETSCALE_SERVICE_TOKEN: 'token' };
+const credentials = {
+  SUPABASE_ACCESS_TOKEN: 'token',
+  PLANETSCALE_SERVICE_TOKEN_ID: 'id',
+  PLANETSCALE_SERVICE_TOKEN: 'token',
+};
 
 beforeEach(() => {
   elapsed = 0;
@@ -42,7 +46,12 @@ afterEach(() => {
 });
 afterAll(() => sim.stop());
 
-async function apply(op: Op, written: Params, provider: ProviderBlock = op.adapter === 'supabase' ? { project } : demoDatabase, begun = new Set<string>()) {
+async function apply(
+  op: Op,
+  written: Params,
+  provider: ProviderBlock = op.adapter === 'supabase' ? { project } : demoDatabase,
+  begun = new Set<string>(),
+) {
   const bound = bind(op, { line: 'line', credentials, provider, context, guard: { beforeWrite: () => {} } });
   const call = { ...bound, identity: await op.identity(bound), begun };
   const params = resolve(op.defaults(written, context));
@@ -61,13 +70,18 @@ async function apply(op: Op, written: Params, provider: ProviderBlock = op.adapt
 }
 
 it('an incomplete provider block is an error only once a line uses it', () => {
-  const problemsWith = (line: string) => readPlan(`version: 1\nproviders: { supabase: {} }\nchanges: [${line}]\n`, 'release.plan.yaml', registry).problems;
+  const problemsWith = (line: string) =>
+    readPlan(`version: 1\nproviders: { supabase: {} }\nchanges: [${line}]\n`, 'release.plan.yaml', registry).problems;
   expect(problemsWith('')).toEqual([]);
-  expect(problemsWith('{ id: db, adapter: supabase, op: branch }')).toMatchObject([{ code: 'PLAN_INVALID', at: { line: 2 } }]);
+  expect(problemsWith('{ id: db, adapter: supabase, op: branch }')).toMatchObject([
+    { code: 'PLAN_INVALID', at: { line: 2 } },
+  ]);
 });
 
 it('default names are valid and differ for similar scopes', () => {
-  const names = ['pr-7', 'a-b', 'a.b', 'A-b', 'x'.repeat(80), 'x'.repeat(81)].map((scope) => scopedName({ ...context, scope }));
+  const names = ['pr-7', 'a-b', 'a.b', 'A-b', 'x'.repeat(80), 'x'.repeat(81)].map((scope) =>
+    scopedName({ ...context, scope }),
+  );
   expect(names[0]).toBe('lockkeeper-preview-pr-7');
   expect(new Set(names).size).toBe(6);
   for (const name of names) expect(name).toMatch(/^[a-z0-9-]{1,63}$/);
@@ -82,7 +96,10 @@ it.each<[string, Op, Params]>([
   ['has no branch', planetscalePassword, { branch: 'nowhere' }],
   ['must be one of', planetscalePassword, { branch: 'main', role: 'owner' }],
 ])('a bad resolved value is refused before any write: %s', async (text, op, params) => {
-  await expect(apply(op, params)).rejects.toMatchObject({ code: 'PARAM_INVALID', message: expect.stringContaining(text) });
+  await expect(apply(op, params)).rejects.toMatchObject({
+    code: 'PARAM_INVALID',
+    message: expect.stringContaining(text),
+  });
   expect(sim.writes()).toEqual([]);
 });
 
@@ -126,7 +143,9 @@ describe('Supabase', () => {
     const { outputs, unavailable } = await apply(supabaseBranch, {});
     expect(outputs['publishable_key']).toMatch(/^sb_publishable_/);
     expect(outputs).not.toHaveProperty('secret_key');
-    expect(unavailable).toEqual({ secret_key: { message: expect.stringContaining('403'), hint: expect.stringContaining('classic token') } });
+    expect(unavailable).toEqual({
+      secret_key: { message: expect.stringContaining('403'), hint: expect.stringContaining('classic token') },
+    });
   });
 
   it.each([
@@ -156,7 +175,10 @@ describe('Supabase', () => {
 
   it("naming the provider's own project changes neither key nor lock", async () => {
     const { resource } = await apply(authRedirect, { url: 'app://login' });
-    expect(await apply(authRedirect, { url: 'app://login', project })).toMatchObject({ resource, lock: `supabase:${project}:auth-uri-allow-list` });
+    expect(await apply(authRedirect, { url: 'app://login', project })).toMatchObject({
+      resource,
+      lock: `supabase:${project}:auth-uri-allow-list`,
+    });
   });
 
   it('the rate limit requeues the line', async () => {
@@ -182,7 +204,9 @@ describe('PlanetScale', () => {
     await apply(planetscaleBranch, { name: 'staging' });
     await apply(planetscaleBranch, { name: 'feat', parent: 'main' });
     expect((await apply(planetscaleBranch, { name: 'feat', parent: 'main' })).warnings).toBeUndefined();
-    expect((await apply(planetscaleBranch, { name: 'feat', parent: 'staging' })).warnings).toMatchObject([{ code: 'PARAM_IGNORED' }]);
+    expect((await apply(planetscaleBranch, { name: 'feat', parent: 'staging' })).warnings).toMatchObject([
+      { code: 'PARAM_IGNORED' },
+    ]);
   });
 
   it('a password waits for its branch', async () => {
@@ -193,8 +217,13 @@ describe('PlanetScale', () => {
   });
 
   it('a preview gets a connection string for a production branch with a warning', async () => {
-    const { outputs, warnings, destroy } = await apply(planetscalePassword, { branch: 'main', connection_params: '?sslaccept=strict' });
-    expect(outputs['connection_string']).toBe(`mysql://${outputs['username']}:${outputs['password']}@aws.connect.psdb.cloud/storefront?sslaccept=strict`);
+    const { outputs, warnings, destroy } = await apply(planetscalePassword, {
+      branch: 'main',
+      connection_params: '?sslaccept=strict',
+    });
+    expect(outputs['connection_string']).toBe(
+      `mysql://${outputs['username']}:${outputs['password']}@aws.connect.psdb.cloud/storefront?sslaccept=strict`,
+    );
     expect(warnings).toMatchObject([{ code: 'PASSWORD_SHARED' }]);
     expect(exchanges[0]?.request.headers['authorization']).toBe('id:token');
     await destroy();

@@ -8,8 +8,15 @@ import { roleOf, signedIn } from './signed-in.ts';
 /** An approval, its withdrawal and a command, sent as `--stack` sends them. */
 export async function throughCliApi(harness: EmulatorHarness): Promise<void> {
   const production = { required: 2, approvers: [{ github: 'robin', aws: roleOf('robin') }, { github: 'alex' }] };
-  harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) } });
-  const pull = openPull(harness, 'cli-api', planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { CLI_MODE: first } }\n'));
+  harness.sim.control.edit('github.push', {
+    branch: 'main',
+    files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) },
+  });
+  const pull = openPull(
+    harness,
+    'cli-api',
+    planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { CLI_MODE: first } }\n'),
+  );
   await deliverPull(harness, pull, 'opened');
   const run = await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting');
   const { q, digest } = await until('the approval request', () => openRequestOf(harness, run));

@@ -15,7 +15,13 @@ export async function drivePromotion(sim: Sim): Promise<void> {
   });
   const provider = { project: demo.vercelProject };
   const call = {
-    ...bind(promote, { line: 'release', credentials: { VERCEL_TOKEN: 'made-up' }, provider, context, guard: { beforeWrite: () => {} } }),
+    ...bind(promote, {
+      line: 'release',
+      credentials: { VERCEL_TOKEN: 'made-up' },
+      provider,
+      context,
+      guard: { beforeWrite: () => {} },
+    }),
     identity: provider,
   };
   for (let attempt = 0; attempt < 3; attempt += 1) {

@@ -8,7 +8,11 @@ export async function inSlack(harness: EmulatorHarness): Promise<void> {
   const policy = harness.sim.state().github.repositories[0];
   const before = policy?.commits[String(policy.branches['main'])]?.files['lockkeeper.yaml'] ?? null;
   askInSlack(harness);
-  const pull = openPull(harness, 'in-slack', planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { CARD_MODE: asked } }\n'));
+  const pull = openPull(
+    harness,
+    'in-slack',
+    planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { CARD_MODE: asked } }\n'),
+  );
   await deliverPull(harness, pull, 'opened');
   await harness.runOf(pull.sha, (run: Run) => run.phase === 'awaiting');
   await newestCard(harness, 1);

@@ -12,7 +12,11 @@ const hangs = { hangs: true, deaf: true } as const;
 const applies = { recording: 'terraform/apply-create.ndjson' } as const;
 
 /** Scripts the tool: the first plan and the second and third applies hang and ignore stop requests. */
-export const stackPlay: Play = { ...created, plan: [hangs, { plan: 'the saved plan' }], apply: [applies, hangs, hangs, applies] };
+export const stackPlay: Play = {
+  ...created,
+  plan: [hangs, { plan: 'the saved plan' }],
+  apply: [applies, hangs, hangs, applies],
+};
 
 type Tool = ReturnType<typeof recordedTool>;
 
@@ -52,7 +56,12 @@ async function takenOver(harness: EmulatorHarness, pull: Pull): Promise<void> {
   const first = await harness.runOf(pull.sha, () => true);
   const next = pushStack(harness, pull);
   await deliverPush(harness, next, pull.sha);
-  const scope = scopeKey({ repository: String(demo.repositoryId), plan: 'main', environment: 'preview', scope: `pr-${pull.number}` });
+  const scope = scopeKey({
+    repository: String(demo.repositoryId),
+    plan: 'main',
+    environment: 'preview',
+    scope: `pr-${pull.number}`,
+  });
   const waiting = await harness.runOf(next.sha, (run) => run.waitsUntil !== undefined);
   const ranOut = async () => {
     if ((await harness.stack.nextDue(1)) === undefined) return undefined;

@@ -76,7 +76,10 @@ async function life(harness: EmulatorHarness): Promise<void> {
 
 /** Recovery, which reads every version of the scope's receipt. */
 async function recovery(harness: EmulatorHarness, pull: Pull): Promise<void> {
-  const queues = { control: (message: object) => send(harness, 'ControlQueueUrl', message), lines: async () => undefined };
+  const queues = {
+    control: (message: object) => send(harness, 'ControlQueueUrl', message),
+    lines: async () => undefined,
+  };
   const id = await createRun({ table: harness.table, queues, clock: systemClock, ids: ulids() }, ulids().fresh(), {
     intent: 'recover',
     repository: { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' },
@@ -106,7 +109,8 @@ async function rollback(harness: EmulatorHarness): Promise<void> {
 
 /** A missing Parameter Store secret blocks its line. */
 async function parameter(harness: EmulatorHarness): Promise<void> {
-  const wants = "  - { id: env, adapter: vercel, op: env, branch: parameter, values: { A: { secret: 'ssm:///lockkeeper/preview/NOT_THERE' } } }\n";
+  const wants =
+    "  - { id: env, adapter: vercel, op: env, branch: parameter, values: { A: { secret: 'ssm:///lockkeeper/preview/NOT_THERE' } } }\n";
   await openAndRun(harness, 'parameter', planOf(wants));
 }
 
@@ -135,7 +139,9 @@ async function queueAtTheDoor(harness: EmulatorHarness): Promise<void> {
   await send(harness, 'LinesDeadLetterQueueUrl', lineMessage(first, 'db'));
   const next = pushTo(harness, pull, planOf(db('busy')), { 'notes.md': 'next' });
   await deliverPush(harness, next, pull.sha);
-  await until('the next run waits for the lease', async () => (await harness.runs({ commit: next.sha })).find((run) => run.waitsUntil !== undefined));
+  await until('the next run waits for the lease', async () =>
+    (await harness.runs({ commit: next.sha })).find((run) => run.waitsUntil !== undefined),
+  );
   harness.sim.control.clear();
   harness.sim.control.release();
   await untilRunsIdle(harness, next, 2);
@@ -145,21 +151,38 @@ async function queueAtTheDoor(harness: EmulatorHarness): Promise<void> {
 async function scan(harness: EmulatorHarness): Promise<void> {
   const [repository] = harness.sim.state().github.repositories;
   const usual = repository?.commits[repository.branches['main'] ?? '']?.files ?? {};
-  const policy = JSON.stringify({ version: 1, events: { push: ['preview'] }, environments: { preview: { drift: { enabled: true } } } });
-  const push = (files: Record<string, string | null>) => harness.sim.control.edit('github.push', { branch: 'main', files });
-  const { sha, before = '' } = push({ ...usual, 'lockkeeper.yaml': policy, 'release.plan.yaml': planOf(db('scanned')) });
-  await harness.sim.control.deliver(harness.webhookUrl, harness.sim.control.webhook('push', { before }), harness.webhookSecret);
+  const policy = JSON.stringify({
+    version: 1,
+    events: { push: ['preview'] },
+    environments: { preview: { drift: { enabled: true } } },
+  });
+  const push = (files: Record<string, string | null>) =>
+    harness.sim.control.edit('github.push', { branch: 'main', files });
+  const { sha, before = '' } = push({
+    ...usual,
+    'lockkeeper.yaml': policy,
+    'release.plan.yaml': planOf(db('scanned')),
+  });
+  await harness.sim.control.deliver(
+    harness.webhookUrl,
+    harness.sim.control.webhook('push', { before }),
+    harness.webhookSecret,
+  );
   await harness.runOf(sha, (run) => run.kind === 'apply' && run.phase === 'done');
   harness.sim.control.edit('neon.delete', { branch: 'scanned' });
   harness.stack.fire(scheduleOf(harness));
-  await until('the scan', async () => (await latestScans(harness, String(demo.repositoryId))).find(({ phase }) => phase === 'done'));
+  await until('the scan', async () =>
+    (await latestScans(harness, String(demo.repositoryId))).find(({ phase }) => phase === 'done'),
+  );
   push({ 'lockkeeper.yaml': null, 'release.plan.yaml': null, ...usual });
 }
 
 /** A webhook of a repository that is not on the allow-list, for which the handler looks up former names. */
 async function unlisted({ sim, webhookUrl, webhookSecret }: EmulatorHarness): Promise<void> {
   const { event, payload } = sim.control.webhook('pull_request.opened', { number: 1 });
-  const renamed = JSON.parse(JSON.stringify(payload).replaceAll(demo.repository, 'unlisted').replaceAll(String(demo.repositoryId), '99'));
+  const renamed = JSON.parse(
+    JSON.stringify(payload).replaceAll(demo.repository, 'unlisted').replaceAll(String(demo.repositoryId), '99'),
+  );
   await sim.control.deliver(webhookUrl, { event, payload: renamed }, webhookSecret);
 }
 
@@ -169,7 +192,12 @@ async function lostDelivery(harness: EmulatorHarness): Promise<void> {
   const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
   const happening = parseEvent(hook.event, hook.payload);
   if (happening === undefined || happening === 'nothing') throw new Error('an opened pull request starts nothing');
-  const ports = { table: harness.table, queues: { control: async () => undefined }, clock: { now: () => Date.now() - 120_000 }, ids: ulids() };
+  const ports = {
+    table: harness.table,
+    queues: { control: async () => undefined },
+    clock: { now: () => Date.now() - 120_000 },
+    ids: ulids(),
+  };
   await recordAndQueue(ports, randomUUID(), happening);
   harness.stack.fire(scheduleOf(harness));
   await harness.runOf(pull.sha);
@@ -177,11 +205,18 @@ async function lostDelivery(harness: EmulatorHarness): Promise<void> {
 
 /** A busy provider keeps deferring the first line, leaving it unclaimed between attempts. */
 async function putOff(harness: EmulatorHarness, name: string): Promise<{ pull: Pull; run: Run }> {
-  harness.sim.control.rule({ provider: 'neon', on: 'GET /projects/*/branches', fail: { status: 429, retryAfter: 45 }, times: 50 });
+  harness.sim.control.rule({
+    provider: 'neon',
+    on: 'GET /projects/*/branches',
+    fail: { status: 429, retryAfter: 45 },
+    times: 50,
+  });
   const pull = openPull(harness, name, planOf(db(name), callback(name, '[db]')));
   await deliverPull(harness, pull, 'opened');
   const run = await harness.runOf(pull.sha, (one) => one.phase === 'applying');
-  await until('the line is put off', async () => (await linesOf(harness, run)).find(({ attempt, until: end }) => attempt > 0 && end === 0));
+  await until('the line is put off', async () =>
+    (await linesOf(harness, run)).find(({ attempt, until: end }) => attempt > 0 && end === 0),
+  );
   return { pull, run };
 }
 
@@ -231,7 +266,10 @@ async function fromTerminal(harness: EmulatorHarness): Promise<void> {
 async function command(harness: EmulatorHarness, intent: 'plan' | 'apply', commit: string): Promise<void> {
   const object = 'plans/of-a-terminal.yaml';
   await harness.objects.put(object, planOf(db('terminal')), { ifAbsent: true });
-  const queues = { control: (message: object) => send(harness, 'ControlQueueUrl', message), lines: async () => undefined };
+  const queues = {
+    control: (message: object) => send(harness, 'ControlQueueUrl', message),
+    lines: async () => undefined,
+  };
   const id = await createRun({ table: harness.table, queues, clock: systemClock, ids: ulids() }, ulids().fresh(), {
     intent,
     repository: { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' },
@@ -242,12 +280,15 @@ async function command(harness: EmulatorHarness, intent: 'plan' | 'apply', commi
     branch: 'terminal',
     options: { busy: 'fail' },
   });
-  await until(`the ${intent} is done`, async () => ((await readRun(harness.table, id))?.phase === 'done' ? true : undefined));
+  await until(`the ${intent} is done`, async () =>
+    (await readRun(harness.table, id))?.phase === 'done' ? true : undefined,
+  );
 }
 
 /** Applies and destroys a line that starts its own build. */
 async function deployed(harness: EmulatorHarness): Promise<void> {
-  const deploys = planOf(`  - { id: env, adapter: vercel, op: env, custom_environment: qa, sensitive: true, values: { A: one } }
+  const deploys =
+    planOf(`  - { id: env, adapter: vercel, op: env, custom_environment: qa, sensitive: true, values: { A: one } }
   - { id: site, adapter: vercel, op: deploy, custom_environment: qa, depends_on: [env] }\n`);
   harness.sim.control.edit('vercel.project', { customEnvironments: ['qa'] });
   harness.sim.control.set({ vercel: { builds: 'never', outcome: 'READY' } });
@@ -258,7 +299,8 @@ async function deployed(harness: EmulatorHarness): Promise<void> {
 
 /** One production run is approved by a maintainer, and another is rejected. */
 async function gated(harness: EmulatorHarness): Promise<void> {
-  const live = (mode: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }\n`);
+  const live = (mode: string) =>
+    planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }\n`);
   const policy = `version: 1\nenvironments: { staging: { approvers: [{ github: robin, aws: '${robin.principal}' }] } }\n`;
   harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': policy } });
   const pull = openPull(harness, 'gated', live('first'));
@@ -293,14 +335,26 @@ async function decideOn(
 
 /** Covers pagination, sensitive variables and provider faults. */
 async function outsideTheRules(harness: EmulatorHarness): Promise<void> {
-  harness.sim.control.set({ vercel: { pageSize: 2 }, neon: { pageSize: 1 }, clerk: { pageSize: 1 }, github: { pageSize: 1 } });
+  harness.sim.control.set({
+    vercel: { pageSize: 2 },
+    neon: { pageSize: 1 },
+    clerk: { pageSize: 1 },
+    github: { pageSize: 1 },
+  });
   const { pull } = await openAndRun(harness, 'pages', chain('pages'));
-  harness.sim.control.set({ vercel: { pageSize: 100, decryptLists: false }, neon: { pageSize: 10_000 }, clerk: { pageSize: 500 }, github: { pageSize: 100 } });
+  harness.sim.control.set({
+    vercel: { pageSize: 100, decryptLists: false },
+    neon: { pageSize: 10_000 },
+    clerk: { pageSize: 500 },
+    github: { pageSize: 100 },
+  });
   const changed = await pushAndRun(harness, pull, chain('pages').replace('preview', 'changed'));
-  const [comment] = harness.sim.state().github.repositories[0]?.comments.filter(({ issue }) => issue === pull.number) ?? [];
+  const [comment] =
+    harness.sim.state().github.repositories[0]?.comments.filter(({ issue }) => issue === pull.number) ?? [];
   if (comment !== undefined) harness.sim.control.edit('github.deleteComment', { id: comment.id });
   const again = await pushAndRun(harness, changed.pull, chain('pages').replace('preview', 'again'));
-  for (const provider of ['neon', 'vercel', 'clerk', 'github'] as const) harness.sim.control.rule({ provider, on: 'GET /**', fail: { status: 500 }, times: 1 });
+  for (const provider of ['neon', 'vercel', 'clerk', 'github'] as const)
+    harness.sim.control.rule({ provider, on: 'GET /**', fail: { status: 500 }, times: 1 });
   const failed = await pushAndRun(harness, again.pull, chain('pages'), { 'notes.md': 'fails' });
   harness.sim.control.clear();
   await closeAndRun(harness, failed.pull);
@@ -311,9 +365,18 @@ const queueOf = (harness: EmulatorHarness, output: string): string =>
 
 const stepMessage = (run: Run) => ({ format: 1, run: run.id, group: run.repository.id });
 
-const lineMessage = (run: Run, line: string) => ({ format: 1, run: run.id, round: run.round, phase: run.phase, line, group: run.repository.id });
+const lineMessage = (run: Run, line: string) => ({
+  format: 1,
+  run: run.id,
+  round: run.round,
+  phase: run.phase,
+  line,
+  group: run.repository.id,
+});
 
 /** Sends a message as the test, so that it is not attributed to a function. */
 async function send(harness: EmulatorHarness, output: string, body: object): Promise<void> {
-  await sqs(harness.stack.environment).send(new SendMessageCommand({ QueueUrl: String(harness.stack.outputs[output]), MessageBody: JSON.stringify(body) }));
+  await sqs(harness.stack.environment).send(
+    new SendMessageCommand({ QueueUrl: String(harness.stack.outputs[output]), MessageBody: JSON.stringify(body) }),
+  );
 }

@@ -43,11 +43,16 @@ export function dynamoFailuresContract(name: string, start: () => Promise<Proxie
 
     test('a rejected or unsent write is not reported as a lost response', async () => {
       const tooLarge = under.table.write(key('large'), { put: { filling: 'x'.repeat(450_000) } }, always);
-      await expect(tooLarge).rejects.toMatchObject({ code: 'STORE_UNREACHABLE', message: expect.stringMatching(/P \/ large.*ValidationException/) });
+      await expect(tooLarge).rejects.toMatchObject({
+        code: 'STORE_UNREACHABLE',
+        message: expect.stringMatching(/P \/ large.*ValidationException/),
+      });
 
       const closed = await under.connect();
       await closed.proxy.stop();
-      await expect(closed.table.write(key('unsent'), { put: {} }, always)).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
+      await expect(closed.table.write(key('unsent'), { put: {} }, always)).rejects.toMatchObject({
+        code: 'STORE_UNREACHABLE',
+      });
       await expect(closed.table.get(key('unsent'))).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
     });
   });

@@ -17,5 +17,6 @@ export function testGuarantee<Promised extends string>(
 
 /** Formats the known deviations for test output. */
 export function sayUnkept(name: string, contract: string, unkept: Unkept<string>): void {
-  for (const [promise, what] of Object.entries(unkept)) process.stdout.write(`${name} does not keep of the ${contract}: ${promise}: ${what}\n`);
+  for (const [promise, what] of Object.entries(unkept))
+    process.stdout.write(`${name} does not keep of the ${contract}: ${promise}: ${what}\n`);
 }

@@ -7,13 +7,22 @@ const page = readFileSync(join(import.meta.dirname, '../../docs/reference/reliab
 const tables = page.match(/(?:^\|.*\n)+/gm) ?? [];
 
 test('docs/reference/reliability.md lists exactly the known emulator differences', () => {
-  const lists = { MiniStack: machineUnkeptBy('MiniStack 1.5.33'), 'local emulator': embeddedMachineUnkept, fauxqs: fauxqsUnkept, memory: memoryQueuesUnkept };
-  const known = Object.entries(lists).flatMap(([who, unkept]) => Object.entries(unkept).map(([promise, instead]) => ({ promise, who, instead })));
+  const lists = {
+    MiniStack: machineUnkeptBy('MiniStack 1.5.33'),
+    'local emulator': embeddedMachineUnkept,
+    fauxqs: fauxqsUnkept,
+    memory: memoryQueuesUnkept,
+  };
+  const known = Object.entries(lists).flatMap(([who, unkept]) =>
+    Object.entries(unkept).map(([promise, instead]) => ({ promise, who, instead })),
+  );
   const table = tables.find((candidate) => known.some(({ promise }) => candidate.includes(`| ${promise} |`))) ?? '';
   const told = table
     .trim()
     .split('\n')
     .slice(2)
     .map((row) => row.split('|').map((cell) => cell.trim()));
-  expect(told.map(([, promise, who, instead]) => ({ promise, who: who?.replace(/ \(.*/, ''), instead }))).toEqual(known);
+  expect(told.map(([, promise, who, instead]) => ({ promise, who: who?.replace(/ \(.*/, ''), instead }))).toEqual(
+    known,
+  );
 });

@@ -28,14 +28,19 @@ export async function losingProxy(target: string): Promise<LosingProxy> {
     if (loss === 'hung up') return void incoming.socket.destroy();
     if (loss === 'answered 500') return void answer500(incoming, outgoing);
 
-    const passed = forward({ hostname, port, method: incoming.method, path: incoming.url, headers: incoming.headers }, (answer) => {
-      if (loss === undefined) {
-        outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
-        answer.pipe(outgoing);
-        return;
-      }
-      answer.resume().on('end', () => (loss === 'answer lost' ? incoming.socket.destroy() : answer500(incoming, outgoing)));
-    });
+    const passed = forward(
+      { hostname, port, method: incoming.method, path: incoming.url, headers: incoming.headers },
+      (answer) => {
+        if (loss === undefined) {
+          outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
+          answer.pipe(outgoing);
+          return;
+        }
+        answer
+          .resume()
+          .on('end', () => (loss === 'answer lost' ? incoming.socket.destroy() : answer500(incoming, outgoing)));
+      },
+    );
     passed.on('error', () => incoming.socket.destroy());
     incoming.pipe(passed);
   });

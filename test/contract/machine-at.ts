@@ -6,7 +6,12 @@ import {
   ListExecutionsCommand,
   StopExecutionCommand,
 } from '@aws-sdk/client-sfn';
-import { CreateQueueCommand, DeleteMessageCommand, DeleteQueueCommand, ReceiveMessageCommand } from '@aws-sdk/client-sqs';
+import {
+  CreateQueueCommand,
+  DeleteMessageCommand,
+  DeleteQueueCommand,
+  ReceiveMessageCommand,
+} from '@aws-sdk/client-sqs';
 import { expect, vi } from 'vitest';
 import { approvalStates } from '../../infra/constructs/approval-states.ts';
 import { type Environment, sfn, sqs } from '../../shared/platform/aws/aws-clients.ts';
@@ -36,15 +41,27 @@ export interface MachinePlace {
 }
 
 /** Connects to existing state machines through a proxy that can drop responses. */
-export async function machineBehind(environment: Environment, place: MachinePlace, pollSeconds = 0): Promise<StateMachineUnderTest> {
+export async function machineBehind(
+  environment: Environment,
+  place: MachinePlace,
+  pollSeconds = 0,
+): Promise<StateMachineUnderTest> {
   const proxy = await losingProxy(endpointOf(environment, 'SFN'));
-  const clients = { sfn: proxy.signed(sfn({ ...environment, AWS_ENDPOINT_URL_SFN: proxy.url })), sqs: sqs(environment) };
+  const clients = {
+    sfn: proxy.signed(sfn({ ...environment, AWS_ENDPOINT_URL_SFN: proxy.url })),
+    sqs: sqs(environment),
+  };
   const waiting: { readonly message: unknown; readonly group: string | undefined }[] = [];
   let group: string | undefined;
   const started = new Map<string, string>();
 
   async function receive(WaitTimeSeconds: number): Promise<void> {
-    const request = { QueueUrl: place.queueUrl, MaxNumberOfMessages: 10, WaitTimeSeconds, MessageSystemAttributeNames: ['MessageGroupId' as const] };
+    const request = {
+      QueueUrl: place.queueUrl,
+      MaxNumberOfMessages: 10,
+      WaitTimeSeconds,
+      MessageSystemAttributeNames: ['MessageGroupId' as const],
+    };
     const { Messages = [] } = await clients.sqs.send(new ReceiveMessageCommand(request));
     for (const { Body = '', Attributes, ReceiptHandle } of Messages) {
       waiting.push({ message: JSON.parse(Body), group: Attributes?.MessageGroupId });
@@ -85,7 +102,8 @@ export async function machineBehind(environment: Environment, place: MachinePlac
         expect(status).not.toBe('RUNNING');
       }, patience);
     },
-    loseNext: (method) => proxy.next('answer lost', ({ headers }) => headers['x-amz-target'] === `AWSStepFunctions.${operations[method]}`),
+    loseNext: (method) =>
+      proxy.next('answer lost', ({ headers }) => headers['x-amz-target'] === `AWSStepFunctions.${operations[method]}`),
     pass: () => undefined,
     stop: proxy.stop,
   };
@@ -100,11 +118,15 @@ export function machineAt({ environment, roleArn, pollSeconds }: AwsTarget): Pro
     defer(() => clients.sqs.send(new DeleteQueueCommand({ QueueUrl })));
     const definitions = flows(QueueUrl);
     const create = async (name: string, definition: string) => {
-      const { stateMachineArn = '' } = await clients.sfn.send(new CreateStateMachineCommand({ name, definition, roleArn }));
+      const { stateMachineArn = '' } = await clients.sfn.send(
+        new CreateStateMachineCommand({ name, definition, roleArn }),
+      );
       defer(() => clients.sfn.send(new DeleteStateMachineCommand({ stateMachineArn })));
       // AWS keeps a deleted state machine until its executions end, and a failed test can leave one waiting.
       defer(async () => {
-        const { executions = [] } = await clients.sfn.send(new ListExecutionsCommand({ stateMachineArn, statusFilter: 'RUNNING' }));
+        const { executions = [] } = await clients.sfn.send(
+          new ListExecutionsCommand({ stateMachineArn, statusFilter: 'RUNNING' }),
+        );
         for (const { executionArn } of executions) await clients.sfn.send(new StopExecutionCommand({ executionArn }));
       });
       return stateMachineArn;

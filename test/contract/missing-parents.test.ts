@@ -19,17 +19,25 @@ it.each([{ key: 'redirect:https://a.example', id: 'ru_recorded' }, { key: `redir
   'a Clerk key of another instance decides nothing about %j',
   async (resource) => {
     const call = await callOf(redirectAllow, {}, { instance: 'ins_recorded' });
-    await expect(redirectAllow.lookup(resource, call)).rejects.toThrow('cannot tell whether Clerk instance ins_recorded was deleted');
+    await expect(redirectAllow.lookup(resource, call)).rejects.toThrow(
+      'cannot tell whether Clerk instance ins_recorded was deleted',
+    );
   },
 );
 
 it('a Vercel token of another team is refused although the plan names no team', async () => {
   const call = await callOf(env, { project: 'shop' }, { project: 'prj_recorded', team: 'team_recorded' });
-  await expect(env.lookup({ key: 'env:preview:*:MODE', id: 'recorded' }, call)).rejects.toMatchObject({ code: 'PROVIDER_AUTH' });
+  await expect(env.lookup({ key: 'env:preview:*:MODE', id: 'recorded' }, call)).rejects.toMatchObject({
+    code: 'PROVIDER_AUTH',
+  });
 });
 
 it('a deleted custom environment has no deployment, and none is due', async () => {
-  const call = await callOf(env, { project: demo.vercelProject }, { project: demo.vercelProject, team: demo.vercelTeam });
+  const call = await callOf(
+    env,
+    { project: demo.vercelProject },
+    { project: demo.vercelProject, team: demo.vercelTeam },
+  );
   expect(await deploy.lookup({ key: `deployment:qa:${demo.mainCommit}` }, call)).toBeUndefined();
   expect(await env.redeploy?.status?.([{ key: 'env:qa:*:MODE', changedAt: 1 }], 'qa', call)).toBe('deployed');
 });

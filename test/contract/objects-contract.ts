@@ -78,14 +78,20 @@ export function objectsContract(name: string, start: () => Promise<ObjectsUnderT
     test('exactly one of 20 concurrent replacements succeeds', async () => {
       const key = fresh();
       const first = await objects.put(key, 'first', { ifAbsent: true });
-      const answers = await Promise.all(Array.from({ length: 20 }, (_, by) => objects.put(key, `by ${by}`, { ifMatch: first.stored ? first.etag : '' })));
+      const answers = await Promise.all(
+        Array.from({ length: 20 }, (_, by) =>
+          objects.put(key, `by ${by}`, { ifMatch: first.stored ? first.etag : '' }),
+        ),
+      );
       expect(answers.filter((answer) => answer.stored)).toHaveLength(1);
       expect((await objects.get(key))?.body).toBe(`by ${answers.findIndex((answer) => answer.stored)}`);
     });
 
     test('exactly one of 20 concurrent creates succeeds', async () => {
       const key = fresh();
-      const answers = await Promise.all(Array.from({ length: 20 }, (_, by) => objects.put(key, `by ${by}`, { ifAbsent: true })));
+      const answers = await Promise.all(
+        Array.from({ length: 20 }, (_, by) => objects.put(key, `by ${by}`, { ifAbsent: true })),
+      );
       expect(answers.filter((answer) => answer.stored)).toHaveLength(1);
       expect((await objects.get(key))?.body).toBe(`by ${answers.findIndex((answer) => answer.stored)}`);
       expect(await objects.versions(key)).toHaveLength(1);
@@ -98,31 +104,39 @@ export function objectsContract(name: string, start: () => Promise<ObjectsUnderT
           (error: { code: string }) => error.code,
         );
 
-      test.each(['done', 'never'] as const)('to a create-only put (effect: %s) leaves one version after retries', async (effect) => {
-        const key = fresh();
-        under.loseNextPut(effect);
-        expect(await heard(objects.put(key, 'ours', { ifAbsent: true }))).toBe(under.afterLoss);
-        await objects.put(key, 'ours', { ifAbsent: true });
-        expect((await objects.get(key))?.body).toBe('ours');
-        expect(await objects.versions(key)).toHaveLength(1);
-      });
+      test.each(['done', 'never'] as const)(
+        'to a create-only put (effect: %s) leaves one version after retries',
+        async (effect) => {
+          const key = fresh();
+          under.loseNextPut(effect);
+          expect(await heard(objects.put(key, 'ours', { ifAbsent: true }))).toBe(under.afterLoss);
+          await objects.put(key, 'ours', { ifAbsent: true });
+          expect((await objects.get(key))?.body).toBe('ours');
+          expect(await objects.versions(key)).toHaveLength(1);
+        },
+      );
 
-      test.each(['done', 'never'] as const)('to a replacing put (effect: %s) adds one version after retries', async (effect) => {
-        const key = fresh();
-        const first = await objects.put(key, 'one', { ifAbsent: true });
-        const over = { ifMatch: first.stored ? first.etag : '' };
-        under.loseNextPut(effect);
-        expect(await heard(objects.put(key, 'two', over))).toBe(under.afterLoss);
-        await objects.put(key, 'two', over);
-        expect((await objects.get(key))?.body).toBe('two');
-        expect(await objects.versions(key)).toHaveLength(2);
-      });
+      test.each(['done', 'never'] as const)(
+        'to a replacing put (effect: %s) adds one version after retries',
+        async (effect) => {
+          const key = fresh();
+          const first = await objects.put(key, 'one', { ifAbsent: true });
+          const over = { ifMatch: first.stored ? first.etag : '' };
+          under.loseNextPut(effect);
+          expect(await heard(objects.put(key, 'two', over))).toBe(under.afterLoss);
+          await objects.put(key, 'two', over);
+          expect((await objects.get(key))?.body).toBe('two');
+          expect(await objects.versions(key)).toHaveLength(2);
+        },
+      );
 
       test('to a rejected put is not treated as success', async () => {
         const key = fresh();
         await objects.put(key, 'theirs', { ifAbsent: true });
         under.loseNextPut('done');
-        expect(await heard(objects.put(key, 'ours', { ifAbsent: true }))).toBe(under.afterLoss === 'stored' ? 'refused' : under.afterLoss);
+        expect(await heard(objects.put(key, 'ours', { ifAbsent: true }))).toBe(
+          under.afterLoss === 'stored' ? 'refused' : under.afterLoss,
+        );
         expect((await objects.get(key))?.body).toBe('theirs');
         expect(await objects.versions(key)).toHaveLength(1);
       });

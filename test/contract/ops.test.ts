@@ -56,20 +56,28 @@ const candidates: readonly Candidate[] = [
       read: { path: '/projects/{project}/webhooks/{id}' },
       create: { method: 'POST', path: '/projects/{project}/webhooks', body: { signing: { secret: 'env://SIGNING' } } },
       update: { method: 'PATCH' },
-      fields: { url: 'https://pr-7.example', '/filter/events': ['deploy', 'rollback'], level: 3, password: { secret: 'env://SIGNING' } },
+      fields: {
+        url: 'https://pr-7.example',
+        '/filter/events': ['deploy', 'rollback'],
+        level: 3,
+        password: { secret: 'env://SIGNING' },
+      },
       outputs: { url: '/url', token: { path: '/token', sensitive: true }, filter: '/filter' },
     },
     secrets: { 'env://SIGNING': 'correct-horse-battery' },
     arrange: (sim) => {
       sim.control.set({ rest: { pageSize: 1 } });
-      for (const name of ['other', 'another']) sim.control.edit('rest.add', { path: '/api.hooks.example/v1/projects/a%2Fb/webhooks', body: { name } });
+      for (const name of ['other', 'another'])
+        sim.control.edit('rest.add', { path: '/api.hooks.example/v1/projects/a%2Fb/webhooks', body: { name } });
     },
   },
   ...(['field', 'parent', ['/name']] as const).map(
     (send): Candidate => ({
       adapter: 'http',
       op: 'list_item',
-      provider: { login: { base_url: 'https://api.login.example', auth: { header: 'X-Api-Key', value_env: 'LOGIN_APIKEY' } } },
+      provider: {
+        login: { base_url: 'https://api.login.example', auth: { header: 'X-Api-Key', value_env: 'LOGIN_APIKEY' } },
+      },
       params: {
         api: 'login',
         parent: { path: '/config/auth', method: 'PATCH', send: typeof send === 'string' ? send : [...send] },
@@ -77,7 +85,10 @@ const candidates: readonly Candidate[] = [
         item: 'https://pr-7.example',
       },
       arrange: (sim) =>
-        void sim.control.edit('rest.put', { path: '/api.login.example/config/auth', body: { name: 'main', origins: ['https://theirs.example'] } }),
+        void sim.control.edit('rest.put', {
+          path: '/api.login.example/config/auth',
+          body: { name: 'main', origins: ['https://theirs.example'] },
+        }),
     }),
   ),
   {
@@ -92,22 +103,44 @@ const candidates: readonly Candidate[] = [
       item: { key: 'pr-7', on: true, note: { secret: 'env://NOTE' } },
     },
     secrets: { 'env://NOTE': 'correct-horse-battery' },
-    arrange: (sim) => void sim.control.edit('rest.put', { path: '/api.flags.example/flags/cart', body: { rules: [{ key: 'all', on: false }] } }),
+    arrange: (sim) =>
+      void sim.control.edit('rest.put', {
+        path: '/api.flags.example/flags/cart',
+        body: { rules: [{ key: 'all', on: false }] },
+      }),
   },
   {
     adapter: 'http',
     op: 'list_item',
     provider: { config: { base_url: 'https://api.config.example', auth: { bearer_env: 'CONFIG_TOKEN' } } },
-    params: { api: 'config', parent: { path: '/config', method: 'PATCH' }, shape: 'map', list_path: '/vars', item: 'URL', value: { secret: 'env://NOTE' } },
+    params: {
+      api: 'config',
+      parent: { path: '/config', method: 'PATCH' },
+      shape: 'map',
+      list_path: '/vars',
+      item: 'URL',
+      value: { secret: 'env://NOTE' },
+    },
     secrets: { 'env://NOTE': 'correct-horse-battery' },
-    arrange: (sim) => void sim.control.edit('rest.put', { path: '/api.config.example/config', body: { vars: { OTHER: '1' } } }),
+    arrange: (sim) =>
+      void sim.control.edit('rest.put', { path: '/api.config.example/config', body: { vars: { OTHER: '1' } } }),
   },
   {
     adapter: 'http',
     op: 'list_item',
     provider: { config: { base_url: 'https://api.config.example', auth: { bearer_env: 'CONFIG_TOKEN' } } },
-    params: { api: 'config', parent: { path: '/config', method: 'PATCH' }, shape: 'delimited', list_path: '/hosts', item: 'pr-7.example' },
-    arrange: (sim) => void sim.control.edit('rest.put', { path: '/api.config.example/config', body: { hosts: 'a.example, b.example' } }),
+    params: {
+      api: 'config',
+      parent: { path: '/config', method: 'PATCH' },
+      shape: 'delimited',
+      list_path: '/hosts',
+      item: 'pr-7.example',
+    },
+    arrange: (sim) =>
+      void sim.control.edit('rest.put', {
+        path: '/api.config.example/config',
+        body: { hosts: 'a.example, b.example' },
+      }),
   },
   {
     adapter: 'netlify',
@@ -123,9 +156,19 @@ const candidates: readonly Candidate[] = [
     params: { vars: { NOTE: { secret: 'env://NOTE' }, LEVEL: 3 } },
     secrets: { 'env://NOTE': 'correct-horse-battery' },
   },
-  { adapter: 'launchdarkly', op: 'flag_target', provider: demoFlags, params: { flag: 'new-checkout', context_kind: 'url', key: 'https://pr-7.acme.example' } },
+  {
+    adapter: 'launchdarkly',
+    op: 'flag_target',
+    provider: demoFlags,
+    params: { flag: 'new-checkout', context_kind: 'url', key: 'https://pr-7.acme.example' },
+  },
   { adapter: 'supabase', op: 'branch', provider: { project: demoSupabaseProject }, params: {} },
-  { adapter: 'supabase', op: 'auth_redirect', provider: { project: demoSupabaseProject }, params: { url: 'https://pr-7.acme.example/**' } },
+  {
+    adapter: 'supabase',
+    op: 'auth_redirect',
+    provider: { project: demoSupabaseProject },
+    params: { url: 'https://pr-7.acme.example/**' },
+  },
   { adapter: 'planetscale', op: 'branch', provider: demoDatabase, params: { parent: 'main' } },
   { adapter: 'planetscale', op: 'password', provider: demoDatabase, params: { branch: 'main', name: 'app/pr-7' } },
   { adapter: 'clerk', op: 'redirect_allow', provider: {}, params: { url: 'https://pr-7.acme.example/sso-callback' } },
@@ -142,7 +185,15 @@ const deleteParent: Readonly<Record<string, (sim: Sim) => unknown>> = {
   planetscale: ({ control }) => control.edit('planetscale.deleteDatabase', {}),
 };
 
-for (const { adapter, op: name, provider, arrange, destroy = 'removes', secondCreate = 'refused', ...rest } of candidates) {
+for (const {
+  adapter,
+  op: name,
+  provider,
+  arrange,
+  destroy = 'removes',
+  secondCreate = 'refused',
+  ...rest
+} of candidates) {
   const op = registry.find(adapter, name) as Op;
   const remove = deleteParent[adapter];
   async function world(): Promise<TrialWorld> {
@@ -153,7 +204,11 @@ for (const { adapter, op: name, provider, arrange, destroy = 'removes', secondCr
 }
 
 it('every resource op has a contract test (R1.115)', () => {
-  const ops = registry.adapters().flatMap((adapter) => registry.ops(adapter).map((name) => registry.find(adapter, name) as Op));
-  const known = ops.filter((op) => !op.manual && !op.action && !op.stack && !op.promotes && !adapters.includes(op)).map((op) => `${op.adapter}.${op.name}`);
+  const ops = registry
+    .adapters()
+    .flatMap((adapter) => registry.ops(adapter).map((name) => registry.find(adapter, name) as Op));
+  const known = ops
+    .filter((op) => !op.manual && !op.action && !op.stack && !op.promotes && !adapters.includes(op))
+    .map((op) => `${op.adapter}.${op.name}`);
   expect([...new Set(candidates.map(({ adapter, op }) => `${adapter}.${op}`))].sort()).toEqual(known.sort());
 });

@@ -77,10 +77,12 @@ describe('reading a Vercel line', () => {
     async (place) => {
       const { control, read } = await meter(env, { project: demo.vercelProject, team: demo.vercelTeam });
       const values = Object.fromEntries(range(0, 12).map((at) => [`OWN_${at}`, 'value']));
-      for (const key of [...Object.keys(values), 'NEIGHBOR']) control.edit('vercel.add', { ...place, key, value: 'value' });
+      for (const key of [...Object.keys(values), 'NEIGHBOR'])
+        control.edit('vercel.add', { ...place, key, value: 'value' });
       const small = await read({ ...place, values });
       expect(small).toMatchObject({ found: 12, requests: 13, mostAtOnce: 5 });
-      for (const at of range(0, 300)) control.edit('vercel.add', { key: 'OWN_0', value: 'other', branch: `other-${at}` });
+      for (const at of range(0, 300))
+        control.edit('vercel.add', { key: 'OWN_0', value: 'other', branch: `other-${at}` });
       expect(await read({ ...place, values })).toEqual(small);
     },
   );

@@ -21,9 +21,13 @@ import { withCleanup } from './with-cleanup.ts';
 const operations = { control: 'SendMessage', lines: 'SendMessageBatch' } as const;
 
 /** Creates temporary queues behind a proxy that can drop responses. */
-export const queuesAt = (target: AwsTarget): Promise<QueuesUnderTest> => withCleanup((defer) => createQueues(target, defer));
+export const queuesAt = (target: AwsTarget): Promise<QueuesUnderTest> =>
+  withCleanup((defer) => createQueues(target, defer));
 
-async function createQueues({ environment, pollSeconds }: AwsTarget, defer: (step: () => unknown) => void): Promise<Omit<QueuesUnderTest, 'stop'>> {
+async function createQueues(
+  { environment, pollSeconds }: AwsTarget,
+  defer: (step: () => unknown) => void,
+): Promise<Omit<QueuesUnderTest, 'stop'>> {
   const proxy = await losingProxy(endpointOf(environment, 'SQS'));
   defer(proxy.stop);
   const client = proxy.signed(sqs({ ...environment, AWS_ENDPOINT_URL_SQS: proxy.url }));
@@ -43,11 +47,18 @@ async function createQueues({ environment, pollSeconds }: AwsTarget, defer: (ste
   const urls = { control: await withDead('control'), lines: await withDead('lines') };
 
   async function received(QueueUrl: string, VisibilityTimeout: number, WaitTimeSeconds: number): Promise<Message[]> {
-    const request = { QueueUrl, VisibilityTimeout, WaitTimeSeconds, MaxNumberOfMessages: 10, MessageSystemAttributeNames: ['All' as const] };
+    const request = {
+      QueueUrl,
+      VisibilityTimeout,
+      WaitTimeSeconds,
+      MaxNumberOfMessages: 10,
+      MessageSystemAttributeNames: ['All' as const],
+    };
     return (await client.send(new ReceiveMessageCommand(request))).Messages ?? [];
   }
 
-  const finish = (QueueUrl: string, { ReceiptHandle }: Message) => client.send(new DeleteMessageCommand({ QueueUrl, ReceiptHandle }));
+  const finish = (QueueUrl: string, { ReceiptHandle }: Message) =>
+    client.send(new DeleteMessageCommand({ QueueUrl, ReceiptHandle }));
 
   function asReceived(url: string, message: Message): Received {
     const { Body = '', Attributes = {}, ReceiptHandle = '' } = message;
@@ -65,7 +76,8 @@ async function createQueues({ environment, pollSeconds }: AwsTarget, defer: (ste
     receives,
     async receive(queue, hiddenSeconds, how) {
       const url = urls[queue];
-      if (how !== 'waiting') return (await received(url, hiddenSeconds, pollSeconds)).map((message) => asReceived(url, message));
+      if (how !== 'waiting')
+        return (await received(url, hiddenSeconds, pollSeconds)).map((message) => asReceived(url, message));
       return vi.waitFor(async () => {
         const messages = await received(url, hiddenSeconds, 1);
         expect(messages).not.toEqual([]);
@@ -78,7 +90,8 @@ async function createQueues({ environment, pollSeconds }: AwsTarget, defer: (ste
       return messages.map(({ Body = '' }) => JSON.parse(Body));
     },
     delayed: async (queue) => Number(await attribute(urls[queue], 'ApproximateNumberOfMessagesDelayed')),
-    loseNextSend: (queue) => proxy.next('answer lost', ({ headers }) => headers['x-amz-target'] === `AmazonSQS.${operations[queue]}`),
+    loseNextSend: (queue) =>
+      proxy.next('answer lost', ({ headers }) => headers['x-amz-target'] === `AmazonSQS.${operations[queue]}`),
     afterLoss: 'sent',
     pass: () => undefined,
   };

@@ -37,10 +37,16 @@ export interface QueuesUnderTest {
 }
 
 /** Guarantees that some implementations lack. */
-export type QueuePromise = 'messages are grouped by repository' | 'invalid batch entries are rejected and the rest queued';
+export type QueuePromise =
+  | 'messages are grouped by repository'
+  | 'invalid batch entries are rejected and the rest queued';
 
 /** What every implementation of the Queues port must do, and the queues behind it. */
-export function queuesContract(name: string, start: () => Promise<QueuesUnderTest>, unkept: Unkept<QueuePromise> = {}): void {
+export function queuesContract(
+  name: string,
+  start: () => Promise<QueuesUnderTest>,
+  unkept: Unkept<QueuePromise> = {},
+): void {
   describe(`the queues on ${name}`, () => {
     let under: QueuesUnderTest;
     let count = 0;
@@ -51,7 +57,14 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
     afterAll(() => under?.stop());
 
     const control = () => ({ format: 1, run: `run-${++count}`, group: '4711' }) as const;
-    const line = (id = `line-${++count}`): LineMessage => ({ format: 1, run: 'run-1', round: 1, phase: 'applying', line: id, group: '4711' });
+    const line = (id = `line-${++count}`): LineMessage => ({
+      format: 1,
+      run: 'run-1',
+      round: 1,
+      phase: 'applying',
+      line: id,
+      group: '4711',
+    });
 
     /** Takes everything that can be received now. */
     async function taken(queue: QueueName): Promise<unknown[]> {
@@ -83,7 +96,9 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
       const messages = Array.from({ length: 123 }, () => line());
       await under.queues.lines(messages);
       const arrived = await taken('lines');
-      expect(arrived.map((message) => JSON.stringify(message)).sort()).toEqual(messages.map((message) => JSON.stringify(message)).sort());
+      expect(arrived.map((message) => JSON.stringify(message)).sort()).toEqual(
+        messages.map((message) => JSON.stringify(message)).sort(),
+      );
     });
 
     test('queueing no lines sends nothing', async () => {
@@ -160,20 +175,23 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
         expect(await taken('lines')).toEqual([messages[1]]);
       });
 
-      test.each(['control', 'lines'] as const)("is dead-lettered exactly at the %s queue's receive limit", async (queue) => {
-        const sent = { control: control(), lines: line() };
-        const message = sent[queue];
-        await (queue === 'control' ? under.queues.control(sent.control) : under.queues.lines([sent.lines]));
-        for (let receives = 1; receives <= under.receives[queue]; receives += 1) {
+      test.each(['control', 'lines'] as const)(
+        "is dead-lettered exactly at the %s queue's receive limit",
+        async (queue) => {
+          const sent = { control: control(), lines: line() };
+          const message = sent[queue];
+          await (queue === 'control' ? under.queues.control(sent.control) : under.queues.lines([sent.lines]));
+          for (let receives = 1; receives <= under.receives[queue]; receives += 1) {
+            expect(await under.dead(queue)).toEqual([]);
+            const received = await only(queue);
+            expect(received).toMatchObject({ message, receives });
+            await received.handBack(0);
+          }
+          expect(await under.receive(queue, 600)).toEqual([]);
+          expect(await under.dead(queue)).toEqual([message]);
           expect(await under.dead(queue)).toEqual([]);
-          const received = await only(queue);
-          expect(received).toMatchObject({ message, receives });
-          await received.handBack(0);
-        }
-        expect(await under.receive(queue, 600)).toEqual([]);
-        expect(await under.dead(queue)).toEqual([message]);
-        expect(await under.dead(queue)).toEqual([]);
-      });
+        },
+      );
     });
 
     describe('a lost response', () => {
@@ -187,14 +205,18 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
         const message = control();
         under.loseNextSend('control');
         expect(await heard(under.queues.control(message))).toBe(under.afterLoss);
-        expect(new Set((await taken('control')).map((one) => JSON.stringify(one)))).toEqual(new Set([JSON.stringify(message)]));
+        expect(new Set((await taken('control')).map((one) => JSON.stringify(one)))).toEqual(
+          new Set([JSON.stringify(message)]),
+        );
       });
 
       test('to a batch queues each message at least once', async () => {
         const messages = [line(), line(), line()];
         under.loseNextSend('lines');
         expect(await heard(under.queues.lines(messages))).toBe(under.afterLoss);
-        expect(new Set((await taken('lines')).map((one) => JSON.stringify(one)))).toEqual(new Set(messages.map((one) => JSON.stringify(one))));
+        expect(new Set((await taken('lines')).map((one) => JSON.stringify(one)))).toEqual(
+          new Set(messages.map((one) => JSON.stringify(one))),
+        );
       });
     });
 

@@ -28,7 +28,8 @@ export function queuesInMemory(): QueuesUnderTest {
   function all(queue: QueueName, isDead: boolean): ReceivedMessage[] {
     comeBack();
     const mails: ReceivedMessage[] = [];
-    for (let mail = take(queue, isDead); mail; mail = take(queue, isDead)) mails.push({ ...mail, received: (mail.received ?? 0) + 1 });
+    for (let mail = take(queue, isDead); mail; mail = take(queue, isDead))
+      mails.push({ ...mail, received: (mail.received ?? 0) + 1 });
     return mails;
   }
 

@@ -35,6 +35,8 @@ describe('sending to SQS', () => {
     const queues = sqsQueues({ client, control: nowhere, lines: nowhere, clock: manualClock() });
     const message = { format: 1, run: 'r', group: 'g' } as const;
     await expect(queues.control(message)).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
-    await expect(queues.lines([{ ...message, round: 1, phase: 'planning', line: 'a' }])).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
+    await expect(queues.lines([{ ...message, round: 1, phase: 'planning', line: 'a' }])).rejects.toMatchObject({
+      code: 'STORE_UNREACHABLE',
+    });
   });
 });

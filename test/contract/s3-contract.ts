@@ -22,7 +22,10 @@ export function bucketAt({ environment }: AwsTarget): Promise<Bucket> {
     const name = uniqueName();
     const client = s3Reads(environment);
     const region = environment['AWS_REGION'];
-    const location = region === 'us-east-1' ? {} : { CreateBucketConfiguration: { LocationConstraint: region as BucketLocationConstraint } };
+    const location =
+      region === 'us-east-1'
+        ? {}
+        : { CreateBucketConfiguration: { LocationConstraint: region as BucketLocationConstraint } };
     await client.send(new CreateBucketCommand({ Bucket: name, ...location }));
     defer(() => deleteBucket(client, name));
     await client.send(new PutBucketVersioningCommand({ Bucket: name, VersioningConfiguration: { Status: 'Enabled' } }));
@@ -35,7 +38,12 @@ async function behindProxy(open: () => Promise<Bucket>) {
   const bucket = await open();
   const proxy = await losingProxy(endpointOf(bucket.environment, 'S3'));
   const proxied = { ...bucket.environment, AWS_ENDPOINT_URL_S3: proxy.url };
-  const objects = s3Objects({ bucket: bucket.name, writes: proxy.signed(s3Writes(proxied)), reads: proxy.signed(s3Reads(proxied)), clock: manualClock() });
+  const objects = s3Objects({
+    bucket: bucket.name,
+    writes: proxy.signed(s3Writes(proxied)),
+    reads: proxy.signed(s3Reads(proxied)),
+    clock: manualClock(),
+  });
   return { proxy, objects, stop: () => proxy.stop().then(bucket.stop) };
 }
 
@@ -45,7 +53,12 @@ const isPut = ({ method }: { method?: string | undefined }) => method === 'PUT';
 export function s3Contract(at: string, open: () => Promise<Bucket>): void {
   objectsContract(at, async () => {
     const { objects, proxy, stop } = await behindProxy(open);
-    return { objects, loseNextPut: (effect) => proxy.next(effect === 'done' ? 'answer lost' : 'hung up', isPut), afterLoss: 'stored', stop };
+    return {
+      objects,
+      loseNextPut: (effect) => proxy.next(effect === 'done' ? 'answer lost' : 'hung up', isPut),
+      afterLoss: 'stored',
+      stop,
+    };
   });
 
   describe(`a put to S3 on ${at} whose response is lost`, () => {
@@ -62,7 +75,9 @@ export function s3Contract(at: string, open: () => Promise<Bucket>): void {
         expect(await objects.versions('a.json')).toHaveLength(1);
 
         proxy.next('performed, answered 500', isPut);
-        expect(await objects.put('a.json', 'ours too', { ifMatch: put.stored ? put.etag : '' })).toMatchObject({ stored: true });
+        expect(await objects.put('a.json', 'ours too', { ifMatch: put.stored ? put.etag : '' })).toMatchObject({
+          stored: true,
+        });
         expect(await objects.versions('a.json')).toHaveLength(2);
       }));
 
@@ -84,7 +99,9 @@ export function s3Contract(at: string, open: () => Promise<Bucket>): void {
     test('throws STORE_UNREACHABLE if every response is lost', () =>
       withLosses(async (objects, proxy) => {
         for (let attempt = 0; attempt < 4; attempt++) proxy.next('answered 500', isPut);
-        await expect(objects.put('a.json', 'ours', { ifAbsent: true })).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
+        await expect(objects.put('a.json', 'ours', { ifAbsent: true })).rejects.toMatchObject({
+          code: 'STORE_UNREACHABLE',
+        });
       }));
   });
 }

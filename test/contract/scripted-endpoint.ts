@@ -14,7 +14,9 @@ export interface ScriptedEndpoint {
 }
 
 /** An AWS JSON endpoint with scripted responses. */
-export async function scriptedEndpoint(answer: (request: ScriptedRequest) => { status?: number; body: unknown }): Promise<ScriptedEndpoint> {
+export async function scriptedEndpoint(
+  answer: (request: ScriptedRequest) => { status?: number; body: unknown },
+): Promise<ScriptedEndpoint> {
   const requests: ScriptedRequest[] = [];
   const server = createServer(async (incoming, outgoing) => {
     const pieces: Buffer[] = [];

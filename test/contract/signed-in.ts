@@ -6,8 +6,13 @@ import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 export const roleOf = (login: string): string => `arn:aws:iam::${account}:role/${login}`;
 
 /** The emulator's variables, with the credentials of a session of this person's own role. */
-export async function signedIn({ stack }: Pick<EmulatorHarness, 'stack'>, login: string): Promise<Record<string, string>> {
-  const { Credentials } = await sts(stack.environment).send(new AssumeRoleCommand({ RoleArn: roleOf(login), RoleSessionName: 'laptop' }));
+export async function signedIn(
+  { stack }: Pick<EmulatorHarness, 'stack'>,
+  login: string,
+): Promise<Record<string, string>> {
+  const { Credentials } = await sts(stack.environment).send(
+    new AssumeRoleCommand({ RoleArn: roleOf(login), RoleSessionName: 'laptop' }),
+  );
   return {
     ...stack.environment,
     AWS_ACCESS_KEY_ID: String(Credentials?.AccessKeyId),

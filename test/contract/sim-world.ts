@@ -25,7 +25,13 @@ export async function simWorld(
     timeoutMs: 300_000,
   });
   const credentials = Object.fromEntries(credentialsOf(op, provider).map(({ variable }) => [variable, credential]));
-  const call = bind(op, { line: 'line', credentials, provider, context: { ...context, environment }, guard: { beforeWrite: () => {} } });
+  const call = bind(op, {
+    line: 'line',
+    credentials,
+    provider,
+    context: { ...context, environment },
+    guard: { beforeWrite: () => {} },
+  });
   return {
     sim,
     call,
@@ -35,7 +41,8 @@ export async function simWorld(
     answerNonsense: () => void sim.control.rule({ nonsense: 'html' }),
     settle: () => {
       sim.control.set({ supabase: { provisionMs: 0 }, planetscale: { provisionMs: 0 } });
-      if (sim.state().vercel.projects.some((project) => project.deployments.length > 0)) sim.control.edit('vercel.finish', { sha: context.sha });
+      if (sim.state().vercel.projects.some((project) => project.deployments.length > 0))
+        sim.control.edit('vercel.finish', { sha: context.sha });
     },
     stop: () => sim.stop(),
   };

@@ -56,7 +56,8 @@ queuesContract(
           };
         }),
       dead: async () => (await queues.receive('dead', 10, 600)).map(({ body }) => JSON.parse(body)),
-      delayed: async (queue) => database.sql('SELECT id FROM messages WHERE queue = ? AND visible_at > ?', queue, clock.now()).length,
+      delayed: async (queue) =>
+        database.sql('SELECT id FROM messages WHERE queue = ? AND visible_at > ?', queue, clock.now()).length,
       loseNextSend: () => loseNext('done'),
       afterLoss: 'STORE_UNREACHABLE',
       pass: (seconds) => clock.advance(seconds * 1000),

@@ -31,7 +31,11 @@ export type MachinePromise =
   | 'only one of two concurrent token completions succeeds';
 
 /** What every implementation of the StateMachine port must do with the approval flow behind it (P7). */
-export function stateMachineContract(name: string, start: () => Promise<StateMachineUnderTest>, unkept: Unkept<MachinePromise> = {}): void {
+export function stateMachineContract(
+  name: string,
+  start: () => Promise<StateMachineUnderTest>,
+  unkept: Unkept<MachinePromise> = {},
+): void {
   describe(`the state machine on ${name}`, () => {
     let under: StateMachineUnderTest;
     let count = 0;
@@ -49,9 +53,20 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
     }
 
     /** Receives the next message and checks its run, execution and step. */
-    async function woken({ run, name }: ReturnType<typeof fresh>, step: string): Promise<{ token: string; entered: string }> {
+    async function woken(
+      { run, name }: ReturnType<typeof fresh>,
+      step: string,
+    ): Promise<{ token: string; entered: string }> {
       const message = controlMessage.parse(await under.sent());
-      expect(message).toEqual({ format: 2, run, group: '4711', step, token: expect.any(String), entered: expect.any(String), execution: name });
+      expect(message).toEqual({
+        format: 2,
+        run,
+        group: '4711',
+        step,
+        token: expect.any(String),
+        entered: expect.any(String),
+        execution: name,
+      });
       const { token = '', entered = '' } = message as { token?: string; entered?: string };
       return { token, entered };
     }
@@ -102,7 +117,9 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
 
     test('one of 10 concurrent starts with the same name succeeds', async () => {
       const one = fresh();
-      const answers = await Promise.all(Array.from({ length: 10 }, () => under.machine.start(one.name, one.input('ask'))));
+      const answers = await Promise.all(
+        Array.from({ length: 10 }, () => under.machine.start(one.name, one.input('ask'))),
+      );
       expect(answers).toContain('started');
       await finish(one, (await woken(one, 'ask')).token);
     });
@@ -121,7 +138,10 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       const one = fresh();
       await under.machine.start(one.name, one.input('ask'));
       const { token } = await woken(one, 'ask');
-      const answers = await Promise.all([under.machine.succeed(token, { next: 'guard' }), under.machine.succeed(token, { next: 'guard' })]);
+      const answers = await Promise.all([
+        under.machine.succeed(token, { next: 'guard' }),
+        under.machine.succeed(token, { next: 'guard' }),
+      ]);
       await finish(one, (await woken(one, 'guard')).token);
       return answers.sort();
     };
@@ -161,7 +181,9 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       test('to a start leaves exactly one execution', async () => {
         const one = fresh();
         under.loseNext('start');
-        expect(['started', 'exists', 'STORE_UNREACHABLE']).toContain(await heard(under.machine.start(one.name, one.input('ask'))));
+        expect(['started', 'exists', 'STORE_UNREACHABLE']).toContain(
+          await heard(under.machine.start(one.name, one.input('ask'))),
+        );
         const { token } = await woken(one, 'ask');
         expect(await under.machine.start(one.name, one.input('guard'))).toBe('exists');
         await finish(one, token);
@@ -172,7 +194,9 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
         await under.machine.start(one.name, one.input('ask'));
         const { token } = await woken(one, 'ask');
         under.loseNext('succeed');
-        expect(['done', 'gone', 'STORE_UNREACHABLE']).toContain(await heard(under.machine.succeed(token, { next: 'guard' })));
+        expect(['done', 'gone', 'STORE_UNREACHABLE']).toContain(
+          await heard(under.machine.succeed(token, { next: 'guard' })),
+        );
         const next = await woken(one, 'guard');
         expect(await under.machine.succeed(token, { next: 'replan' })).toBe('gone');
         await finish(one, next.token);
@@ -210,21 +234,25 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       },
     });
 
-    test.each(['guard', 'replan'])('a %s timeout ends the execution silently and invalidates its token', async (step) => {
-      const one = fresh();
-      await under.impatient.start(one.name, one.input(step));
-      const { token } = await woken(one, step);
-      under.pass(under.workSeconds);
-      await over(one);
-      expect(await under.impatient.succeed(token, { next: 'done' })).toBe('gone');
-    });
+    test.each(['guard', 'replan'])(
+      'a %s timeout ends the execution silently and invalidates its token',
+      async (step) => {
+        const one = fresh();
+        await under.impatient.start(one.name, one.input(step));
+        const { token } = await woken(one, step);
+        under.pass(under.workSeconds);
+        await over(one);
+        expect(await under.impatient.succeed(token, { next: 'done' })).toBe('gone');
+      },
+    );
 
     /** A remote clock cannot be driven. If the request expires before the test has answered it, the next one gets twice the time. */
     async function answeredInTime() {
       for (let seconds = 1; ; seconds *= 2) {
         const answered = fresh(seconds);
         await under.machine.start(answered.name, answered.input('ask'));
-        if ((await under.machine.succeed((await woken(answered, 'ask')).token, { next: 'guard' })) === 'done') return { answered, seconds };
+        if ((await under.machine.succeed((await woken(answered, 'ask')).token, { next: 'guard' })) === 'done')
+          return { answered, seconds };
         expect(await under.sent()).toMatchObject({ run: answered.run, step: 'expired' });
         await over(answered);
       }
@@ -239,25 +267,29 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       const question = await woken(unanswered, 'ask');
       return { answered, guard, unanswered, question, seconds };
     }
-    testGuarantee(unkept, 'only an undecided approval request times out, which notifies the controller and invalidates its token', {
-      async kept() {
-        const { answered, guard, unanswered, question, seconds } = await askedFor();
-        under.pass(seconds);
-        expect(await under.sent()).toEqual({ format: 2, run: unanswered.run, group: '4711', step: 'expired' });
-        expect(await under.machine.succeed(question.token, { next: 'guard' })).toBe('gone');
-        await over(unanswered);
-        await finish(answered, guard.token);
+    testGuarantee(
+      unkept,
+      'only an undecided approval request times out, which notifies the controller and invalidates its token',
+      {
+        async kept() {
+          const { answered, guard, unanswered, question, seconds } = await askedFor();
+          under.pass(seconds);
+          expect(await under.sent()).toEqual({ format: 2, run: unanswered.run, group: '4711', step: 'expired' });
+          expect(await under.machine.succeed(question.token, { next: 'guard' })).toBe('gone');
+          await over(unanswered);
+          await finish(answered, guard.token);
+        },
+        async instead() {
+          const { answered, guard, unanswered, question } = await askedFor();
+          // A later approval check with the same timeout shows when the request should have expired.
+          const witness = fresh();
+          await under.impatient.start(witness.name, witness.input('guard'));
+          await woken(witness, 'guard');
+          await over(witness);
+          await finish(unanswered, question.token);
+          await finish(answered, guard.token);
+        },
       },
-      async instead() {
-        const { answered, guard, unanswered, question } = await askedFor();
-        // A later approval check with the same timeout shows when the request should have expired.
-        const witness = fresh();
-        await under.impatient.start(witness.name, witness.input('guard'));
-        await woken(witness, 'guard');
-        await over(witness);
-        await finish(unanswered, question.token);
-        await finish(answered, guard.token);
-      },
-    });
+    );
   });
 }

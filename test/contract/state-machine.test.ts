@@ -52,13 +52,26 @@ stateMachineContract(
   'the embedded stack',
   async () => {
     const machine = (definition: string) => {
-      const parts = definition.split('CONTROL').flatMap((part, index) => (index === 0 ? [part] : [{ Ref: 'Control' }, part]));
-      return { Type: 'AWS::StepFunctions::StateMachine', Properties: { DefinitionString: { 'Fn::Join': ['', parts] } } };
+      const parts = definition
+        .split('CONTROL')
+        .flatMap((part, index) => (index === 0 ? [part] : [{ Ref: 'Control' }, part]));
+      return {
+        Type: 'AWS::StepFunctions::StateMachine',
+        Properties: { DefinitionString: { 'Fn::Join': ['', parts] } },
+      };
     };
     const { patient, impatient } = flows('CONTROL');
-    const Resources = { Control: { Type: 'AWS::SQS::Queue' }, Approvals: machine(patient), Impatient: machine(impatient) };
+    const Resources = {
+      Control: { Type: 'AWS::SQS::Queue' },
+      Approvals: machine(patient),
+      Impatient: machine(impatient),
+    };
     const stack = await startLocalStack({ template: { Resources }, handlers: {} });
-    const place = { queueUrl: stack.physical('Control'), patient: stack.physical('Approvals'), impatient: stack.physical('Impatient') };
+    const place = {
+      queueUrl: stack.physical('Control'),
+      patient: stack.physical('Approvals'),
+      impatient: stack.physical('Impatient'),
+    };
     const behind = await machineBehind(stack.environment, place);
     return { ...behind, stop: () => behind.stop().then(stack.stop) };
   },

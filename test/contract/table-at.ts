@@ -21,20 +21,34 @@ export function tableAt({ environment }: AwsTarget): Promise<ProxiedTable> {
     const client = dynamoReads(environment);
     await client.send(createTable(name));
     defer(() => client.send(new DeleteTableCommand({ TableName: name })));
-    await vi.waitFor(async () => expect((await client.send(new DescribeTableCommand({ TableName: name }))).Table?.TableStatus).toBe('ACTIVE'), patience);
+    await vi.waitFor(
+      async () =>
+        expect((await client.send(new DescribeTableCommand({ TableName: name }))).Table?.TableStatus).toBe('ACTIVE'),
+      patience,
+    );
 
     const connect: ProxiedTable['connect'] = async (writeTimeout = patience.timeout) => {
       const proxy = await losingProxy(endpointOf(environment, 'DYNAMODB'));
       defer(proxy.stop);
       const proxied = { ...environment, AWS_ENDPOINT_URL_DYNAMODB: proxy.url };
-      return { proxy, table: dynamoTable({ name, writes: proxy.signed(dynamoWrites(proxied)), reads: proxy.signed(dynamoReads(proxied)), writeTimeout }) };
+      return {
+        proxy,
+        table: dynamoTable({
+          name,
+          writes: proxy.signed(dynamoWrites(proxied)),
+          reads: proxy.signed(dynamoReads(proxied)),
+          writeTimeout,
+        }),
+      };
     };
     const { table, proxy } = await connect();
     return {
       table,
       connect,
       loseNextWrite: (effect: 'done' | 'never') =>
-        proxy.next(effect === 'done' ? 'answer lost' : 'hung up', ({ headers }) => /\.(Put|Update|Delete)Item$/.test(String(headers['x-amz-target']))),
+        proxy.next(effect === 'done' ? 'answer lost' : 'hung up', ({ headers }) =>
+          /\.(Put|Update|Delete)Item$/.test(String(headers['x-amz-target'])),
+        ),
     };
   });
 }

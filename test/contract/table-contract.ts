@@ -1,5 +1,17 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { absent, all, always, any, atMost, below, type Condition, equal, has, lacks, present } from '../../shared/ports/condition.ts';
+import {
+  absent,
+  all,
+  always,
+  any,
+  atMost,
+  below,
+  type Condition,
+  equal,
+  has,
+  lacks,
+  present,
+} from '../../shared/ports/condition.ts';
 import { type Item, type Key, ResponseLost, type Table } from '../../shared/ports/table.ts';
 import { write } from '../../shared/table/write.ts';
 import { countingIds } from '../support/ports/counting-ids.ts';
@@ -61,7 +73,12 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         ['any of none that holds', any(equal('text', 'b'), below('count', 1)), false, false],
         ['any of nothing', any(), false, false],
         ['any with always', any(equal('text', 'b'), always), true, true],
-        ['nested', all(any(lacks('other'), equal('other', 1)), any(equal('text', 'x'), all(has('yes'), below('count', 6)))), true, false],
+        [
+          'nested',
+          all(any(lacks('other'), equal('other', 1)), any(equal('text', 'x'), all(has('yes'), below('count', 6)))),
+          true,
+          false,
+        ],
       ];
 
       test.each(cases)('%s', async (_what, condition, onItem, onNothing) => {
@@ -79,7 +96,10 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
 
     test('a put replaces the item and returns the old one', async () => {
       const key = await stored({ a: 1, b: 2 });
-      expect(await table.write(key, { put: { c: 3 } }, present)).toEqual({ applied: true, before: { ...key, a: 1, b: 2 } });
+      expect(await table.write(key, { put: { c: 3 } }, present)).toEqual({
+        applied: true,
+        before: { ...key, a: 1, b: 2 },
+      });
       expect(await table.get(key)).toEqual({ ...key, c: 3 });
     });
 
@@ -96,7 +116,11 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
 
     test('reserved words work as attribute names', async () => {
       const key = await stored({ status: 'x', name: 'n', order: 'o', until: 1 });
-      await table.write(key, { set: { status: 'y' }, remove: ['name'] }, all(equal('status', 'x'), has('order'), below('until', 2)));
+      await table.write(
+        key,
+        { set: { status: 'y' }, remove: ['name'] },
+        all(equal('status', 'x'), has('order'), below('until', 2)),
+      );
       expect(await table.get(key)).toEqual({ ...key, status: 'y', order: 'o', until: 1 });
     });
 
@@ -129,7 +153,11 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
       test('empty sets are not stored, and adding no members changes nothing', async () => {
         const key = await stored({ put: new Set(), full: new Set(['x']) });
         expect(await table.get(key)).toEqual({ ...key, full: new Set(['x']) });
-        await table.write(key, { set: { full: new Set(), other: new Set() }, add: { nobody: [] }, drop: { nobody: [] } }, present);
+        await table.write(
+          key,
+          { set: { full: new Set(), other: new Set() }, add: { nobody: [] }, drop: { nobody: [] } },
+          present,
+        );
         expect(await table.get(key)).toEqual(key);
       });
 
@@ -149,7 +177,9 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
     test('exactly one of 50 concurrent increments wins', async () => {
       const key = await stored({ n: 0 });
       for (let round = 0; round < 3; round++) {
-        const answers = await Promise.all(Array.from({ length: 50 }, (_, by) => table.write(key, { set: { n: round + 1, by } }, equal('n', round))));
+        const answers = await Promise.all(
+          Array.from({ length: 50 }, (_, by) => table.write(key, { set: { n: round + 1, by } }, equal('n', round))),
+        );
         expect(answers.filter((answer) => answer.applied)).toHaveLength(1);
         expect(await table.get(key)).toMatchObject({ n: round + 1, by: answers.findIndex((answer) => answer.applied) });
       }
@@ -157,14 +187,17 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
 
     test('exactly one of 50 concurrent creates wins', async () => {
       const key = fresh();
-      const answers = await Promise.all(Array.from({ length: 50 }, (_, by) => table.write(key, { put: { by } }, absent)));
+      const answers = await Promise.all(
+        Array.from({ length: 50 }, (_, by) => table.write(key, { put: { by } }, absent)),
+      );
       expect(answers.filter((answer) => answer.applied)).toHaveLength(1);
     });
 
     describe('reading a partition', () => {
       test('items come in the order of their sort keys, by prefix, up to a limit', async () => {
         const { pk } = fresh();
-        for (const sk of ['LINE#b', 'META', 'LINE#a', 'LINE#ä', 'LINE#A', 'LOG#1']) await table.write({ pk, sk }, { put: {} }, always);
+        for (const sk of ['LINE#b', 'META', 'LINE#a', 'LINE#ä', 'LINE#A', 'LOG#1'])
+          await table.write({ pk, sk }, { put: {} }, always);
         const names = (items: Item[]) => items.map((item) => item.sk);
         expect(names(await table.query(pk, 'LINE#'))).toEqual(['LINE#A', 'LINE#a', 'LINE#b', 'LINE#ä']);
         expect(names(await table.query(pk, 'LINE#', 2))).toEqual(['LINE#A', 'LINE#a']);
@@ -191,7 +224,8 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         await put('3', { status, since: '2026-01-03' });
         await put('no order', { status });
         await put('elsewhere', { status: `${status}-other`, since: '2026-01-01' });
-        const listed = async (more: object) => (await table.list({ index: 'due', partition: status, ...more })).map((item) => item.sk);
+        const listed = async (more: object) =>
+          (await table.list({ index: 'due', partition: status, ...more })).map((item) => item.sk);
         await expect.poll(() => listed({})).toEqual(['1', '2', '3']);
         await expect.poll(() => listed({ newestFirst: true, limit: 2 })).toEqual(['3', '2']);
         await expect.poll(() => listed({ atMost: '2026-01-02' })).toEqual(['1', '2']);
@@ -202,13 +236,17 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
 
       test('are read by prefix, alone and with an upper end', async () => {
         const { pk } = fresh();
-        for (const order of ['run#1', 'run#2', 'run#3', 'scope#1', 'aaa']) await table.write({ pk, sk: order }, { put: { repo: pk, order } }, always);
-        const listed = async (more: object) => (await table.list({ index: 'repo', partition: pk, ...more })).map((item) => item['order']);
+        for (const order of ['run#1', 'run#2', 'run#3', 'scope#1', 'aaa'])
+          await table.write({ pk, sk: order }, { put: { repo: pk, order } }, always);
+        const listed = async (more: object) =>
+          (await table.list({ index: 'repo', partition: pk, ...more })).map((item) => item['order']);
         await expect.poll(() => listed({ prefix: 'run#' })).toEqual(['run#1', 'run#2', 'run#3']);
         await expect.poll(() => listed({ prefix: 'run#', newestFirst: true, limit: 1 })).toEqual(['run#3']);
         await expect.poll(() => listed({ prefix: 'run#', atMost: 'run#2' })).toEqual(['run#1', 'run#2']);
         await expect.poll(() => listed({ prefix: 'run#', atMost: 'scope#9' })).toEqual(['run#1', 'run#2', 'run#3']);
-        await expect.poll(() => listed({ prefix: 'run#', atMost: 'scope#9', newestFirst: true, limit: 1 })).toEqual(['run#3']);
+        await expect
+          .poll(() => listed({ prefix: 'run#', atMost: 'scope#9', newestFirst: true, limit: 1 }))
+          .toEqual(['run#3']);
         await expect.poll(() => listed({ prefix: 'run#', atMost: 'a' })).toEqual([]);
       });
     });
@@ -253,7 +291,10 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         await swap(key, undefined, { n: 1 });
         const read = await table.get(key);
         const theirs = await swap(key, read, { n: 1 });
-        expect(await swap(key, read, { n: 1 })).toEqual({ won: false, found: { ...key, n: 1, writeId: theirs.won && theirs.writeId } });
+        expect(await swap(key, read, { n: 1 })).toEqual({
+          won: false,
+          found: { ...key, n: 1, writeId: theirs.won && theirs.writeId },
+        });
       });
 
       test('recognizes its own duplicate by writeId', async () => {
@@ -272,7 +313,12 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         expect(await table.get(key)).toEqual({ ...key, n: 1, writeId: first.won && first.writeId });
 
         under.loseNextWrite(effect);
-        const second = await write({ table, ids }, key, { set: { n: 2 } }, equal('writeId', String(first.won && first.writeId)));
+        const second = await write(
+          { table, ids },
+          key,
+          { set: { n: 2 } },
+          equal('writeId', String(first.won && first.writeId)),
+        );
         expect(second).toMatchObject({ won: true });
         expect(await table.get(key)).toEqual({ ...key, n: 2, writeId: second.won && second.writeId });
 
@@ -285,7 +331,10 @@ export function tableContract(name: string, start: () => Promise<TableUnderTest>
         const key = fresh();
         const theirs = await swap(key, undefined, { by: 'them' });
         under.loseNextWrite('done');
-        expect(await swap(key, undefined, { by: 'us' })).toEqual({ won: false, found: { ...key, by: 'them', writeId: theirs.won && theirs.writeId } });
+        expect(await swap(key, undefined, { by: 'us' })).toEqual({
+          won: false,
+          found: { ...key, by: 'them', writeId: theirs.won && theirs.writeId },
+        });
       });
     });
 

@@ -7,7 +7,11 @@ import { tableContract } from './table-contract.ts';
 
 tableContract('memory', async () => {
   const { table, faults } = memoryTable();
-  return { table, loseNextWrite: (effect) => faults.loseResponse((call) => call.op === 'write', effect), stop: async () => {} };
+  return {
+    table,
+    loseNextWrite: (effect) => faults.loseResponse((call) => call.op === 'write', effect),
+    stop: async () => {},
+  };
 });
 
 tableContract('dynalite', onDynalite);

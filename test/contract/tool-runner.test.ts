@@ -20,11 +20,15 @@ import { emulated } from './endpoints.ts';
 
 async function onCodeBuild(program: BuildProgram): Promise<ToolRunner> {
   const builds = createBuilds(program, undefined, vi.fn());
-  for (const name of ['plan', 'apply']) builds.add({ name, entry: 'job', variables: { [purposeVariable]: name }, timeoutMinutes: 480 });
+  for (const name of ['plan', 'apply'])
+    builds.add({ name, entry: 'job', variables: { [purposeVariable]: name }, timeoutMinutes: 480 });
   const server = jsonService(buildOperations(builds), () => false).listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => builds.stop(0).then(() => server.close().closeAllConnections()));
-  const client = codebuild({ ...emulated, AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+  const client = codebuild({
+    ...emulated,
+    AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+  });
   return codebuildRunner({ client, projects: { plan: 'plan', apply: 'apply' }, clock: systemClock });
 }
 

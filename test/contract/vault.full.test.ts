@@ -51,7 +51,9 @@ describe.skipIf(!isInstalled('vault'))('a real Vault', () => {
     await vi.waitFor(() => send('team/kv/data/db', `{"data":${data}}`), patience);
     for (const name of ['deleted', 'private']) await send(`team/kv/data/${name}`, { data: { pem } });
     await send('team/kv/data/deleted', undefined, 'DELETE');
-    const policy = ['old/db', 'team/kv/data/db', 'team/kv/data/deleted'].map((path) => `path "${path}" { capabilities = ["read"] }`).join('\n');
+    const policy = ['old/db', 'team/kv/data/db', 'team/kv/data/deleted']
+      .map((path) => `path "${path}" { capabilities = ["read"] }`)
+      .join('\n');
     await send('sys/policies/acl/reader', { policy });
     reader = JSON.parse(await send('auth/token/create', { policies: ['reader'] })).auth.client_token;
   }, 120_000);
@@ -62,20 +64,33 @@ describe.skipIf(!isInstalled('vault'))('a real Vault', () => {
   });
 
   const sources: Record<string, (token: string) => SecretSource> = {
-    'a local run': (token) => localStores({ environment: { VAULT_ADDR: address, VAULT_TOKEN: token }, redactor: createRedactor(), timeoutMs: 600_000 }).vault,
-    'an installation': (token) => secretStores(new Map(Object.entries({ 'preview/LOCKKEEPER_VAULT_ADDR': address, 'preview/LOCKKEEPER_VAULT_TOKEN': token }))),
+    'a local run': (token) =>
+      localStores({
+        environment: { VAULT_ADDR: address, VAULT_TOKEN: token },
+        redactor: createRedactor(),
+        timeoutMs: 600_000,
+      }).vault,
+    'an installation': (token) =>
+      secretStores(
+        new Map(Object.entries({ 'preview/LOCKKEEPER_VAULT_ADDR': address, 'preview/LOCKKEEPER_VAULT_TOKEN': token })),
+      ),
   };
 
   describe.each(Object.entries(sources))('%s', (_name, source) => {
-    const read = (rest: string, token = reader) => source(token).resolve('preview', parseReference(`vault://${rest}`) as SecretReference);
+    const read = (rest: string, token = reader) =>
+      source(token).resolve('preview', parseReference(`vault://${rest}`) as SecretReference);
 
     it.each(['old/db', 'team/kv/db'])('reads %s unaltered, with a token that may read nothing else', async (path) => {
-      for (const [key, value] of Object.entries({ pem, on: 'true' })) expect(await read(`${path}#${key}`)).toEqual({ found: true, value });
+      for (const [key, value] of Object.entries({ pem, on: 'true' }))
+        expect(await read(`${path}#${key}`)).toEqual({ found: true, value });
     });
 
     // Version 2 rounds numbers when it stores them.
     it('keeps the digits of numbers in a version 1 engine', async () => {
-      expect([await read('old/db#id'), await read('old/db#version')]).toMatchObject([{ value: '12345678901234567890' }, { value: '1.10' }]);
+      expect([await read('old/db#id'), await read('old/db#version')]).toMatchObject([
+        { value: '12345678901234567890' },
+        { value: '1.10' },
+      ]);
     });
 
     it.each([
@@ -92,7 +107,10 @@ describe.skipIf(!isInstalled('vault'))('a real Vault', () => {
     });
 
     it('names an invalid token without quoting it', async () => {
-      expect(await read('old/db#pem', 'canary-wrong')).toEqual({ found: false, why: expect.stringMatching(/^the token is invalid(?!.*canary)/) });
+      expect(await read('old/db#pem', 'canary-wrong')).toEqual({
+        found: false,
+        why: expect.stringMatching(/^the token is invalid(?!.*canary)/),
+      });
     });
   });
 });

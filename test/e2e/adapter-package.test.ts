@@ -1,6 +1,16 @@
 /** Builds a third-party adapter against the package. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { appendFileSync, cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -21,8 +31,12 @@ beforeAll(async () => {
   mkdirSync(join(modules, 'lockkeeper'), { recursive: true });
   cpSync(join(root, 'package.json'), join(modules, 'lockkeeper', 'package.json'));
   await buildAdapterKit(root, join(modules, 'lockkeeper', 'dist', 'adapter'));
-  for (const name of ['zod', 'vitest', 'typescript', '@types']) symlinkSync(join(root, 'node_modules', name), join(modules, name));
-  writeFileSync(join(place, 'author', 'package.json'), '{"name":"lockkeeper-notes","type":"module","exports":"./note.js"}');
+  for (const name of ['zod', 'vitest', 'typescript', '@types'])
+    symlinkSync(join(root, 'node_modules', name), join(modules, name));
+  writeFileSync(
+    join(place, 'author', 'package.json'),
+    '{"name":"lockkeeper-notes","type":"module","exports":"./note.js"}',
+  );
   writeFileSync(join(place, 'author', 'note.ts'), adapter);
   writeFileSync(join(place, 'author', 'note.test.ts'), suite);
 });
@@ -37,11 +51,28 @@ const run = (file: string, ...args: string[]): string =>
 
 describe('the adapter package', () => {
   it('type-checks the documented example', () => {
-    const options = { strict: true, noEmit: true, module: 'nodenext', target: 'es2024', types: ['node'], allowImportingTsExtensions: true, skipLibCheck: true };
-    writeFileSync(join(place, 'author', 'tsconfig.json'), JSON.stringify({ compilerOptions: options, files: ['note.ts', 'note.test.ts'] }));
+    const options = {
+      strict: true,
+      noEmit: true,
+      module: 'nodenext',
+      target: 'es2024',
+      types: ['node'],
+      allowImportingTsExtensions: true,
+      skipLibCheck: true,
+    };
+    writeFileSync(
+      join(place, 'author', 'tsconfig.json'),
+      JSON.stringify({ compilerOptions: options, files: ['note.ts', 'note.test.ts'] }),
+    );
     expect(run('typescript/bin/tsc', '-p', '.')).toBe('');
-    writeFileSync(join(place, 'author', 'wrong.ts'), "import type { Op } from 'lockkeeper/adapter';\nexport const wrong: Op = { adapter: 1 };\n");
-    writeFileSync(join(place, 'author', 'tsconfig.json'), JSON.stringify({ compilerOptions: options, files: ['wrong.ts'] }));
+    writeFileSync(
+      join(place, 'author', 'wrong.ts'),
+      "import type { Op } from 'lockkeeper/adapter';\nexport const wrong: Op = { adapter: 1 };\n",
+    );
+    writeFileSync(
+      join(place, 'author', 'tsconfig.json'),
+      JSON.stringify({ compilerOptions: options, files: ['wrong.ts'] }),
+    );
     expect(() => run('typescript/bin/tsc', '-p', '.')).toThrow(/Command failed/);
   });
 
@@ -54,24 +85,42 @@ describe('a checkout that lists the adapter in adapters.ts', () => {
   it('builds a CLI with the new op and a single error class (R1.7)', async () => {
     const checkout = join(place, 'checkout');
     for (const folder of ['functions', 'shared', 'events', 'infra', 'infra/simulator']) {
-      cpSync(join(root, folder), join(checkout, folder), { recursive: true, filter: (source) => !source.endsWith('.test.ts') });
+      cpSync(join(root, folder), join(checkout, folder), {
+        recursive: true,
+        filter: (source) => !source.endsWith('.test.ts'),
+      });
     }
     cpSync(join(root, 'package.json'), join(checkout, 'package.json'));
     symlinkSync(join(root, 'node_modules'), join(checkout, 'node_modules'));
     // As the author publishes it: JavaScript, which imports the package.
     const published = join(checkout, 'notes');
-    await build({ entryPoints: [join(place, 'author', 'note.ts')], outfile: join(published, 'note.js'), format: 'esm', logLevel: 'silent' });
+    await build({
+      entryPoints: [join(place, 'author', 'note.ts')],
+      outfile: join(published, 'note.js'),
+      format: 'esm',
+      logLevel: 'silent',
+    });
     cpSync(join(place, 'author', 'package.json'), join(published, 'package.json'));
-    writeFileSync(join(checkout, 'adapters.ts'), list.replaceAll(/^ {3}/gm, '').replace('lockkeeper-notes', './notes/note.js'));
+    writeFileSync(
+      join(checkout, 'adapters.ts'),
+      list.replaceAll(/^ {3}/gm, '').replace('lockkeeper-notes', './notes/note.js'),
+    );
     writeFileSync(join(checkout, 'release.plan.yaml'), plan);
 
-    appendFileSync(join(published, 'note.js'), 'for (const level of ["log", "error"]) console[level](level, process.env.NOTES_TOKEN);');
+    appendFileSync(
+      join(published, 'note.js'),
+      'for (const level of ["log", "error"]) console[level](level, process.env.NOTES_TOKEN);',
+    );
     await bundleCli(checkout, join(checkout, 'dist'), 'silent');
     const main = join(checkout, 'dist', 'cli', 'main.mjs');
     const said = execFileSync(process.execPath, [main, 'validate'], { cwd: checkout, encoding: 'utf8' });
     expect(said).toContain('release.plan.yaml is valid: preview (1 line), production (1 line).');
     const env = { ...process.env, LOCKKEEPER_DEBUG: '1', NOTES_TOKEN: 'canary-notes-token' };
-    const { stdout, stderr } = spawnSync(process.execPath, [main, 'validate', '--json'], { cwd: checkout, encoding: 'utf8', env });
+    const { stdout, stderr } = spawnSync(process.execPath, [main, 'validate', '--json'], {
+      cwd: checkout,
+      encoding: 'utf8',
+      env,
+    });
     expect(JSON.parse(stdout)).toMatchObject({ command: 'validate' });
     expect(stderr).toContain('log [REDACTED]\nerror [REDACTED]');
     const chunks = globSync(join(checkout, 'dist', 'cli', '*.mjs')).map((file) => readFileSync(file, 'utf8'));

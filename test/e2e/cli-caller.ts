@@ -48,15 +48,30 @@ const compiled = { NODE_COMPILE_CACHE: join(inject('built'), 'compiled') };
 
 export function caller(program: string, node: string = process.execPath): Caller {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-caller-'));
-  const git = (...args: string[]): string => execFileSync('git', ['-C', folder, ...args], { encoding: 'utf8', env: shell }).trim();
+  const git = (...args: string[]): string =>
+    execFileSync('git', ['-C', folder, ...args], { encoding: 'utf8', env: shell }).trim();
   git('init', '--quiet', '--initial-branch', 'feat/checkout');
-  git('-c', 'user.name=A', '-c', 'user.email=a@example.test', 'commit', '--quiet', '--allow-empty', '--message', 'first');
+  git(
+    '-c',
+    'user.name=A',
+    '-c',
+    'user.email=a@example.test',
+    'commit',
+    '--quiet',
+    '--allow-empty',
+    '--message',
+    'first',
+  );
   const environment: Record<string, string> = {};
   const running = new Set<ChildProcess>();
   const copiesMade: string[] = [];
 
   function start(...args: string[]): Running {
-    const child = spawn(node, [program, ...args], { cwd: folder, env: { ...shell, ...compiled, ...environment }, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(node, [program, ...args], {
+      cwd: folder,
+      env: { ...shell, ...compiled, ...environment },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
     running.add(child);
     const output = { stdout: '', stderr: '' };
     const events = new EventTarget();
@@ -76,7 +91,8 @@ export function caller(program: string, node: string = process.execPath): Caller
       ended,
       says: async (pattern) => {
         while (!pattern.test(output.stderr)) {
-          if (!running.has(child)) throw new Error(`the command exited without printing ${String(pattern)}: ${output.stderr}`);
+          if (!running.has(child))
+            throw new Error(`the command exited without printing ${String(pattern)}: ${output.stderr}`);
           await once(events, 'said');
         }
       },
@@ -132,6 +148,9 @@ export function controlClock({ folder, environment }: Caller): CommandClock {
     renameSync(`${file}.next`, file);
   }
   advance(0);
-  Object.assign(environment, { TEST_CLOCK_FILE: file, NODE_OPTIONS: `--import=${new URL('cli-clock.fixture.mjs', import.meta.url).href}` });
+  Object.assign(environment, {
+    TEST_CLOCK_FILE: file,
+    NODE_OPTIONS: `--import=${new URL('cli-clock.fixture.mjs', import.meta.url).href}`,
+  });
   return { advance, expireClaims: () => advance((generousTiming.lineTimeoutSeconds + 10) * 1000) };
 }

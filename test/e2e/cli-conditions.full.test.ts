@@ -18,7 +18,9 @@ beforeAll(async () => {
 beforeEach(async () => {
   sim = await startSim();
   me = caller(cli.main);
-  me.plan(`version: 1\nproviders: { neon: { project: ${demo.neonProject} } }\nchanges:\n  - { id: db, adapter: neon, op: branch }\n`);
+  me.plan(
+    `version: 1\nproviders: { neon: { project: ${demo.neonProject} } }\nchanges:\n  - { id: db, adapter: neon, op: branch }\n`,
+  );
   Object.assign(me.environment, { NEON_API_URL: sim.urls.neon, NEON_API_KEY: 'canary-neon-key' });
 });
 afterEach(async () => {
@@ -50,17 +52,26 @@ it.runIf(existsSync('/dev/full'))('names lost output, and fails only a command t
   const stderr = expect.stringContaining('WRITE_FAILED Cannot write to stdout: the disk is full');
   expect(shell('lk apply --sim >/dev/full')).toMatchObject({ status: 0, stderr });
   expect(shell('lk schema >/dev/full')).toMatchObject({ status: 2, stderr });
-  expect(shell('ulimit -f 8; lk schema >cut.json')).toMatchObject({ status: 2, stderr: expect.stringContaining('file size limit') });
+  expect(shell('ulimit -f 8; lk schema >cut.json')).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('file size limit'),
+  });
 });
 
 it('leaves no file when init cannot write all of them', () => {
   rmSync(join(me.folder, 'release.plan.yaml'));
-  expect(shell('ulimit -f 16; lk init')).toMatchObject({ status: 2, stderr: expect.stringContaining('WRITE_FAILED release.plan.schema.json') });
+  expect(shell('ulimit -f 16; lk init')).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('WRITE_FAILED release.plan.schema.json'),
+  });
   expect(readdirSync(me.folder)).toEqual(['.git']);
 });
 
 it('names a state folder that cannot grow, then repairs it and finishes', () => {
-  expect(shell('ulimit -f 200; lk apply --sim')).toMatchObject({ status: 2, stderr: expect.stringContaining('error STATE_FOLDER') });
+  expect(shell('ulimit -f 200; lk apply --sim')).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('error STATE_FOLDER'),
+  });
   writeFileSync(join(me.folder, '.lockkeeper/.gitignore'), '');
   expect(shell('lk runs --sim').status).toBe(0);
   expect(readFileSync(join(me.folder, '.lockkeeper/.gitignore'), 'utf8')).toBe('*\n');
@@ -70,7 +81,9 @@ it('finishes every other run once the claims of a killed command have ended', as
   const clock = controlClock(me);
   sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', hold: true, times: 3 });
   Object.assign(me.environment, { CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key' });
-  me.plan('version: 1\nchanges:\n  - { id: url, adapter: clerk, op: redirect_allow, url: "https://${ctx.scope}.example.test" }\n');
+  me.plan(
+    'version: 1\nchanges:\n  - { id: url, adapter: clerk, op: redirect_allow, url: "https://${ctx.scope}.example.test" }\n',
+  );
   const commands = [];
   for (const pr of [1, 2, 3]) {
     commands.push(me.start('apply', '--pr', String(pr)));

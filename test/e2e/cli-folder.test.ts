@@ -27,7 +27,11 @@ beforeEach(async () => {
   clock = controlClock(me);
   me.plan(plan);
   const { neon, vercel, clerk } = sim.urls;
-  const credentials = { NEON_API_KEY: 'canary-neon-key', VERCEL_TOKEN: 'canary-vercel-token', CLERK_SECRET_KEY: 'canary-clerk-key' };
+  const credentials = {
+    NEON_API_KEY: 'canary-neon-key',
+    VERCEL_TOKEN: 'canary-vercel-token',
+    CLERK_SECRET_KEY: 'canary-clerk-key',
+  };
   Object.assign(me.environment, { NEON_API_URL: neon, VERCEL_API_URL: vercel, CLERK_API_URL: clerk, ...credentials });
 });
 afterEach(async () => {
@@ -36,7 +40,8 @@ afterEach(async () => {
 });
 
 const state = (): string => join(me.folder, '.lockkeeper');
-const branches = (): string[] => sim.state().neon.projects.flatMap((project) => project.branches.map(({ name }) => name));
+const branches = (): string[] =>
+  sim.state().neon.projects.flatMap((project) => project.branches.map(({ name }) => name));
 const redirects = (): string[] => sim.state().clerk.redirects.map(({ url }) => url);
 
 /** Starts an apply of pull request 1 that stays in its first provider write until `sim.control.release()`. */
@@ -70,7 +75,9 @@ describe('two commands in one folder', () => {
     const second = await attached.ended;
     expect(second.exit).toBe(0);
     expect(JSON.parse(second.stdout)).toMatchObject({ ok: true, receipt: { scope: 'pr-2', status: 'complete' } });
-    expect(second.stderr).toMatch(/Using the workers of lockkeeper apply \(process \d+\), with the credentials of that process/);
+    expect(second.stderr).toMatch(
+      /Using the workers of lockkeeper apply \(process \d+\), with the credentials of that process/,
+    );
     expect(await first.ended).toMatchObject({ exit: 0, signal: null });
     expect(branches()).toEqual(['main', 'lockkeeper/preview/pr-1', 'lockkeeper/preview/pr-2']);
   });
@@ -80,7 +87,11 @@ describe('two commands in one folder', () => {
     const second = await me.json('apply', '--pr', '1');
     expect(second).toMatchObject({
       exit: 3,
-      document: { ok: false, command: 'apply', error: { code: 'LOCK_HELD', holder: expect.any(String), until: expect.any(String) } },
+      document: {
+        ok: false,
+        command: 'apply',
+        error: { code: 'LOCK_HELD', holder: expect.any(String), until: expect.any(String) },
+      },
     });
     expect((await me.json('plan', '--pr', '1')).exit).toBe(0);
     sim.control.release();
@@ -139,9 +150,16 @@ describe('an interrupted apply', () => {
     first.child.kill('SIGINT');
     await first.says(/Stopping/);
     sim.control.release();
-    expect(await first.ended).toMatchObject({ exit: 130, stdout: '', stderr: expect.stringMatching(/Stopped waiting for run [0-9a-f]{32}\./) });
+    expect(await first.ended).toMatchObject({
+      exit: 130,
+      stdout: '',
+      stderr: expect.stringMatching(/Stopped waiting for run [0-9a-f]{32}\./),
+    });
     clock.expireClaims();
-    expect((await me.json('apply', '--pr', '1')).document).toMatchObject({ ok: true, receipt: { status: 'complete', managed: 2 } });
+    expect((await me.json('apply', '--pr', '1')).document).toMatchObject({
+      ok: true,
+      receipt: { status: 'complete', managed: 2 },
+    });
   });
 
   it('exits immediately on a second Ctrl-C', async () => {
@@ -162,7 +180,10 @@ describe('an interrupted apply', () => {
     await first.says(/Stopping/);
     sim.control.release();
     const { exit, stdout } = await first.ended;
-    expect({ exit, document: JSON.parse(stdout) }).toMatchObject({ exit: 130, document: { ok: false, command: 'apply', error: { code: 'INTERRUPTED' } } });
+    expect({ exit, document: JSON.parse(stdout) }).toMatchObject({
+      exit: 130,
+      document: { ok: false, command: 'apply', error: { code: 'INTERRUPTED' } },
+    });
   });
 });
 
@@ -201,7 +222,10 @@ describe('a state folder', () => {
 
   it('can be moved with --state-dir, but cannot be a file', async () => {
     writeFileSync(join(me.folder, 'taken'), '');
-    expect(await me.json('apply', '--pr', '1', '--state-dir', 'taken')).toMatchObject({ exit: 2, document: { ok: false, error: { code: 'STATE_FOLDER' } } });
+    expect(await me.json('apply', '--pr', '1', '--state-dir', 'taken')).toMatchObject({
+      exit: 2,
+      document: { ok: false, error: { code: 'STATE_FOLDER' } },
+    });
     expect((await me.json('apply', '--pr', '1', '--state-dir', 'elsewhere')).exit).toBe(0);
     expect(existsSync(state())).toBe(false);
   });
@@ -235,13 +259,18 @@ describe('a run', () => {
   });
 
   it('processes one line at a time with --concurrency 1', async () => {
-    const wide = Array.from({ length: 6 }, (_, n) => `  - { id: c${n}, adapter: clerk, op: redirect_allow, url: "https://c${n}.example.test/" }`);
+    const wide = Array.from(
+      { length: 6 },
+      (_, n) => `  - { id: c${n}, adapter: clerk, op: redirect_allow, url: "https://c${n}.example.test/" }`,
+    );
     me.plan(`version: 1\nchanges:\n${wide.join('\n')}\n`);
     // real-time: latency only makes a violation easier to see; one line at a time passes at any speed.
     sim.control.rule({ provider: 'clerk', on: '* /redirect_urls', latencyMs: 30 });
     expect((await me.run('apply', '--pr', '1', '--concurrency', '1')).exit).toBe(0);
     // Concurrent lines would interleave their requests.
-    const asked = sim.requests({ provider: 'clerk' }).flatMap(({ path, method }) => (path === '/redirect_urls' ? [method] : []));
+    const asked = sim
+      .requests({ provider: 'clerk' })
+      .flatMap(({ path, method }) => (path === '/redirect_urls' ? [method] : []));
     // Each line reads two pages and then creates. One line also lists the unmanaged URLs afterwards.
     expect(asked.join('')).toMatch(/^(GETGETPOST)+GETGET(GETGETPOST)*$/);
     expect(redirects().filter((url) => /^https:\/\/c\d\./.test(url))).toHaveLength(6);
@@ -250,7 +279,10 @@ describe('a run', () => {
   it('rolls back what a failed run created, and exits with 1', async () => {
     sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', times: 10, fail: { status: 422 } });
     const failed = await me.json('apply', '--pr', '1');
-    expect(failed).toMatchObject({ exit: 1, document: { ok: false, command: 'apply', error: { code: expect.stringMatching(/^PROVIDER_/) } } });
+    expect(failed).toMatchObject({
+      exit: 1,
+      document: { ok: false, command: 'apply', error: { code: expect.stringMatching(/^PROVIDER_/) } },
+    });
     expect(failed.document['receipt']).toMatchObject({
       status: 'failed',
       lines: [
@@ -264,15 +296,31 @@ describe('a run', () => {
   it('names the variable of a credential that is missing', async () => {
     delete me.environment['NEON_API_KEY'];
     const failed = await me.json('apply', '--pr', '1');
-    expect(failed).toMatchObject({ exit: 1, document: { error: { code: 'PROVIDER_AUTH', message: expect.stringContaining('NEON_API_KEY') } } });
+    expect(failed).toMatchObject({
+      exit: 1,
+      document: { error: { code: 'PROVIDER_AUTH', message: expect.stringContaining('NEON_API_KEY') } },
+    });
     expect(failed.stdout + failed.stderr).not.toContain('canary');
   });
 
   it('changes nothing if a newer commit is already applied', async () => {
     await me.run('apply', '--branch', 'b');
     const old = me.git('rev-parse', 'HEAD');
-    me.git('-c', 'user.name=A', '-c', 'user.email=a@example.test', 'commit', '--quiet', '--allow-empty', '--message', 'second');
+    me.git(
+      '-c',
+      'user.name=A',
+      '-c',
+      'user.email=a@example.test',
+      'commit',
+      '--quiet',
+      '--allow-empty',
+      '--message',
+      'second',
+    );
     expect((await me.json('apply', '--branch', 'b')).exit).toBe(0);
-    expect(await me.json('apply', '--branch', 'b', '--sha', old.slice(0, 10))).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'stale' } } });
+    expect(await me.json('apply', '--branch', 'b', '--sha', old.slice(0, 10))).toMatchObject({
+      exit: 0,
+      document: { ok: true, receipt: { status: 'stale' } },
+    });
   });
 });

@@ -47,10 +47,15 @@ describe('a process that ends', () => {
       await killed.ended;
       clock.expireClaims();
       const approved = await me.json('approve', digest, '--sim');
-      expect(approved).toMatchObject({ exit: 0, document: { receipt: { run, status: 'complete', decisions: [{ verdict: 'approve' }] } } });
+      expect(approved).toMatchObject({
+        exit: 0,
+        document: { receipt: { run, status: 'complete', decisions: [{ verdict: 'approve' }] } },
+      });
       const { questions, runs } = await listedRuns(me);
       expect({ questions, runs }).toMatchObject({ questions: [], runs: [{ run, status: 'complete' }] });
-      expect(await me.json('receipt', '--sim', '--env', 'production')).toMatchObject({ document: { receipt: { run }, chain: { links: 1, holds: true } } });
+      expect(await me.json('receipt', '--sim', '--env', 'production')).toMatchObject({
+        document: { receipt: { run }, chain: { links: 1, holds: true } },
+      });
       expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);
     },
   );
@@ -64,6 +69,9 @@ describe('a process that ends', () => {
     expect([0, 130]).toContain(exit);
     if (exit === 130) expect(stderr).toContain(`Stopped waiting for run ${run}`);
     clock.expireClaims();
-    expect(await me.json('approve', digest, '--sim')).toMatchObject({ exit: 0, document: { receipt: { run, status: 'complete' } } });
+    expect(await me.json('approve', digest, '--sim')).toMatchObject({
+      exit: 0,
+      document: { receipt: { run, status: 'complete' } },
+    });
   });
 });

@@ -40,7 +40,10 @@ describe('a release to production from a terminal', () => {
     const { run, digest, expiresAt, commands, receipt } = await requestApproval();
     expect(digest).toMatch(/^[0-9a-f]{64}$/);
     expect(Date.parse(expiresAt)).toBeGreaterThan(Date.now());
-    expect(commands).toEqual({ approve: `lockkeeper approve ${digest.slice(0, 12)} --sim`, reject: `lockkeeper reject ${digest.slice(0, 12)} --sim` });
+    expect(commands).toEqual({
+      approve: `lockkeeper approve ${digest.slice(0, 12)} --sim`,
+      reject: `lockkeeper reject ${digest.slice(0, 12)} --sim`,
+    });
     expect(receipt).toMatchObject({
       status: 'awaiting',
       lines: [
@@ -53,26 +56,42 @@ describe('a release to production from a terminal', () => {
       questions: [{ digest, run, environment: 'production', scope: 'branch-feat~2Fcheckout' }],
       runs: [{ run, status: 'awaiting' }],
     });
-    expect(await me.json('show', '--sim', '--env', 'production')).toMatchObject({ exit: 0, document: { managed: [], lock: null, questions: [{ digest }] } });
+    expect(await me.json('show', '--sim', '--env', 'production')).toMatchObject({
+      exit: 0,
+      document: { managed: [], lock: null, questions: [{ digest }] },
+    });
     const seen = await me.json('show', digest.slice(0, 12), '--sim');
     expect(seen).toMatchObject({
       exit: 0,
-      document: { ok: true, digest, plan: { format: 2, environment: 'production' }, questions: [{ run, state: 'open' }] },
+      document: {
+        ok: true,
+        digest,
+        plan: { format: 2, environment: 'production' },
+        questions: [{ run, state: 'open' }],
+      },
     });
-    expect(await me.json('diff', digest.slice(0, 12), digest, '--sim')).toMatchObject({ exit: 0, document: { same: true, resources: [] } });
+    expect(await me.json('diff', digest.slice(0, 12), digest, '--sim')).toMatchObject({
+      exit: 0,
+      document: { same: true, resources: [] },
+    });
   });
 
   it('is applied after approval, with the unverified approver in the receipt', async () => {
     const { run, digest } = await requestApproval();
     const approved = await me.json('approve', digest.slice(0, 12), '--sim');
     const decision = { verdict: 'approve', person: userInfo().username, standing: 'unverified, self' };
-    expect(approved).toMatchObject({ exit: 0, document: { ok: true, receipt: { run, status: 'complete', question: { digest }, decisions: [decision] } } });
+    expect(approved).toMatchObject({
+      exit: 0,
+      document: { ok: true, receipt: { run, status: 'complete', question: { digest }, decisions: [decision] } },
+    });
     expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);
     expect(await me.json('receipt', '--sim', '--env', 'production')).toMatchObject({
       document: { receipt: { run, decisions: [decision] }, chain: { links: 1, holds: true } },
     });
     const { document } = await me.json('log', run, '--sim');
-    const events = (document['events'] as { event: string; detail?: string }[]).map(({ event, detail }) => (event === 'decided' ? detail : event));
+    const events = (document['events'] as { event: string; detail?: string }[]).map(({ event, detail }) =>
+      event === 'decided' ? detail : event,
+    );
     expect(events).toEqual(['prepared', 'asked', `approve by ${decision.person}`, 'prepared', 'settled']);
     expect(await listedRuns(me)).toMatchObject({ questions: [] });
     expect(stored(me)).not.toContain('simulated-payment_dsn');
@@ -95,17 +114,29 @@ describe('a release to production from a terminal', () => {
   it('waits during a freeze and resumes after unfreeze', async () => {
     const { run, digest } = await requestApproval();
     const frozen = await me.json('freeze', 'production', '--until', '2h', '--reason', 'year end', '--sim');
-    expect(frozen).toMatchObject({ exit: 0, document: { environment: 'production', frozen: { reason: 'year end', by: userInfo().username } } });
+    expect(frozen).toMatchObject({
+      exit: 0,
+      document: { environment: 'production', frozen: { reason: 'year end', by: userInfo().username } },
+    });
     const approved = await me.json('approve', digest, '--sim');
-    expect(approved).toMatchObject({ exit: 2, document: { error: { code: 'FROZEN' }, receipt: { run, status: 'awaiting', frozen: { reason: 'year end' } } } });
+    expect(approved).toMatchObject({
+      exit: 2,
+      document: { error: { code: 'FROZEN' }, receipt: { run, status: 'awaiting', frozen: { reason: 'year end' } } },
+    });
     const withdrawn = await me.run('withdraw', digest, '--sim');
     expect(withdrawn.stdout).toMatch(/^Withdrew your decision on plan /);
     expect(withdrawn.stdout).not.toContain('Approved, but blocked');
     expect((await me.run('approve', digest, '--sim')).stdout).toContain('Approved, but blocked by a freeze:');
     expect(cloud(me)).not.toContain('lockkeeper/production');
     const thawed = await me.json('unfreeze', 'production', '--sim');
-    const told = expect.stringMatching(/Resuming the approved apply of production, [^:]+: 4 to create \(plan [\s\S]*is now complete/);
-    expect(thawed).toMatchObject({ exit: 0, stderr: told, document: { frozen: null, runs: [{ run, outcome: '2 lines applied' }] } });
+    const told = expect.stringMatching(
+      /Resuming the approved apply of production, [^:]+: 4 to create \(plan [\s\S]*is now complete/,
+    );
+    expect(thawed).toMatchObject({
+      exit: 0,
+      stderr: told,
+      document: { frozen: null, runs: [{ run, outcome: '2 lines applied' }] },
+    });
     expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);
   });
 
@@ -124,21 +155,42 @@ describe('a release to production from a terminal', () => {
     const receipt = { run, status: 'rejected', decisions: [{ verdict: 'reject', person: userInfo().username }] };
     expect(rejected).toMatchObject({ exit: 0, document: { ok: true, command: 'reject', receipt } });
     const late = await me.json('approve', digest, '--sim');
-    expect(late).toMatchObject({ exit: 2, document: { error: { code: 'QUESTION_UNKNOWN', message: expect.stringContaining('has ended as rejected') } } });
+    expect(late).toMatchObject({
+      exit: 2,
+      document: { error: { code: 'QUESTION_UNKNOWN', message: expect.stringContaining('has ended as rejected') } },
+    });
     expect(cloud(me)).not.toContain('lockkeeper/production');
     const again = await me.json('retry', run.slice(0, 10), '--sim');
-    expect(again).toMatchObject({ exit: 2, document: { command: 'retry', error: { code: 'ENV_NOT_APPROVED' }, receipt: { status: 'awaiting' } } });
+    expect(again).toMatchObject({
+      exit: 2,
+      document: { command: 'retry', error: { code: 'ENV_NOT_APPROVED' }, receipt: { status: 'awaiting' } },
+    });
     expect(again.document['run']).not.toBe(run);
-    expect(await me.json('approve', String(again.document['digest']), '--sim')).toMatchObject({ exit: 0, document: { receipt: { status: 'complete' } } });
+    expect(await me.json('approve', String(again.document['digest']), '--sim')).toMatchObject({
+      exit: 0,
+      document: { receipt: { status: 'complete' } },
+    });
   });
 
   it('cannot be withdrawn without a decision, or approved after a cancel', async () => {
     const { run, digest } = await requestApproval();
-    expect(await me.json('withdraw', digest, '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'NOT_FOUND' } } });
+    expect(await me.json('withdraw', digest, '--sim')).toMatchObject({
+      exit: 2,
+      document: { error: { code: 'NOT_FOUND' } },
+    });
     const cancelled = await me.json('cancel', run.slice(0, 10), '--sim');
-    expect(cancelled).toMatchObject({ exit: 0, document: { ok: true, command: 'cancel', receipt: { run, status: 'cancelled' } } });
-    expect(await me.json('approve', digest, '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'QUESTION_UNKNOWN' } } });
-    expect(await me.json('cancel', run, '--sim')).toMatchObject({ exit: 0, document: { receipt: { status: 'cancelled' } } });
+    expect(cancelled).toMatchObject({
+      exit: 0,
+      document: { ok: true, command: 'cancel', receipt: { run, status: 'cancelled' } },
+    });
+    expect(await me.json('approve', digest, '--sim')).toMatchObject({
+      exit: 2,
+      document: { error: { code: 'QUESTION_UNKNOWN' } },
+    });
+    expect(await me.json('cancel', run, '--sim')).toMatchObject({
+      exit: 0,
+      document: { receipt: { status: 'cancelled' } },
+    });
     expect(cloud(me)).not.toContain('lockkeeper/production');
   });
 
@@ -149,7 +201,10 @@ describe('a release to production from a terminal', () => {
     const second = await ask(me);
     removeVariable(me, 'PAYMENT');
     const moved = await me.json('approve', second.digest, '--sim');
-    expect(moved).toMatchObject({ exit: 2, document: { ok: false, error: { code: 'ENV_NOT_APPROVED' }, run: second.run, receipt: { status: 'awaiting' } } });
+    expect(moved).toMatchObject({
+      exit: 2,
+      document: { ok: false, error: { code: 'ENV_NOT_APPROVED' }, run: second.run, receipt: { status: 'awaiting' } },
+    });
     const third = moved.document as unknown as Asked;
     expect(third.digest).not.toBe(second.digest);
     expect(third.receipt.stops).toEqual([
@@ -165,8 +220,13 @@ describe('a release to production from a terminal', () => {
     ]);
     expect(variables(me)).toEqual(['DATABASE_URL', 'MODE']);
     const old = await me.json('approve', second.digest, '--sim');
-    expect(old.document).toMatchObject({ error: { code: 'QUESTION_UNKNOWN', message: expect.stringContaining(third.digest.slice(0, 12)) } });
-    expect(await me.json('approve', third.digest, '--sim')).toMatchObject({ exit: 0, document: { receipt: { run: second.run, status: 'complete' } } });
+    expect(old.document).toMatchObject({
+      error: { code: 'QUESTION_UNKNOWN', message: expect.stringContaining(third.digest.slice(0, 12)) },
+    });
+    expect(await me.json('approve', third.digest, '--sim')).toMatchObject({
+      exit: 0,
+      document: { receipt: { run: second.run, status: 'complete' } },
+    });
     expect(variables(me)).toEqual(['DATABASE_URL', 'MODE', 'PAYMENT']);
   });
 });
@@ -179,12 +239,24 @@ describe('a plan with secrets', () => {
       me = caller(cli.main);
       me.plan(planOf('live'));
       const [PAYMENT_DSN, NEON_API_KEY, VERCEL_TOKEN] = canaries;
-      const variables = { PAYMENT_DSN, NEON_API_KEY, VERCEL_TOKEN, NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, LOCKKEEPER_DEBUG: '1' };
+      const variables = {
+        PAYMENT_DSN,
+        NEON_API_KEY,
+        VERCEL_TOKEN,
+        NEON_API_URL: sim.urls.neon,
+        VERCEL_API_URL: sim.urls.vercel,
+        LOCKKEEPER_DEBUG: '1',
+      };
       Object.assign(me.environment, variables);
       const question = await me.json('apply', '--env', 'production');
       const approved = await me.json('approve', String(question.document['digest']));
       expect(approved).toMatchObject({ exit: 0, document: { receipt: { status: 'complete' } } });
-      const shown = [question, approved, await me.run('receipt', '--env', 'production'), await me.run('log', String(question.document['run']))];
+      const shown = [
+        question,
+        approved,
+        await me.run('receipt', '--env', 'production'),
+        await me.run('log', String(question.document['run'])),
+      ];
       const said = shown.map(({ stdout, stderr }) => stdout + stderr).join('\n') + stored(me);
       for (const canary of canaries) expect(said).not.toContain(canary);
       expect(JSON.stringify(sim.state())).toContain(PAYMENT_DSN);
@@ -197,10 +269,19 @@ describe('a plan with secrets', () => {
 describe('a plan digest', () => {
   it('needs at least 12 characters, and an unknown one lists the pending approvals', async () => {
     const { digest } = await requestApproval();
-    expect(await me.json('approve', digest.slice(0, 11), '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'USAGE' } } });
-    expect(await me.json('approve', 'not-a-digest-at-all', '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'USAGE' } } });
+    expect(await me.json('approve', digest.slice(0, 11), '--sim')).toMatchObject({
+      exit: 2,
+      document: { error: { code: 'USAGE' } },
+    });
+    expect(await me.json('approve', 'not-a-digest-at-all', '--sim')).toMatchObject({
+      exit: 2,
+      document: { error: { code: 'USAGE' } },
+    });
     const unknown = await me.json('reject', '0'.repeat(12), '--sim');
-    expect(unknown).toMatchObject({ exit: 2, document: { error: { code: 'QUESTION_UNKNOWN', message: expect.stringContaining(digest.slice(0, 12)) } } });
+    expect(unknown).toMatchObject({
+      exit: 2,
+      document: { error: { code: 'QUESTION_UNKNOWN', message: expect.stringContaining(digest.slice(0, 12)) } },
+    });
     expect(await listedRuns(me)).toMatchObject({ questions: [{ digest }] });
   });
 });
@@ -210,9 +291,14 @@ describe('the text output', () => {
     await requestApproval();
     const { stdout } = await me.run('apply', '--sim', '--env', 'production', '--state-dir', '.lockkeeper');
     expect(stdout).toMatch(/^\+ db +neon\.branch {2}create$/m);
-    const [, short, digest] = /^ {2}Plan {5}([0-9a-f]{12})\n {2}Digest {3}([0-9a-f]{64})\n {2}Expires {2}\d{4}-\d\d-\d\d \d\d:\d\d UTC$/m.exec(stdout) ?? [];
+    const [, short, digest] =
+      /^ {2}Plan {5}([0-9a-f]{12})\n {2}Digest {3}([0-9a-f]{64})\n {2}Expires {2}\d{4}-\d\d-\d\d \d\d:\d\d UTC$/m.exec(
+        stdout,
+      ) ?? [];
     expect(digest?.startsWith(short ?? '-')).toBe(true);
-    expect(stdout).toContain(`  Approve  lockkeeper approve ${short} --sim\n  Reject   lockkeeper reject ${short} --sim\n`);
+    expect(stdout).toContain(
+      `  Approve  lockkeeper approve ${short} --sim\n  Reject   lockkeeper reject ${short} --sim\n`,
+    );
     expect(stdout).toContain('Waiting for approval: 4 to create.');
   });
 
@@ -222,6 +308,8 @@ describe('the text output', () => {
     const { document } = await me.json(...apply, '--state-dir', 'the state');
     const { approve } = (document as unknown as Asked).commands;
     expect(approve).toMatch(/^lockkeeper approve [0-9a-f]{12} --sim --state-dir 'the state'$/);
-    expect(await me.run('approve', String(document['digest']), '--sim', '--state-dir', 'the state')).toMatchObject({ exit: 0 });
+    expect(await me.run('approve', String(document['digest']), '--sim', '--state-dir', 'the state')).toMatchObject({
+      exit: 0,
+    });
   });
 });

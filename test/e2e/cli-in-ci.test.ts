@@ -22,7 +22,11 @@ it('works in the default shallow checkout of a pull request, and warns about loc
   origin.git('add', '.');
   origin.git(...author, 'commit', '-qm', 'plan');
   const head = { sha: origin.git('rev-parse', 'HEAD'), ref: 'feat/checkout' };
-  origin.git('update-ref', 'refs/pull/5/merge', origin.git(...author, 'commit-tree', 'HEAD^{tree}', '-p', 'main', '-p', 'HEAD', '-m', 'merge'));
+  origin.git(
+    'update-ref',
+    'refs/pull/5/merge',
+    origin.git(...author, 'commit-tree', 'HEAD^{tree}', '-p', 'main', '-p', 'HEAD', '-m', 'merge'),
+  );
   runner.git('remote', 'add', 'origin', `file://${origin.folder}`);
   runner.git('fetch', '-q', '--depth=1', 'origin', 'refs/pull/5/merge');
   runner.git('checkout', '-q', '--detach', 'FETCH_HEAD');

@@ -35,7 +35,8 @@ function alone(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockkeeper-alone-')));
   left.push({ remove: () => rmSync(folder, { recursive: true, force: true }) });
   const from = join(dirname(cli.launcher), '..', '..');
-  for (const name of ['package.json', 'functions', 'dist']) cpSync(join(from, name), join(folder, name), { recursive: true });
+  for (const name of ['package.json', 'functions', 'dist'])
+    cpSync(join(from, name), join(folder, name), { recursive: true });
   return join(folder, 'functions/cli/lockkeeper.mjs');
 }
 
@@ -48,23 +49,37 @@ function packagedNode(launcher: string, script: string): void {
 }
 
 /** The installed Node.js binaries, which may be too old, and this process's own. */
-const hostNodes = [...new Set(['/usr/local/bin/node', '/usr/bin/node', process.execPath].filter((path) => existsSync(path)))];
+const hostNodes = [
+  ...new Set(['/usr/local/bin/node', '/usr/bin/node', process.execPath].filter((path) => existsSync(path))),
+];
 
 describe('the launcher', () => {
   it.each(hostNodes)('runs on %s and forwards streams and the exit code', async (node) => {
     const me = at(cli.launcher, node);
-    expect(await me.run('validate')).toMatchObject({ exit: 0, stdout: expect.stringContaining('is valid'), stderr: '' });
+    expect(await me.run('validate')).toMatchObject({
+      exit: 0,
+      stdout: expect.stringContaining('is valid'),
+      stderr: '',
+    });
     expect(await me.run('aply')).toMatchObject({ exit: 2, stdout: '', stderr: expect.stringContaining('USAGE') });
-    expect(await me.json('apply', '--sim')).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'complete' } } });
+    expect(await me.json('apply', '--sim')).toMatchObject({
+      exit: 0,
+      document: { ok: true, receipt: { status: 'complete' } },
+    });
   });
 
-  it.each(['18.20.0', '20.20.2', '22.18.0'])('on Node.js %s uses the packaged one from any parent node_modules', async (version) => {
-    const launcher = alone();
-    packagedNode(launcher, 'echo "packaged: $*"');
-    const me = at(launcher);
-    me.environment['NODE_OPTIONS'] = pretend(version);
-    expect((await me.run('validate', '--json')).stdout).toMatch(/^packaged: .*\/dist\/cli\/main\.mjs validate --json\n$/);
-  });
+  it.each(['18.20.0', '20.20.2', '22.18.0'])(
+    'on Node.js %s uses the packaged one from any parent node_modules',
+    async (version) => {
+      const launcher = alone();
+      packagedNode(launcher, 'echo "packaged: $*"');
+      const me = at(launcher);
+      me.environment['NODE_OPTIONS'] = pretend(version);
+      expect((await me.run('validate', '--json')).stdout).toMatch(
+        /^packaged: .*\/dist\/cli\/main\.mjs validate --json\n$/,
+      );
+    },
+  );
 
   it('uses the installed Node.js if the packaged one cannot run', async () => {
     const launcher = alone();
@@ -111,7 +126,10 @@ describe('the launcher', () => {
   it('says how to reinstall a package that was not built', async () => {
     const launcher = alone();
     rmSync(join(dirname(launcher), '../../dist'), { recursive: true });
-    expect(await at(launcher).run('validate')).toMatchObject({ exit: 1, stderr: expect.stringContaining('without --ignore-scripts') });
+    expect(await at(launcher).run('validate')).toMatchObject({
+      exit: 1,
+      stderr: expect.stringContaining('without --ignore-scripts'),
+    });
   });
 });
 
@@ -148,6 +166,10 @@ describe('a checkout', () => {
   it('runs nothing if the build fails', async () => {
     const { launcher, folder } = checkout();
     writeFileSync(join(folder, 'infra/build.ts'), "console.error('broken'); process.exit(7);");
-    expect(await at(launcher).run('validate')).toMatchObject({ exit: 1, stdout: '', stderr: expect.stringContaining('broken') });
+    expect(await at(launcher).run('validate')).toMatchObject({
+      exit: 1,
+      stdout: '',
+      stderr: expect.stringContaining('broken'),
+    });
   });
 });

@@ -21,11 +21,15 @@ export async function packCli(timing: Timing): Promise<CliPackage> {
   const name = createHash('sha256').update(JSON.stringify(timing)).digest('hex').slice(0, 12);
   const folder = await builtOnce(`cli-${name}`, async (made) => {
     mkdirSync(join(made, 'functions', 'cli'), { recursive: true });
-    for (const file of ['package.json', 'functions/cli/lockkeeper.mjs', 'functions/cli/node-version.mjs']) cpSync(join(root, file), join(made, file));
+    for (const file of ['package.json', 'functions/cli/lockkeeper.mjs', 'functions/cli/node-version.mjs'])
+      cpSync(join(root, file), join(made, file));
     symlinkSync(join(root, 'node_modules'), join(made, 'node_modules'));
     await bundleCli(root, join(made, 'dist'), 'silent', [withLocalTiming(timing)]);
   });
-  return { launcher: join(folder, 'functions', 'cli', 'lockkeeper.mjs'), main: join(folder, 'dist', 'cli', 'main.mjs') };
+  return {
+    launcher: join(folder, 'functions', 'cli', 'lockkeeper.mjs'),
+    main: join(folder, 'dist', 'cli', 'main.mjs'),
+  };
 }
 
 const withLocalTiming = (timing: Timing): Plugin => ({

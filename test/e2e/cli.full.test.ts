@@ -35,10 +35,9 @@ function everything(folder: string): string {
 describe('a callback on localhost, from a repository without a remote', () => {
   it('is applied and shown unmasked: the emulator’s own settings are not treated as secrets', async () => {
     const url = 'http://localhost:3000/callback';
-    const { exit, stdout, document } = await project(`version: 1\nchanges: [{ id: callback, adapter: clerk, op: redirect_allow, url: "${url}" }]\n`).json(
-      'apply',
-      '--sim',
-    );
+    const { exit, stdout, document } = await project(
+      `version: 1\nchanges: [{ id: callback, adapter: clerk, op: redirect_allow, url: "${url}" }]\n`,
+    ).json('apply', '--sim');
     expect({ exit, document }).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'complete' } } });
     expect(stdout).not.toContain('[REDACTED]');
     expect(cloud()).toContain(url);
@@ -48,12 +47,17 @@ describe('a callback on localhost, from a repository without a remote', () => {
 describe('validate', () => {
   it('counts the lines per environment and creates no files', async () => {
     const { exit, stdout } = await project().run('validate');
-    expect({ exit, stdout }).toEqual({ exit: 0, stdout: '= release.plan.yaml is valid: preview (3 lines), production (1 line).\n' });
+    expect({ exit, stdout }).toEqual({
+      exit: 0,
+      stdout: '= release.plan.yaml is valid: preview (3 lines), production (1 line).\n',
+    });
     expect(existsSync(join(me.folder, '.lockkeeper'))).toBe(false);
   });
 
   it('prints every error with file, line, column, code and hint, and exits with 2', async () => {
-    const { exit, stdout } = await project(plan.replace('op: branch', 'op: brnch').replace('db.connection_string', 'dp.connection_string')).run('validate');
+    const { exit, stdout } = await project(
+      plan.replace('op: branch', 'op: brnch').replace('db.connection_string', 'dp.connection_string'),
+    ).run('validate');
     expect(exit).toBe(2);
     expect(stdout).toMatch(/^release\.plan\.yaml:8:9 OP_UNKNOWN .*`neon\.brnch`.*\n {4}\S/m);
     expect(stdout).toMatch(/^release\.plan\.yaml:14:\d+ REF_UNKNOWN /m);
@@ -73,7 +77,10 @@ describe('validate', () => {
 
   it('reports a missing plan file', async () => {
     const { exit, stderr } = await project().run('validate', '--plan', 'nothing.yaml');
-    expect({ exit, stderr }).toMatchObject({ exit: 2, stderr: expect.stringMatching(/^error PLAN_MISSING Plan file nothing\.yaml was not found\.\n {4}\S/) });
+    expect({ exit, stderr }).toMatchObject({
+      exit: 2,
+      stderr: expect.stringMatching(/^error PLAN_MISSING Plan file nothing\.yaml was not found\.\n {4}\S/),
+    });
   });
 });
 
@@ -81,11 +88,27 @@ describe('a release on the fake cloud', () => {
   it('is partial while its deployment builds, and --wait completes it once the build is ready', async () => {
     const sim = await startSim();
     onTestFinished(() => sim.stop());
-    const secrets = { PAYMENT_DSN: 'a-payment-dsn', NEON_API_KEY: 'a-neon-key', VERCEL_TOKEN: 'a-vercel-token', CLERK_SECRET_KEY: 'a-clerk-key' };
-    Object.assign(project().environment, { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, CLERK_API_URL: sim.urls.clerk, ...secrets });
-    expect(await me.json('apply', '--pr', '7')).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'partial' } } });
+    const secrets = {
+      PAYMENT_DSN: 'a-payment-dsn',
+      NEON_API_KEY: 'a-neon-key',
+      VERCEL_TOKEN: 'a-vercel-token',
+      CLERK_SECRET_KEY: 'a-clerk-key',
+    };
+    Object.assign(project().environment, {
+      NEON_API_URL: sim.urls.neon,
+      VERCEL_API_URL: sim.urls.vercel,
+      CLERK_API_URL: sim.urls.clerk,
+      ...secrets,
+    });
+    expect(await me.json('apply', '--pr', '7')).toMatchObject({
+      exit: 0,
+      document: { ok: true, receipt: { status: 'partial' } },
+    });
     sim.control.edit('vercel.finish', { sha: me.git('rev-parse', 'HEAD'), state: 'READY' });
-    expect(await me.json('apply', '--pr', '7', '--wait')).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'complete' } } });
+    expect(await me.json('apply', '--pr', '7', '--wait')).toMatchObject({
+      exit: 0,
+      document: { ok: true, receipt: { status: 'complete' } },
+    });
   });
 
   it('keeps every secret out of stdout, stderr and the state folder, that of the fake cloud included', async () => {
@@ -102,8 +125,14 @@ describe('a release on the fake cloud', () => {
       await me.run('drift', '--sim', '--env', 'preview', '--stream'),
     ];
     expect(ends.map(({ exit }) => exit)).toEqual([0, 0, 0, 0, 0]);
-    const echoed = [await me.run('apply', '--canary-token-5b1d8e2f6a'), await me.run('log', 'canary-token-5b1d8e2f6a', '--sim', '--json')];
-    expect(echoed.map(({ stdout, stderr }) => stdout + stderr)).toEqual([expect.stringContaining('[REDACTED]'), expect.stringContaining('[REDACTED]')]);
+    const echoed = [
+      await me.run('apply', '--canary-token-5b1d8e2f6a'),
+      await me.run('log', 'canary-token-5b1d8e2f6a', '--sim', '--json'),
+    ];
+    expect(echoed.map(({ stdout, stderr }) => stdout + stderr)).toEqual([
+      expect.stringContaining('[REDACTED]'),
+      expect.stringContaining('[REDACTED]'),
+    ]);
     const said = [...ends, ...echoed].map(({ stdout, stderr }) => stdout + stderr).join('\n');
     expect(said).not.toMatch(/canary-dsn|canary-token/);
     expect(cloud()).toContain('simulated-payment_dsn');
@@ -112,17 +141,28 @@ describe('a release on the fake cloud', () => {
 
   it('warns that a production apply will require approval', async () => {
     project();
-    expect(await me.json('plan', '--sim', '--env', 'production')).toMatchObject({ exit: 0, document: { ok: true, requiresApproval: true } });
-    expect((await me.run('plan', '--sim', '--env', 'production')).stdout).toContain('Apply will plan again and request approval');
+    expect(await me.json('plan', '--sim', '--env', 'production')).toMatchObject({
+      exit: 0,
+      document: { ok: true, requiresApproval: true },
+    });
+    expect((await me.run('plan', '--sim', '--env', 'production')).stdout).toContain(
+      'Apply will plan again and request approval',
+    );
   });
 
   it('needs no git repository when branch and commit are given', async () => {
     project();
     rmSync(join(me.folder, '.git'), { recursive: true });
-    expect(await me.json('plan', '--sim')).toMatchObject({ exit: 2, document: { ok: false, command: 'plan', error: { code: 'CTX_NULL' } } });
+    expect(await me.json('plan', '--sim')).toMatchObject({
+      exit: 2,
+      document: { ok: false, command: 'plan', error: { code: 'CTX_NULL' } },
+    });
     expect(await me.json('runs', '--sim')).toMatchObject({ exit: 0, document: { ok: true, runs: [], questions: [] } });
     expect((await me.run('destroy', '--sim')).stderr).toContain('Cannot determine the scope');
-    expect(await me.json('plan', '--sim', '--branch', 'x', '--sha', 'a'.repeat(40))).toMatchObject({ exit: 0, document: { ok: true, scope: 'branch-x' } });
+    expect(await me.json('plan', '--sim', '--branch', 'x', '--sha', 'a'.repeat(40))).toMatchObject({
+      exit: 0,
+      document: { ok: true, scope: 'branch-x' },
+    });
   });
 });
 
@@ -134,9 +174,18 @@ describe('invalid arguments', () => {
       stdout: '',
       stderr: expect.stringContaining("USAGE Unknown command 'aply' (did you mean `apply`?)."),
     });
-    expect(await me.json('apply', '--recncile')).toMatchObject({ exit: 2, document: { ok: false, command: 'apply', error: { code: 'USAGE' } } });
-    expect(await me.json('--nothing')).toMatchObject({ exit: 2, document: { ok: false, command: null, error: { code: 'USAGE' } } });
-    expect(await me.json('log', '0000', '--sim')).toMatchObject({ exit: 2, document: { ok: false, command: 'log', error: { code: 'NOT_FOUND' } } });
+    expect(await me.json('apply', '--recncile')).toMatchObject({
+      exit: 2,
+      document: { ok: false, command: 'apply', error: { code: 'USAGE' } },
+    });
+    expect(await me.json('--nothing')).toMatchObject({
+      exit: 2,
+      document: { ok: false, command: null, error: { code: 'USAGE' } },
+    });
+    expect(await me.json('log', '0000', '--sim')).toMatchObject({
+      exit: 2,
+      document: { ok: false, command: 'log', error: { code: 'NOT_FOUND' } },
+    });
     expect(await me.json('receipt', '--sim', '--pr', '99')).toMatchObject({
       exit: 2,
       document: { ok: false, command: 'receipt', error: { code: 'NOT_FOUND' } },
@@ -147,7 +196,11 @@ describe('invalid arguments', () => {
     project();
     expect(await me.run('--version')).toMatchObject({ exit: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
     for (const command of ['validate', 'plan', 'apply', 'destroy', 'show', 'receipt', 'runs', 'log']) {
-      expect(await me.run(command, '--help')).toMatchObject({ exit: 0, stdout: expect.stringContaining(`Usage: lockkeeper ${command}`), stderr: '' });
+      expect(await me.run(command, '--help')).toMatchObject({
+        exit: 0,
+        stdout: expect.stringContaining(`Usage: lockkeeper ${command}`),
+        stderr: '',
+      });
     }
   });
 });

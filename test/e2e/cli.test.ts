@@ -14,7 +14,14 @@ describe('a release on the fake cloud', () => {
     const planned = await me.json('plan', '--sim', '--pr', '7');
     expect(planned).toMatchObject({
       exit: 0,
-      document: { ok: true, command: 'plan', environment: 'preview', scope: 'pr-7', requiresApproval: false, lock: null },
+      document: {
+        ok: true,
+        command: 'plan',
+        environment: 'preview',
+        scope: 'pr-7',
+        requiresApproval: false,
+        lock: null,
+      },
     });
     expect(planned.document['planHash']).toMatch(/^[0-9a-f]{64}$/);
     expect(planned.document['lines']).toMatchObject([
@@ -37,33 +44,61 @@ describe('a release on the fake cloud', () => {
     expect(stayed).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'complete' } } });
     const world = cloud(me);
     const again = await me.run('apply', '--sim', '--pr', '7');
-    expect(again).toMatchObject({ exit: 0, stdout: expect.stringContaining('Nothing to change in 3 lines. 4 resources managed') });
+    expect(again).toMatchObject({
+      exit: 0,
+      stdout: expect.stringContaining('Nothing to change in 3 lines. 4 resources managed'),
+    });
     expect(cloud(me)).toBe(world);
 
     const shown = await me.json('show', '--sim', '--pr', '7');
-    expect(shown).toMatchObject({ exit: 0, document: { ok: true, command: 'show', lock: null, openRuns: [], destroyed: null } });
-    expect((shown.document['managed'] as { line: string }[]).map(({ line }) => line)).toEqual(['callback', 'db', 'vars', 'vars']);
+    expect(shown).toMatchObject({
+      exit: 0,
+      document: { ok: true, command: 'show', lock: null, openRuns: [], destroyed: null },
+    });
+    expect((shown.document['managed'] as { line: string }[]).map(({ line }) => line)).toEqual([
+      'callback',
+      'db',
+      'vars',
+      'vars',
+    ]);
 
     const read = await me.json('drift', '--sim', '--pr', '7', '--env', 'preview');
-    expect(read).toMatchObject({ exit: 0, document: { ok: true, command: 'drift', drift: 'v1', contract: 1, scope: 'pr-7' } });
+    expect(read).toMatchObject({
+      exit: 0,
+      document: { ok: true, command: 'drift', drift: 'v1', contract: 1, scope: 'pr-7' },
+    });
     expect(read.document['counts']).toMatchObject({ 'in-sync': 4, drifted: 0, missing: 0, 'not-observed': 0 });
     expect(cloud(me)).toBe(world);
 
     const receipt = await me.json('receipt', '--sim', '--pr', '7');
-    expect(receipt).toMatchObject({ exit: 0, document: { ok: true, command: 'receipt', receipt: { status: 'complete', managed: 4 }, chain: { holds: true } } });
+    expect(receipt).toMatchObject({
+      exit: 0,
+      document: { ok: true, command: 'receipt', receipt: { status: 'complete', managed: 4 }, chain: { holds: true } },
+    });
 
     const listed = await me.json('runs', '--sim');
     const runs = listed.document['runs'] as { run: string; kind: string; status: string }[];
     expect(listed).toMatchObject({ exit: 0, document: { ok: true, command: 'runs' } });
     expect(runs.map(({ kind }) => kind)).toEqual([...Array(runs.length - 1).fill('apply'), 'plan']);
-    expect(await me.json('receipt', (runs.at(-1)?.run ?? '').slice(0, 10), '--sim')).toMatchObject({ exit: 0, document: { receipt: { kind: 'plan' } } });
+    expect(await me.json('receipt', (runs.at(-1)?.run ?? '').slice(0, 10), '--sim')).toMatchObject({
+      exit: 0,
+      document: { receipt: { kind: 'plan' } },
+    });
 
     const log = await me.json('log', runs[0]?.run ?? '', '--sim');
-    expect(log).toMatchObject({ exit: 0, document: { ok: true, command: 'log', events: [{ event: 'prepared' }, { event: 'settled', detail: 'complete' }] } });
+    expect(log).toMatchObject({
+      exit: 0,
+      document: { ok: true, command: 'log', events: [{ event: 'prepared' }, { event: 'settled', detail: 'complete' }] },
+    });
 
     const destroyed = await me.json('destroy', '--sim', '--pr', '7');
-    expect(destroyed).toMatchObject({ exit: 0, document: { ok: true, command: 'destroy', receipt: { kind: 'destroy', status: 'complete', managed: 0 } } });
+    expect(destroyed).toMatchObject({
+      exit: 0,
+      document: { ok: true, command: 'destroy', receipt: { kind: 'destroy', status: 'complete', managed: 0 } },
+    });
     expect(cloud(me)).not.toContain('lockkeeper/preview/pr-7');
-    expect(await me.json('show', '--sim', '--pr', '7')).toMatchObject({ document: { managed: [], destroyed: expect.any(String) } });
+    expect(await me.json('show', '--sim', '--pr', '7')).toMatchObject({
+      document: { managed: [], destroyed: expect.any(String) },
+    });
   });
 });

@@ -11,7 +11,8 @@ import { packCli } from './cli-package.ts';
 const home = mkdtempSync(join(tmpdir(), 'lockkeeper-completion-'));
 // Masking this password would break the scripts.
 const env = { HOME: home, PATH: `${home}/bin:${process.env['PATH']}`, TERM: 'vt100', DB_PASSWORD: 'local' };
-const run = (program: string, ...args: string[]): string => execFileSync(program, args, { cwd: home, env, encoding: 'utf8', timeout: 300_000 });
+const run = (program: string, ...args: string[]): string =>
+  execFileSync(program, args, { cwd: home, env, encoding: 'utf8', timeout: 300_000 });
 
 /** What is typed before Tab, and the last word afterwards. */
 const cases: readonly (readonly [string, string])[] = [
@@ -44,17 +45,28 @@ for line in "PS1=REA''DY" "$@"; do zpty -w shell $line; zpty -r shell output '*R
 it.runIf(isInstalled('zsh')).each([
   ['bash --norc', 'eval "$(lockkeeper completion bash)"', cases],
   ['zsh -f', 'autoload -U compinit; compinit -uD; source <(lockkeeper completion zsh)', cases],
-  ['zsh -f', 'lockkeeper completion zsh >functions/_lockkeeper; fpath+=(~/functions); autoload -U compinit; compinit -uD', cases.slice(0, 2)],
+  [
+    'zsh -f',
+    'lockkeeper completion zsh >functions/_lockkeeper; fpath+=(~/functions); autoload -U compinit; compinit -uD',
+    cases.slice(0, 2),
+  ],
 ])('completes in %s after %s', (shell, setup, lines) => {
   writeFileSync(join(home, 'entered'), '');
   run('zsh', '-fc', typist, 'typist', shell, setup, ...lines.map(([typed]) => `lockkeeper ${typed}\t`));
-  expect(readFileSync(join(home, 'entered'), 'utf8').trimEnd().split('\n').map(withoutSlash)).toEqual(lines.map(([, word]) => word));
+  expect(readFileSync(join(home, 'entered'), 'utf8').trimEnd().split('\n').map(withoutSlash)).toEqual(
+    lines.map(([, word]) => word),
+  );
 });
 
 it.runIf(isInstalled('fish'))('completes in fish', () => {
-  const script = 'lockkeeper completion fish | source; for line in $argv; echo (complete -C $line | string split -f1 \\t); end';
-  const offered = run('fish', '--no-config', '-c', script, ...cases.map(([typed]) => `lockkeeper ${typed}`)).split('\n');
-  expect(cases.map(([typed], index) => [typed, withoutSlash(offered[index] ?? '') || typed.split(' ').at(-1)])).toEqual(cases);
+  const script =
+    'lockkeeper completion fish | source; for line in $argv; echo (complete -C $line | string split -f1 \\t); end';
+  const offered = run('fish', '--no-config', '-c', script, ...cases.map(([typed]) => `lockkeeper ${typed}`)).split(
+    '\n',
+  );
+  expect(cases.map(([typed], index) => [typed, withoutSlash(offered[index] ?? '') || typed.split(' ').at(-1)])).toEqual(
+    cases,
+  );
 });
 
 it.runIf(isInstalled('shellcheck'))('passes shellcheck', () => {

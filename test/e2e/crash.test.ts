@@ -22,7 +22,9 @@ import { withProperties } from './harness/template.ts';
 
 /** One worker at a time, so that the process that will send the next request is known. */
 const oneWorker = (template: Template): Template =>
-  withProperties(template, 'AWS::Lambda::EventSourceMapping', 'FunctionsLineWorkerFromLines', () => ({ ScalingConfig: { MaximumConcurrency: 1 } }));
+  withProperties(template, 'AWS::Lambda::EventSourceMapping', 'FunctionsLineWorkerFromLines', () => ({
+    ScalingConfig: { MaximumConcurrency: 1 },
+  }));
 
 let harness: EmulatorHarness;
 beforeAll(async () => {
@@ -40,7 +42,8 @@ const close = async (pull: Pull) => {
 };
 const atRest = async (pull: Pull, kind: 'apply' | 'destroy') =>
   untilLeaseReleased(harness, pull, await harness.runOf(pull.sha, (run) => run.kind === kind && isPausedOrDone(run)));
-const writesAt = (method: string, path: RegExp) => harness.sim.writes().filter((write) => write.performed && write.method === method && path.test(write.path));
+const writesAt = (method: string, path: RegExp) =>
+  harness.sim.writes().filter((write) => write.performed && write.method === method && path.test(write.path));
 
 const everything = (name: string) => ({
   branches: [name],
@@ -76,7 +79,12 @@ describe('a worker killed between a provider write and its response', () => {
       expect((await atRest(pull, 'apply')).outcome).toBe('complete');
       const after = await standing(harness, pull);
       expect(after).toMatchObject(everything(name));
-      expect(after.entries.map((entry) => entry.createdBy)).toEqual(['lockkeeper', 'lockkeeper', 'lockkeeper', 'lockkeeper']);
+      expect(after.entries.map((entry) => entry.createdBy)).toEqual([
+        'lockkeeper',
+        'lockkeeper',
+        'lockkeeper',
+        'lockkeeper',
+      ]);
       expect(after.comments).toHaveLength(1);
       expect(after.checks).toMatchObject([{ status: 'completed', conclusion: 'success' }]);
       expect((await expectChain(harness, pull)).at(-1)?.ledger.flatMap((line) => line.entries)).toHaveLength(4);
@@ -101,29 +109,49 @@ describe('a worker killed between a provider write and its response', () => {
     let updated: Pull;
 
     beforeAll(async () => {
-      await killedAt(harness, { provider: 'neon', on: 'DELETE /projects/*/branches/*' }, () => close(pullOf('neon-create')));
-      await killedAt(harness, { provider: 'vercel', on: 'DELETE /v9/projects/*/env/*' }, () => close(pullOf('vercel-create')));
-      await killedAt(harness, { provider: 'clerk', on: 'DELETE /redirect_urls/*' }, () => close(pullOf('clerk-create')));
+      await killedAt(harness, { provider: 'neon', on: 'DELETE /projects/*/branches/*' }, () =>
+        close(pullOf('neon-create')),
+      );
+      await killedAt(harness, { provider: 'vercel', on: 'DELETE /v9/projects/*/env/*' }, () =>
+        close(pullOf('vercel-create')),
+      );
+      await killedAt(harness, { provider: 'clerk', on: 'DELETE /redirect_urls/*' }, () =>
+        close(pullOf('clerk-create')),
+      );
       const before = pullOf('vercel-redeploy');
-      updated = pushTo(harness, before, planOf(db(before.branch), env(before.branch, 'moved'), callback(before.branch, '[env]')));
-      await killedAt(harness, { provider: 'vercel', on: 'PATCH /v9/projects/*/env/*' }, () => deliverPush(harness, updated, before.sha));
+      updated = pushTo(
+        harness,
+        before,
+        planOf(db(before.branch), env(before.branch, 'moved'), callback(before.branch, '[env]')),
+      );
+      await killedAt(harness, { provider: 'vercel', on: 'PATCH /v9/projects/*/env/*' }, () =>
+        deliverPush(harness, updated, before.sha),
+      );
       const failing = openPull(harness, undone, chain(undone));
       pulls.set(undone, failing);
       harness.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 500 } });
-      await killedAt(harness, { provider: 'neon', on: 'DELETE /projects/*/branches/*' }, () => deliverPull(harness, failing, 'opened'));
+      await killedAt(harness, { provider: 'neon', on: 'DELETE /projects/*/branches/*' }, () =>
+        deliverPull(harness, failing, 'opened'),
+      );
     });
 
-    it.each(['neon-create', 'vercel-create', 'clerk-create'])('is retried until everything is destroyed (%s)', async (name) => {
-      const pull = pullOf(name);
-      expect((await atRest(pull, 'destroy')).outcome).toBe('complete');
-      expect(await standing(harness, pull)).toMatchObject({ ...nothing, head: { tombstone: {} } });
-      expect((await expectChain(harness, pull)).at(-1)).toMatchObject({ kind: 'destroy', status: 'complete' });
-    });
+    it.each(['neon-create', 'vercel-create', 'clerk-create'])(
+      'is retried until everything is destroyed (%s)',
+      async (name) => {
+        const pull = pullOf(name);
+        expect((await atRest(pull, 'destroy')).outcome).toBe('complete');
+        expect(await standing(harness, pull)).toMatchObject({ ...nothing, head: { tombstone: {} } });
+        expect((await expectChain(harness, pull)).at(-1)).toMatchObject({ kind: 'destroy', status: 'complete' });
+      },
+    );
 
     it('does not cause its partial update to be reported as drift', async () => {
       const run = await atRest(updated, 'apply');
       expect(run.outcome).toBe('complete');
-      expect(await standing(harness, updated)).toMatchObject({ ...everything('vercel-redeploy'), runs: [{ outcome: 'complete' }, { outcome: 'complete' }] });
+      expect(await standing(harness, updated)).toMatchObject({
+        ...everything('vercel-redeploy'),
+        runs: [{ outcome: 'complete' }, { outcome: 'complete' }],
+      });
       expect((await expectChain(harness, updated)).at(-1)?.drift.filter(isManaged)).toEqual([]);
     });
 

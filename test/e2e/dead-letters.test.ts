@@ -40,7 +40,9 @@ function fewerReceives(template: Template): Template {
   });
   const lines = withProperties(template, 'AWS::SQS::Queue', 'QueuesLines', receives(200, 2));
   const control = withProperties(lines, 'AWS::SQS::Queue', 'QueuesControl', receives(100, 4));
-  return withProperties(control, 'AWS::Lambda::EventSourceMapping', 'FunctionsLineWorkerFromLines', () => ({ ScalingConfig: { MaximumConcurrency: 1 } }));
+  return withProperties(control, 'AWS::Lambda::EventSourceMapping', 'FunctionsLineWorkerFromLines', () => ({
+    ScalingConfig: { MaximumConcurrency: 1 },
+  }));
 }
 
 let harness: EmulatorHarness;
@@ -50,13 +52,16 @@ beforeAll(async () => {
 afterEach(() => expectCleanState(harness));
 afterAll(() => harness?.stop());
 
-const errorsSince = (from: number): string => logged({ ...harness.logs, lines: harness.logs.lines.slice(from) }, 'error').join('\n');
+const errorsSince = (from: number): string =>
+  logged({ ...harness.logs, lines: harness.logs.lines.slice(from) }, 'error').join('\n');
 
 describe('a dead-lettered message', () => {
   it('interrupts its line and rolls back the run, including an unconfirmed write', async () => {
     const from = harness.logs.lines.length;
     const pull = openPull(harness, 'dying', planOf(db('dying'), callback('dying', '[db]')));
-    await killedAt(harness, { provider: 'clerk', on: 'POST /redirect_urls' }, () => deliverPull(harness, pull, 'opened'));
+    await killedAt(harness, { provider: 'clerk', on: 'POST /redirect_urls' }, () =>
+      deliverPull(harness, pull, 'opened'),
+    );
     // Kill the second attempt at its first read, or it would find the redirect and finish.
     await killedAt(harness, { provider: 'clerk', on: 'GET /redirect_urls' });
     expect((await standing(harness, pull)).redirects).toHaveLength(1);
@@ -76,7 +81,13 @@ describe('a dead-lettered message', () => {
     const from = harness.logs.lines.length;
     const pull = openPull(harness, 'steps', chain('steps'));
     // Only the inbound event's request succeeds; the run's requests fail. A 5xx would only delay the run.
-    harness.sim.control.rule({ provider: 'github', on: 'GET /repos/*/*/pulls/*', fail: { status: 422 }, skip: 1, times: 50 });
+    harness.sim.control.rule({
+      provider: 'github',
+      on: 'GET /repos/*/*/pulls/*',
+      fail: { status: 422 },
+      skip: 1,
+      times: 50,
+    });
 
     await deliverPull(harness, pull, 'opened');
     const run = await harness.runOf(pull.sha, isPausedOrDone);
@@ -110,12 +121,20 @@ describe('a dead-lettered message', () => {
     expect(errorsSince(from)).toContain('control step was dead-lettered');
 
     const top = await harness.objects.get(latest);
-    await harness.objects.put(latest, JSON.stringify({ format: 1, run: 'none', round: 1, fence: 0, ledger: [], history: [], previous: null }), {
-      ifMatch: top?.etag ?? '',
-    });
+    await harness.objects.put(
+      latest,
+      JSON.stringify({ format: 1, run: 'none', round: 1, fence: 0, ledger: [], history: [], previous: null }),
+      {
+        ifMatch: top?.etag ?? '',
+      },
+    );
     const next = await pushAndRun(harness, pull, planOf(db('unsettled')), { 'notes.md': 'mended' });
     expect(next.run.outcome).toBe('complete');
-    expect(await standing(harness, next.pull)).toMatchObject({ branches: ['unsettled'], entries: [{ createdBy: 'lockkeeper' }], lease: { released: true } });
+    expect(await standing(harness, next.pull)).toMatchObject({
+      branches: ['unsettled'],
+      entries: [{ createdBy: 'lockkeeper' }],
+      lease: { released: true },
+    });
   });
 });
 
@@ -123,7 +142,11 @@ describe('the sweep', () => {
   const old = () => new Date(Date.now() - 120_000).toISOString();
 
   it('finds a line whose message is lost, and the run finishes', async () => {
-    harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', fail: { status: 429, retryAfter: 240 } });
+    harness.sim.control.rule({
+      provider: 'neon',
+      on: 'POST /projects/*/branches',
+      fail: { status: 429, retryAfter: 240 },
+    });
     const pull = openPull(harness, 'lost-line', chain('lost-line'));
     await deliverPull(harness, pull, 'opened');
     const run = await harness.runOf(pull.sha, (one) => one.phase === 'applying');
@@ -131,21 +154,36 @@ describe('the sweep', () => {
       (await linesOf(harness, run)).some((line) => line.attempt === 1 && line.until === 0) ? true : undefined,
     );
     await harness.stack.idle({ ignoreDelayed: true });
-    await sqs(harness.stack.environment).send(new PurgeQueueCommand({ QueueUrl: harness.stack.functionEnvironment('line-worker')['LINES_QUEUE_URL'] }));
+    await sqs(harness.stack.environment).send(
+      new PurgeQueueCommand({ QueueUrl: harness.stack.functionEnvironment('line-worker')['LINES_QUEUE_URL'] }),
+    );
 
     // Backdate the run, because the sweep ignores runs younger than a minute.
     await harness.table.write(runKey(run.id), { set: { since: old() } }, present);
     harness.stack.fire(scheduleOf(harness));
 
     expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
-    expect(await standing(harness, pull)).toMatchObject({ branches: ['lost-line'], variables: ['APP_MODE', 'DATABASE_URL'] });
+    expect(await standing(harness, pull)).toMatchObject({
+      branches: ['lost-line'],
+      variables: ['APP_MODE', 'DATABASE_URL'],
+    });
     await expectChain(harness, pull);
   });
 
   it('queues a run that was recorded but not queued, after a minute', async () => {
     const { pull, run } = await openAndRun(harness, 'lost-run', planOf(db('lost-run')));
     const { intent, repository, plan, environment, scope, commit, branch, options } = run;
-    const asked = { intent, repository, plan: { name: plan.name, path: plan.path }, environment, scope, commit, branch, options, pullRequest: pull.number };
+    const asked = {
+      intent,
+      repository,
+      plan: { name: plan.name, path: plan.path },
+      environment,
+      scope,
+      commit,
+      branch,
+      options,
+      pullRequest: pull.number,
+    };
     const dies = async () => {
       throw new Error('died before it queued');
     };
@@ -169,7 +207,13 @@ describe('the sweep', () => {
     const failed = await closeAndRun(harness, pull);
     expect(failed.outcome).toBe('failed');
     const after = await standing(harness, pull);
-    expect(after).toMatchObject({ branches: ['stuck'], variables: [], redirects: [], entries: [{ op: 'branch' }], head: { tombstone: {} } });
+    expect(after).toMatchObject({
+      branches: ['stuck'],
+      variables: [],
+      redirects: [],
+      entries: [{ op: 'branch' }],
+      head: { tombstone: {} },
+    });
     expect(after.comments[0]?.body).toContain('**DESTROY_FAILED**');
 
     harness.stack.fire(scheduleOf(harness));

@@ -51,14 +51,19 @@ export async function startDemo(...flags: string[]): Promise<DemoProcess> {
   };
 }
 
-const common = (aws: Kept['aws']) => ({ region: String(aws['AWS_REGION']), credentials: { accessKeyId: 'reader', secretAccessKey: 'reader' } });
+const common = (aws: Kept['aws']) => ({
+  region: String(aws['AWS_REGION']),
+  credentials: { accessKeyId: 'reader', secretAccessKey: 'reader' },
+});
 
 export async function tableOf({ aws }: Kept): Promise<TableItem[]> {
   const client = new DynamoDBClient({ ...common(aws), endpoint: String(aws['AWS_ENDPOINT_URL_DYNAMODB']) });
   const items: TableItem[] = [];
   let from: ScanCommandOutput['LastEvaluatedKey'];
   do {
-    const page = await DynamoDBDocumentClient.from(client).send(new ScanCommand({ TableName: aws['TABLE_NAME'], ExclusiveStartKey: from }));
+    const page = await DynamoDBDocumentClient.from(client).send(
+      new ScanCommand({ TableName: aws['TABLE_NAME'], ExclusiveStartKey: from }),
+    );
     items.push(...((page.Items ?? []) as TableItem[]));
     from = page.LastEvaluatedKey;
   } while (from);

@@ -35,7 +35,12 @@ let requests: LoggedRequest[];
 beforeAll(async () => {
   demo = await startDemo();
   const { kept } = demo.document;
-  [items, versions, cloud, requests] = await Promise.all([tableOf(kept), bucketOf(kept), cloudOf(kept), requestsOf(kept)]);
+  [items, versions, cloud, requests] = await Promise.all([
+    tableOf(kept),
+    bucketOf(kept),
+    cloudOf(kept),
+    requestsOf(kept),
+  ]);
 });
 afterAll(() => demo?.process.kill('SIGKILL'));
 
@@ -44,12 +49,16 @@ const runs = (): TableItem[] => of('META').filter((item) => item['item'] === 'ru
 const playground = (): number => demo.document.kept.pullRequest;
 /** Whether Terraform or OpenTofu was available for the stack chapter. */
 const hasStack = (): boolean => demo.document.untold.length === 0;
-const isWrite = ({ provider, method }: LoggedRequest): boolean => provider !== 'github' && provider !== 'slack' && method !== 'GET';
+const isWrite = ({ provider, method }: LoggedRequest): boolean =>
+  provider !== 'github' && provider !== 'slack' && method !== 'GET';
 
 describe('the demo summary', () => {
   it('lists fourteen passing chapters (R1.113)', () => {
     const { ok, chapters, untold } = demo.document;
-    expect({ ok, chapters: [...chapters.map(({ name, ok }) => [name, ok]), ...untold.map(({ name }) => [name, true])] }).toEqual({
+    expect({
+      ok,
+      chapters: [...chapters.map(({ name, ok }) => [name, ok]), ...untold.map(({ name }) => [name, true])],
+    }).toEqual({
       ok: true,
       chapters: [
         'opening',
@@ -73,7 +82,10 @@ describe('the demo summary', () => {
 
   it('counts the provider writes that the fakes have in their log', () => {
     const { chapters, total } = demo.document;
-    const counted = chapters.map(({ name, log: [after, last] }) => [name, requests.filter((one) => isWrite(one) && one.at > after && one.at <= last).length]);
+    const counted = chapters.map(({ name, log: [after, last] }) => [
+      name,
+      requests.filter((one) => isWrite(one) && one.at > after && one.at <= last).length,
+    ]);
     expect(counted).toEqual(chapters.map(({ name, providerWrites }) => [name, providerWrites]));
     expect(total.providerWrites).toBe(counted.reduce((sum, [, writes]) => sum + Number(writes), 0));
   });
@@ -83,7 +95,8 @@ describe('the demo summary', () => {
       of('LOG#')
         .filter((item) => item.pk === `RUN#${id}` && item['event'] === 'settled')
         .map((item) => item['detail']);
-    for (const run of demo.document.chapters.flatMap((chapter) => chapter.runs)) expect(ends(run.id), run.id).toContain(run.status);
+    for (const run of demo.document.chapters.flatMap((chapter) => chapter.runs))
+      expect(ends(run.id), run.id).toContain(run.status);
   });
 
   it('writes nothing at a provider for a second delivery, a commit without a change, or an edited console', () => {
@@ -94,10 +107,14 @@ describe('the demo summary', () => {
   it('adds up its AWS requests, and prices them from the list', () => {
     const { chapters, total, cost } = demo.document;
     const together: Record<string, number> = {};
-    for (const { aws } of chapters) for (const [operation, n] of Object.entries(aws.byOperation)) together[operation] = (together[operation] ?? 0) + n;
+    for (const { aws } of chapters)
+      for (const [operation, n] of Object.entries(aws.byOperation))
+        together[operation] = (together[operation] ?? 0) + n;
     expect(total.aws.byOperation).toEqual(together);
-    const sumOf = (pattern: RegExp) => Object.entries(together).reduce((sum, [operation, n]) => sum + (pattern.test(operation) ? n : 0), 0);
-    const { tableWrite, tableRead, objectPut, objectGet, queue, secret, event, invocation, webhook, transition } = prices;
+    const sumOf = (pattern: RegExp) =>
+      Object.entries(together).reduce((sum, [operation, n]) => sum + (pattern.test(operation) ? n : 0), 0);
+    const { tableWrite, tableRead, objectPut, objectGet, queue, secret, event, invocation, webhook, transition } =
+      prices;
     const dollars =
       sumOf(/^dynamodb\.(Put|Update|Delete)Item$/) * tableWrite +
       sumOf(/^dynamodb\.(GetItem|Query)$/) * tableRead +
@@ -155,7 +172,10 @@ describe('after the demo', () => {
 
   it('every run is done, except the two left for the user', () => {
     const open = runs().filter((run) => run['phase'] !== 'done');
-    expect(open.map((run) => `${run['scope']} ${run['phase']}`).sort()).toEqual(['main awaiting', `pr-${playground()} waiting`]);
+    expect(open.map((run) => `${run['scope']} ${run['phase']}`).sort()).toEqual([
+      'main awaiting',
+      `pr-${playground()} waiting`,
+    ]);
   });
 
   it('every scope has an unbroken receipt chain', () => {
@@ -164,7 +184,10 @@ describe('after the demo', () => {
     for (const key of keys) {
       const bodies = versions.filter((version) => version.key === key).map(({ body }) => body);
       const digests = bodies.map((body) => createHash('sha256').update(body).digest('hex'));
-      expect(bodies.map((body) => (JSON.parse(body) as { previous: string | null }).previous)).toEqual([null, ...digests.slice(0, -1)]);
+      expect(bodies.map((body) => (JSON.parse(body) as { previous: string | null }).previous)).toEqual([
+        null,
+        ...digests.slice(0, -1),
+      ]);
     }
   });
 
@@ -175,12 +198,19 @@ describe('after the demo', () => {
 
   it('the ledger holds only production and the open pull request', () => {
     const held = of('LEDGER#').flatMap((item) =>
-      (item['entries'] as { key: string; createdBy: string }[]).map((entry) => ({ scope: item.pk.split('%23').at(-1)?.split('#').at(-1), ...entry })),
+      (item['entries'] as { key: string; createdBy: string }[]).map((entry) => ({
+        scope: item.pk.split('%23').at(-1)?.split('#').at(-1),
+        ...entry,
+      })),
     );
     expect(held.map(({ scope, key, createdBy }) => [scope, key, createdBy]).sort()).toEqual(
       [
         [`pr-${playground()}`, `branch:lockkeeper/preview/pr-${playground()}`, 'lockkeeper'],
-        ...['CHECKOUT_MODE', 'DATABASE_URL', 'STRIPE_KEY'].map((name) => [`pr-${playground()}`, `env:preview:playground:${name}`, 'lockkeeper']),
+        ...['CHECKOUT_MODE', 'DATABASE_URL', 'STRIPE_KEY'].map((name) => [
+          `pr-${playground()}`,
+          `env:preview:playground:${name}`,
+          'lockkeeper',
+        ]),
         [`pr-${playground()}`, 'redirect:https://storefront.acme.example/sso-callback', 'adopted'],
         ...['CHECKOUT_MODE', 'STRIPE_KEY'].map((name) => ['main', `env:production:*:${name}`, 'lockkeeper']),
         ['main', 'branch:reports', 'lockkeeper'],
@@ -193,7 +223,11 @@ describe('after the demo', () => {
 
   it('the providers hold only seeded, production and playground resources', () => {
     const [vercel] = cloud.vercel.projects;
-    expect(cloud.neon.projects[0]?.branches.map((branch) => branch.name)).toEqual(['main', 'reports', `lockkeeper/preview/pr-${playground()}`]);
+    expect(cloud.neon.projects[0]?.branches.map((branch) => branch.name)).toEqual([
+      'main',
+      'reports',
+      `lockkeeper/preview/pr-${playground()}`,
+    ]);
     expect(vercel?.variables.map((variable) => [variable.key, variable.gitBranch]).sort()).toEqual([
       ['CHECKOUT_MODE', undefined],
       ['CHECKOUT_MODE', 'playground'],
@@ -203,14 +237,19 @@ describe('after the demo', () => {
       ['STRIPE_KEY', undefined],
       ['STRIPE_KEY', 'playground'],
     ]);
-    expect(cloud.clerk.redirects.map((redirect) => redirect.url)).toEqual(['https://storefront.acme.example/sso-callback', ...approvedRedirects]);
+    expect(cloud.clerk.redirects.map((redirect) => redirect.url)).toEqual([
+      'https://storefront.acme.example/sso-callback',
+      ...approvedRedirects,
+    ]);
   });
 
   it('GitHub has no duplicate comments or check runs', () => {
     const [repository] = cloud.github.repositories;
     expect(repository?.issues).toHaveLength(1);
     // #3 and #4 have a comment for preview and one for production. alex wrote the third on #4.
-    expect(repository?.comments.map((comment) => comment.issue).sort()).toEqual([1, 2, 3, 3, 4, 4, 4, 6, playground()].sort());
+    expect(repository?.comments.map((comment) => comment.issue).sort()).toEqual(
+      [1, 2, 3, 3, 4, 4, 4, 6, playground()].sort(),
+    );
     const commits = new Set(runs().map((run) => String(run['commit'])));
     const own = latestChecks(repository?.checks).filter((check) => !check.name.endsWith(' after merge'));
     const isTicked = ({ name }: { name: string }) => /(?:repair|apply)$/.test(name);
@@ -222,13 +261,17 @@ describe('after the demo', () => {
         .sort(),
     ).toEqual([...commits].sort());
     const waiting = runs().filter((run) => run['phase'] === 'waiting');
-    expect(repository?.checks.filter((check) => check.status !== 'completed').map((check) => check.externalId)).toEqual(waiting.map((run) => run['id']));
+    expect(repository?.checks.filter((check) => check.status !== 'completed').map((check) => check.externalId)).toEqual(
+      waiting.map((run) => run['id']),
+    );
   });
 
   it('no secret appears anywhere, in any encoding', () => {
     const { out, err } = demo.printed();
     const sinks: Record<string, readonly string[]> = {
-      table: items.map((item) => JSON.stringify(item, (_key, value: unknown) => (value instanceof Set ? [...value] : value))),
+      table: items.map((item) =>
+        JSON.stringify(item, (_key, value: unknown) => (value instanceof Set ? [...value] : value)),
+      ),
       bucket: versions.map(({ body }) => body),
       github: requests.filter((one) => one.provider === 'github').map((one) => `${one.path} ${one.query} ${one.body}`),
       messages: messagesOf(demo.document.kept),
@@ -236,7 +279,8 @@ describe('after the demo', () => {
       'standard output': [out],
       'standard error': [err],
     };
-    for (const [sink, texts] of Object.entries(sinks).filter(([name]) => name !== 'standard error')) expect(texts.join('').length, sink).toBeGreaterThan(100);
+    for (const [sink, texts] of Object.entries(sinks).filter(([name]) => name !== 'standard error'))
+      expect(texts.join('').length, sink).toBeGreaterThan(100);
     const secrets = [...Object.values(canaries), ...connectionStrings()];
     expect(secrets.length).toBeGreaterThan(Object.keys(canaries).length + 3);
     const found = Object.entries(sinks).flatMap(([sink, texts]) =>
@@ -254,7 +298,9 @@ const approvedRedirects = ['https://shop.acme.example/sso-callback', 'https://wa
 
 /** Every connection string that Vercel was ever sent, and the password in it. */
 function connectionStrings(): string[] {
-  const sent = requests.filter((one) => one.provider === 'vercel').flatMap((one) => one.body.match(/postgres(?:ql)?:\/\/[^"\\]+/g) ?? []);
+  const sent = requests
+    .filter((one) => one.provider === 'vercel')
+    .flatMap((one) => one.body.match(/postgres(?:ql)?:\/\/[^"\\]+/g) ?? []);
   return [...new Set(sent)].flatMap((url) => [url, new URL(url).password]);
 }
 
@@ -267,7 +313,9 @@ function spellings(secret: string): string[] {
     return whole.slice(0, Math.floor((secret.length * 8) / 6) - 1);
   });
   const standard = base64.map((text) => text.replaceAll('-', '+').replaceAll('_', '/'));
-  return [...new Set([secret, encodeURIComponent(secret), Buffer.from(secret).toString('hex'), ...base64, ...standard])];
+  return [
+    ...new Set([secret, encodeURIComponent(secret), Buffer.from(secret).toString('hex'), ...base64, ...standard]),
+  ];
 }
 
 /** A folder with a small `curl`, for machines that have none: it comes last in the path. */
@@ -335,11 +383,14 @@ describe('npm start', () => {
     expect(stdout).not.toContain('"level"');
   });
 
-  it.each([['--jsn'], ['extra'], ['--chapter', 'nowhere'], ['--bundles', 'nowhere']])('rejects %s with exit code 2 and usage', (...flags) => {
-    const { status, stdout, stderr } = start(...flags);
-    expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
-    expect(stderr).toMatch(/^USAGE: .+\n\nnpm start -- \[options\]/);
-  });
+  it.each([['--jsn'], ['extra'], ['--chapter', 'nowhere'], ['--bundles', 'nowhere']])(
+    'rejects %s with exit code 2 and usage',
+    (...flags) => {
+      const { status, stdout, stderr } = start(...flags);
+      expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
+      expect(stderr).toMatch(/^USAGE: .+\n\nnpm start -- \[options\]/);
+    },
+  );
 
   it('prints help', () => {
     const { status, stdout } = start('--help');

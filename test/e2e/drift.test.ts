@@ -34,7 +34,8 @@ afterAll(() => harness?.stop());
 
 const writes = (since?: number) => providerWrites(harness, since);
 const now = () => harness.sim.requests().at(-1)?.at ?? 0;
-const statuses = async (run: Run) => Object.fromEntries((await linesOf(harness, run)).map((line) => [line.spec.id, line.result?.status]));
+const statuses = async (run: Run) =>
+  Object.fromEntries((await linesOf(harness, run)).map((line) => [line.spec.id, line.result?.status]));
 
 describe('a resource changed outside Lockkeeper', () => {
   it('fails the line, is reported and is not overwritten [SEC-49]', async () => {
@@ -55,7 +56,9 @@ describe('a resource changed outside Lockkeeper', () => {
     expect(after.comments[0]?.body).toContain('APP_MODE (preview, branch edited)');
     expect(after.checks).toMatchObject([{ conclusion: 'failure', summary: expect.stringContaining('DRIFT_CHANGED') }]);
     expect(after.entries).toHaveLength(4);
-    const value = harness.sim.state().vercel.projects[0]?.variables.find((one) => one.gitBranch === 'edited' && one.key === 'APP_MODE')?.value;
+    const value = harness.sim
+      .state()
+      .vercel.projects[0]?.variables.find((one) => one.gitBranch === 'edited' && one.key === 'APP_MODE')?.value;
     expect(value).toBe('by-hand');
     await expectChain(harness, next);
   });
@@ -65,13 +68,21 @@ describe('a resource changed outside Lockkeeper', () => {
     harness.sim.control.edit('vercel.set', { key: 'APP_MODE', branch: 'agreed', value: 'staging' });
     const since = now();
 
-    const { run, pull: next } = await pushAndRun(harness, pull, planOf(db('agreed'), env('agreed', 'staging'), callback('agreed', '[env]')));
+    const { run, pull: next } = await pushAndRun(
+      harness,
+      pull,
+      planOf(db('agreed'), env('agreed', 'staging'), callback('agreed', '[env]')),
+    );
 
     expect(run.outcome).toBe('complete');
     expect(writes(since)).toEqual([]);
     expect((await reportOf(harness, run)).drift.filter(isManaged)).toEqual([]);
     expect((await standing(harness, next)).comments[0]?.body).not.toContain('APP_MODE');
-    const third = await pushAndRun(harness, next, planOf(db('agreed'), env('agreed', 'live'), callback('agreed', '[env]')));
+    const third = await pushAndRun(
+      harness,
+      next,
+      planOf(db('agreed'), env('agreed', 'live'), callback('agreed', '[env]')),
+    );
     expect(third.run.outcome).toBe('complete');
   });
 
@@ -84,7 +95,9 @@ describe('a resource changed outside Lockkeeper', () => {
 
     expect(run.outcome).toBe('complete');
     expect(writes(since).map((write) => `${write.method} ${write.path}`)).toEqual(['POST /redirect_urls']);
-    expect((await reportOf(harness, run)).drift.filter(isManaged)).toMatchObject([{ kind: 'missing', line: 'callback' }]);
+    expect((await reportOf(harness, run)).drift.filter(isManaged)).toMatchObject([
+      { kind: 'missing', line: 'callback' },
+    ]);
     const after = await standing(harness, next);
     expect(after.redirects).toHaveLength(1);
     expect(after.comments[0]?.body).toContain('was deleted outside Lockkeeper. Applying creates it again');
@@ -99,7 +112,12 @@ describe('a resource changed outside Lockkeeper', () => {
 
     expect(run.outcome).toBe('complete');
     const after = await standing(harness, pull);
-    expect(after).toMatchObject({ branches: [], variables: [], redirects: ['https://remade.acme.example/cb'], entries: [] });
+    expect(after).toMatchObject({
+      branches: [],
+      variables: [],
+      redirects: ['https://remade.acme.example/cb'],
+      entries: [],
+    });
   });
 });
 
@@ -135,7 +153,11 @@ describe('a resource that the line does not own', () => {
     const first = await openAndRun(harness, 'owner', chain('owner'));
     const since = now();
 
-    const second = await openAndRun(harness, 'wanter', planOf(db('wanter'), env('owner', 'other').replace('db.', 'db.')));
+    const second = await openAndRun(
+      harness,
+      'wanter',
+      planOf(db('wanter'), env('owner', 'other').replace('db.', 'db.')),
+    );
 
     expect(second.run.outcome).toBe('failed');
     const after = await standing(harness, second.pull);
@@ -146,14 +168,20 @@ describe('a resource that the line does not own', () => {
     expect((await standing(harness, first.pull)).entries).toHaveLength(4);
 
     await closeAndRun(harness, first.pull);
-    const again = await pushAndRun(harness, second.pull, planOf(db('wanter'), env('owner', 'other')), { 'notes.md': 'free now' });
+    const again = await pushAndRun(harness, second.pull, planOf(db('wanter'), env('owner', 'other')), {
+      'notes.md': 'free now',
+    });
     expect(again.run.outcome).toBe('complete');
   });
 });
 
 describe('a line that fails', () => {
   it('rolls back everything its run created, and the comment says so', async () => {
-    harness.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 500, message: 'the fake is tired' } });
+    harness.sim.control.rule({
+      provider: 'clerk',
+      on: 'POST /redirect_urls',
+      fail: { status: 500, message: 'the fake is tired' },
+    });
 
     const { pull, run } = await openAndRun(harness, 'tired', chain('tired'));
 
@@ -164,19 +192,30 @@ describe('a line that fails', () => {
     expect(after.comments[0]?.body).toContain('rolled back');
     expect(after.comments[0]?.body).toContain('**PROVIDER_TRANSIENT**');
     expect(after.checks).toMatchObject([{ conclusion: 'failure' }]);
-    expect((await expectChain(harness, pull)).at(-1)).toMatchObject({ status: 'failed', ledger: [{ entries: [] }, { entries: [] }, { entries: [] }] });
+    expect((await expectChain(harness, pull)).at(-1)).toMatchObject({
+      status: 'failed',
+      ledger: [{ entries: [] }, { entries: [] }, { entries: [] }],
+    });
   });
 
   it('keeps what an earlier run of the pull request made, and names the update that was not undone', async () => {
     const { pull } = await openAndRun(harness, 'kept', chain('kept'));
     harness.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 500 } });
 
-    const { pull: next, run } = await pushAndRun(harness, pull, planOf(db('kept'), env('kept', 'moved'), callback('kept-too', '[env]')));
+    const { pull: next, run } = await pushAndRun(
+      harness,
+      pull,
+      planOf(db('kept'), env('kept', 'moved'), callback('kept-too', '[env]')),
+    );
 
     expect(run.outcome).toBe('failed');
     expect((await reportOf(harness, run)).notUndone).toEqual(['Vercel variable APP_MODE (preview, branch kept)']);
     const after = await standing(harness, next);
-    expect(after).toMatchObject({ branches: ['kept'], variables: ['APP_MODE', 'DATABASE_URL'], redirects: ['https://kept.acme.example/cb'] });
+    expect(after).toMatchObject({
+      branches: ['kept'],
+      variables: ['APP_MODE', 'DATABASE_URL'],
+      redirects: ['https://kept.acme.example/cb'],
+    });
     expect(after.comments[0]?.body).toContain('**Not undone.**');
   });
 
@@ -218,23 +257,37 @@ describe('a line that fails', () => {
 
 describe('a rate-limited request', () => {
   it('is retried in place after a short delay', async () => {
-    harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', fail: { status: 429, retryAfter: 1 } });
+    harness.sim.control.rule({
+      provider: 'neon',
+      on: 'POST /projects/*/branches',
+      fail: { status: 429, retryAfter: 1 },
+    });
 
     const { pull, run } = await openAndRun(harness, 'second', planOf(db('second')));
 
     expect(run.outcome).toBe('complete');
-    expect(await standing(harness, pull)).toMatchObject({ branches: ['second'], entries: [{ createdBy: 'lockkeeper' }] });
+    expect(await standing(harness, pull)).toMatchObject({
+      branches: ['second'],
+      entries: [{ createdBy: 'lockkeeper' }],
+    });
     expect((await linesOf(harness, run))[0]?.attempt).toBe(1);
   });
 
   it('is requeued after a long delay', async () => {
-    harness.sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', fail: { status: 429, retryAfter: 4 } });
+    harness.sim.control.rule({
+      provider: 'neon',
+      on: 'POST /projects/*/branches',
+      fail: { status: 429, retryAfter: 4 },
+    });
 
     const { pull, run } = await openAndRun(harness, 'longer', chain('longer'));
 
     expect(run.outcome).toBe('complete');
     expect((await linesOf(harness, run)).find((line) => line.spec.id === 'db')?.attempt).toBe(2);
-    expect(await standing(harness, pull)).toMatchObject({ branches: ['longer'], variables: ['APP_MODE', 'DATABASE_URL'] });
+    expect(await standing(harness, pull)).toMatchObject({
+      branches: ['longer'],
+      variables: ['APP_MODE', 'DATABASE_URL'],
+    });
   });
 });
 
@@ -272,7 +325,8 @@ describe('a run that may not start', () => {
     expect(run.outcome).toBe('failed');
     expect(writes(since)).toEqual([]);
     const after = await standing(harness, pull);
-    for (const code of ['ADAPTER_UNKNOWN', 'PLAN_INVALID', 'REF_UNKNOWN']) expect(after.comments[0]?.body).toContain(`**${code}**`);
+    for (const code of ['ADAPTER_UNKNOWN', 'PLAN_INVALID', 'REF_UNKNOWN'])
+      expect(after.comments[0]?.body).toContain(`**${code}**`);
     expect(after.comments[0]?.body).toMatch(/release\.plan\.yaml:3:\d+/);
     expect(after.comments[0]?.body).toMatch(/release\.plan\.yaml:5:\d+/);
     expect(after.checks).toMatchObject([{ conclusion: 'failure' }]);
@@ -282,7 +336,10 @@ describe('a run that may not start', () => {
 
 describe('a plan file with more errors than fit in a table item', () => {
   it('still ends its run and reports how many were omitted', async () => {
-    const wrong = Array.from({ length: 3000 }, (_, at) => `  - { id: line-${at}, adapter: nowhere, op: branch, name: x${at} }\n`);
+    const wrong = Array.from(
+      { length: 3000 },
+      (_, at) => `  - { id: line-${at}, adapter: nowhere, op: branch, name: x${at} }\n`,
+    );
 
     const { pull, run } = await openAndRun(harness, 'crowd', planOf(...wrong));
 
@@ -299,13 +356,32 @@ describe('a plan', () => {
     const before = await standing(harness, pull);
     const since = now();
     const { repository, plan, environment, scope, commit, branch, options } = run;
-    const asked = { intent: 'plan' as const, repository, plan: { name: plan.name, path: plan.path }, environment, scope, commit, branch, options };
+    const asked = {
+      intent: 'plan' as const,
+      repository,
+      plan: { name: plan.name, path: plan.path },
+      environment,
+      scope,
+      commit,
+      branch,
+      options,
+    };
 
-    const id = await createRun({ table: harness.table, ids: ulids(), clock: systemClock, queues: queuesOf(harness) }, 'a person asks', asked);
-    const planned = await advanceUntil(harness.stack, 'the plan', async () => (await harness.runs()).find((one) => one.id === id && isPausedOrDone(one)));
+    const id = await createRun(
+      { table: harness.table, ids: ulids(), clock: systemClock, queues: queuesOf(harness) },
+      'a person asks',
+      asked,
+    );
+    const planned = await advanceUntil(harness.stack, 'the plan', async () =>
+      (await harness.runs()).find((one) => one.id === id && isPausedOrDone(one)),
+    );
 
     expect(planned.outcome).toBe('complete');
-    expect((await linesOf(harness, planned)).map((line) => line.result?.status)).toEqual(['unchanged', 'unchanged', 'unchanged']);
+    expect((await linesOf(harness, planned)).map((line) => line.result?.status)).toEqual([
+      'unchanged',
+      'unchanged',
+      'unchanged',
+    ]);
     expect(writes(since)).toEqual([]);
     const after = await standing(harness, pull);
     expect(after.entries).toEqual(before.entries);
@@ -316,7 +392,11 @@ describe('a plan', () => {
 describe('a GitHub outage', () => {
   it('loses the final comment and check, but not the run or receipt', async () => {
     const pull = openPull(harness, 'unseen', chain('unseen'));
-    for (const on of ['POST /repos/*/*/issues/*/comments', 'POST /repos/*/*/check-runs', 'PATCH /repos/*/*/check-runs/*'])
+    for (const on of [
+      'POST /repos/*/*/issues/*/comments',
+      'POST /repos/*/*/check-runs',
+      'PATCH /repos/*/*/check-runs/*',
+    ])
       harness.sim.control.rule({ provider: 'github', on, fail: { status: 500 }, times: 50 });
     const from = harness.logs.lines.length;
 
@@ -348,7 +428,9 @@ describe('an installation without provider credentials', () => {
     expect(run.outcome).toBe('failed');
     expect(bare.sim.requests({ provider: 'neon' })).toEqual([]);
     const after = await standing(bare, pull);
-    expect(after.comments[0]?.body).toMatch(/`db` [^\n]*\*\*PROVIDER_AUTH\*\*[^\n]*NEON_API_KEY[^\n]*console\.neon\.tech/);
+    expect(after.comments[0]?.body).toMatch(
+      /`db` [^\n]*\*\*PROVIDER_AUTH\*\*[^\n]*NEON_API_KEY[^\n]*console\.neon\.tech/,
+    );
     expect(after).toMatchObject({ entries: [], branches: [] });
     await expectIdleInvariants(bare);
     await expectNoSecretAnywhere(bare);

@@ -38,7 +38,10 @@ describe('a worker that stalls until another run takes its lease', () => {
 
   /** Half the visibility time-out: the lease expires before the frozen worker's message is redelivered. */
   const brief = (template: Template): Template =>
-    ['run-controller', 'line-worker', 'dead-letter'].reduce((made, entry) => withVariables(made, entry, { LEASE_TTL_SECONDS: '300' }), template);
+    ['run-controller', 'line-worker', 'dead-letter'].reduce(
+      (made, entry) => withVariables(made, entry, { LEASE_TTL_SECONDS: '300' }),
+      template,
+    );
 
   // Stall all three workers together, and let their leases expire and be taken over.
   beforeAll(async () => {
@@ -51,7 +54,11 @@ describe('a worker that stalls until another run takes its lease', () => {
     await deliverPull(harness, made, 'opened');
     await create.reached;
     const update = freezeNext((method) => method === 'PATCH');
-    const second = pushTo(harness, updated.pull, planOf(db('fenced-update'), env('fenced-update', 'second'), callback('fenced-update', '[env]')));
+    const second = pushTo(
+      harness,
+      updated.pull,
+      planOf(db('fenced-update'), env('fenced-update', 'second'), callback('fenced-update', '[env]')),
+    );
     await deliverPush(harness, second, updated.pull.sha);
     await update.reached;
     const remove = freezeNext((method, path) => method === 'DELETE' && path.includes('/branches/'));
@@ -60,11 +67,19 @@ describe('a worker that stalls until another run takes its lease', () => {
     await remove.reached;
 
     const firstOf = (pull: Pull, kind: 'apply' | 'destroy') => harness.runOf(pull.sha, (run) => run.kind === kind);
-    const firsts = [await firstOf(made, 'apply'), await firstOf(second, 'apply'), await firstOf(removed.pull, 'destroy')] as const;
+    const firsts = [
+      await firstOf(made, 'apply'),
+      await firstOf(second, 'apply'),
+      await firstOf(removed.pull, 'destroy'),
+    ] as const;
 
     const takesCreate = pushTo(harness, made, chain('fenced-create'), { 'notes.md': 'next' });
     await deliverPush(harness, takesCreate, made.sha);
-    const takesUpdate = pushTo(harness, second, planOf(db('fenced-update'), env('fenced-update', 'third'), callback('fenced-update', '[env]')));
+    const takesUpdate = pushTo(
+      harness,
+      second,
+      planOf(db('fenced-update'), env('fenced-update', 'third'), callback('fenced-update', '[env]')),
+    );
     await deliverPush(harness, takesUpdate, second.sha);
     harness.sim.control.edit('github.reopen', { number: removed.pull.number });
     const takesDelete = pushTo(harness, removed.pull, chain('fenced-delete'), { 'notes.md': 'next' });
@@ -80,7 +95,10 @@ describe('a worker that stalls until another run takes its lease', () => {
     });
   });
   /** Resumes the worker and waits for its run to end on redelivery. */
-  async function goOn({ frozen, first }: { frozen: Frozen; first: Run }, then: () => void = () => undefined): Promise<{ status: number; run: Run }> {
+  async function goOn(
+    { frozen, first }: { frozen: Frozen; first: Run },
+    then: () => void = () => undefined,
+  ): Promise<{ status: number; run: Run }> {
     const status = await frozen.thaw();
     then();
     const run = await advanceUntil(harness.stack, 'the end of the fenced-out run', async () =>
@@ -116,9 +134,14 @@ describe('a worker that stalls until another run takes its lease', () => {
     expect(run).toMatchObject({ outcome: 'fenced-out' });
     expect((await standing(harness, pull)).entries).toEqual(before.entries);
 
-    const next = await pushAndRun(harness, pull, planOf(db('fenced-update'), env('fenced-update', 'third'), callback('fenced-update', '[env]')), {
-      'notes.md': 'look',
-    });
+    const next = await pushAndRun(
+      harness,
+      pull,
+      planOf(db('fenced-update'), env('fenced-update', 'third'), callback('fenced-update', '[env]')),
+      {
+        'notes.md': 'look',
+      },
+    );
     expect(next.run.outcome).toBe('failed');
     expect((await standing(harness, next.pull)).comments[0]?.body).toContain('**DRIFT_CHANGED**');
   });
@@ -138,10 +161,17 @@ describe('a worker that stalls until another run takes its lease', () => {
 
     const next = await pushAndRun(harness, pull, chain('fenced-delete'), { 'notes.md': 'look' });
     expect(next.run.outcome).toBe('complete');
-    expect((await reportOf(harness, next.run)).drift.filter(isManaged)).toMatchObject([{ kind: 'missing', line: 'db' }]);
+    expect((await reportOf(harness, next.run)).drift.filter(isManaged)).toMatchObject([
+      { kind: 'missing', line: 'db' },
+    ]);
     expect(await standing(harness, next.pull)).toMatchObject(whole('fenced-delete'));
     expect((await closeAndRun(harness, next.pull)).outcome).toBe('complete');
-    expect(await standing(harness, next.pull)).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
+    expect(await standing(harness, next.pull)).toMatchObject({
+      branches: [],
+      variables: [],
+      redirects: [],
+      entries: [],
+    });
   });
 
   it('before a create, resuming mid-takeover: its ledger write fails and the new holder records the resource', async () => {
@@ -162,7 +192,10 @@ describe('a worker that stalls until another run takes its lease', () => {
     expect(run).toMatchObject({ outcome: 'fenced-out' });
     const second = await harness.runOf(next.sha);
     expect(second).toMatchObject({ outcome: 'complete', tookOver: first.id });
-    expect(await standing(harness, next)).toMatchObject({ branches: ['fenced-early'], entries: [{ createdBy: 'lockkeeper', run: second.id, fence: 2 }] });
+    expect(await standing(harness, next)).toMatchObject({
+      branches: ['fenced-early'],
+      entries: [{ createdBy: 'lockkeeper', run: second.id, fence: 2 }],
+    });
     expect((await expectChain(harness, pull)).map((receipt) => receipt.run)).toEqual([second.id]);
   });
 });

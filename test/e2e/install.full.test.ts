@@ -1,6 +1,16 @@
 /** The documented installations, made by npm from a commit of the working tree, on the host's Node.js. Needs the npm registry or a warm cache. */
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -18,13 +28,34 @@ const PATH = (process.env['PATH'] ?? '')
   .split(delimiter)
   .filter((entry) => !entry.includes('node_modules'))
   .join(delimiter);
-const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_(package|lifecycle|config_local_prefix)|NODE_ENV$|GIT_)/.test(name));
-const env = { ...Object.fromEntries(inherited), PATH, npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_update_notifier: 'false' };
+const inherited = Object.entries(process.env).filter(
+  ([name]) => !/^(npm_(package|lifecycle|config_local_prefix)|NODE_ENV$|GIT_)/.test(name),
+);
+const env = {
+  ...Object.fromEntries(inherited),
+  PATH,
+  npm_config_prefer_offline: 'true',
+  npm_config_audit: 'false',
+  npm_config_update_notifier: 'false',
+};
 const run = (cwd: string, command: string, ...args: string[]) => promisify(execFile)(command, args, { cwd, env });
 
 async function commit(cwd: string, ...options: string[]): Promise<void> {
   await run(cwd, 'git', ...options, 'add', '--all');
-  await run(cwd, 'git', ...options, '-c', 'user.name=Test', '-c', 'user.email=test@example.test', 'commit', '--quiet', '--no-gpg-sign', '-m', 'Snapshot');
+  await run(
+    cwd,
+    'git',
+    ...options,
+    '-c',
+    'user.name=Test',
+    '-c',
+    'user.email=test@example.test',
+    'commit',
+    '--quiet',
+    '--no-gpg-sign',
+    '-m',
+    'Snapshot',
+  );
 }
 
 beforeAll(async () => {
@@ -37,16 +68,29 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function expectWorkingPackage(installed: string, bin: string): Promise<void> {
   const files = globSync('**/*.*', { cwd: installed, exclude: ['node_modules'] });
-  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { exports: Record<string, string | Record<string, string>> };
-  const exported = Object.values(exports).flatMap((target) => (typeof target === 'string' ? [target] : Object.values(target)));
+  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+    exports: Record<string, string | Record<string, string>>;
+  };
+  const exported = Object.values(exports).flatMap((target) =>
+    typeof target === 'string' ? [target] : Object.values(target),
+  );
   expect(files).toEqual(expect.arrayContaining(exported.map((path) => path.slice(2))));
-  expect(files.filter((name) => (/^dist\/\w+\/types\//.test(name) ? !name.endsWith('.d.ts') : /\.ts$|\.test\.|(^|\/)test\//.test(name)))).toEqual([]);
+  expect(
+    files.filter((name) =>
+      /^dist\/\w+\/types\//.test(name) ? !name.endsWith('.d.ts') : /\.ts$|\.test\.|(^|\/)test\//.test(name),
+    ),
+  ).toEqual([]);
 
   const user = caller(bin, 'env');
   onTestFinished(user.remove);
   user.environment['PATH'] = PATH;
-  user.plan(`version: 1\nproviders: { neon: { project: ${demo.neonProject} } }\nchanges:\n  - { id: db, adapter: neon, op: branch }\n`);
-  expect(await user.json('apply', '--sim')).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'complete', managed: 1 } } });
+  user.plan(
+    `version: 1\nproviders: { neon: { project: ${demo.neonProject} } }\nchanges:\n  - { id: db, adapter: neon, op: branch }\n`,
+  );
+  expect(await user.json('apply', '--sim')).toMatchObject({
+    exit: 0,
+    document: { ok: true, receipt: { status: 'complete', managed: 1 } },
+  });
 }
 
 test('the prepare script builds nothing in a checkout', async () => {
@@ -73,9 +117,14 @@ test('a global install from git, which npm cannot build, fails with the commands
   // The prepare script alone: it refuses before any dependency matters.
   const small = join(folder, 'small');
   cpSync(join(root, 'infra/prepare.mjs'), join(small, 'infra/prepare.mjs'));
-  const { name, version, scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<string, unknown>;
+  const { name, version, scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<
+    string,
+    unknown
+  >;
   writeFileSync(join(small, 'package.json'), JSON.stringify({ name, version, scripts }));
   await run(small, 'git', 'init');
   await commit(small);
-  await expect(run(folder, 'npm', 'install', '--global', '--prefix', join(folder, 'refused'), `git+file://${small}`)).rejects.toThrow('npm pack <git URL>');
+  await expect(
+    run(folder, 'npm', 'install', '--global', '--prefix', join(folder, 'refused'), `git+file://${small}`),
+  ).rejects.toThrow('npm pack <git URL>');
 });

@@ -27,7 +27,8 @@ it('rotates and retires the keys of a state folder, and continues after their lo
   const me = newCaller();
   const file = join(me.folder, '.lockkeeper/sim/secrets.json');
   const keys = (): string[] => readFileSync(file, 'utf8').match(/[0-9a-f]{64}/g) ?? [];
-  const codeOf = async (...args: string[]) => ((await me.json(...args, '--sim')).document['error'] as { code: string } | undefined)?.code;
+  const codeOf = async (...args: string[]) =>
+    ((await me.json(...args, '--sim')).document['error'] as { code: string } | undefined)?.code;
   me.plan(localPlan('classic'));
   expect(await codeOf('apply')).toBeUndefined();
   const first = keys();
@@ -35,12 +36,20 @@ it('rotates and retires the keys of a state folder, and continues after their lo
   const rotated = await me.run('keys', 'rotate', '--sim');
   expect([rotated.exit, keys().length]).toEqual([0, 4]);
   for (const key of keys()) expect(rotated.stdout + rotated.stderr).not.toContain(key);
-  expect([await codeOf('keys', 'retire'), await codeOf('apply'), await codeOf('keys', 'retire')]).toEqual(['USAGE', undefined, undefined]);
+  expect([await codeOf('keys', 'retire'), await codeOf('apply'), await codeOf('keys', 'retire')]).toEqual([
+    'USAGE',
+    undefined,
+    undefined,
+  ]);
   expect(keys().filter((key) => !first.includes(key))).toEqual(keys());
 
   renameSync(file, `${file}.lost`);
   writeFileSync(join(me.folder, '.lockkeeper/sim/cloud.json'), cloud(me).replace('"classic"', '"hotfix"'));
-  expect([await codeOf('plan'), await codeOf('destroy'), await codeOf('keys', 'reset')]).toEqual(['KEY_CHANGED', 'KEY_CHANGED', undefined]);
+  expect([await codeOf('plan'), await codeOf('destroy'), await codeOf('keys', 'reset')]).toEqual([
+    'KEY_CHANGED',
+    'KEY_CHANGED',
+    undefined,
+  ]);
   expect(existsSync(file)).toBe(false);
   expect([await codeOf('keys', 'reset', '--yes'), await codeOf('apply')]).toEqual([undefined, 'DRIFT_CHANGED']);
   expect(cloud(me)).toContain('"hotfix"');
@@ -49,14 +58,18 @@ it('rotates and retires the keys of a state folder, and continues after their lo
 
 /** The emulator has no CloudFormation, so a loopback server describes its stack. Every other AWS request also stays on loopback. */
 async function operatorOf({ stack }: EmulatorHarness): Promise<Caller> {
-  const members = Object.entries(stack.outputs).map(([key, value]) => `<member><OutputKey>${key}</OutputKey><OutputValue>${value}</OutputValue></member>`);
+  const members = Object.entries(stack.outputs).map(
+    ([key, value]) => `<member><OutputKey>${key}</OutputKey><OutputValue>${value}</OutputValue></member>`,
+  );
   const body = `<DescribeStacksResponse><DescribeStacksResult><Stacks><member><Outputs>${members.join('')}</Outputs></member></Stacks></DescribeStacksResult></DescribeStacksResponse>`;
   const server = createServer((_request, response) => response.end(body)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   const me = newCaller();
   const account = { AWS_ACCESS_KEY_ID: 'local', AWS_SECRET_ACCESS_KEY: 'local', AWS_EC2_METADATA_DISABLED: 'true' };
-  Object.assign(me.environment, account, stack.environment, { AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+  Object.assign(me.environment, account, stack.environment, {
+    AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+  });
   return me;
 }
 
@@ -72,10 +85,17 @@ it('rotates the keys of an installation whose functions are warm, and stops its 
   async function push(mode: string): Promise<string | undefined> {
     const { run, pull: next } = await pushAndRun(harness, pull, plan(mode), { 'notes.md': String(++pushes) });
     pull = next;
-    return run.problem?.code ?? (await linesOf(harness, run)).find(({ result }) => result?.problem)?.result?.problem?.code ?? run.outcome;
+    return (
+      run.problem?.code ??
+      (await linesOf(harness, run)).find(({ result }) => result?.problem)?.result?.problem?.code ??
+      run.outcome
+    );
   }
 
-  expect(await keys('rotate')).toMatchObject({ ok: true, behind: [expect.stringContaining('line db'), expect.stringContaining('line env')] });
+  expect(await keys('rotate')).toMatchObject({
+    ok: true,
+    behind: [expect.stringContaining('line db'), expect.stringContaining('line env')],
+  });
   edit('hotfix');
   expect(await push('one')).toBe('DRIFT_CHANGED');
   edit('one');
@@ -83,10 +103,20 @@ it('rotates the keys of an installation whose functions are warm, and stops its 
   expect(await keys('retire')).toMatchObject({ ok: true, keys: [{ previous: [] }, { previous: [] }] });
   expect(await push('three')).toBe('complete');
 
-  const { AWS_REGION: region = '', AWS_ENDPOINT_URL_SECRETS_MANAGER: endpoint = 'http://127.0.0.1:1' } = harness.stack.environment;
-  const client = new SecretsManagerClient({ region, endpoint, credentials: { accessKeyId: 'local', secretAccessKey: 'local' } });
+  const { AWS_REGION: region = '', AWS_ENDPOINT_URL_SECRETS_MANAGER: endpoint = 'http://127.0.0.1:1' } =
+    harness.stack.environment;
+  const client = new SecretsManagerClient({
+    region,
+    endpoint,
+    credentials: { accessKeyId: 'local', secretAccessKey: 'local' },
+  });
   onTestFinished(() => client.destroy());
-  await client.send(new PutSecretValueCommand({ SecretId: 'lockkeeper/sealing-key', SecretString: 'another key of at least thirty-two characters' }));
+  await client.send(
+    new PutSecretValueCommand({
+      SecretId: 'lockkeeper/sealing-key',
+      SecretString: 'another key of at least thirty-two characters',
+    }),
+  );
   expect(await push('four')).toBe('KEY_CHANGED');
   expect(await keys()).toMatchObject({ error: { code: 'KEY_CHANGED' } });
   expect(await keys('reset', '--yes')).toMatchObject({ ok: true });

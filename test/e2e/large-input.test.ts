@@ -36,15 +36,22 @@ it.each([
 /** Repeats a recording's drift rows with unique instance keys and the given text. */
 function writePlan(path: string, text: string): number {
   const recording = new URL('../recordings/terraform-drift/plan-drift.json', import.meta.url);
-  const rows = (JSON.parse(readFileSync(recording, 'utf8')) as { readonly resource_drift: readonly Row[] }).resource_drift;
+  const rows = (JSON.parse(readFileSync(recording, 'utf8')) as { readonly resource_drift: readonly Row[] })
+    .resource_drift;
   const texts = rows.map((row) =>
-    JSON.stringify({ ...row, address: `${String(row['address']).replace(/\[.*$/, '')}["@"]` }).replace(/"before":\{/, `"before":{"note":"${text} @",`),
+    JSON.stringify({ ...row, address: `${String(row['address']).replace(/\[.*$/, '')}["@"]` }).replace(
+      /"before":\{/,
+      `"before":{"note":"${text} @",`,
+    ),
   );
   const file = openSync(path, 'w');
   let drifted = 0;
   let written = writeSync(file, '{"format_version":"1.2","terraform_version":"1.11.4","resource_drift":[');
   for (let copy = 0; written <= size; copy++) {
-    written += writeSync(file, `${copy === 0 ? '' : ','}${texts.map((one, index) => one.replaceAll('@', `${copy}-${index}`)).join(',')}`);
+    written += writeSync(
+      file,
+      `${copy === 0 ? '' : ','}${texts.map((one, index) => one.replaceAll('@', `${copy}-${index}`)).join(',')}`,
+    );
     drifted += texts.filter((one) => one.includes('"actions":["update"]')).length;
   }
   writeSync(file, ']}');
@@ -56,10 +63,19 @@ function writePlan(path: string, text: string): number {
 /** Runs the packaged CLI in a process that reports its peak memory in KiB. */
 function ingested(flags: readonly string[]): { peak: number; stderr: string; printed: string } {
   const says = `import{writeFileSync}from'node:fs';process.on('exit',()=>writeFileSync('peak',String(process.resourceUsage().maxRSS)))`;
-  const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(says)}`, NODE_COMPILE_CACHE: '' };
+  const env = {
+    ...process.env,
+    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(says)}`,
+    NODE_COMPILE_CACHE: '',
+  };
   const out = openSync(join(folder, 'out'), 'w');
   const args = [launcher, 'drift', 'ingest', 'plan.json', '--member', 'shop', ...flags];
-  const { stderr } = spawnSync(process.execPath, args, { cwd: folder, env, stdio: ['ignore', out, 'pipe'], encoding: 'utf8' });
+  const { stderr } = spawnSync(process.execPath, args, {
+    cwd: folder,
+    env,
+    stdio: ['ignore', out, 'pipe'],
+    encoding: 'utf8',
+  });
   closeSync(out);
   const printed = readFileSync(join(folder, flags.includes('-o') ? 'drift.json' : 'out'), 'utf8');
   return { peak: Number(readFileSync(join(folder, 'peak'), 'utf8')), stderr, printed };

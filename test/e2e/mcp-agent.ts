@@ -12,7 +12,11 @@ export interface ToolEnvelope {
 export interface Agent {
   readonly client: Client;
   /** Checks that the text, the structured content and `isError` agree. */
-  call<Fields>(tool: string, args?: Record<string, unknown>, options?: CallToolRequestOptions): Promise<ToolEnvelope & Fields>;
+  call<Fields>(
+    tool: string,
+    args?: Record<string, unknown>,
+    options?: CallToolRequestOptions,
+  ): Promise<ToolEnvelope & Fields>;
   /** Every result so far, and the server's stderr. */
   output(): string;
 }

@@ -29,7 +29,12 @@ beforeEach(async () => {
   me = caller(cli.launcher);
   me.plan(planWith(database, callback));
   const credentials = { NEON_API_KEY: canary, VERCEL_TOKEN: 'a-vercel-token', CLERK_SECRET_KEY: 'a-clerk-key' };
-  Object.assign(me.environment, { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, CLERK_API_URL: sim.urls.clerk, ...credentials });
+  Object.assign(me.environment, {
+    NEON_API_URL: sim.urls.neon,
+    VERCEL_API_URL: sim.urls.vercel,
+    CLERK_API_URL: sim.urls.clerk,
+    ...credentials,
+  });
 });
 afterEach(async () => {
   me.remove();
@@ -37,27 +42,42 @@ afterEach(async () => {
 });
 
 async function connect(...flags: string[]): Promise<Agent> {
-  const agent = await connectAgent({ command: process.execPath, args: [cli.launcher, 'mcp', ...flags], cwd: me.folder, env: me.environment });
+  const agent = await connectAgent({
+    command: process.execPath,
+    args: [cli.launcher, 'mcp', ...flags],
+    cwd: me.folder,
+    env: me.environment,
+  });
   onTestFinished(() => agent.client.close());
   return agent;
 }
 
 /** Runs the first command that a text suggests, as a person would. */
-const follow = async (text = ''): Promise<unknown> => (await me.json(...(/lockkeeper ([^`]+)/.exec(text)?.[1] ?? '').split(' '))).document;
+const follow = async (text = ''): Promise<unknown> =>
+  (await me.json(...(/lockkeeper ([^`]+)/.exec(text)?.[1] ?? '').split(' '))).document;
 const holdCreate = (): number => sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
-const creates = (): number => sim.requests({ provider: 'neon' }).filter(({ method, path }) => method === 'POST' && path.endsWith('/branches')).length;
+const creates = (): number =>
+  sim.requests({ provider: 'neon' }).filter(({ method, path }) => method === 'POST' && path.endsWith('/branches'))
+    .length;
 
 describe('an agent', () => {
   it('releases a preview, with progress and the same JSON as the CLI', async () => {
     const { call } = await connect();
     expect(await call('receipt', { pr: 7 })).toEqual((await me.json('receipt', '--pr', '7')).document);
-    expect(await call('plan', { pr: 7 })).toMatchObject({ ok: true, scope: 'pr-7', lines: [{ status: 'create' }, { id: 'callback' }] });
+    expect(await call('plan', { pr: 7 })).toMatchObject({
+      ok: true,
+      scope: 'pr-7',
+      lines: [{ status: 'create' }, { id: 'callback' }],
+    });
     expect(creates()).toBe(0);
     const progress: number[] = [];
-    expect(await call('apply', { pr: 7 }, { onprogress: (update) => progress.push(update.progress) })).toMatchObject(complete);
+    expect(await call('apply', { pr: 7 }, { onprogress: (update) => progress.push(update.progress) })).toMatchObject(
+      complete,
+    );
     expect(progress[0]).toBe(1);
     expect(await call('drift', { pr: 7, env: 'preview' })).toMatchObject({ ok: true, counts: { 'in-sync': 2 } });
-    for (const tool of ['validate', 'show', 'receipt']) expect(await call(tool, { pr: 7 })).toEqual((await me.json(tool, '--pr', '7')).document);
+    for (const tool of ['validate', 'show', 'receipt'])
+      expect(await call(tool, { pr: 7 })).toEqual((await me.json(tool, '--pr', '7')).document);
     expect(await call('runs')).toEqual((await me.json('runs')).document);
   });
 
@@ -68,7 +88,8 @@ describe('an agent', () => {
     const { digest, run, commands, error } = await call<Asked>('apply', { env: 'production', wait: true });
     expect(error?.code).toBe('ENV_NOT_APPROVED');
     expect(output()).toContain('This needs a person.');
-    for (const tool of ['approve', 'confirm', 'reconcile', 'adopt', 'constructor']) await expect(call(tool, { digest })).rejects.toThrow('Unknown tool');
+    for (const tool of ['approve', 'confirm', 'reconcile', 'adopt', 'constructor'])
+      await expect(call(tool, { digest })).rejects.toThrow('Unknown tool');
     expect(await call('show', { digest })).toMatchObject({ questions: [{ state: 'open' }] });
     expect(variables(me)).toEqual([]);
     expect(await follow(commands.approve)).toMatchObject(complete);
@@ -101,7 +122,12 @@ describe('an agent', () => {
     me.environment['LOCKKEEPER_DEBUG'] = '1';
     const { call, output } = await connect();
     sim.control.rule({ provider: 'neon', fail: { status: 400, message: `bad key ${canary}` } });
-    const results = [await call('apply'), await call('receipt'), await call('plan', { [canary]: 1 }), await call('plan', { plan: `${canary}.yaml` })];
+    const results = [
+      await call('apply'),
+      await call('receipt'),
+      await call('plan', { [canary]: 1 }),
+      await call('plan', { plan: `${canary}.yaml` }),
+    ];
     for (const result of results) expect(JSON.stringify(result)).toContain('[REDACTED]');
     expect(output()).toContain('plan failed');
     expect(output()).not.toContain(canary);
@@ -109,7 +135,13 @@ describe('an agent', () => {
 
   it('reads a large result in pages, over the 2026 protocol, from a server started in another folder', async () => {
     const ids = Array.from({ length: 60 }, (_, index) => `step-${index}`);
-    me.plan(planWith(...ids.map((id) => `{ id: ${id}, adapter: manual, op: step, title: Step, instructions: ${'word '.repeat(40)} }`)));
+    me.plan(
+      planWith(
+        ...ids.map(
+          (id) => `{ id: ${id}, adapter: manual, op: step, title: Step, instructions: ${'word '.repeat(40)} }`,
+        ),
+      ),
+    );
     const server = { command: process.execPath, args: [cli.launcher, 'mcp', me.folder, '--sim'], cwd: tmpdir() };
     const { call, client } = await connectAgent(server, { versionNegotiation: { mode: { pin: '2026-07-28' } } });
     onTestFinished(() => client.close());
@@ -128,8 +160,18 @@ describe('an apply in progress', () => {
     holdCreate();
     const held = call('apply', { pr: 1 });
     await sim.control.untilHeld();
-    const others = await Promise.all([call('apply', { pr: 1 }), call('apply', { pr: 2 }), call('show', { pr: 1 }), follow(commands.approve)]);
-    expect(others).toMatchObject([{ error: { code: 'LOCK_HELD' } }, complete, { lock: { holder: expect.any(String) } }, complete]);
+    const others = await Promise.all([
+      call('apply', { pr: 1 }),
+      call('apply', { pr: 2 }),
+      call('show', { pr: 1 }),
+      follow(commands.approve),
+    ]);
+    expect(others).toMatchObject([
+      { error: { code: 'LOCK_HELD' } },
+      complete,
+      { lock: { holder: expect.any(String) } },
+      complete,
+    ]);
     sim.control.release();
     expect(await held).toMatchObject(complete);
   });
@@ -154,9 +196,14 @@ describe('an apply in progress', () => {
     onTestFinished(() => void server.kill('SIGKILL'));
     const lines: string[] = [];
     const stdout = createInterface(server.stdout).on('line', (line) => lines.push(line));
-    const send = (message: object): boolean => server.stdin.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);
+    const send = (message: object): boolean =>
+      server.stdin.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);
     holdCreate();
-    send({ id: 1, method: 'initialize', params: { protocolVersion: '2025-06-18', capabilities: {}, clientInfo: { name: 'raw', version: '1' } } });
+    send({
+      id: 1,
+      method: 'initialize',
+      params: { protocolVersion: '2025-06-18', capabilities: {}, clientInfo: { name: 'raw', version: '1' } },
+    });
     send({ method: 'notifications/initialized' });
     server.stdin.write('not JSON\n');
     send({ id: 2, method: 'tools/call', params: { name: 'apply', _meta: { progressToken: 0 } } });
@@ -166,12 +213,18 @@ describe('an apply in progress', () => {
     sim.control.release();
     expect(await once(server, 'exit')).toEqual([0, null]);
     for (const line of lines) expect(JSON.parse(line)).toMatchObject({ jsonrpc: '2.0' });
-    expect((await me.json('show')).document['managed']).toContainEqual(expect.objectContaining({ line: 'db', origin: 'created' }));
+    expect((await me.json('show')).document['managed']).toContainEqual(
+      expect.objectContaining({ line: 'db', origin: 'created' }),
+    );
     expect((await me.json('apply')).document).toMatchObject(complete);
     expect(creates()).toBe(1);
   });
 });
 
 it.each([['--sim', '--stack', 'Lockkeeper'], ['missing-folder']])('refuses to start with %s', async (...flags) => {
-  expect(await me.run('mcp', ...flags)).toMatchObject({ exit: 2, stdout: '', stderr: expect.stringContaining('USAGE') });
+  expect(await me.run('mcp', ...flags)).toMatchObject({
+    exit: 2,
+    stdout: '',
+    stderr: expect.stringContaining('USAGE'),
+  });
 });

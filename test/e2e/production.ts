@@ -38,7 +38,10 @@ export const apply = ['apply', '--sim', '--env', 'production'] as const;
 /** Runs `apply` and expects an approval request. */
 export async function ask(me: Caller): Promise<Asked> {
   const { exit, document } = await me.json(...apply);
-  expect({ exit, document }).toMatchObject({ exit: 2, document: { ok: false, command: 'apply', error: { code: 'ENV_NOT_APPROVED' } } });
+  expect({ exit, document }).toMatchObject({
+    exit: 2,
+    document: { ok: false, command: 'apply', error: { code: 'ENV_NOT_APPROVED' } },
+  });
   return document as unknown as Asked;
 }
 
@@ -46,7 +49,12 @@ const cloudFile = (me: Caller): string => join(me.folder, '.lockkeeper/sim/cloud
 export const cloud = (me: Caller): string => readFileSync(cloudFile(me), 'utf8');
 
 interface CloudVariables {
-  readonly vercel: { readonly projects: { readonly name: string; variables: { readonly key: string; readonly target: readonly string[] }[] }[] };
+  readonly vercel: {
+    readonly projects: {
+      readonly name: string;
+      variables: { readonly key: string; readonly target: readonly string[] }[];
+    }[];
+  };
 }
 
 /** Deletes a variable outside Lockkeeper. */
@@ -70,4 +78,7 @@ export const stored = (me: Caller): string =>
     .join('\n');
 
 export const listedRuns = async (me: Caller) =>
-  (await me.json('runs', '--sim')).document as unknown as { questions: { digest: string }[]; runs: { run: string; status: string | null }[] };
+  (await me.json('runs', '--sim')).document as unknown as {
+    questions: { digest: string }[];
+    runs: { run: string; status: string | null }[];
+  };

@@ -6,7 +6,18 @@ import { submitDecision } from '../../shared/approvals/submit-decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { chain, isAfterMerge, openAndRun, openPull, planOf, providerWrites, queuesOf, scheduleOf, standing, untilRunsIdle } from './harness/actions.ts';
+import {
+  chain,
+  isAfterMerge,
+  openAndRun,
+  openPull,
+  planOf,
+  providerWrites,
+  queuesOf,
+  scheduleOf,
+  standing,
+  untilRunsIdle,
+} from './harness/actions.ts';
 import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
 import { expectCleanState } from './harness/invariants.ts';
 import { advanceUntil } from './harness/until.ts';
@@ -21,12 +32,15 @@ afterEach(() => expectCleanState(harness));
 afterAll(() => harness?.stop());
 
 const now = () => harness.sim.requests().at(-1)?.at ?? 0;
-const live = (mode: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }\n`);
+const live = (mode: string) =>
+  planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: ${mode} } }\n`);
 const sendWebhook = <Kind extends WebhookKind>(kind: Kind, input: WebhookInput[Kind]) =>
   harness.sim.control.deliver(harness.webhookUrl, harness.sim.control.webhook(kind, input), harness.webhookSecret);
 const github = () => harness.sim.state().github.repositories[0];
-const checksOf = (sha: string): CheckRun[] => latestChecks(github()?.checks).filter((check) => check.sha === sha && !isAfterMerge(check));
-const commentsOn = (number: number): string[] => (github()?.comments ?? []).filter((comment) => comment.issue === number).map(({ body }) => body);
+const checksOf = (sha: string): CheckRun[] =>
+  latestChecks(github()?.checks).filter((check) => check.sha === sha && !isAfterMerge(check));
+const commentsOn = (number: number): string[] =>
+  (github()?.comments ?? []).filter((comment) => comment.issue === number).map(({ body }) => body);
 const awaitsApproval = (run: Run) => run.phase === 'awaiting';
 
 /** A pull request with this plan, merged: its number and the commit it was merged as. */
@@ -39,8 +53,18 @@ function merged(branch: string, plan: string | null): { number: number; sha: str
 async function decide(run: Run, verdict: 'approve' | 'reject'): Promise<Run> {
   const timing = { leaseTtl: 900_000, skew: 0, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
   const quiet = { info: () => undefined, warn: () => undefined, error: () => undefined };
-  const ports = { table: harness.table, queues: queuesOf(harness), clock: systemClock, ids: ulids(), log: quiet, timing };
-  await submitDecision(ports, run, run.question as NonNullable<Run['question']>, { verdict, person: { name: 'robin', through: 'github' } });
+  const ports = {
+    table: harness.table,
+    queues: queuesOf(harness),
+    clock: systemClock,
+    ids: ulids(),
+    log: quiet,
+    timing,
+  };
+  await submitDecision(ports, run, run.question as NonNullable<Run['question']>, {
+    verdict,
+    person: { name: 'robin', through: 'github' },
+  });
   return harness.runOf(run.commit, isPausedOrDone);
 }
 
@@ -53,9 +77,13 @@ describe('a merge to the default branch', () => {
     const asked = await harness.runOf(sha, awaitsApproval);
     expect(asked).toMatchObject({ environment: 'production', scope: 'main', triggeredBy: 'kim' });
     expect(providerWrites(harness, since)).toEqual([]);
-    await advanceUntil(harness.stack, 'the approval request on the commit', () => checksOf(sha).find(({ conclusion }) => conclusion !== null));
+    await advanceUntil(harness.stack, 'the approval request on the commit', () =>
+      checksOf(sha).find(({ conclusion }) => conclusion !== null),
+    );
     expect(commentsOn(number)).toEqual([expect.stringContaining('Waiting for approval')]);
-    expect(checksOf(sha)).toMatchObject([{ name: 'lockkeeper / production', conclusion: 'action_required', externalId: asked.id }]);
+    expect(checksOf(sha)).toMatchObject([
+      { name: 'lockkeeper / production', conclusion: 'action_required', externalId: asked.id },
+    ]);
 
     expect((await decide(asked, 'approve')).outcome).toBe('complete');
     const written = providerWrites(harness, since).length;
@@ -75,7 +103,9 @@ describe('a merge to the default branch', () => {
     const since = now();
     const { sha, before = '' } = merged('planless', null);
     await sendWebhook('push', { before });
-    const [check] = await advanceUntil(harness.stack, 'a check', () => (checksOf(sha).length > 0 ? checksOf(sha) : undefined));
+    const [check] = await advanceUntil(harness.stack, 'a check', () =>
+      checksOf(sha).length > 0 ? checksOf(sha) : undefined,
+    );
     expect(check).toMatchObject({ conclusion: 'neutral', title: 'No plan file; 1 resource still managed' });
     expect(providerWrites(harness, since)).toEqual([]);
   });
@@ -105,12 +135,36 @@ describe('a failed run of a pull request', () => {
     expect((await untilRunsIdle(harness, pull, 2)).map(({ outcome }) => outcome)).toEqual(['failed', 'failed']);
     harness.sim.control.clear();
 
-    expect((await sendWebhook('issue_comment.created', { number: pull.number, body: '/lockkeeper retry', sender: 'stranger' })).status).toBe(202);
-    expect((await sendWebhook('issue_comment.created', { number: pull.number, body: 'try /lockkeeper retry', sender: 'robin' })).status).toBe(204);
+    expect(
+      (
+        await sendWebhook('issue_comment.created', {
+          number: pull.number,
+          body: '/lockkeeper retry',
+          sender: 'stranger',
+        })
+      ).status,
+    ).toBe(202);
+    expect(
+      (
+        await sendWebhook('issue_comment.created', {
+          number: pull.number,
+          body: 'try /lockkeeper retry',
+          sender: 'robin',
+        })
+      ).status,
+    ).toBe(204);
     await harness.stack.idle({ ignoreDelayed: true });
     expect((await standing(harness, pull)).runs).toHaveLength(2);
 
-    expect((await sendWebhook('issue_comment.created', { number: pull.number, body: '/lockkeeper retry\r\n', sender: 'robin' })).status).toBe(202);
+    expect(
+      (
+        await sendWebhook('issue_comment.created', {
+          number: pull.number,
+          body: '/lockkeeper retry\r\n',
+          sender: 'robin',
+        })
+      ).status,
+    ).toBe(202);
     const [newest] = await untilRunsIdle(harness, pull, 3);
     expect(newest).toMatchObject({ outcome: 'complete', triggeredBy: 'robin' });
     expect(await standing(harness, pull)).toMatchObject({ branches: ['flaky'], checks: [{ conclusion: 'success' }] });
@@ -159,7 +213,9 @@ describe('a missed webhook', () => {
   it('does not block the sweep or cause dead letters while GitHub is down', async () => {
     harness.sim.control.rule({ provider: 'github', on: 'GET /**', fail: { status: 503 }, times: 100 });
     fire();
-    await advanceUntil(harness.stack, 'the poll to give up', () => harness.logs.lines.find((line) => line.includes('could not check')));
+    await advanceUntil(harness.stack, 'the poll to give up', () =>
+      harness.logs.lines.find((line) => line.includes('could not check')),
+    );
     await harness.stack.idle({ ignoreDelayed: true });
     expect(harness.logs.lines.some((line) => line.includes('"swept"'))).toBe(true);
   });

@@ -37,7 +37,8 @@ const writes = (since: number) => providerWrites(harness, since).filter((write) 
 const now = () => harness.sim.requests().at(-1)?.at ?? 0;
 const outcomes = (runs: readonly Run[]) => runs.map((run) => run.outcome).sort();
 /** Delivers a webhook that was built before. */
-const send = (hook: ReturnType<EmulatorHarness['sim']['control']['webhook']>) => harness.sim.control.deliver(harness.webhookUrl, hook, harness.webhookSecret);
+const send = (hook: ReturnType<EmulatorHarness['sim']['control']['webhook']>) =>
+  harness.sim.control.deliver(harness.webhookUrl, hook, harness.webhookSecret);
 const held = (count = 1) => harness.sim.control.untilHeld(count);
 
 describe('two events of one pull request', () => {
@@ -77,12 +78,19 @@ describe('two events of one pull request', () => {
     await Promise.all([send(older), send(newer)]);
     const runs = await untilRunsIdle(harness, pull, 2);
 
-    expect(Object.fromEntries(runs.map((run) => [run.commit, run.outcome]))).toEqual({ [pull.sha]: 'superseded', [next.sha]: 'complete' });
+    expect(Object.fromEntries(runs.map((run) => [run.commit, run.outcome]))).toEqual({
+      [pull.sha]: 'superseded',
+      [next.sha]: 'complete',
+    });
     await harness.stack.idle({ ignoreDelayed: true });
     const after = await standing(harness, next);
     expect(after).toMatchObject(whole(name));
     expect(after.comments).toHaveLength(1);
-    expect(harness.sim.state().vercel.projects[0]?.variables.filter((one) => one.gitBranch === name && one.value === 'newer')).toHaveLength(1);
+    expect(
+      harness.sim
+        .state()
+        .vercel.projects[0]?.variables.filter((one) => one.gitBranch === name && one.value === 'newer'),
+    ).toHaveLength(1);
     expect(await expectChain(harness, pull)).toHaveLength(1);
   });
 
@@ -94,7 +102,9 @@ describe('two events of one pull request', () => {
 
     const next = pushTo(harness, pull, planOf(db('waits'), env('waits', 'newer'), callback('waits', '[env]')));
     await deliverPush(harness, next, pull.sha);
-    await until('the second run to wait', async () => ((await standing(harness, pull)).lease?.waiters.length === 1 ? true : undefined));
+    await until('the second run to wait', async () =>
+      (await standing(harness, pull)).lease?.waiters.length === 1 ? true : undefined,
+    );
     harness.sim.control.release();
     const runs = await untilRunsIdle(harness, pull, 2);
 
@@ -114,13 +124,22 @@ describe('two events of one pull request', () => {
 
     harness.sim.control.edit('github.close', { number: pull.number });
     await deliverPull(harness, pull, 'closed');
-    await until('the destroy to wait', async () => ((await standing(harness, pull)).lease?.waiters.length === 1 ? true : undefined));
+    await until('the destroy to wait', async () =>
+      (await standing(harness, pull)).lease?.waiters.length === 1 ? true : undefined,
+    );
     harness.sim.control.release();
     await untilRunsIdle(harness, pull, 2);
 
     await harness.stack.idle({ ignoreDelayed: true });
     const after = await standing(harness, pull);
-    expect(after).toMatchObject({ branches: [], variables: [], redirects: [], entries: [], lease: { released: true, waiters: [] }, head: { tombstone: {} } });
+    expect(after).toMatchObject({
+      branches: [],
+      variables: [],
+      redirects: [],
+      entries: [],
+      lease: { released: true, waiters: [] },
+      head: { tombstone: {} },
+    });
     expect(after.runs).toMatchObject([{ kind: 'destroy', outcome: 'complete' }, { kind: 'apply' }]);
   });
 
@@ -134,7 +153,10 @@ describe('two events of one pull request', () => {
     const run = await harness.runOf(pull.sha, (one) => one.phase === 'applying');
     await until(
       'the callback to wait',
-      async () => (await linesOf(harness, run)).some((line) => line.spec.id === 'callback' && line.result?.status === 'waiting') || undefined,
+      async () =>
+        (await linesOf(harness, run)).some(
+          (line) => line.spec.id === 'callback' && line.result?.status === 'waiting',
+        ) || undefined,
     );
 
     const built = harness.sim.control.edit('vercel.finish', { sha: pull.sha });
@@ -195,13 +217,18 @@ describe('two events of one pull request', () => {
 describe('two pull requests at the same instant', () => {
   it.each([1, 2, 3, 4])('for one resource: only one creates it (%i)', async (time) => {
     const name = `both-${time}`;
-    const pulls = [openPull(harness, `${name}-a`, planOf(callback(name))), openPull(harness, `${name}-b`, planOf(callback(name)))];
+    const pulls = [
+      openPull(harness, `${name}-a`, planOf(callback(name))),
+      openPull(harness, `${name}-b`, planOf(callback(name))),
+    ];
 
     await Promise.all(pulls.map((pull) => deliverPull(harness, pull, 'opened')));
     for (const pull of pulls) await untilRunsIdle(harness, pull, 1);
 
     await harness.stack.idle({ ignoreDelayed: true });
-    expect(harness.sim.state().clerk.redirects.filter((one) => one.url === `https://${name}.acme.example/cb`)).toHaveLength(1);
+    expect(
+      harness.sim.state().clerk.redirects.filter((one) => one.url === `https://${name}.acme.example/cb`),
+    ).toHaveLength(1);
     const both = await Promise.all(pulls.map((pull) => standing(harness, pull)));
     // The later one is refused, or finds the resource finished and uses it.
     const entries = both.flatMap((one) => one.entries);
@@ -219,6 +246,7 @@ describe('two pull requests at the same instant', () => {
     await Promise.all(pulls.map((pull) => deliverPull(harness, pull, 'opened')));
     for (const pull of pulls) await untilRunsIdle(harness, pull, 1);
     await harness.stack.idle({ ignoreDelayed: true });
-    for (const pull of pulls) expect(await standing(harness, pull)).toMatchObject({ ...whole(pull.branch), runs: [{ outcome: 'complete' }] });
+    for (const pull of pulls)
+      expect(await standing(harness, pull)).toMatchObject({ ...whole(pull.branch), runs: [{ outcome: 'complete' }] });
   });
 });

@@ -6,7 +6,8 @@ import { fencesOf } from '../repository/docs/fences.ts';
 import { caller, generousTiming } from './cli-caller.ts';
 import { packCli } from './cli-package.ts';
 
-const example = (language: string): string => fencesOf('docs/guides/recipes.md').find(({ info }) => info === language)?.body ?? '';
+const example = (language: string): string =>
+  fencesOf('docs/guides/recipes.md').find(({ info }) => info === language)?.body ?? '';
 
 it('applies and destroys built-in and repository recipes under --sim', async () => {
   const me = caller((await packCli(generousTiming)).main);
@@ -19,12 +20,17 @@ it('applies and destroys built-in and repository recipes under --sim', async () 
   me.git('-c', 'user.name=A', '-c', 'user.email=a@example.test', 'commit', '--message', 'Add a recipe');
   me.git('branch', 'main');
   rmSync(recipe);
-  me.plan(`${example('yaml')}\n  - { id: check, recipe: uptime.check, name: shop, site: "https://\${lines.dns.hostname}" }\n`);
+  me.plan(
+    `${example('yaml')}\n  - { id: check, recipe: uptime.check, name: shop, site: "https://\${lines.dns.hostname}" }\n`,
+  );
 
   const applied = await me.json('apply', '--sim');
   expect(applied.document).toMatchObject({ ok: true, receipt: { status: 'complete', managed: 4 } });
   expect(applied.stdout + applied.stderr).not.toContain('whsec_');
-  expect((await me.json('destroy', '--sim')).document).toMatchObject({ ok: true, receipt: { status: 'complete', managed: 0 } });
+  expect((await me.json('destroy', '--sim')).document).toMatchObject({
+    ok: true,
+    receipt: { status: 'complete', managed: 0 },
+  });
 });
 
 it('names the simulator when it cannot serve a valid HTTP line', async () => {

@@ -4,7 +4,17 @@ import type { Person } from '../../shared/model/approval/decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { ulids } from '../../shared/platform/ids.ts';
 import { readDecisions, recordDecision } from '../../shared/store/approvals/decision.ts';
-import { chain, deliverPull, openAndRun, openPull, type Pull, planOf, queuesOf, standing, untilRunsIdle } from './harness/actions.ts';
+import {
+  chain,
+  deliverPull,
+  openAndRun,
+  openPull,
+  type Pull,
+  planOf,
+  queuesOf,
+  standing,
+  untilRunsIdle,
+} from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectNoSecretAnywhere } from './harness/invariants.ts';
 import { advanceUntil } from './harness/until.ts';
@@ -21,12 +31,18 @@ const writes = (since: number) => harness.sim.writes({ since }).filter((write) =
 const now = () => harness.sim.requests().at(-1)?.at ?? 0;
 /** Delivers a forged webhook with a valid signature. */
 const forge = (hook: Webhook) => harness.sim.control.deliver(harness.webhookUrl, hook, harness.webhookSecret);
-const onMain = (files: Record<string, string | null>) => harness.sim.control.edit('github.push', { branch: 'main', files });
-const live = (name: string) => planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { ${name}: live } }\n`);
+const onMain = (files: Record<string, string | null>) =>
+  harness.sim.control.edit('github.push', { branch: 'main', files });
+const live = (name: string) =>
+  planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { ${name}: live } }\n`);
 
 function forkPull(branch: string): Pull {
   const fork = { owner: 'stranger', name: 'storefront' };
-  const { sha } = harness.sim.control.edit('github.forkPush', { fork, branch, files: { 'release.plan.yaml': chain(branch) } });
+  const { sha } = harness.sim.control.edit('github.forkPush', {
+    fork,
+    branch,
+    files: { 'release.plan.yaml': chain(branch) },
+  });
   const { number } = harness.sim.control.edit('github.open', { branch, fork, sha });
   return { number, branch, sha };
 }
@@ -46,7 +62,10 @@ describe('a pull request author', () => {
     const since = now();
     const { sha } = harness.sim.control.edit('github.push', {
       branch: 'own-policy',
-      files: { 'release.plan.yaml': chain('own-policy'), 'lockkeeper.yaml': 'version: 1\nenvironments:\n  preview: { protected: false }\n' },
+      files: {
+        'release.plan.yaml': chain('own-policy'),
+        'lockkeeper.yaml': 'version: 1\nenvironments:\n  preview: { protected: false }\n',
+      },
     });
     const { number } = harness.sim.control.edit('github.open', { branch: 'own-policy' });
     const pull = { number, branch: 'own-policy', sha };
@@ -73,17 +92,31 @@ describe('a holder of the webhook secret', () => {
     const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const shown = hook.payload['pull_request'] as { head: object; base: { repo: object } };
     const since = now();
-    expect((await forge({ ...hook, payload: { ...hook.payload, pull_request: { ...shown, head: { ...shown.head, repo: shown.base.repo } } } })).status).toBe(
-      202,
-    );
+    expect(
+      (
+        await forge({
+          ...hook,
+          payload: { ...hook.payload, pull_request: { ...shown, head: { ...shown.head, repo: shown.base.repo } } },
+        })
+      ).status,
+    ).toBe(202);
     await harness.stack.idle({ ignoreDelayed: true });
     expect(writes(since)).toEqual([]);
-    expect(await standing(harness, pull)).toMatchObject({ runs: [], branches: [], variables: [], comments: [], entries: [] });
+    expect(await standing(harness, pull)).toMatchObject({
+      runs: [],
+      branches: [],
+      variables: [],
+      comments: [],
+      entries: [],
+    });
   });
 
   it('cannot have a commit applied that is not the head of an open pull request [SEC-73]', async () => {
     const { pull } = await openAndRun(harness, 'head', chain('head'));
-    const { sha } = harness.sim.control.edit('github.push', { branch: 'aside', files: { 'release.plan.yaml': chain('aside') } });
+    const { sha } = harness.sim.control.edit('github.push', {
+      branch: 'aside',
+      files: { 'release.plan.yaml': chain('aside') },
+    });
     const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const shown = hook.payload['pull_request'] as { head: object };
     const since = now();
@@ -100,7 +133,10 @@ describe('a holder of the webhook secret', () => {
     await forge(hook);
     await untilRunsIdle(harness, pull, 2);
     expect(writes(since)).toEqual([]);
-    expect(await standing(harness, pull)).toMatchObject({ branches: ['kept'], variables: ['APP_MODE', 'DATABASE_URL'] });
+    expect(await standing(harness, pull)).toMatchObject({
+      branches: ['kept'],
+      variables: ['APP_MODE', 'DATABASE_URL'],
+    });
   });
 
   it('cannot name another default branch, and with it another policy [SEC-76]', async () => {
@@ -109,7 +145,10 @@ describe('a holder of the webhook secret', () => {
     const pull = openPull(harness, 'other-default', chain('other-default'));
     const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const since = now();
-    await forge({ ...hook, payload: { ...hook.payload, repository: { ...(hook.payload['repository'] as object), default_branch: 'mine' } } });
+    await forge({
+      ...hook,
+      payload: { ...hook.payload, repository: { ...(hook.payload['repository'] as object), default_branch: 'mine' } },
+    });
     const run = await harness.runOf(pull.sha);
     onMain({ 'lockkeeper.yaml': null });
     expect(run.repository.defaultBranch).toBe('main');
@@ -121,7 +160,10 @@ describe('a holder of the webhook secret', () => {
     const pull = openPull(harness, 'other-id', chain('other-id'));
     const hook = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const since = now();
-    await forge({ ...hook, payload: { ...hook.payload, repository: { ...(hook.payload['repository'] as object), id: 4711 } } });
+    await forge({
+      ...hook,
+      payload: { ...hook.payload, repository: { ...(hook.payload['repository'] as object), id: 4711 } },
+    });
     await harness.stack.idle({ ignoreDelayed: true });
     expect((await standing(harness, pull)).runs).toEqual([]);
     expect(writes(since)).toEqual([]);
@@ -129,7 +171,11 @@ describe('a holder of the webhook secret', () => {
 
   it('cannot make the author of a commit an approver of it by naming another sender [SEC-89]', async () => {
     knowPeople();
-    const { sha } = harness.sim.control.edit('github.push', { branch: 'by-robin', files: { 'release.plan.yaml': live('BY_ROBIN') }, author: 'robin' });
+    const { sha } = harness.sim.control.edit('github.push', {
+      branch: 'by-robin',
+      files: { 'release.plan.yaml': live('BY_ROBIN') },
+      author: 'robin',
+    });
     const { number } = harness.sim.control.edit('github.open', { branch: 'by-robin' });
     await forge(harness.sim.control.webhook('pull_request.opened', { number, sender: 'alex' }));
     const run = await harness.runOf(sha, (one) => one.phase === 'awaiting');
@@ -149,10 +195,12 @@ describe('a caller who can record decisions', () => {
     const since = now();
     harness.sim.control.edit('github.role', { login: 'alex', role: 'write' });
     expect(await refusalOf(harness, run, throughAws('alex'))).toMatch(/alex needs the maintain or admin role/);
-    expect(await refusalOf(harness, run, { ...throughAws('robin'), principal: 'arn:aws:iam::123456789012:user/stranger' })).toMatch(
-      /does not map \S+stranger to a GitHub user/,
-    );
-    expect(await refusalOf(harness, run, { ...throughAws('Robin'), principal: throughAws('alex').principal as string })).toMatch(/to alex, not to Robin/);
+    expect(
+      await refusalOf(harness, run, { ...throughAws('robin'), principal: 'arn:aws:iam::123456789012:user/stranger' }),
+    ).toMatch(/does not map \S+stranger to a GitHub user/);
+    expect(
+      await refusalOf(harness, run, { ...throughAws('Robin'), principal: throughAws('alex').principal as string }),
+    ).toMatch(/to alex, not to Robin/);
     expect(writes(since)).toEqual([]);
     expect((await harness.runOf(pull.sha, () => true)).phase).toBe('awaiting');
   });
@@ -171,7 +219,11 @@ describe('a caller who can record decisions', () => {
   });
 });
 
-const throughAws = (name: string): Person => ({ name, through: 'aws', principal: `arn:aws:iam::123456789012:user/${name}` });
+const throughAws = (name: string): Person => ({
+  name,
+  through: 'aws',
+  principal: `arn:aws:iam::123456789012:user/${name}`,
+});
 
 /** Maps robin and alex to principals. Production lists no approvers, so maintainers may approve. */
 function knowPeople(): void {
@@ -182,10 +234,16 @@ function knowPeople(): void {
 /** Records an approval directly and resumes the run. Returns the reason why it was refused. */
 async function refusalOf(at: EmulatorHarness, run: Run, person: Person): Promise<string> {
   const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
-  await recordDecision({ table: at.table, ids: ulids() }, question, { verdict: 'approve', person, at: new Date().toISOString() });
+  await recordDecision({ table: at.table, ids: ulids() }, question, {
+    verdict: 'approve',
+    person,
+    at: new Date().toISOString(),
+  });
   await queuesOf(at).control({ format: 1, run: run.id, group: run.repository.id });
   return advanceUntil(at.stack, `the decision of ${person.name} is evaluated`, async () => {
-    const [mine] = (await readDecisions(at.table, question)).filter((one) => JSON.stringify(one.person) === JSON.stringify(person));
+    const [mine] = (await readDecisions(at.table, question)).filter(
+      (one) => JSON.stringify(one.person) === JSON.stringify(person),
+    );
     return mine?.ignored;
   });
 }

@@ -19,7 +19,9 @@ afterAll(() => harness?.stop());
 
 const awaitsApproval = (run: Run): boolean => run.phase === 'awaiting';
 const secret = (name: string) =>
-  planOf(`  - { id: live, adapter: vercel, op: env, target: production, values: { ${name}: { secret: 'env://STRIPE_KEY' }, ${name}_MODE: live } }\n`);
+  planOf(
+    `  - { id: live, adapter: vercel, op: env, target: production, values: { ${name}: { secret: 'env://STRIPE_KEY' }, ${name}_MODE: live } }\n`,
+  );
 
 /** Merges a change that requires production approval. */
 async function asked(branch: string): Promise<Run> {
@@ -39,7 +41,10 @@ describe('a Slack approval request', () => {
     expect(await press(harness, { user: 'U0000ROBIN', button: 'Approve' })).toBe(200);
     expect((await harness.runOf(run.commit, (one) => one.phase === 'done')).outcome).toBe('complete');
     const shown = await advanceUntil(harness.stack, 'the end on the card', () =>
-      buttonsOf(cardsIn(harness)[0]?.blocks ?? []).length === 0 && textOf(cardsIn(harness)[0]?.blocks).includes('applied') ? cardsIn(harness)[0] : undefined,
+      buttonsOf(cardsIn(harness)[0]?.blocks ?? []).length === 0 &&
+      textOf(cardsIn(harness)[0]?.blocks).includes('applied')
+        ? cardsIn(harness)[0]
+        : undefined,
     );
     expect(textOf(shown.blocks)).toContain('robin approved plan');
     expect(cardsIn(harness)).toHaveLength(1);
@@ -55,7 +60,10 @@ describe('a Slack approval request', () => {
     expect(reply.text).toContain('slack: U0STRANGER');
     expect(
       await deliverTo(harness, {
-        headers: { 'x-slack-request-timestamp': String(Math.floor(Date.now() / 1000)), 'x-slack-signature': `v0=${'0'.repeat(64)}` },
+        headers: {
+          'x-slack-request-timestamp': String(Math.floor(Date.now() / 1000)),
+          'x-slack-signature': `v0=${'0'.repeat(64)}`,
+        },
         body: 'payload={}',
       }),
     ).toBe(401);
@@ -70,7 +78,13 @@ describe('a Slack approval request', () => {
       (_key, value: unknown) => (value instanceof Set ? [...value] : value),
     );
     expect(seen).toContain('FIRST_MODE');
-    for (const canary of [canaries.STRIPE_KEY, canaries.SLACK_TOKEN, canaries.SLACK_SIGNING, 'responseurlsecret', 'legacy-verification-token'])
+    for (const canary of [
+      canaries.STRIPE_KEY,
+      canaries.SLACK_TOKEN,
+      canaries.SLACK_SIGNING,
+      'responseurlsecret',
+      'legacy-verification-token',
+    ])
       expect(seen).not.toContain(canary);
   });
 });

@@ -21,7 +21,10 @@ let tool: ReturnType<typeof recordedTool>;
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'lockkeeper-stacks-'));
-  tool = recordedTool(folder, { ...created, apply: [{ recording: 'terraform/apply-create.ndjson' }, { hangs: true, deaf: true }] });
+  tool = recordedTool(folder, {
+    ...created,
+    apply: [{ recording: 'terraform/apply-create.ndjson' }, { hangs: true, deaf: true }],
+  });
   harness = await openEmulatorHarness({
     toolProgram: join(import.meta.dirname, '../contract/iam/hasty-job.fixture.ts'),
     toolPath: `${tool.bin}:${process.env['PATH']}`,
@@ -42,16 +45,25 @@ const isThere = (pid: number | undefined): boolean => {
 
 /** Calls of the tool, each with the role that it had. */
 const rolesOf = (calls: ReturnType<typeof tool.calls>): string[] =>
-  calls.map(({ call, environment }) => `${call} as ${environment['AWS_SECRET_ACCESS_KEY']?.replace('secret-of-', '').split('/').at(-1)}`);
+  calls.map(
+    ({ call, environment }) =>
+      `${call} as ${environment['AWS_SECRET_ACCESS_KEY']?.replace('secret-of-', '').split('/').at(-1)}`,
+  );
 
 /** `show <digest> --full --stack` from a clone. The emulator has no CloudFormation, so the stack's outputs are supplied here. */
 async function showFull(digest: string): Promise<unknown> {
   const clone = cloned({ 'README.md': '' });
   onTestFinished(clone.remove);
   vi.spyOn(outputs, 'outputsOf').mockResolvedValueOnce(harness.stack.outputs as Record<string, string>);
-  const { invocation } = parseCommandLine(['show', digest, '--full', '--stack', 'Lockkeeper'], '1') as { invocation: Invocation };
+  const { invocation } = parseCommandLine(['show', digest, '--full', '--stack', 'Lockkeeper'], '1') as {
+    invocation: Invocation;
+  };
   const reporter: Reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
-  const answer = await execute('show', invocation, { reporter, cwd: clone.folder, environment: harness.stack.environment } as Context);
+  const answer = await execute('show', invocation, {
+    reporter,
+    cwd: clone.folder,
+    environment: harness.stack.environment,
+  } as Context);
   return answer.document['diffs'];
 }
 
@@ -75,7 +87,14 @@ describe('a stack of a pull request', () => {
     expect(JSON.stringify(diffs)).not.toContain('CANARY');
     for (const { environment } of tool.calls()) {
       const names = Object.keys(environment).filter((name) => !/^(TF_|CHECKPOINT_|PWD$|SHLVL$|_$)/.test(name));
-      expect(names.sort()).toEqual(['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN', 'HOME', 'PATH', 'TMPDIR']);
+      expect(names.sort()).toEqual([
+        'AWS_ACCESS_KEY_ID',
+        'AWS_SECRET_ACCESS_KEY',
+        'AWS_SESSION_TOKEN',
+        'HOME',
+        'PATH',
+        'TMPDIR',
+      ]);
     }
   });
 
@@ -94,8 +113,17 @@ describe('a stack of a pull request', () => {
   });
 
   it('never stores role credentials or saved plans in plain text', async () => {
-    const seen = [...harness.logs.lines, JSON.stringify(await everyItem(harness)), ...(await everyVersion(harness)).map(({ body }) => body)].join('\n');
-    for (const canary of [`secret-of-${roleOf('plan')}`, `secret-of-${roleOf('apply')}`, 'the saved plan', Buffer.from('the saved plan').toString('base64')])
+    const seen = [
+      ...harness.logs.lines,
+      JSON.stringify(await everyItem(harness)),
+      ...(await everyVersion(harness)).map(({ body }) => body),
+    ].join('\n');
+    for (const canary of [
+      `secret-of-${roleOf('plan')}`,
+      `secret-of-${roleOf('apply')}`,
+      'the saved plan',
+      Buffer.from('the saved plan').toString('base64'),
+    ])
       expect(seen.includes(canary), canary).toBe(false);
     expect(seen).toContain('lko1.');
   });

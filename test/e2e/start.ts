@@ -40,7 +40,13 @@ async function main(options: DemoOptions): Promise<number> {
 }
 
 /** Prints the summary and, with `--keep`, waits for Ctrl-C. */
-async function finish(result: DemoResult, { json, keep }: DemoOptions, context: DemoContext, printer: Narrator, stopped: Promise<void>): Promise<number> {
+async function finish(
+  result: DemoResult,
+  { json, keep }: DemoOptions,
+  context: DemoContext,
+  printer: Narrator,
+  stopped: Promise<void>,
+): Promise<number> {
   const ui = keep && result.ok ? await (await import('./demo/console.ts')).openConsole(context) : undefined;
   const kept = ui && (await playground(context, ui.url));
   if (json) context.log.print(`${JSON.stringify(kept ? { ...result, kept } : result, undefined, 2)}\n`);
@@ -66,7 +72,9 @@ function createPrinter({ json }: DemoOptions): Narrator {
     ...textPrinter({ print, live, colour: live && !process.env['NO_COLOR'], columns: process.stdout.columns || 100 }),
     print,
     greet(afterMs, { harness }) {
-      print('Lockkeeper demo: real handlers on a local AWS emulator, with simulated Neon, Vercel, Clerk, GitHub and Slack.\n');
+      print(
+        'Lockkeeper demo: real handlers on a local AWS emulator, with simulated Neon, Vercel, Clerk, GitHub and Slack.\n',
+      );
       print(`Ready in ${(afterMs / 1000).toFixed(1)} s at ${harness.webhookUrl}. All traffic stays on this machine.\n`);
     },
   };

@@ -12,9 +12,16 @@ async function upgraded() {
   const me = caller((await packCli(localTiming)).main);
   onTestFinished(me.remove);
   rmSync(join(me.folder, '.git'), { recursive: true });
-  execFileSync('tar', ['-xzf', join(import.meta.dirname, '../upgrade/released/0d2bb3fc/folder.tar.gz'), '--no-same-owner', '-C', me.folder]);
+  execFileSync('tar', [
+    '-xzf',
+    join(import.meta.dirname, '../upgrade/released/0d2bb3fc/folder.tar.gz'),
+    '--no-same-owner',
+    '-C',
+    me.folder,
+  ]);
   const recorded = JSON.parse(readFileSync(join(me.folder, 'recorded.json'), 'utf8'));
-  me.environment['NODE_OPTIONS'] = `--import=${new URL('../upgrade/released/shifted-clock.mjs', import.meta.url)}?by=${recorded.now + 600_000 - Date.now()}`;
+  me.environment['NODE_OPTIONS'] =
+    `--import=${new URL('../upgrade/released/shifted-clock.mjs', import.meta.url)}?by=${recorded.now + 600_000 - Date.now()}`;
   return { me, recorded };
 }
 
@@ -22,24 +29,39 @@ describe('a state folder written by 0d2bb3fc', { timeout: 600_000 }, () => {
   it('completes its waiting run and its pending approval, and destroys what the release created', async () => {
     const { me, recorded } = await upgraded();
     const lines = [{ status: 'unchanged' }, { status: 'unchanged' }, { status: 'applied' }];
-    expect(await me.json('apply', '--sim', '--wait')).toMatchObject({ exit: 0, document: { receipt: { status: 'complete', lines } } });
+    expect(await me.json('apply', '--sim', '--wait')).toMatchObject({
+      exit: 0,
+      document: { receipt: { status: 'complete', lines } },
+    });
     expect(await me.json('approve', recorded.pending.digest, '--sim')).toMatchObject({
       exit: 0,
       document: { receipt: { run: recorded.pending.run, status: 'complete' } },
     });
     const destroyed = { status: 'destroyed' };
-    expect(await me.json('destroy', '--sim')).toMatchObject({ exit: 0, document: { receipt: { lines: [destroyed, destroyed, destroyed] } } });
+    expect(await me.json('destroy', '--sim')).toMatchObject({
+      exit: 0,
+      document: { receipt: { lines: [destroyed, destroyed, destroyed] } },
+    });
   });
 
   it('applies the saved Terraform plan of its pending approval', async ({ skip }) => {
-    const version = spawnSync('terraform', ['version'], { encoding: 'utf8', env: { ...process.env, CHECKPOINT_DISABLE: '1' } }).stdout;
+    const version = spawnSync('terraform', ['version'], {
+      encoding: 'utf8',
+      env: { ...process.env, CHECKPOINT_DISABLE: '1' },
+    }).stdout;
     skip(!version?.includes('Terraform v1.11.4'), 'only Terraform 1.11.4 can apply the recorded plan');
     const { me, recorded } = await upgraded();
     const backend = await startStateBackend(me.folder);
     onTestFinished(backend.stop);
     me.environment['PATH'] = backend.PATH;
     const { digest, run } = recorded.terraformPending;
-    expect(await me.json('approve', digest)).toMatchObject({ exit: 0, document: { receipt: { run, status: 'complete' }, drift: [] } });
-    expect(JSON.parse(readFileSync(join(me.folder, 'terraform.tfstate'), 'utf8')).resources[0].instances[0].attributes.input.value).toBe('large');
+    expect(await me.json('approve', digest)).toMatchObject({
+      exit: 0,
+      document: { receipt: { run, status: 'complete' }, drift: [] },
+    });
+    expect(
+      JSON.parse(readFileSync(join(me.folder, 'terraform.tfstate'), 'utf8')).resources[0].instances[0].attributes.input
+        .value,
+    ).toBe('large');
   });
 });

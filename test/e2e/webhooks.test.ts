@@ -56,7 +56,11 @@ describe('webhook responses', () => {
     return payload({ repository: { ...repository, id: 1, name: 'elsewhere', owner: { login: 'somebody' } } });
   };
   const post = (body: string, headers: Record<string, string> = {}, event = 'pull_request') =>
-    fetch(harness.webhookUrl, { method: 'POST', body, headers: { ...deliveryHeaders(event, body, harness.webhookSecret, randomUUID()), ...headers } });
+    fetch(harness.webhookUrl, {
+      method: 'POST',
+      body,
+      headers: { ...deliveryHeaders(event, body, harness.webhookSecret, randomUUID()), ...headers },
+    });
   const forged = { 'x-hub-signature-256': `sha256=${'0'.repeat(64)}` };
 
   it.each([
@@ -67,8 +71,16 @@ describe('webhook responses', () => {
     ['400 for a signed body that is not an object', 400, () => post('[]')],
     ['200 for a ping', 200, () => post(payload(), {}, 'ping')],
     ['204 for an event that starts nothing', 204, () => post(payload(), {}, 'watch')],
-    ['204 for an action that starts nothing, before its shape is looked at', 204, () => post(JSON.stringify({ action: 'labeled' }))],
-    ['400 for a handled event of another shape, before the allow-list', 400, () => post(JSON.stringify({ action: 'opened', repository: { id: 1 } }))],
+    [
+      '204 for an action that starts nothing, before its shape is looked at',
+      204,
+      () => post(JSON.stringify({ action: 'labeled' })),
+    ],
+    [
+      '400 for a handled event of another shape, before the allow-list',
+      400,
+      () => post(JSON.stringify({ action: 'opened', repository: { id: 1 } })),
+    ],
     ['400 for a delivery without a proper id', 400, () => post(payload(), { 'x-github-delivery': 'a b' })],
     ['403 for a repository that is not on the allow-list', 403, () => post(elsewhere())],
   ])('are %s; nothing is stored and nothing queued [SEC-57]', async (_, status, send) => {
@@ -110,7 +122,9 @@ describe('a duplicate event (I10)', () => {
     const { control, lines } = queuesOf(harness);
     const group = run.repository.id;
     await control({ format: 1, run: run.id, group });
-    await lines(['db', 'env', 'callback'].map((line) => ({ format: 1, run: run.id, round: 1, phase: 'applying', line, group })));
+    await lines(
+      ['db', 'env', 'callback'].map((line) => ({ format: 1, run: run.id, round: 1, phase: 'applying', line, group })),
+    );
     harness.stack.fire(scheduleOf(harness));
 
     expect(await snapshot()).toEqual(before);
@@ -135,8 +149,15 @@ describe('a duplicate event (I10)', () => {
       throw new Error('died before it queued');
     };
     // Backdate the delivery, because the sweep ignores events younger than a minute.
-    const ports = { table: harness.table, queues: { control: dies }, clock: { now: () => Date.now() - 120_000 }, ids: ulids() };
-    await expect(recordAndQueue(ports, randomUUID(), parseEvent(hook.event, hook.payload) as ParsedEvent)).rejects.toThrow('died');
+    const ports = {
+      table: harness.table,
+      queues: { control: dies },
+      clock: { now: () => Date.now() - 120_000 },
+      ids: ulids(),
+    };
+    await expect(
+      recordAndQueue(ports, randomUUID(), parseEvent(hook.event, hook.payload) as ParsedEvent),
+    ).rejects.toThrow('died');
     expect(await harness.runs()).not.toContainEqual(expect.objectContaining({ commit: pull.sha }));
 
     harness.stack.fire(scheduleOf(harness));
@@ -151,7 +172,13 @@ describe('a pull request', () => {
     const pull = openPull(harness, 'planless', null);
     expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
     await harness.stack.idle({ ignoreDelayed: true });
-    expect(await standing(harness, pull)).toMatchObject({ lease: undefined, head: undefined, runs: [], comments: [], checks: [] });
+    expect(await standing(harness, pull)).toMatchObject({
+      lease: undefined,
+      head: undefined,
+      runs: [],
+      comments: [],
+      checks: [],
+    });
     harness.sim.control.edit('github.close', { number: pull.number });
     await deliverPull(harness, pull, 'closed');
     await harness.stack.idle({ ignoreDelayed: true });
@@ -168,7 +195,9 @@ describe('a pull request', () => {
       harness.sim.control.webhook('pull_request.synchronize', { number: pull.number, before: pull.sha }),
       harness.webhookSecret,
     );
-    await advanceUntil(harness.stack, 'a check on the new commit', async () => ((await standing(harness, next)).checks.length > 0 ? true : undefined));
+    await advanceUntil(harness.stack, 'a check on the new commit', async () =>
+      (await standing(harness, next)).checks.length > 0 ? true : undefined,
+    );
 
     expect(writes(since)).toEqual([]);
     const after = await standing(harness, next);
@@ -188,7 +217,11 @@ describe('a pull request', () => {
     expect((await harness.stack.counts()).functions).toHaveProperty(['aws.GetSecretValue']);
 
     const fork = { owner: 'stranger', name: 'storefront' };
-    const { sha } = harness.sim.control.edit('github.forkPush', { fork, branch: 'gift', files: { 'release.plan.yaml': chain('gift') } });
+    const { sha } = harness.sim.control.edit('github.forkPush', {
+      fork,
+      branch: 'gift',
+      files: { 'release.plan.yaml': chain('gift') },
+    });
     const { number } = harness.sim.control.edit('github.open', { branch: 'gift', fork, sha });
     const pull = { number, branch: 'gift', sha };
     const since = now();
@@ -199,7 +232,13 @@ describe('a pull request', () => {
 
     expect((await harness.stack.counts()).functions).not.toHaveProperty(['aws.GetSecretValue']);
     expect(writes(since)).toEqual([]);
-    expect(await standing(harness, pull)).toMatchObject({ runs: [], comments: [], branches: [], variables: [], redirects: [] });
+    expect(await standing(harness, pull)).toMatchObject({
+      runs: [],
+      comments: [],
+      branches: [],
+      variables: [],
+      redirects: [],
+    });
   });
 
   it('that closes before its opened event is processed creates nothing', async () => {
@@ -232,7 +271,11 @@ describe('a pull request', () => {
     await deliverPull(harness, pull, 'reopened');
     await untilRunsIdle(harness, pull, 4);
     const after = await standing(harness, pull);
-    expect(after).toMatchObject({ branches: ['back'], variables: ['APP_MODE', 'DATABASE_URL'], redirects: ['https://back.acme.example/cb'] });
+    expect(after).toMatchObject({
+      branches: ['back'],
+      variables: ['APP_MODE', 'DATABASE_URL'],
+      redirects: ['https://back.acme.example/cb'],
+    });
     expect(after.head?.tombstone).toBeUndefined();
     expect(after.comments).toHaveLength(1);
     await expectChain(harness, pull);

@@ -4,7 +4,15 @@ import type { ProviderBlock } from '../../shared/model/config/plan.ts';
 import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 import { type AwsTarget, emulatorAt } from '../contract/aws-target.ts';
 
-export type ProviderName = 'neon' | 'vercel' | 'clerk' | 'netlify' | 'cloudflare' | 'launchdarkly' | 'supabase' | 'planetscale';
+export type ProviderName =
+  | 'neon'
+  | 'vercel'
+  | 'clerk'
+  | 'netlify'
+  | 'cloudflare'
+  | 'launchdarkly'
+  | 'supabase'
+  | 'planetscale';
 
 export interface ProviderAccount {
   readonly adapter: ProviderName;
@@ -23,7 +31,10 @@ export interface Accounts {
   readonly skipped: readonly string[];
 }
 
-const neverRun = ['vercel.deploy: its deployments cannot be removed by the op', 'http.resource, http.list_item: they belong to no particular service'];
+const neverRun = [
+  'vercel.deploy: its deployments cannot be removed by the op',
+  'http.resource, http.list_item: they belong to no particular service',
+];
 
 export function accountsOf(variables: Environment): Accounts {
   const aws = awsOf(variables);
@@ -68,33 +79,74 @@ function awsOf(variables: Environment): AwsTarget | string {
 }
 
 /** Reads each key of the provider block from `LOCKKEEPER_LIVE_<ADAPTER>_<KEY>`. */
-function accountOf(variables: Environment, adapter: ProviderName, op: string, token: string, keys: readonly string[]): ProviderAccount | string {
+function accountOf(
+  variables: Environment,
+  adapter: ProviderName,
+  op: string,
+  token: string,
+  keys: readonly string[],
+): ProviderAccount | string {
   const nameOf = (key: string): string => `LOCKKEEPER_LIVE_${adapter}_${key}`.toUpperCase();
   const provider = Object.fromEntries(keys.map((key) => [key, variables[nameOf(key)] ?? '']));
-  const account = { adapter, credential: variables[token] ?? '', provider, url: variables[`${adapter.toUpperCase()}_API_URL`] };
+  const account = {
+    adapter,
+    credential: variables[token] ?? '',
+    provider,
+    url: variables[`${adapter.toUpperCase()}_API_URL`],
+  };
   return lacking(`${adapter}.${op}`, variables, [token, ...keys.map(nameOf)]) ?? account;
 }
 
 function launchDarklyOf(variables: Environment): ProviderAccount | string {
-  const account = accountOf(variables, 'launchdarkly', 'flag_target', 'LAUNCHDARKLY_ACCESS_TOKEN', ['project', 'environment']);
-  return typeof account !== 'string' && isProduction(account.provider) ? 'launchdarkly.flag_target: use a test environment, not production' : account;
+  const account = accountOf(variables, 'launchdarkly', 'flag_target', 'LAUNCHDARKLY_ACCESS_TOKEN', [
+    'project',
+    'environment',
+  ]);
+  return typeof account !== 'string' && isProduction(account.provider)
+    ? 'launchdarkly.flag_target: use a test environment, not production'
+    : account;
 }
 
 function planetScaleOf(variables: Environment): ProviderAccount | string {
   const { PLANETSCALE_SERVICE_TOKEN_ID = '' } = variables;
   const account = accountOf(variables, 'planetscale', '*', 'PLANETSCALE_SERVICE_TOKEN', ['organization', 'database']);
   if (typeof account === 'string') return account;
-  return lacking('planetscale.*', variables, ['PLANETSCALE_SERVICE_TOKEN_ID']) ?? { ...account, others: { PLANETSCALE_SERVICE_TOKEN_ID } };
+  return (
+    lacking('planetscale.*', variables, ['PLANETSCALE_SERVICE_TOKEN_ID']) ?? {
+      ...account,
+      others: { PLANETSCALE_SERVICE_TOKEN_ID },
+    }
+  );
 }
 
 function vercelOf(variables: Environment): ProviderAccount | string {
-  const { VERCEL_TOKEN: credential = '', LOCKKEEPER_LIVE_VERCEL_PROJECT: project = '', LOCKKEEPER_LIVE_VERCEL_TEAM: team, VERCEL_API_URL: url } = variables;
+  const {
+    VERCEL_TOKEN: credential = '',
+    LOCKKEEPER_LIVE_VERCEL_PROJECT: project = '',
+    LOCKKEEPER_LIVE_VERCEL_TEAM: team,
+    VERCEL_API_URL: url,
+  } = variables;
   const provider = { project, ...(team ? { team } : {}) };
-  return lacking('vercel.env', variables, ['VERCEL_TOKEN', 'LOCKKEEPER_LIVE_VERCEL_PROJECT']) ?? { adapter: 'vercel', credential, provider, url };
+  return (
+    lacking('vercel.env', variables, ['VERCEL_TOKEN', 'LOCKKEEPER_LIVE_VERCEL_PROJECT']) ?? {
+      adapter: 'vercel',
+      credential,
+      provider,
+      url,
+    }
+  );
 }
 
 function clerkOf(variables: Environment): ProviderAccount | string {
   const { CLERK_SECRET_KEY: credential = '', CLERK_API_URL: url } = variables;
-  if (credential.startsWith('sk_live_')) return 'clerk.redirect_allow: CLERK_SECRET_KEY belongs to a production instance; use a development key';
-  return lacking('clerk.redirect_allow', variables, ['CLERK_SECRET_KEY']) ?? { adapter: 'clerk', credential, provider: {}, url };
+  if (credential.startsWith('sk_live_'))
+    return 'clerk.redirect_allow: CLERK_SECRET_KEY belongs to a production instance; use a development key';
+  return (
+    lacking('clerk.redirect_allow', variables, ['CLERK_SECRET_KEY']) ?? {
+      adapter: 'clerk',
+      credential,
+      provider: {},
+      url,
+    }
+  );
 }

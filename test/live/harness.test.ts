@@ -18,7 +18,13 @@ const keys = { AWS_ACCESS_KEY_ID: 'canary-id', AWS_SECRET_ACCESS_KEY: 'canary-ke
 
 describe('choosing accounts', () => {
   test('a profile, a token without a project and a production key select nothing, and each skip has its reason', () => {
-    const accounts = accountsOf({ AWS_PROFILE: 'prod', AWS_REGION: 'eu-west-1', NEON_API_KEY: 'canary', VERCEL_TOKEN: '', CLERK_SECRET_KEY: 'sk_live_canary' });
+    const accounts = accountsOf({
+      AWS_PROFILE: 'prod',
+      AWS_REGION: 'eu-west-1',
+      NEON_API_KEY: 'canary',
+      VERCEL_TOKEN: '',
+      CLERK_SECRET_KEY: 'sk_live_canary',
+    });
     expect(accounts).toMatchObject({ aws: undefined, providers: [] });
     expect(accounts.skipped.slice(0, 4)).toEqual([
       'DynamoDB, S3, SQS, Step Functions: set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY',
@@ -36,7 +42,9 @@ describe('choosing accounts', () => {
   });
 
   test('an emulator replaces AWS and never gets the real keys', () => {
-    expect(accountsOf({ ...keys, AWS_ENDPOINT_URL: 'http://127.0.0.1:1' }).aws).toEqual(emulatorAt('http://127.0.0.1:1'));
+    expect(accountsOf({ ...keys, AWS_ENDPOINT_URL: 'http://127.0.0.1:1' }).aws).toEqual(
+      emulatorAt('http://127.0.0.1:1'),
+    );
   });
 });
 
@@ -57,7 +65,12 @@ test('a request through the fault proxy has the same host and signature as a dir
   });
   for (const client of [sqs(emulatorAt(url).environment), proxy.signed(sqs(emulatorAt(proxy.url).environment))]) {
     // The SDK's own retry middleware adds a random header that is signed.
-    client.middlewareStack.add((next) => next, { name: 'retryMiddleware', step: 'finalizeRequest', priority: 'high', override: true });
+    client.middlewareStack.add((next) => next, {
+      name: 'retryMiddleware',
+      step: 'finalizeRequest',
+      priority: 'high',
+      override: true,
+    });
     await client.send(new ListQueuesCommand({}));
   }
   expect(seen).toEqual([[new URL(url).host, expect.stringContaining('Signature=')], seen[0]]);
@@ -66,11 +79,14 @@ test('a request through the fault proxy has the same host and signature as a dir
 describe('cleaning up', () => {
   test('a set-up that fails half way deletes what it created, even if one deletion fails', async () => {
     const endpoint = await scriptedEndpoint(({ operation, input }) =>
-      operation === 'CreateQueue' ? { body: { QueueUrl: input['QueueName'] } } : { status: 400, body: { __type: 'AccessDenied' } },
+      operation === 'CreateQueue'
+        ? { body: { QueueUrl: input['QueueName'] } }
+        : { status: 400, body: { __type: 'AccessDenied' } },
     );
     onTestFinished(endpoint.stop);
     await expect(queuesAt(emulatorAt(endpoint.url))).rejects.toThrow('Clean-up failed');
-    const named = (name: string, key: string) => endpoint.requests.filter(({ operation }) => operation === name).map(({ input }) => input[key]);
+    const named = (name: string, key: string) =>
+      endpoint.requests.filter(({ operation }) => operation === name).map(({ input }) => input[key]);
     expect(named('DeleteQueue', 'QueueUrl')).toHaveLength(2);
     expect(named('DeleteQueue', 'QueueUrl').reverse()).toEqual(named('CreateQueue', 'QueueName'));
   });
@@ -82,7 +98,9 @@ describe('cleaning up', () => {
     const params = resolve(op.defaults(trial.params, context), secrets);
     const reading = await op.read(params, call);
     connection.loseNextAnswer();
-    await expect(op.apply(params, reading, op.diff(params, reading, context), call)).rejects.toMatchObject({ code: 'PROVIDER_TRANSIENT' });
+    await expect(op.apply(params, reading, op.diff(params, reading, context), call)).rejects.toMatchObject({
+      code: 'PROVIDER_TRANSIENT',
+    });
     return { stop: connection.stop, exists: async () => (await op.read(params, call)).resources.length > 0 };
   }
 
@@ -91,7 +109,9 @@ describe('cleaning up', () => {
     async (name) => {
       const sim = await startSim();
       onTestFinished(() => sim.stop());
-      const account = accountsOf(fakeVariables(sim)).providers.find(({ adapter }) => adapter === name) as ProviderAccount;
+      const account = accountsOf(fakeVariables(sim)).providers.find(
+        ({ adapter }) => adapter === name,
+      ) as ProviderAccount;
       const [ours, theirs] = [liveTrials(account), liveTrials(account)];
       for (const [index, trial] of ours.entries()) {
         const [removed, kept] = [await create(trial), await create(theirs[index] as OpTrial)];

@@ -67,7 +67,9 @@ function connect(op: Op, params: Params, { credential, others, provider, url }: 
     timeoutMs: patience.timeout,
     fetch: send,
   });
-  const credentials = Object.fromEntries(op.credentials.map(({ variable }) => [variable, others?.[variable] ?? credential]));
+  const credentials = Object.fromEntries(
+    op.credentials.map(({ variable }) => [variable, others?.[variable] ?? credential]),
+  );
   const call = bind(op, { line: 'live', credentials, provider, context, guard: { beforeWrite: () => {} } });
   const writes = (): number => requests.filter((request) => !request.startsWith('GET ')).length;
 

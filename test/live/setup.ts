@@ -13,13 +13,16 @@ declare module 'vitest' {
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   const sim = process.env['LOCKKEEPER_LIVE_FAKES'] ? await startSim() : undefined;
   sim?.control.set({ supabase: { provisionMs: 0, unlimited: true }, planetscale: { provisionMs: 0 } });
-  const accounts = accountsOf(sim ? { ...fakeVariables(sim), AWS_ENDPOINT_URL: process.env['AWS_ENDPOINT_URL'] } : process.env);
+  const accounts = accountsOf(
+    sim ? { ...fakeVariables(sim), AWS_ENDPOINT_URL: process.env['AWS_ENDPOINT_URL'] } : process.env,
+  );
   project.provide('accounts', accounts);
   return async () => {
     await sim?.stop();
     const lines = accounts.skipped.map((reason) => `Skipped ${reason}.`);
     if (sim) lines.push('LOCKKEEPER_LIVE_FAKES is set: no real account was used.');
-    if (!accounts.aws && accounts.providers.length === 0) lines.push('No account is configured, so nothing was tested. See test/live/README.md.');
+    if (!accounts.aws && accounts.providers.length === 0)
+      lines.push('No account is configured, so nothing was tested. See test/live/README.md.');
     process.stdout.write(`${lines.join('\n')}\n`);
   };
 }

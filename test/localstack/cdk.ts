@@ -22,14 +22,25 @@ export interface CdkOptions {
   readonly note: (text: string) => void;
 }
 
-export const bootstrap = (options: CdkOptions): Promise<void> => cdk(options, ['bootstrap', `aws://${account}/${region}`]);
+export const bootstrap = (options: CdkOptions): Promise<void> =>
+  cdk(options, ['bootstrap', `aws://${account}/${region}`]);
 
 /** Builds, synthesizes and deploys the stack as `cdk.json` says, for one repository. */
 export async function deploy(options: CdkOptions, repositories: string): Promise<Deployed> {
   const outputs = join(options.folder, 'outputs.json');
-  await cdk(options, ['deploy', '--require-approval', 'never', '--outputs-file', outputs, '--parameters', `Repositories=${repositories}`]);
+  await cdk(options, [
+    'deploy',
+    '--require-approval',
+    'never',
+    '--outputs-file',
+    outputs,
+    '--parameters',
+    `Repositories=${repositories}`,
+  ]);
   const byStack = JSON.parse(readFileSync(outputs, 'utf8')) as Record<string, Record<string, string>>;
-  const template = JSON.parse(readFileSync(join(options.folder, 'cdk.out', `${stackName}.template.json`), 'utf8')) as Template;
+  const template = JSON.parse(
+    readFileSync(join(options.folder, 'cdk.out', `${stackName}.template.json`), 'utf8'),
+  ) as Template;
   return { outputs: byStack[stackName] ?? {}, template };
 }
 
@@ -40,7 +51,13 @@ function cdk({ endpoint, folder, note }: CdkOptions, args: readonly string[]): P
   const flags = ['--output', join(folder, 'cdk.out'), '--no-notices', '--no-color', '--progress', 'events'];
   const child = spawn(process.execPath, [join(root, 'node_modules', 'aws-cdk', 'bin', 'cdk'), ...args, ...flags], {
     cwd: root,
-    env: { PATH: `${bin}:${process.env['PATH']}`, HOME: process.env['HOME'], CI: 'true', CDK_DISABLE_CLI_TELEMETRY: 'true', ...variablesOf(endpoint) },
+    env: {
+      PATH: `${bin}:${process.env['PATH']}`,
+      HOME: process.env['HOME'],
+      CI: 'true',
+      CDK_DISABLE_CLI_TELEMETRY: 'true',
+      ...variablesOf(endpoint),
+    },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const printed: string[] = [];
@@ -54,7 +71,8 @@ function cdk({ endpoint, folder, note }: CdkOptions, args: readonly string[]): P
     child.on('error', reject);
     child.on('close', (code) => {
       if (code === 0) resolve();
-      else reject(new Error(`cdk ${args[0]} ended with ${code}:\n${printed.join('').split('\n').slice(-25).join('\n')}`));
+      else
+        reject(new Error(`cdk ${args[0]} ended with ${code}:\n${printed.join('').split('\n').slice(-25).join('\n')}`));
     });
   });
 }

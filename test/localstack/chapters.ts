@@ -11,4 +11,15 @@ import { deployment } from './chapters/deployment.ts';
 import { signatures } from './chapters/signatures.ts';
 import { sweep } from './chapters/sweep.ts';
 
-export const chapters: readonly Chapter[] = [signatures, opening, again, unchanged, consoleEdit, deployment, neighbour, refusal, sweep, closing];
+export const chapters: readonly Chapter[] = [
+  signatures,
+  opening,
+  again,
+  unchanged,
+  consoleEdit,
+  deployment,
+  neighbour,
+  refusal,
+  sweep,
+  closing,
+];

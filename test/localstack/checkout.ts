@@ -28,15 +28,24 @@ export interface Checkout extends Pick<Clone, 'folder' | 'git' | 'write' | 'comm
   /** Uses the web console as the given user. */
   browse<T>(person: Person, use: (ui: UiClient) => Promise<T>): Promise<T>;
   /** Runs a CLI command with `--json`. */
-  json(person: Person | undefined, ...args: string[]): Promise<{ readonly exit: number | null; readonly document: Document }>;
+  json(
+    person: Person | undefined,
+    ...args: string[]
+  ): Promise<{ readonly exit: number | null; readonly document: Document }>;
 }
 
 export function checkoutOf(endpoint: Endpoint, sim: Sim): Checkout {
   const clone = cloned({ 'README.md': 'The storefront\n' });
   const type: Checkout['type'] = async (person, ...args) => {
     const ended = await lockkeeper(endpoint, args, person?.credentials ?? {}, clone.folder);
-    const secrets = [...Object.values(canaries), ...(person ? [person.credentials['AWS_SECRET_ACCESS_KEY'], person.credentials['AWS_SESSION_TOKEN']] : [])];
-    check(!secrets.some((secret) => secret && `${ended.stdout}${ended.stderr}`.includes(String(secret))), `lockkeeper ${args.join(' ')} prints no secret (I1)`);
+    const secrets = [
+      ...Object.values(canaries),
+      ...(person ? [person.credentials['AWS_SECRET_ACCESS_KEY'], person.credentials['AWS_SESSION_TOKEN']] : []),
+    ];
+    check(
+      !secrets.some((secret) => secret && `${ended.stdout}${ended.stderr}`.includes(String(secret))),
+      `lockkeeper ${args.join(' ')} prints no secret (I1)`,
+    );
     return ended;
   };
   return {
@@ -53,7 +62,8 @@ export function checkoutOf(endpoint: Endpoint, sim: Sim): Checkout {
     browse: (person, use) => withConsole(startConsole(endpoint, stackName, person.credentials, clone.folder), use),
     async json(person, ...args) {
       const { exit, stdout, stderr } = await type(person, ...args, '--json');
-      if (!stdout.startsWith('{')) throw new Error(`lockkeeper ${args.join(' ')} printed no document (${exit}): ${stderr}`);
+      if (!stdout.startsWith('{'))
+        throw new Error(`lockkeeper ${args.join(' ')} printed no document (${exit}): ${stderr}`);
       return { exit, document: JSON.parse(stdout) as Document };
     },
   };

@@ -1,6 +1,12 @@
 /** Deletes the resources that the CloudFormation stack retains on removal. */
 import { DeleteTableCommand, ListTablesCommand, UpdateTableCommand } from '@aws-sdk/client-dynamodb';
-import { DeleteBucketCommand, DeleteObjectCommand, ListBucketsCommand, ListObjectVersionsCommand, type S3Client } from '@aws-sdk/client-s3';
+import {
+  DeleteBucketCommand,
+  DeleteObjectCommand,
+  ListBucketsCommand,
+  ListObjectVersionsCommand,
+  type S3Client,
+} from '@aws-sdk/client-s3';
 import { DeleteSecretCommand, paginateListSecrets, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { stackName } from './cdk.ts';
 import type { Clients } from './clients.ts';
@@ -15,7 +21,8 @@ export async function retainedResources(clients: Clients): Promise<Leftovers> {
   const { TableNames = [] } = await clients.dynamo.send(new ListTablesCommand({}));
   const { Buckets = [] } = await clients.s3.send(new ListBucketsCommand({}));
   const secrets: string[] = [];
-  for await (const page of paginateListSecrets({ client: clients.secrets }, {})) secrets.push(...(page.SecretList ?? []).map(({ Name }) => String(Name)));
+  for await (const page of paginateListSecrets({ client: clients.secrets }, {}))
+    secrets.push(...(page.SecretList ?? []).map(({ Name }) => String(Name)));
   return {
     tables: TableNames.filter((name) => name.startsWith(`${stackName}-`)),
     buckets: Buckets.map(({ Name }) => String(Name)).filter((name) => name.startsWith(`${stackName.toLowerCase()}-`)),
@@ -45,4 +52,5 @@ export async function deleteBucket(s3: S3Client, Bucket: string): Promise<void> 
   await s3.send(new DeleteBucketCommand({ Bucket }));
 }
 
-const deleteSecret = (client: SecretsManagerClient, SecretId: string) => client.send(new DeleteSecretCommand({ SecretId, ForceDeleteWithoutRecovery: true }));
+const deleteSecret = (client: SecretsManagerClient, SecretId: string) =>
+  client.send(new DeleteSecretCommand({ SecretId, ForceDeleteWithoutRecovery: true }));

@@ -14,7 +14,9 @@ export function clientsOf(endpoint: Endpoint) {
   const { AWS_ACCESS_KEY_ID: accessKeyId = '', AWS_SECRET_ACCESS_KEY: secretAccessKey = '' } = variablesOf(endpoint);
   const settings = { endpoint: endpoint.url, region, credentials: { accessKeyId, secretAccessKey } };
   const made = {
-    dynamo: DynamoDBDocumentClient.from(new DynamoDBClient(settings), { marshallOptions: { removeUndefinedValues: true } }),
+    dynamo: DynamoDBDocumentClient.from(new DynamoDBClient(settings), {
+      marshallOptions: { removeUndefinedValues: true },
+    }),
     s3: new S3Client({ ...settings, forcePathStyle: true }),
     sqs: new SQSClient({ ...settings, useQueueUrlAsEndpoint: false }),
     secrets: new SecretsManagerClient(settings),

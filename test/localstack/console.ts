@@ -5,7 +5,10 @@ import { text } from 'node:stream/consumers';
 import { type UiClient, uiClient } from '../support/ui/client.ts';
 
 /** Calls the console that `child`, a `lockkeeper ui --json` process, serves. Then stops it as Ctrl-C does. */
-export async function withConsole<T>(child: ChildProcessWithoutNullStreams, use: (ui: UiClient) => Promise<T>): Promise<T> {
+export async function withConsole<T>(
+  child: ChildProcessWithoutNullStreams,
+  use: (ui: UiClient) => Promise<T>,
+): Promise<T> {
   const ended = Promise.all([text(child.stderr), once(child, 'close')]);
   try {
     const [printed] = await Promise.race([once(child.stdout.setEncoding('utf8'), 'data'), ended]);

@@ -17,7 +17,11 @@ export function deployedContext(parts: DeployedParts, folder: string): DemoConte
     log: {
       file,
       print: (text) => void process.stdout.write(text),
-      note: (message, error) => appendFileSync(file, `${message}${error === undefined ? '' : ` ${error instanceof Error ? error.stack : String(error)}`}\n`),
+      note: (message, error) =>
+        appendFileSync(
+          file,
+          `${message}${error === undefined ? '' : ` ${error instanceof Error ? error.stack : String(error)}`}\n`,
+        ),
       restore: () => undefined,
     },
     journal: { file, invocations: () => [] },

@@ -13,7 +13,9 @@ afterEach(() => {
 /** Serves these documents by path, and 404 otherwise. */
 async function answering(answers: Readonly<Record<string, unknown>>): Promise<string> {
   const server = createServer(({ url = '' }, response) => {
-    response.writeHead(url in answers ? 200 : 404, { 'content-type': 'application/json' }).end(JSON.stringify(answers[url] ?? {}));
+    response
+      .writeHead(url in answers ? 200 : 404, { 'content-type': 'application/json' })
+      .end(JSON.stringify(answers[url] ?? {}));
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   stops.push(() => server.close());
@@ -25,14 +27,19 @@ describe('an endpoint', () => {
 
   it('is detected and named by its health check', async () => {
     const localstack = await answering({ '/_localstack/health': health });
-    expect(await findEndpoint({ AWS_ENDPOINT_URL: `${localstack}/` })).toEqual({ url: localstack, version: 'LocalStack 4.2.0' });
+    expect(await findEndpoint({ AWS_ENDPOINT_URL: `${localstack}/` })).toEqual({
+      url: localstack,
+      version: 'LocalStack 4.2.0',
+    });
     const ministack = await answering({ '/_localstack/health': health, '/_ministack/health': health });
     expect(await findEndpoint({ AWS_ENDPOINT_URL: ministack })).toEqual({ url: ministack, version: 'MiniStack 4.2.0' });
   });
 
   it('is not confused with another server, such as AWS', async () => {
     expect(await findEndpoint({ AWS_ENDPOINT_URL: await answering({}) })).toBeUndefined();
-    expect(await findEndpoint({ AWS_ENDPOINT_URL: await answering({ '/_localstack/health': { status: 'ok' } }) })).toBeUndefined();
+    expect(
+      await findEndpoint({ AWS_ENDPOINT_URL: await answering({ '/_localstack/health': { status: 'ok' } }) }),
+    ).toBeUndefined();
     expect(await findEndpoint({ AWS_ENDPOINT_URL: 'http://127.0.0.1:1' })).toBeUndefined();
   });
 });

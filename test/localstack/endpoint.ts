@@ -11,7 +11,8 @@ const defaultEndpoint = 'http://127.0.0.1:4566';
 
 const HEALTH_TIMEOUT_MS = 30_000;
 
-const addressIn = (environment: Variables): string => (environment['AWS_ENDPOINT_URL'] || defaultEndpoint).replace(/\/+$/, '');
+const addressIn = (environment: Variables): string =>
+  (environment['AWS_ENDPOINT_URL'] || defaultEndpoint).replace(/\/+$/, '');
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

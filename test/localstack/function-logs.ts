@@ -12,13 +12,18 @@ export async function logLines(endpoint: Endpoint, part: string): Promise<string
   for await (const { logGroups = [] } of pages(endpoint, 'DescribeLogGroups', {})) {
     for (const { logGroupName } of logGroups) {
       if (!logGroupName.includes(part)) continue;
-      for await (const { events = [] } of pages(endpoint, 'FilterLogEvents', { logGroupName })) lines.push(...events.map(({ message }) => message));
+      for await (const { events = [] } of pages(endpoint, 'FilterLogEvents', { logGroupName }))
+        lines.push(...events.map(({ message }) => message));
     }
   }
   return lines;
 }
 
-async function* pages(endpoint: Endpoint, action: string, question: Readonly<Record<string, unknown>>): AsyncGenerator<Answer> {
+async function* pages(
+  endpoint: Endpoint,
+  action: string,
+  question: Readonly<Record<string, unknown>>,
+): AsyncGenerator<Answer> {
   let nextToken: string | undefined;
   do {
     const answer = await ask(endpoint, action, { ...question, ...(nextToken === undefined ? {} : { nextToken }) });

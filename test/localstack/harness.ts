@@ -19,7 +19,10 @@ export interface DeployedParts {
 }
 
 export function deployedHarness(parts: DeployedParts): EmulatorHarness {
-  const harness = attachHarness({ stack: stackOf(parts), sim: parts.sim, template: parts.deployed.template }, parts.clients);
+  const harness = attachHarness(
+    { stack: stackOf(parts), sim: parts.sim, template: parts.deployed.template },
+    parts.clients,
+  );
   return { ...harness, webhookUrl: webhookAddress(harness.webhookUrl, parts.endpoint.url) };
 }
 
@@ -35,7 +38,10 @@ function stackOf({ endpoint, clients, deployed, functions }: DeployedParts): Loc
   };
   const services = ['DYNAMODB', 'S3', 'SQS', 'SECRETS_MANAGER', 'EVENTBRIDGE', 'SFN'];
   return {
-    environment: { ...variablesOf(endpoint), ...Object.fromEntries(services.map((service) => [`AWS_ENDPOINT_URL_${service}`, endpoint.url])) },
+    environment: {
+      ...variablesOf(endpoint),
+      ...Object.fromEntries(services.map((service) => [`AWS_ENDPOINT_URL_${service}`, endpoint.url])),
+    },
     httpUrl: endpoint.url,
     outputs: deployed.outputs,
     functionEnvironment: (entry) => ({ ...byEntry(entry).environment }),
@@ -46,7 +52,9 @@ function stackOf({ endpoint, clients, deployed, functions }: DeployedParts): Loc
       const end = Date.now() + withinMs;
       for (;;) {
         const depths = await depthsOf(clients.sqs, deployed.outputs);
-        const busy = [queueOutputs.control, queueOutputs.lines].filter((name) => (depths[name]?.visible ?? 0) + (depths[name]?.inFlight ?? 0) > 0);
+        const busy = [queueOutputs.control, queueOutputs.lines].filter(
+          (name) => (depths[name]?.visible ?? 0) + (depths[name]?.inFlight ?? 0) > 0,
+        );
         if (busy.length === 0) return;
         if (Date.now() > end) throw new Error(`${busy.join(' and ')} still hold messages after ${withinMs} ms`);
         await setTimeout(100);

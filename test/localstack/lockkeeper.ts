@@ -12,13 +12,33 @@ export interface ProcessResult {
   readonly stderr: string;
 }
 
-export const lockkeeperMcp = (endpoint: Endpoint, stack: string, credentials: Readonly<Record<string, string>>, cwd: string): Promise<Agent> =>
-  connectAgent({ command: process.execPath, args: [main, 'mcp', '--stack', stack], cwd, env: { ...variablesOf(endpoint), ...credentials } });
+export const lockkeeperMcp = (
+  endpoint: Endpoint,
+  stack: string,
+  credentials: Readonly<Record<string, string>>,
+  cwd: string,
+): Promise<Agent> =>
+  connectAgent({
+    command: process.execPath,
+    args: [main, 'mcp', '--stack', stack],
+    cwd,
+    env: { ...variablesOf(endpoint), ...credentials },
+  });
 
-const shellOf = (endpoint: Endpoint): NodeJS.ProcessEnv => ({ PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1', ...variablesOf(endpoint) });
+const shellOf = (endpoint: Endpoint): NodeJS.ProcessEnv => ({
+  PATH: process.env['PATH'],
+  HOME: process.env['HOME'],
+  NO_COLOR: '1',
+  ...variablesOf(endpoint),
+});
 
 /** Starts `lockkeeper ui` through the launcher, because only a build has the console's assets. */
-export function startConsole(endpoint: Endpoint, stack: string, more: Readonly<Record<string, string>>, cwd: string): ChildProcessWithoutNullStreams {
+export function startConsole(
+  endpoint: Endpoint,
+  stack: string,
+  more: Readonly<Record<string, string>>,
+  cwd: string,
+): ChildProcessWithoutNullStreams {
   return spawn(process.execPath, [join(root, 'functions/cli/lockkeeper.mjs'), 'ui', '--stack', stack, '--json'], {
     cwd,
     env: { ...shellOf(endpoint), ...more },
@@ -26,7 +46,12 @@ export function startConsole(endpoint: Endpoint, stack: string, more: Readonly<R
 }
 
 /** Runs the CLI as a child process against the endpoint. */
-export function lockkeeper(endpoint: Endpoint, args: readonly string[], more: Readonly<Record<string, string>> = {}, cwd = root): Promise<ProcessResult> {
+export function lockkeeper(
+  endpoint: Endpoint,
+  args: readonly string[],
+  more: Readonly<Record<string, string>> = {},
+  cwd = root,
+): Promise<ProcessResult> {
   const child = spawn(process.execPath, [main, ...args], {
     cwd,
     env: { ...shellOf(endpoint), ...more },

@@ -71,7 +71,9 @@ ${result.proven.map((sentence) => `- ${sentence}`).join('\n')}
 
 function chapterText({ title, seconds, steps, runs }: DemoResult['chapters'][number]): string {
   const ends =
-    runs.length === 0 ? '' : `\n\nRun outcomes: ${runs.map(({ status, note }) => (note === undefined ? status : `${status} (${note})`)).join(', ')}.`;
+    runs.length === 0
+      ? ''
+      : `\n\nRun outcomes: ${runs.map(({ status, note }) => (note === undefined ? status : `${status} (${note})`)).join(', ')}.`;
   return `### ${title} (${seconds.toFixed(1)} s)\n\n${steps.map(({ outside, lockkeeper }) => `- ${outside}\n  → ${lockkeeper}`).join('\n')}${ends}`;
 }
 

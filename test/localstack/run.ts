@@ -57,7 +57,8 @@ export async function run(options: RunOptions): Promise<boolean> {
     const removed = options.keep || (await remove(cdk, clients, timed));
     for (const sentence of result.proven) print(`  ✓ ${sentence}\n`);
     if (result.problem !== undefined) print(`\nFAILED: ${result.problem}\n`);
-    if (options.proof && result.ok) writeFileSync(join(root, 'deploy-proof.md'), page(transcript(options, deployed, timings, result)));
+    if (options.proof && result.ok)
+      writeFileSync(join(root, 'deploy-proof.md'), page(transcript(options, deployed, timings, result)));
     return result.ok && removed;
   } catch (error) {
     print(`\nFAILED: ${error instanceof Error ? error.message : String(error)}\n`);
@@ -87,7 +88,12 @@ async function runDemo(options: RunOptions, clients: Clients, deployed: Deployed
   const checkout = checkoutOf(endpoint, sim);
   try {
     await timed('store the secrets', () => putSecrets(clients.secrets, deployed.outputs));
-    const urls = { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, CLERK_API_URL: sim.urls.clerk, GITHUB_API_URL: sim.urls.github };
+    const urls = {
+      NEON_API_URL: sim.urls.neon,
+      VERCEL_API_URL: sim.urls.vercel,
+      CLERK_API_URL: sim.urls.clerk,
+      GITHUB_API_URL: sim.urls.github,
+    };
     const place = { template: deployed.template, table: String(deployed.outputs['TableName']) };
     const functions = await timed(
       'point the functions at the simulator',
@@ -129,13 +135,20 @@ async function remove(cdk: CdkOptions, clients: Clients, timed: Timer): Promise<
   return left.tables.length === 1 && left.buckets.length === 1 && ownKeys(left).length === 2;
 }
 
-const ownKeys = ({ secrets }: Leftovers): string[] => secrets.filter((name) => /\/(fingerprint|sealing)-key$/.test(name));
+const ownKeys = ({ secrets }: Leftovers): string[] =>
+  secrets.filter((name) => /\/(fingerprint|sealing)-key$/.test(name));
 const countOf = ({ tables, buckets, secrets }: Leftovers): number => tables.length + buckets.length + secrets.length;
 
-function transcript({ endpoint }: RunOptions, { outputs, template }: Deployed, timings: readonly TimedStep[], result: DemoResult) {
+function transcript(
+  { endpoint }: RunOptions,
+  { outputs, template }: Deployed,
+  timings: readonly TimedStep[],
+  result: DemoResult,
+) {
   const resources: Record<string, number> = {};
   for (const { Type } of Object.values(template.Resources)) resources[Type] = (resources[Type] ?? 0) + 1;
-  const versionOf = (file: string) => (JSON.parse(readFileSync(join(root, file), 'utf8')) as { version: string }).version;
+  const versionOf = (file: string) =>
+    (JSON.parse(readFileSync(join(root, file), 'utf8')) as { version: string }).version;
   return {
     commit: execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim(),
     version: versionOf('package.json'),

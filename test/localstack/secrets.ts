@@ -4,11 +4,18 @@ import { demoSeed } from '../../infra/simulator/seed.ts';
 import { canaries } from '../e2e/harness/harness.ts';
 
 /** Sets the installation's secrets, and those that plans reference as `env://NAME`. */
-export async function putSecrets(client: SecretsManagerClient, outputs: Readonly<Record<string, string>>): Promise<void> {
+export async function putSecrets(
+  client: SecretsManagerClient,
+  outputs: Readonly<Record<string, string>>,
+): Promise<void> {
   const { WEBHOOK, ...plans } = canaries;
-  const put = (SecretId: string, SecretString: string) => client.send(new PutSecretValueCommand({ SecretId, SecretString }));
+  const put = (SecretId: string, SecretString: string) =>
+    client.send(new PutSecretValueCommand({ SecretId, SecretString }));
   await put(String(outputs['WebhookSecretName']), WEBHOOK);
-  await put(String(outputs['GithubAppSecretName']), JSON.stringify({ appId: String(demoSeed().github.app.id), privateKey: privateKey() }));
+  await put(
+    String(outputs['GithubAppSecretName']),
+    JSON.stringify({ appId: String(demoSeed().github.app.id), privateKey: privateKey() }),
+  );
   for (const environment of ['preview', 'production']) {
     for (const [name, value] of Object.entries(plans)) {
       await client.send(new CreateSecretCommand({ Name: `lockkeeper/${environment}/${name}`, SecretString: value }));

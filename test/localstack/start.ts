@@ -45,7 +45,10 @@ async function play(endpoint: Endpoint, flags: NonNullable<ReturnType<typeof rea
 
 function read(args: readonly string[]): { proof: boolean; keep: boolean } | undefined {
   try {
-    return parseArgs({ args: [...args], options: { proof: { type: 'boolean', default: false }, keep: { type: 'boolean', default: false } } }).values;
+    return parseArgs({
+      args: [...args],
+      options: { proof: { type: 'boolean', default: false }, keep: { type: 'boolean', default: false } },
+    }).values;
   } catch {
     return undefined;
   }

@@ -30,18 +30,31 @@ export const keyDecisionByRunOnly: readonly Edit[] = [
   replace('decision.query', '$_.digest', "''"),
 ];
 
-export const destroyCopies: readonly Edit[] = [replace('undo.detect-copy', '$claim?.scope !== $_', '$claim === undefined')];
+export const destroyCopies: readonly Edit[] = [
+  replace('undo.detect-copy', '$claim?.scope !== $_', '$claim === undefined'),
+];
 
-export const ignoreLineClaim: readonly Edit[] = [replace('line.claim-condition', "$_('until', $target)", 'Number.MAX_SAFE_INTEGER')];
+export const ignoreLineClaim: readonly Edit[] = [
+  replace('line.claim-condition', "$_('until', $target)", 'Number.MAX_SAFE_INTEGER'),
+];
 
 export const rollBackLastRoundOnly: readonly Edit[] = [
   replace('rollback.select-entries', '$_ || $entry.fence > $_', '($$) && $entry.fence >= ($1?.fence ?? 0)'),
 ];
 
-export const useNewStaleKey: readonly Edit[] = [replace('stale.record', '$_($ports, $target, $_)', "{ ...$$, sk: 'STALE#' + $ports.ids.fresh() }")];
+export const useNewStaleKey: readonly Edit[] = [
+  replace('stale.record', '$_($ports, $target, $_)', "{ ...$$, sk: 'STALE#' + $ports.ids.fresh() }"),
+];
 
-export const ignoreTransferDeadline: readonly Edit[] = [replace('transfer.deadline', '$deadline($clock)', '$deadline($clock, Number.MAX_SAFE_INTEGER)')];
+export const ignoreTransferDeadline: readonly Edit[] = [
+  replace('transfer.deadline', '$deadline($clock)', '$deadline($clock, Number.MAX_SAFE_INTEGER)'),
+];
 
-export const ignoreTokenOrder: readonly Edit[] = [replace('request.token-order', '$_($_, $_, $_, $target)', "{ is: 'present' }")];
+export const ignoreTokenOrder: readonly Edit[] = [
+  replace('request.token-order', '$_($_, $_, $_, $target)', "{ is: 'present' }"),
+];
 
-export const ignoreClockSkew: readonly Edit[] = [replace('lease.clock-skew', '$_.skew', '0'), replace('apply.deadline', '$_.until', 'Infinity')];
+export const ignoreClockSkew: readonly Edit[] = [
+  replace('lease.clock-skew', '$_.skew', '0'),
+  replace('apply.deadline', '$_.until', 'Infinity'),
+];

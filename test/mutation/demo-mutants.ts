@@ -20,7 +20,25 @@ export const demoMutants: readonly DemoMutant[] = [
     chapter: 'neighbour',
     code: 'OWNED_BY_OTHER_SCOPE',
   },
-  { name: 'ledger writes ignore the fence', edits: [dropCondition('ledger.write-condition', 'fence')], breaks: 'P4, I9', chapter: 'takeover', code: '(I9)' },
-  { name: 'drift is overwritten', edits: [setCondition('drift.needs-reconcile', 'true')], breaks: 'R0.10', chapter: 'console', code: 'DRIFT_CHANGED' },
-  { name: 'adopted resources are destroyed', edits: [skip('undo.keep-adopted')], breaks: 'R1.69, I5', chapter: 'closing', code: '(I5)' },
+  {
+    name: 'ledger writes ignore the fence',
+    edits: [dropCondition('ledger.write-condition', 'fence')],
+    breaks: 'P4, I9',
+    chapter: 'takeover',
+    code: '(I9)',
+  },
+  {
+    name: 'drift is overwritten',
+    edits: [setCondition('drift.needs-reconcile', 'true')],
+    breaks: 'R0.10',
+    chapter: 'console',
+    code: 'DRIFT_CHANGED',
+  },
+  {
+    name: 'adopted resources are destroyed',
+    edits: [skip('undo.keep-adopted')],
+    breaks: 'R1.69, I5',
+    chapter: 'closing',
+    code: '(I5)',
+  },
 ];

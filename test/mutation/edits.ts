@@ -13,7 +13,11 @@ export type Edit = { readonly point: string } & (
 export const skip = (point: string): Edit => ({ point, operator: 'skip' });
 
 /** Moves the marked statement up to an earlier point in the same file. */
-export const moveBefore = (point: string, destination: string): Edit => ({ point, operator: 'moveBefore', destination });
+export const moveBefore = (point: string, destination: string): Edit => ({
+  point,
+  operator: 'moveBefore',
+  destination,
+});
 
 export const insertBefore = (point: string, code: string): Edit => ({ point, operator: 'insertBefore', code });
 
@@ -24,10 +28,16 @@ export const setCondition = (point: string, code: string): Edit => ({ point, ope
 export const setValue = (point: string, code: string): Edit => ({ point, operator: 'setValue', code });
 
 /** Replaces the one match of `pattern` in the marked code, or only its `$target` if it has one. */
-export const replace = (point: string, pattern: string, code: string): Edit => ({ point, operator: 'replace', pattern, code });
+export const replace = (point: string, pattern: string, code: string): Edit => ({
+  point,
+  operator: 'replace',
+  pattern,
+  code,
+});
 
 /** Stops a conditional table write from checking `attribute`. */
-export const dropCondition = (point: string, attribute: string): Edit => replace(point, `$_('${attribute}')`, "{ is: 'present' }");
+export const dropCondition = (point: string, attribute: string): Edit =>
+  replace(point, `$_('${attribute}')`, "{ is: 'present' }");
 
 /** Lists every point that an edit changes or refers to. */
 export function listPoints(edit: Edit): string[] {

@@ -12,8 +12,11 @@ beforeAll(async () => {
   results = JSON.parse(stdout) as typeof results;
 }, 600_000);
 
-test.each(gateMutants.map((mutant) => [mutant.name, mutant.test]))('%s: fails %s, which passes without the mutant', (name) => {
-  expect(results[name]).toEqual({ mutated: expect.any(String), baseline: undefined });
-  // An edit that only crashes the product proves nothing.
-  expect(results[name]?.mutated).not.toMatch(/\b(Reference|Syntax|Type)Error\b/);
-});
+test.each(gateMutants.map((mutant) => [mutant.name, mutant.test]))(
+  '%s: fails %s, which passes without the mutant',
+  (name) => {
+    expect(results[name]).toEqual({ mutated: expect.any(String), baseline: undefined });
+    // An edit that only crashes the product proves nothing.
+    expect(results[name]?.mutated).not.toMatch(/\b(Reference|Syntax|Type)Error\b/);
+  },
+);

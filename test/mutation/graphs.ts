@@ -39,8 +39,12 @@ export function createGraphLoader(
 
   /** Lists the project files and shims that a file imports. A false match in a string or comment is harmless. */
   function listImports(file: string): string[] {
-    const names = [...readSource(file, -1).matchAll(/\b(?:from|import)\s*\(?\s*'([^']+)'/g)].map(([, name]) => name as string);
-    return names.flatMap((name) => shimUrls.get(name) ?? (name.startsWith('.') && name.endsWith('.ts') ? new URL(name, file).href : []));
+    const names = [...readSource(file, -1).matchAll(/\b(?:from|import)\s*\(?\s*'([^']+)'/g)].map(
+      ([, name]) => name as string,
+    );
+    return names.flatMap(
+      (name) => shimUrls.get(name) ?? (name.startsWith('.') && name.endsWith('.ts') ? new URL(name, file).href : []),
+    );
   }
 
   /** The importers of each indexed file. */
@@ -63,7 +67,10 @@ export function createGraphLoader(
   function listPrivateModules(graph: number): ReadonlySet<string> {
     const known = own.get(graph);
     if (known) return known;
-    const found = new Set([...(edits[graph] ?? []).map(({ point }) => pathToFileURL(findFile(point)).href), ...shimUrls.values()]);
+    const found = new Set([
+      ...(edits[graph] ?? []).map(({ point }) => pathToFileURL(findFile(point)).href),
+      ...shimUrls.values(),
+    ]);
     for (const file of found) for (const importer of importers.get(file) ?? []) found.add(importer);
     own.set(graph, found);
     return found;
@@ -75,13 +82,20 @@ export function createGraphLoader(
       const shim = query !== '' && Object.hasOwn(shims, specifier) ? `${root}${shims[specifier]}${query}` : undefined;
       if (shim !== undefined && context.parentURL !== shim) return { url: shim, shortCircuit: true };
       const found = nextResolve(specifier, context);
-      const isProjectFile = found.url.startsWith(root) && found.url.endsWith('.ts') && !found.url.includes('/node_modules/');
-      return query !== '' && isProjectFile && listPrivateModules(graphIndex(query)).has(found.url) ? { ...found, url: found.url + query } : found;
+      const isProjectFile =
+        found.url.startsWith(root) && found.url.endsWith('.ts') && !found.url.includes('/node_modules/');
+      return query !== '' && isProjectFile && listPrivateModules(graphIndex(query)).has(found.url)
+        ? { ...found, url: found.url + query }
+        : found;
     },
     load(url, context, nextLoad) {
       const query = graphQuery(url);
       if (query === '') return nextLoad(url, context);
-      return { format: 'module', source: readSource(url.slice(0, -query.length), graphIndex(query)), shortCircuit: true };
+      return {
+        format: 'module',
+        source: readSource(url.slice(0, -query.length), graphIndex(query)),
+        shortCircuit: true,
+      };
     },
   });
 

@@ -12,7 +12,11 @@ function withdraw(balance, amount) {
   // Another comment.
   return { rest };
 }`;
-const renamed = source.replaceAll('balance', 'a').replaceAll('amount', 'b').replaceAll('rest', 'c').replace('{ c }', '{\n rest: c,\n}');
+const renamed = source
+  .replaceAll('balance', 'a')
+  .replaceAll('amount', 'b')
+  .replaceAll('rest', 'c')
+  .replace('{ c }', '{\n rest: c,\n}');
 
 test.each<[Edit[], unknown]>([
   [[], 'refused'],
@@ -22,7 +26,8 @@ test.each<[Edit[], unknown]>([
   [[skip('check'), replace('result', '{ rest: $value }', '$value')], -2],
   [[moveBefore('subtract', 'check'), insertBefore('check', 'return {{subtract}};')], -2],
 ])('%j has the same effect after renaming and reformatting', (edits, expected) => {
-  for (const text of [source, renamed]) expect(new Function(`${edits.reduce(applyEdit, text)}; return withdraw(3, 5);`)()).toEqual(expected);
+  for (const text of [source, renamed])
+    expect(new Function(`${edits.reduce(applyEdit, text)}; return withdraw(3, 5);`)()).toEqual(expected);
 });
 
 test.each<[string, Edit, string]>([

@@ -74,14 +74,17 @@ function rewrite(source: string, edit: Edit): string {
     if (findMarkers(source).some(({ id }) => id === point)) return declaredName(locate(source, point).node);
     const file = findFile(point);
     const alias = `mutantImport${source.length}_${imports.length}`;
-    imports.push(`\nimport { ${declaredName(locate(readFileSync(file, 'utf8'), point).node)} as ${alias} } from ${JSON.stringify(file)};`);
+    imports.push(
+      `\nimport { ${declaredName(locate(readFileSync(file, 'utf8'), point).node)} as ${alias} } from ${JSON.stringify(file)};`,
+    );
     return alias;
   };
   const target = select(node, edit);
   const code = edit.code.replace(/\{\{[\w.-]+\}\}|\$\$|\$\w+/g, (placeholder) => {
     if (placeholder.startsWith('{{')) return resolveReference(placeholder.slice(2, -2));
     if (/^\$\d$/.test(placeholder)) return parameterName(topLevel, Number(placeholder[1]));
-    const { start, end } = placeholder === '$$' ? target.node : required(target.captures.get(placeholder), `${placeholder} in the pattern`);
+    const { start, end } =
+      placeholder === '$$' ? target.node : required(target.captures.get(placeholder), `${placeholder} in the pattern`);
     return source.slice(start, end);
   });
   const { start, end } = edit.operator === 'insertBefore' ? { start: markerStart, end: markerStart } : target.node;
@@ -93,7 +96,9 @@ export function applyEdit(source: string, edit: Edit): string {
   try {
     return rewrite(source, edit);
   } catch (cause) {
-    throw new Error(`Cannot apply ${edit.operator} at mutation point ${edit.point}: ${(cause as Error).message}`, { cause });
+    throw new Error(`Cannot apply ${edit.operator} at mutation point ${edit.point}: ${(cause as Error).message}`, {
+      cause,
+    });
   }
 }
 

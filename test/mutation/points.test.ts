@@ -11,7 +11,15 @@ import { points } from './points.ts';
 import { protocolMutants } from './protocol/protocol.ts';
 import { parse } from './syntax.ts';
 
-const allMutants = [...protocolMutants, ...gateMutants, ...dashboardMutants, ...budgetMutants, ...demoMutants, ...variants, ...survivors];
+const allMutants = [
+  ...protocolMutants,
+  ...gateMutants,
+  ...dashboardMutants,
+  ...budgetMutants,
+  ...demoMutants,
+  ...variants,
+  ...survivors,
+];
 const used = new Set(allMutants.flatMap(({ edits }) => edits.flatMap(listPoints)));
 const marked = points.map(({ id }) => id);
 
@@ -27,9 +35,12 @@ test('no marker is unused', () => {
   expect(points.filter(({ id }) => !used.has(id))).toEqual([]);
 });
 
-test.each([...new Map(allMutants.map((mutant) => [JSON.stringify(mutant.edits), mutant])).values()])('$name: produces valid syntax', ({ edits }) => {
-  expect(() => [...mutate(edits).values()].map(parse)).not.toThrow();
-});
+test.each([...new Map(allMutants.map((mutant) => [JSON.stringify(mutant.edits), mutant])).values()])(
+  '$name: produces valid syntax',
+  ({ edits }) => {
+    expect(() => [...mutate(edits).values()].map(parse)).not.toThrow();
+  },
+);
 
 test('each gate mutant cites exactly one tagged test', () => {
   expect(gateMutants.map((mutant) => mutant.test).filter((tag) => findTaggedFiles(tag).length !== 1)).toEqual([]);

@@ -14,7 +14,10 @@ export const findMarkers = (source: string): Marker[] =>
 const root = join(import.meta.dirname, '..', '..');
 
 /** Every marker, with the absolute path of its file. */
-export const points: readonly { readonly id: string; readonly file: string }[] = globSync('{events,functions,infra,shared}/**/*.ts', { cwd: root })
+export const points: readonly { readonly id: string; readonly file: string }[] = globSync(
+  '{events,functions,infra,shared}/**/*.ts',
+  { cwd: root },
+)
   .map((path) => join(root, path))
   .flatMap((file) => findMarkers(readFileSync(file, 'utf8')).map(({ id }) => ({ id, file })));
 

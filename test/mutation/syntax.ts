@@ -23,17 +23,27 @@ function normalize(value: unknown): unknown {
   if (!isObject(value)) return value;
   const { span, ctxt: _ctxt, raw: _raw, ...fields } = value;
   const node = Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, normalize(field)]));
-  const property = (key: SyntaxNode, value: SyntaxNode): SyntaxNode => ({ type: 'KeyValueProperty', key, value, start: key.start, end: value.end });
+  const property = (key: SyntaxNode, value: SyntaxNode): SyntaxNode => ({
+    type: 'KeyValueProperty',
+    key,
+    value,
+    start: key.start,
+    end: value.end,
+  });
   if (node['type'] === 'KeyValueProperty') return property(node['key'] as SyntaxNode, node['value'] as SyntaxNode);
   if (node['type'] === 'ObjectExpression') {
-    node['properties'] = (node['properties'] as SyntaxNode[]).map((item) => (item.type === 'Identifier' ? property(item, item) : item));
+    node['properties'] = (node['properties'] as SyntaxNode[]).map((item) =>
+      item.type === 'Identifier' ? property(item, item) : item,
+    );
   }
   return isObject(span) ? { ...node, start: Number(span['start']) - 1, end: Number(span['end']) - 1 } : node;
 }
 
 /** Returns the top-level statements. swc counts bytes, so non-ASCII characters are masked to keep its offsets valid in the string. */
 export const parse = (source: string): SyntaxNode[] =>
-  normalize(parseSync(source.replace(/[\u0080-\uffff]/g, '_'), { syntax: 'typescript', target: 'esnext' }).body) as SyntaxNode[];
+  normalize(
+    parseSync(source.replace(/[\u0080-\uffff]/g, '_'), { syntax: 'typescript', target: 'esnext' }).body,
+  ) as SyntaxNode[];
 
 /** Returns the outermost nodes that satisfy the predicate. */
 export function findNodes(tree: unknown, predicate: (node: SyntaxNode) => boolean): SyntaxNode[] {
@@ -48,7 +58,9 @@ function matches(pattern: unknown, value: unknown, captures: Map<string, SyntaxN
     captures.set(String(pattern['value']), value);
     return true;
   }
-  return Object.entries(pattern).every(([field, expected]) => field === 'start' || field === 'end' || matches(expected, value[field], captures));
+  return Object.entries(pattern).every(
+    ([field, expected]) => field === 'start' || field === 'end' || matches(expected, value[field], captures),
+  );
 }
 
 /** @param pattern an expression, or an `if`, `return` or `throw` statement. */

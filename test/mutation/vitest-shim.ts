@@ -27,7 +27,8 @@ let suite: Suite = { parent: undefined, before: [], after: [] };
 const findBody = (args: readonly unknown[]): Body => args.find((item) => typeof item === 'function') as Body;
 
 /** Fills in the placeholders of an `each` title and ignores surplus values. */
-const formatTitle = (title: string, values: readonly unknown[]): string => format(title, ...values.slice(0, title.match(/%[sdijo]/g)?.length ?? 0));
+const formatTitle = (title: string, values: readonly unknown[]): string =>
+  format(title, ...values.slice(0, title.match(/%[sdijo]/g)?.length ?? 0));
 
 const withEach = (register: (title: string, body: Body) => void) => {
   const each =
@@ -55,7 +56,8 @@ export const beforeEach = (body: Body): void => void suite.before.push(body);
 export const afterEach = (body: Body): void => void suite.after.push(body);
 
 /** Lists a suite and its parents, outermost first. */
-const listAncestors = (item: Suite | undefined): readonly Suite[] => (item ? [...listAncestors(item.parent), item] : []);
+const listAncestors = (item: Suite | undefined): readonly Suite[] =>
+  item ? [...listAncestors(item.parent), item] : [];
 
 /** Runs a test with its hooks and returns the failures. */
 async function run(item: RegisteredTest): Promise<string[]> {

@@ -13,7 +13,9 @@ export const credentials: readonly (readonly [string, string])[] = [
 ];
 
 /** Pre-existing provider values that a scenario overwrites. */
-export const foundSecrets: readonly (readonly [string, string])[] = [['a value that was found', 'canary-found-8e1c4b7a60']];
+export const foundSecrets: readonly (readonly [string, string])[] = [
+  ['a value that was found', 'canary-found-8e1c4b7a60'],
+];
 
 /** Secrets that a plan of any scenario may use. */
 export const plantedSecrets: readonly (readonly [string, string])[] = [

@@ -28,19 +28,28 @@ export function checkExpectation(fixture: ScenarioFixture, expected: Expectation
   ];
 }
 
-function checkDashboard(fixture: ScenarioFixture, { rows, dashboard, checked, dashboardRequests, dashboardReplies }: Expectation): string[] {
+function checkDashboard(
+  fixture: ScenarioFixture,
+  { rows, dashboard, checked, dashboardRequests, dashboardReplies }: Expectation,
+): string[] {
   return [
     ...(rows === undefined ? [] : differences(rows, rowsOf(fixture), 'rows')),
     ...(dashboard === undefined ? [] : partDifferences(dashboard, dashboardIssueOf(fixture).body, 'dashboard')),
     ...(checked === undefined ? [] : differences(checked, countChecked(fixture), 'checked')),
-    ...(dashboardRequests === undefined ? [] : differences(dashboardRequests, dashboardRequestsOf(fixture), 'dashboardRequests')),
-    ...(dashboardReplies === undefined ? [] : partDifferences(dashboardReplies, dashboardComments(fixture), 'dashboardReplies')),
+    ...(dashboardRequests === undefined
+      ? []
+      : differences(dashboardRequests, dashboardRequestsOf(fixture), 'dashboardRequests')),
+    ...(dashboardReplies === undefined
+      ? []
+      : partDifferences(dashboardReplies, dashboardComments(fixture), 'dashboardReplies')),
   ];
 }
 
 function codeDifferences(codes: readonly string[], { run, report, runLog, log, outcome }: Observed): string[] {
   const text = `${JSON.stringify([run, report, outcome.answer?.document])}${runLog}${log}`;
-  return codes.filter((code) => !text.includes(`"code":"${code}"`)).map((code) => `codes: ${code} is not in the result, run, report or logs`);
+  return codes
+    .filter((code) => !text.includes(`"code":"${code}"`))
+    .map((code) => `codes: ${code} is not in the result, run, report or logs`);
 }
 
 function checkCommand({ exit, code, says, http }: Expectation, { outcome }: Observed): string[] {
@@ -85,9 +94,14 @@ function checkRun(expected: Expectation, { run, runs, report, ledger, questions,
   ];
 }
 
-function warningDifferences(expected: NonNullable<Expectation['warnings']>, actual: readonly NonNullable<ProblemLike>[]): string[] {
+function warningDifferences(
+  expected: NonNullable<Expectation['warnings']>,
+  actual: readonly NonNullable<ProblemLike>[],
+): string[] {
   if (expected.length !== actual.length)
-    return [`warnings: expected ${expected.length}, was ${JSON.stringify(actual.map(({ code, message }) => [code, message]))}`];
+    return [
+      `warnings: expected ${expected.length}, was ${JSON.stringify(actual.map(({ code, message }) => [code, message]))}`,
+    ];
   return expected.flatMap((one, index) => problemDifferences(one, actual[index], `warnings[${index}]`));
 }
 
@@ -95,7 +109,9 @@ type Drift = NonNullable<Observed['report']>['drift'];
 
 /** Sorts by kind and key, and drops seeded resources. */
 const told = (drift: Drift): Drift =>
-  drift.filter(({ resource: { key } }) => !seeded.has(key)).toSorted((a, b) => (`${a.kind} ${a.resource.key}` < `${b.kind} ${b.resource.key}` ? -1 : 1));
+  drift
+    .filter(({ resource: { key } }) => !seeded.has(key))
+    .toSorted((a, b) => (`${a.kind} ${a.resource.key}` < `${b.kind} ${b.resource.key}` ? -1 : 1));
 
 const seeded: ReadonlySet<string> = new Set([
   `redirect:${demo.clerkRedirect}`,
@@ -103,11 +119,16 @@ const seeded: ReadonlySet<string> = new Set([
 ]);
 
 function driftDifferences(expected: NonNullable<Expectation['drift']>, actual: Drift): string[] {
-  if (expected.length !== actual.length) return [`drift: expected ${expected.length} items, was ${JSON.stringify(actual)}`];
+  if (expected.length !== actual.length)
+    return [`drift: expected ${expected.length} items, was ${JSON.stringify(actual)}`];
   return expected.flatMap(({ says, key, ...plain }, index) => {
     const item = actual[index];
     const at = `drift[${index}]`;
-    return [...differences(plain, item, at), ...differences(key, item?.resource.key, `${at}.key`), ...partDifferences(says, item?.message ?? '', `${at}.says`)];
+    return [
+      ...differences(plain, item, at),
+      ...differences(key, item?.resource.key, `${at}.key`),
+      ...partDifferences(says, item?.message ?? '', `${at}.says`),
+    ];
   });
 }
 
@@ -115,8 +136,10 @@ function checkLines({ lines = {} }: Expectation, { report }: Observed): string[]
   return Object.entries(lines).flatMap(([id, wanted]) => {
     const line = report?.lines.find((one) => one.id === id);
     const at = `lines.${id}`;
-    if (!line) return [`${at}: not in the report, which has ${report?.lines.map((one) => one.id).join(', ') || 'none'}`];
-    if (typeof wanted === 'string') return differences(wanted, line.status, `${at}.status`).map((text) => `${text} ${textOfLine(line)}`);
+    if (!line)
+      return [`${at}: not in the report, which has ${report?.lines.map((one) => one.id).join(', ') || 'none'}`];
+    if (typeof wanted === 'string')
+      return differences(wanted, line.status, `${at}.status`).map((text) => `${text} ${textOfLine(line)}`);
     const { code, says, changes, report: more, ...plain } = wanted;
     return [
       ...differences(plain, line, at).map((text) => `${text} ${textOfLine(line)}`),
@@ -131,7 +154,10 @@ function checkLines({ lines = {} }: Expectation, { report }: Observed): string[]
 function checkProviders(fixture: ScenarioFixture, expected: Expectation, { writes, requests }: Observed): string[] {
   const { neon, vercel, clerk, rest } = expected;
   const sent = writes.map(({ method, path }) => `${method} ${path}`);
-  const count = typeof expected.writes === 'number' ? differences(expected.writes, sent.length, 'writes').map((text) => `${text}: ${sent.join(', ')}`) : [];
+  const count =
+    typeof expected.writes === 'number'
+      ? differences(expected.writes, sent.length, 'writes').map((text) => `${text}: ${sent.join(', ')}`)
+      : [];
   return [
     ...count,
     ...(Array.isArray(expected.writes) ? orderDifferences(expected.writes, writes) : []),
@@ -146,12 +172,17 @@ function checkProviders(fixture: ScenarioFixture, expected: Expectation, { write
 
 function objectDifferences(expected: Expectation['rest'], actual: Record<string, unknown>): string[] {
   if (expected === undefined) return [];
-  return [...differences(Object.keys(expected).sort(), Object.keys(actual).sort(), 'rest'), ...differences(expected, actual, 'rest')];
+  return [
+    ...differences(Object.keys(expected).sort(), Object.keys(actual).sort(), 'rest'),
+    ...differences(expected, actual, 'rest'),
+  ];
 }
 
 function orderDifferences(expected: readonly string[], writes: Observed['writes']): string[] {
   const sent = writes.map(({ method, path }) => `${method} ${path}`);
-  const fits = expected.length === sent.length && expected.every((rule, index) => covers(rule, writes[index]?.method ?? '', writes[index]?.path ?? ''));
+  const fits =
+    expected.length === sent.length &&
+    expected.every((rule, index) => covers(rule, writes[index]?.method ?? '', writes[index]?.path ?? ''));
   return fits ? [] : [`writes: expected\n    ${expected.join('\n    ')}\n  was\n    ${sent.join('\n    ')}`];
 }
 
@@ -165,7 +196,11 @@ function checkSlack(fixture: ScenarioFixture, { card, cards, replies, told }: Ex
   ];
 }
 
-function checkScans(fixture: ScenarioFixture, { findings, found, notices }: Expectation, { runs, log }: Observed): string[] {
+function checkScans(
+  fixture: ScenarioFixture,
+  { findings, found, notices }: Expectation,
+  { runs, log }: Observed,
+): string[] {
   const scan = runs.findLast(({ intent }) => intent === 'drift');
   const kept = driftStatesOf(fixture);
   return [

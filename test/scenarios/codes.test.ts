@@ -7,7 +7,12 @@ import { readScenario } from './scenario.ts';
 
 /** Codes that no scenario expects, by reason. They are tested next to the code that raises them. */
 const exempt: readonly string[] = Object.values({
-  'needs an AWS account or a CloudFormation template': ['STACK_UNKNOWN', 'AWS_ACCESS', 'STACK_INCOMPLETE', 'TEMPLATE_UNSUPPORTED'],
+  'needs an AWS account or a CloudFormation template': [
+    'STACK_UNKNOWN',
+    'AWS_ACCESS',
+    'STACK_INCOMPLETE',
+    'TEMPLATE_UNSUPPORTED',
+  ],
   'needs a checkout or a local state folder': [
     'STACK_EXISTS',
     'STATE_FOLDER',
@@ -20,7 +25,13 @@ const exempt: readonly string[] = Object.values({
   ],
   'needs a real tool or state backend': ['STATE_NOT_KEPT', 'STATE_NOT_LOCKED', 'WORKSPACE_KEPT', 'TOOL_WARNING'],
   'needs --sim': ['STACK_NOT_SIMULATED'],
-  'needs input that no step produces': ['SOURCE_TOO_LARGE', 'KEY_INVALID', 'KEY_CHANGED', 'MESSAGE_UNREADABLE', 'DRIFT_RECORD_INVALID'],
+  'needs input that no step produces': [
+    'SOURCE_TOO_LARGE',
+    'KEY_INVALID',
+    'KEY_CHANGED',
+    'MESSAGE_UNREADABLE',
+    'DRIFT_RECORD_INVALID',
+  ],
   'is replaced by the new plan, so scenarios expect `stops` instead': ['PLAN_STALE'],
   'indicates a bug': ['INTERNAL'],
 }).flat();

@@ -14,7 +14,12 @@ export function dashboardIssueOf({ house }: ScenarioFixture): { readonly number:
 
 /** Row states by environment, or by `<environment>/<line>` for a stack. */
 export const rowsOf = ({ house }: ScenarioFixture): Record<string, string> =>
-  Object.fromEntries(itemsOf<Row>(house, 'ROW#').map((row) => [nameOf(row), row.open?.rests === 'asking' ? `${rowState(row)}, asking` : rowState(row)]));
+  Object.fromEntries(
+    itemsOf<Row>(house, 'ROW#').map((row) => [
+      nameOf(row),
+      row.open?.rests === 'asking' ? `${rowState(row)}, asking` : rowState(row),
+    ]),
+  );
 
 const nameOf = ({ environment, line }: Row): string => (line === undefined ? environment : `${environment}/${line}`);
 
@@ -24,7 +29,8 @@ export const dashboardRequestsOf = ({ house }: ScenarioFixture): string[] =>
     .toSorted((a, b) => (a.at === b.at ? a.no - b.no : a.at < b.at ? -1 : 1))
     .map(({ box, state }) => `${box} ${state}`);
 
-export const countChecked = (fixture: ScenarioFixture): number => (dashboardIssueOf(fixture).body.match(/^- \[x\]/gm) ?? []).length;
+export const countChecked = (fixture: ScenarioFixture): number =>
+  (dashboardIssueOf(fixture).body.match(/^- \[x\]/gm) ?? []).length;
 
 export function dashboardComments(fixture: ScenarioFixture): string {
   const { number } = dashboardIssueOf(fixture);

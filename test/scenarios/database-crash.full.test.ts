@@ -5,7 +5,10 @@ import { play } from './play.ts';
 import { readScenario, type Step } from './scenario.ts';
 
 describe.each(['supabase', 'planetscale'] as const)('a %s preview', (provider) => {
-  const scenario = { ...readScenario(join(import.meta.dirname, provider, 'lifecycle.yaml')), settings: { [provider]: { provisionMs: 1_000 } } };
+  const scenario = {
+    ...readScenario(join(import.meta.dirname, provider, 'lifecycle.yaml')),
+    settings: { [provider]: { provisionMs: 1_000 } },
+  };
   const [{ twice: _twice, ...open }, ...later] = scenario.steps as [Step, ...Step[]];
 
   it.each([
@@ -25,7 +28,10 @@ describe.each(['supabase', 'planetscale'] as const)('a %s preview', (provider) =
           if (of !== 'table.write' || !String(error).includes('OUTPUT_UNAVAILABLE')) throw error;
           const failed: Step = {
             ...crash,
-            expect: { status: 'failed', writes: ['POST /**/branches', 'POST /**/passwords', 'DELETE /**/passwords/*', 'DELETE /**/branches/*'] },
+            expect: {
+              status: 'failed',
+              writes: ['POST /**/branches', 'POST /**/passwords', 'DELETE /**/passwords/*', 'DELETE /**/branches/*'],
+            },
           };
           return play(cloud, { ...scenario, steps: [failed, { push: true, expect: open.expect } as Step, ...later] });
         });

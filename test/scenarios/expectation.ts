@@ -2,7 +2,10 @@ import { z } from 'zod';
 
 /** Required substrings. A `!` prefix forbids the substring instead. */
 const parts = z.union([z.string(), z.array(z.string())]);
-const problem = z.union([z.string(), z.strictObject({ code: z.string().optional(), says: parts.optional(), hint: parts.optional() })]);
+const problem = z.union([
+  z.string(),
+  z.strictObject({ code: z.string().optional(), says: parts.optional(), hint: parts.optional() }),
+]);
 const status = z.string();
 
 const line = z.strictObject({
@@ -60,7 +63,15 @@ export const expectation = z.strictObject({
   kept: z.array(z.string()).optional(),
   managed: z.int().optional(),
   tookOver: z.literal(true).nullable().optional(),
-  stops: z.array(z.strictObject({ cause: z.string().optional(), step: z.string().optional(), differs: z.boolean().nullable().optional() })).optional(),
+  stops: z
+    .array(
+      z.strictObject({
+        cause: z.string().optional(),
+        step: z.string().optional(),
+        differs: z.boolean().nullable().optional(),
+      }),
+    )
+    .optional(),
   /** Number of approval requests in the run so far. */
   questions: z.int().optional(),
   /** The public fields of each `plan.stale` log entry as exact JSON, oldest first. `#1` replaces the first approval request's digest. */
@@ -79,7 +90,11 @@ export const expectation = z.strictObject({
   vercel: z.record(z.string(), z.string().nullable()).optional(),
   /** Vercel's live production deployment: whether it is the default branch's tip, whether it is newer than every variable, and whether builds go live by themselves. */
   live: z
-    .strictObject({ code: z.enum(['none', 'tip', 'earlier']).optional(), hasValues: z.boolean().optional(), automatic: z.boolean().optional() })
+    .strictObject({
+      code: z.enum(['none', 'tip', 'earlier']).optional(),
+      hasValues: z.boolean().optional(),
+      automatic: z.boolean().optional(),
+    })
     .optional(),
   /** Clerk redirect URLs, sorted, excluding seeded ones. */
   clerk: z.array(z.string()).optional(),
@@ -100,7 +115,12 @@ export const expectation = z.strictObject({
   checked: z.int().optional(),
   dashboardRequests: z.array(z.string()).optional(),
   dashboardReplies: parts.optional(),
-  check: z.union([status, z.strictObject({ conclusion: z.string().optional(), title: parts.optional(), says: parts.optional() })]).optional(),
+  check: z
+    .union([
+      status,
+      z.strictObject({ conclusion: z.string().optional(), title: parts.optional(), says: parts.optional() }),
+    ])
+    .optional(),
   /** By name: the conclusion or status of every check run in the repository, oldest first. */
   checks: z.record(z.string(), z.array(z.string())).optional(),
   /** Codes that appear anywhere in the command result, run, report or logs. */

@@ -72,7 +72,11 @@ export function fileText(content: Scenario['plan']): string {
 
 function textOf(content: Scenario['plan']): string {
   if (typeof content === 'string') return content;
-  const file = Array.isArray(content) ? { version: 1, providers, changes: content } : 'rollback' in content ? { providers, ...content } : content;
+  const file = Array.isArray(content)
+    ? { version: 1, providers, changes: content }
+    : 'rollback' in content
+      ? { providers, ...content }
+      : content;
   return stringify(file, { lineWidth: 0 });
 }
 
@@ -92,12 +96,14 @@ export function createFixture(cloud: ClockedCloud, scenario: Scenario): Scenario
     commits: [],
     buttons: new Map(),
   };
-  for (const [name, value] of [...credentials, ...plantedSecrets, ...shapes, ...Object.entries(scenario.secrets ?? {})]) setSecret(fixture, name, value);
+  for (const [name, value] of [...credentials, ...plantedSecrets, ...shapes, ...Object.entries(scenario.secrets ?? {})])
+    setSecret(fixture, name, value);
   // Like the real services, the fakes lock a project for a while after each write.
   control.set({ neon: { operationMs: 300 }, vercel: { updateMs: 100 } });
   if (scenario.settings) control.set(scenario.settings);
   const policy = scenario.policy === undefined ? fileText(defaultPolicy) : fileText(scenario.policy);
-  if (policy !== 'none') control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': policy }, message: 'Policy' });
+  if (policy !== 'none')
+    control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': policy }, message: 'Policy' });
   makeEdits(fixture, scenario.world ?? []);
   return fixture;
 }
@@ -115,7 +121,8 @@ export const hintFlagsOf = ({ scenario, typed }: ScenarioFixture): HintFlags => 
 export function requestedDigests({ house }: ScenarioFixture): string[] {
   const order = new Map(house.runs().map(({ id }, at) => [id, at]));
   const asked = house.memory.items().filter(({ sk }) => sk.startsWith('QUESTION#'));
-  const place = (item: (typeof asked)[number]): number => (order.get(String(item['run'])) ?? 0) * 1000 + Number(item['q']);
+  const place = (item: (typeof asked)[number]): number =>
+    (order.get(String(item['run'])) ?? 0) * 1000 + Number(item['q']);
   return asked.toSorted((a, b) => place(a) - place(b)).map((item) => String(item['digest']));
 }
 
@@ -137,7 +144,10 @@ export function makeEdits(fixture: ScenarioFixture, wanted: NonNullable<Scenario
   for (const one of wanted) {
     for (const [name, input] of Object.entries(one)) {
       const filled = Object.fromEntries(
-        Object.entries(input ?? {}).map(([key, value]) => [key, value === '$sha' ? fixture.pulls.get(fixture.on)?.sha : value]),
+        Object.entries(input ?? {}).map(([key, value]) => [
+          key,
+          value === '$sha' ? fixture.pulls.get(fixture.on)?.sha : value,
+        ]),
       );
       fixture.house.sim.control.edit(name as EditName, filled as never);
     }
@@ -158,7 +168,12 @@ export function filesOf(fixture: ScenarioFixture, step: Step): Record<string, st
 }
 
 /** Sends the webhook and drains the queues, unless the step opts out. */
-export async function sendWebhook(fixture: ScenarioFixture, step: Step, hook: Webhook, delivery?: string): Promise<Outcome> {
+export async function sendWebhook(
+  fixture: ScenarioFixture,
+  step: Step,
+  hook: Webhook,
+  delivery?: string,
+): Promise<Outcome> {
   if (step.unheard) return {};
   const answer = await fixture.house.webhook(hook, delivery);
   fixture.last = { hook, delivery: answer.delivery };
@@ -177,11 +192,15 @@ function rememberButtons({ house, buttons }: ScenarioFixture): void {
 }
 
 /** Delivers queued messages in the order that the step specifies. */
-export async function drainQueues({ house }: ScenarioFixture, step: Pick<Step, 'twice' | 'backwards' | 'unheard' | 'undelivered'>): Promise<void> {
+export async function drainQueues(
+  { house }: ScenarioFixture,
+  step: Pick<Step, 'twice' | 'backwards' | 'unheard' | 'undelivered'>,
+): Promise<void> {
   if (step.unheard || step.undelivered) return;
   if (!step.twice) return house.quiet(step.backwards ? (ready) => ready - 1 : undefined);
   for (let seen = 0; house.queues.nextAt() !== undefined; ) {
-    for (const message of house.queues.sent.slice(seen)) house.queues.deliver(message, Math.max(0, message.at - house.clock.now()) / 1000);
+    for (const message of house.queues.sent.slice(seen))
+      house.queues.deliver(message, Math.max(0, message.at - house.clock.now()) / 1000);
     seen = house.queues.sent.length;
     await house.quiet();
     if (house.queues.sent.length === seen) break;

@@ -13,7 +13,8 @@ import { withoutUses } from '../support/invariants/uses.ts';
 import { drainQueues, type ScenarioFixture } from './fixture.ts';
 
 const isLedger = (item: Item): boolean => item.sk.startsWith('LEDGER#');
-const entriesIn = (items: readonly Item[]): Entry[] => items.filter(isLedger).flatMap((item) => item['entries'] as Entry[]);
+const entriesIn = (items: readonly Item[]): Entry[] =>
+  items.filter(isLedger).flatMap((item) => item['entries'] as Entry[]);
 
 /** Provider resources and ledger contents at one point in time. */
 export interface Snapshot {
@@ -25,7 +26,9 @@ export interface Snapshot {
 
 export function snapshot({ house }: ScenarioFixture): Snapshot {
   const { neon, vercel, clerk, rest } = house.sim.state();
-  const branches = neon.projects.flatMap((project) => project.branches.map(({ updatedAt: _, readyAt: __, ...branch }) => branch));
+  const branches = neon.projects.flatMap((project) =>
+    project.branches.map(({ updatedAt: _, readyAt: __, ...branch }) => branch),
+  );
   const resources = [...branches, ...vercel.projects.flatMap(({ variables }) => variables), ...clerk.redirects];
   const objects = rest.objects.flatMap(({ body, deleted }) =>
     typeof body['id'] === 'string' && !deleted ? [[body['id'], JSON.stringify(body)] as const] : [],
@@ -46,7 +49,9 @@ export function unmanagedChanges(was: Snapshot, is: Snapshot): string[] {
     const now = is.resources.get(id);
     return now === before
       ? []
-      : [`I5: an unmanaged resource ${now === undefined ? 'is gone' : 'was changed'}: ${before}${now === undefined ? '' : ` → ${now}`}`];
+      : [
+          `I5: an unmanaged resource ${now === undefined ? 'is gone' : 'was changed'}: ${before}${now === undefined ? '' : ` → ${now}`}`,
+        ];
   });
 }
 
@@ -54,7 +59,9 @@ export function unmanagedChanges(was: Snapshot, is: Snapshot): string[] {
 export async function brokenChains({ house }: ScenarioFixture, tampered: boolean): Promise<string[]> {
   if (tampered) return [];
   const keys = house.bucket.keys().filter((key) => /^receipts\/.*\/latest\.json$/.test(key));
-  const found = await Promise.all(keys.map((key) => verifyChain(house.bucket.objects, key.replace(/^receipts\//, '').replace(/\/latest\.json$/, ''))));
+  const found = await Promise.all(
+    keys.map((key) => verifyChain(house.bucket.objects, key.replace(/^receipts\//, '').replace(/\/latest\.json$/, ''))),
+  );
   return found.flatMap((chain) => (chain?.broken === undefined ? [] : [`I6: ${chain.broken}`]));
 }
 
@@ -65,7 +72,9 @@ export function leftoverState({ house }: ScenarioFixture): string[] {
   const active = runs.filter(({ phase }) => phase !== 'done' && phase !== 'waiting' && phase !== 'awaiting');
   if (active.length > 0) return active.map(({ id, phase }) => `I11: run ${id} is stuck in phase ${phase}`);
   const done = new Set(runs.filter(({ phase }) => phase === 'done').map(({ id }) => `RUN#${id}`));
-  const held = items.filter((item) => item.sk === 'LEASE' && item['released'] !== true && runs.some(({ id }) => id === item['holder']));
+  const held = items.filter(
+    (item) => item.sk === 'LEASE' && item['released'] !== true && runs.some(({ id }) => id === item['holder']),
+  );
   const sealed = new Set(decryptableRunItems(items));
   const left = items.filter((item) => done.has(item.pk) && (item.sk.startsWith('OPEN#') || sealed.has(item)));
   const owned = items.filter(isLedger).flatMap((item) =>
@@ -74,7 +83,9 @@ export function leftoverState({ house }: ScenarioFixture): string[] {
       .filter((entry) => !isOneTimeEntry(entry))
       .map((entry) => `${identityHash(entry)} ${item.pk.slice('SCOPE#'.length)} ${String(item['line'])}`),
   );
-  const claimed = items.filter(({ sk }) => sk === 'CLAIM').map((item) => `${item.pk.slice('CLAIM#'.length)} ${String(item['scope'])} ${String(item['line'])}`);
+  const claimed = items
+    .filter(({ sk }) => sk === 'CLAIM')
+    .map((item) => `${item.pk.slice('CLAIM#'.length)} ${String(item['scope'])} ${String(item['line'])}`);
   return [
     ...held.map(({ pk }) => `P3: the lease ${pk} was not released`),
     ...left.map(({ pk, sk }) => `P1: ${pk} ${sk} was left over`),
@@ -90,8 +101,12 @@ export function leftoverState({ house }: ScenarioFixture): string[] {
 export function wrongOrphans({ house }: ScenarioFixture, run: Run | undefined): string[] {
   if (run?.phase !== 'done' || run.kind !== 'apply') return [];
   const items = house.memory.items();
-  const lines = items.filter((item) => item.pk === `RUN#${run.id}` && item.sk.startsWith('LINE#')) as unknown as RunLine[];
-  const named = lines.flatMap(({ spec, result, applied }) => (applied ?? result)?.changes.map(({ key }) => `${spec.id} ${key}`) ?? []);
+  const lines = items.filter(
+    (item) => item.pk === `RUN#${run.id}` && item.sk.startsWith('LINE#'),
+  ) as unknown as RunLine[];
+  const named = lines.flatMap(
+    ({ spec, result, applied }) => (applied ?? result)?.changes.map(({ key }) => `${spec.id} ${key}`) ?? [],
+  );
   const orphans = items
     .filter(isLedger)
     .flatMap((item) =>
@@ -99,7 +114,9 @@ export function wrongOrphans({ house }: ScenarioFixture, run: Run | undefined): 
         ? (item['entries'] as Entry[]).filter(({ orphan }) => orphan).map(({ key }) => `${String(item['line'])} ${key}`)
         : [],
     );
-  return orphans.filter((one) => named.includes(one)).map((one) => `R1.61: a planned resource became an orphan: ${one}`);
+  return orphans
+    .filter((one) => named.includes(one))
+    .map((one) => `R1.61: a planned resource became an orphan: ${one}`);
 }
 
 /** I10: the last webhook and the last messages, delivered once more, change nothing. */
@@ -108,16 +125,25 @@ export async function changedByReplay(fixture: ScenarioFixture, sentBefore: numb
   const was = snapshot(fixture);
   const runs = () => JSON.stringify(house.runs().map(({ id, phase, outcome, round }) => [id, phase, outcome, round]));
   const runsBefore = runs();
-  const writes = house.sim.writes().length - house.sim.writes({ provider: 'github' }).length - house.sim.writes({ provider: 'slack' }).length;
+  const writes =
+    house.sim.writes().length -
+    house.sim.writes({ provider: 'github' }).length -
+    house.sim.writes({ provider: 'slack' }).length;
   for (const message of house.queues.sent.slice(sentBefore).slice(-4)) house.queues.deliver(message);
   if (fixture.last) await house.webhook(fixture.last.hook, fixture.last.delivery);
   if (fixture.lastClick) await house.click(fixture.lastClick);
   await drainQueues(fixture, {});
   const is = snapshot(fixture);
-  const wrote = house.sim.writes().length - house.sim.writes({ provider: 'github' }).length - house.sim.writes({ provider: 'slack' }).length - writes;
+  const wrote =
+    house.sim.writes().length -
+    house.sim.writes({ provider: 'github' }).length -
+    house.sim.writes({ provider: 'slack' }).length -
+    writes;
   return [
     ...(wrote > 0 ? [`I10: delivered again, a message wrote ${wrote} times to a provider`] : []),
-    ...(is.ledger === was.ledger ? [] : [`I10: delivered again, a message changed the ledger: ${was.ledger} → ${is.ledger}`]),
+    ...(is.ledger === was.ledger
+      ? []
+      : [`I10: delivered again, a message changed the ledger: ${was.ledger} → ${is.ledger}`]),
     ...(runs() === runsBefore ? [] : [`I10: delivered again, a message changed a run: ${runsBefore} → ${runs()}`]),
   ];
 }

@@ -15,11 +15,23 @@ export function leakScan(fixture: ScenarioFixture, tally?: Tally): (step?: Pick<
   const known = new Set<string>();
   const read = { sent: 0, log: 0, machine: 0, printed: 0, requests: 0, written: 0 };
   const versions = new Map<string, number>();
-  for (const [name, value] of [...credentials, ...plantedSecrets, ...foundSecrets, ...Object.entries(fixture.scenario.secrets ?? {})]) learn(name, value);
+  for (const [name, value] of [
+    ...credentials,
+    ...plantedSecrets,
+    ...foundSecrets,
+    ...Object.entries(fixture.scenario.secrets ?? {}),
+  ])
+    learn(name, value);
   for (const { name, value, isWord } of canaries) if (!isWord) learn(name, value);
 
   function learn(name: string, value: string | null): void {
-    if (value === null || value.length < shortest || known.has(value) || canaries.some((one) => one.isWord && one.value === value)) return;
+    if (
+      value === null ||
+      value.length < shortest ||
+      known.has(value) ||
+      canaries.some((one) => one.isWord && one.value === value)
+    )
+      return;
     known.add(value);
     search.learn(name, value);
   }
@@ -27,12 +39,17 @@ export function leakScan(fixture: ScenarioFixture, tally?: Tally): (step?: Pick<
   /** Adds passwords and secrets created since the last search. */
   function learnMore(): void {
     for (const project of house.sim.state().neon.projects)
-      for (const branch of project.branches) for (const role of branch.roles) learn(`a password of ${branch.name}`, role.password);
+      for (const branch of project.branches)
+        for (const role of branch.roles) learn(`a password of ${branch.name}`, role.password);
     for (const [name, value] of house.secrets) learn(name, value);
   }
 
   function fresh(): Record<string, readonly string[]> {
-    const take = <One>(from: readonly One[], key: keyof typeof read, asText: (one: One) => string = (one) => JSON.stringify(one)): string[] => {
+    const take = <One>(
+      from: readonly One[],
+      key: keyof typeof read,
+      asText: (one: One) => string = (one) => JSON.stringify(one),
+    ): string[] => {
       const texts = from.slice(read[key]).map((one) => (typeof one === 'string' ? one : asText(one)));
       read[key] = from.length;
       return texts;
@@ -74,4 +91,5 @@ function knownTextOf(item: Item): string {
   return text;
 }
 
-const textOf = (item: Item): string => JSON.stringify(item, (_, value: unknown) => (value instanceof Set ? [...value] : value));
+const textOf = (item: Item): string =>
+  JSON.stringify(item, (_, value: unknown) => (value instanceof Set ? [...value] : value));

@@ -7,4 +7,11 @@ import { code } from './moves/github.ts';
 import { slack } from './moves/slack.ts';
 import { time } from './moves/time.ts';
 
-export const moves: Readonly<Record<string, Move>> = { ...code, ...external, ...time, ...command, ...slack, ...dashboard };
+export const moves: Readonly<Record<string, Move>> = {
+  ...code,
+  ...external,
+  ...time,
+  ...command,
+  ...slack,
+  ...dashboard,
+};

@@ -48,7 +48,9 @@ export async function observeStep(fixture: ScenarioFixture, outcome: Outcome, wa
   const { house } = fixture;
   const runs = house.runs().filter((run) => was.versions.get(run.id) !== run.version);
   const run = runs.at(-1);
-  const requests = house.sim.requests({ since: was.request }).filter(({ provider }) => provider !== 'github' && provider !== 'slack');
+  const requests = house.sim
+    .requests({ since: was.request })
+    .filter(({ provider }) => provider !== 'github' && provider !== 'slack');
   const lines = run ? await readLedger(house.memory.table, runScope(run)) : [];
   return {
     outcome,
@@ -60,12 +62,16 @@ export async function observeStep(fixture: ScenarioFixture, outcome: Outcome, wa
     ledger: Object.fromEntries(
       lines.map(({ line, entries }) => [
         line,
-        entries.toSorted((a, b) => (a.sequence < b.sequence ? -1 : 1)).map((entry) => `${entry.createdBy} ${entry.key}`),
+        entries
+          .toSorted((a, b) => (a.sequence < b.sequence ? -1 : 1))
+          .map((entry) => `${entry.createdBy} ${entry.key}`),
       ]),
     ),
     ...(run ? approvalHistory(fixture, run.id) : { questions: 0, stale: [] }),
     log: house.log.slice(was.logged).join('\n'),
-    runLog: JSON.stringify(run ? [...(await readLog(house.memory, run.id)), ...(await house.lines(run.id)).map(({ result }) => result)] : []),
+    runLog: JSON.stringify(
+      run ? [...(await readLog(house.memory, run.id)), ...(await house.lines(run.id)).map(({ result }) => result)] : [],
+    ),
   };
 }
 
@@ -75,22 +81,34 @@ const staleFields = ['step', 'cause', 'approved', 'replanned', 'differs', 'moved
 function approvalHistory(fixture: ScenarioFixture, run: string): Pick<Observed, 'questions' | 'stale'> {
   const items = fixture.house.memory.items();
   const digests = requestedDigests(fixture);
-  const named = (text: string): string => digests.reduce((rest, digest, at) => rest.replaceAll(digest, `#${at + 1}`), text);
-  const stops = items.filter(({ pk, sk }) => pk === `RUN#${run}` && sk.startsWith('STALE#')).toSorted((a, b) => Number(a['round']) - Number(b['round']));
+  const named = (text: string): string =>
+    digests.reduce((rest, digest, at) => rest.replaceAll(digest, `#${at + 1}`), text);
+  const stops = items
+    .filter(({ pk, sk }) => pk === `RUN#${run}` && sk.startsWith('STALE#'))
+    .toSorted((a, b) => Number(a['round']) - Number(b['round']));
   return {
     questions: items.filter(({ sk }) => sk.startsWith(`QUESTION#${run}#`)).length,
-    stale: stops.map((stop) => named(JSON.stringify(Object.fromEntries(staleFields.filter((field) => field in stop).map((field) => [field, stop[field]]))))),
+    stale: stops.map((stop) =>
+      named(
+        JSON.stringify(
+          Object.fromEntries(staleFields.filter((field) => field in stop).map((field) => [field, stop[field]])),
+        ),
+      ),
+    ),
   };
 }
 
-export const runStatus = (run: Run | undefined): string | undefined => (run?.phase === 'done' || run?.phase === 'waiting' ? run.outcome : run?.phase);
+export const runStatus = (run: Run | undefined): string | undefined =>
+  run?.phase === 'done' || run?.phase === 'waiting' ? run.outcome : run?.phase;
 
 /** Excludes seeded resources. */
 export function providerResources({ house }: ScenarioFixture) {
   const { neon, vercel, clerk, rest } = house.sim.state();
   const seeded = new Set(['kQ8sLw2mZx4Tn6Vb']);
   return {
-    neon: neon.projects.flatMap(({ branches }) => branches.flatMap(({ name, isDefault }) => (isDefault ? [] : [name]))).sort(),
+    neon: neon.projects
+      .flatMap(({ branches }) => branches.flatMap(({ name, isDefault }) => (isDefault ? [] : [name])))
+      .sort(),
     vercel: Object.fromEntries(
       vercel.projects
         .flatMap(({ variables }) => variables)
@@ -104,7 +122,9 @@ export function providerResources({ house }: ScenarioFixture) {
       .map(({ url }) => url)
       .filter((url) => url !== demo.clerkRedirect)
       .sort(),
-    rest: Object.fromEntries(rest.objects.filter(({ deleted }) => !deleted).map(({ path, body }) => objectOf(path, body))),
+    rest: Object.fromEntries(
+      rest.objects.filter(({ deleted }) => !deleted).map(({ path, body }) => objectOf(path, body)),
+    ),
   };
 }
 
@@ -120,10 +140,17 @@ export function githubOutput({ house, pulls, on }: ScenarioFixture, run: Run | u
   const current = run ? run.pullRequest : pulls.get(on)?.number;
   const pull = current || repository?.pulls.findLast(({ merged }) => merged)?.number;
   const sha = run?.commit ?? pulls.get(on)?.sha;
-  const check = repository?.checks.findLast((one) => one.sha === sha && (run === undefined || one.externalId === run.id));
+  const check = repository?.checks.findLast(
+    (one) => one.sha === sha && (run === undefined || one.externalId === run.id),
+  );
   return {
-    comment: repository?.comments.filter((one) => one.issue === pull && one.author.endsWith('[bot]')).at(-1)?.body ?? '',
-    check: { conclusion: check?.conclusion ?? check?.status, title: check?.title ?? '', text: `${check?.summary ?? ''}\n${check?.text ?? ''}` },
+    comment:
+      repository?.comments.filter((one) => one.issue === pull && one.author.endsWith('[bot]')).at(-1)?.body ?? '',
+    check: {
+      conclusion: check?.conclusion ?? check?.status,
+      title: check?.title ?? '',
+      text: `${check?.summary ?? ''}\n${check?.text ?? ''}`,
+    },
   };
 }
 
@@ -135,5 +162,10 @@ export function slackOutput({ house }: ScenarioFixture) {
   const messages = channels.flatMap((channel) => channel.messages);
   const cards = messages.filter(({ thread }) => thread === undefined);
   const replies = messages.filter(({ thread }) => thread !== undefined);
-  return { card: textOf(cards.at(-1)?.blocks), cards: cards.length, replies: replies.map(({ text }) => text).join('\n'), told: whispers.at(-1)?.text ?? '' };
+  return {
+    card: textOf(cards.at(-1)?.blocks),
+    cards: cards.length,
+    replies: replies.map(({ text }) => text).join('\n'),
+    told: whispers.at(-1)?.text ?? '',
+  };
 }

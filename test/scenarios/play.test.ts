@@ -41,7 +41,9 @@ async function applied(): Promise<ScenarioFixture> {
 
 describe('a failing scenario', () => {
   it('lists each difference and the report', async () => {
-    const wrong = scenarioOf('  - open: feat\n    expect: { status: failed, lines: { cb: unchanged }, writes: 7, clerk: [] }');
+    const wrong = scenarioOf(
+      '  - open: feat\n    expect: { status: failed, lines: { cb: unchanged }, writes: 7, clerk: [] }',
+    );
     const message = await play(cloud, wrong).catch((error: Error) => error.message);
     expect(message).toContain('status: expected "failed", was "complete"');
     expect(message).toContain('lines.cb.status: expected "unchanged", was "applied"');
@@ -51,10 +53,12 @@ describe('a failing scenario', () => {
   });
 
   it('includes one whose fault or concurrent steps never trigger', async () => {
-    await expect(play(cloud, scenarioOf('  - open: feat\n    fault: { of: provider.fetch, after: 99, is: after }'))).rejects.toThrow('never triggered');
-    await expect(play(cloud, scenarioOf('  - open: feat\n    meanwhile: { at: DELETE /**, do: [{ minutes: 1 }] }'))).rejects.toThrow(
-      'nothing happened meanwhile',
-    );
+    await expect(
+      play(cloud, scenarioOf('  - open: feat\n    fault: { of: provider.fetch, after: 99, is: after }')),
+    ).rejects.toThrow('never triggered');
+    await expect(
+      play(cloud, scenarioOf('  - open: feat\n    meanwhile: { at: DELETE /**, do: [{ minutes: 1 }] }')),
+    ).rejects.toThrow('nothing happened meanwhile');
   });
 
   it('is refused when a key is misspelt, or a step makes no move or two', () => {
@@ -94,7 +98,10 @@ describe('the invariant checks', () => {
     const before = snapshot(fixture);
     fixture.house.sim.control.edit('clerk.delete', { url: 'https://storefront.acme.example/sso-callback' });
     fixture.house.sim.control.edit('vercel.set', { key: 'NEXT_PUBLIC_SITE_NAME', value: 'other' });
-    expect(unmanagedChanges(before, snapshot(fixture))).toEqual([expect.stringContaining('was changed'), expect.stringContaining('is gone')]);
+    expect(unmanagedChanges(before, snapshot(fixture))).toEqual([
+      expect.stringContaining('was changed'),
+      expect.stringContaining('is gone'),
+    ]);
   });
 
   it('I6: detect a broken receipt chain', async () => {
@@ -108,7 +115,9 @@ describe('the invariant checks', () => {
     const fixture = await applied();
     await moves['push']?.perform(fixture, true as never, { unheard: true } as Step);
     const sent = fixture.house.queues.sent.length;
-    await fixture.house.webhook(fixture.house.sim.control.webhook('pull_request.synchronize', { number: 1, before: '0'.repeat(40) }));
+    await fixture.house.webhook(
+      fixture.house.sim.control.webhook('pull_request.synchronize', { number: 1, before: '0'.repeat(40) }),
+    );
     while (fixture.house.queues.take());
     expect(await changedByReplay(fixture, sent)).toEqual([expect.stringContaining('changed a run')]);
   });
@@ -121,6 +130,9 @@ describe('the invariant checks', () => {
     if (!entry || !lease) throw new Error('an applied fixture has both');
     await fixture.house.memory.table.write(entry, { set: { entries: [] } }, { is: 'always' });
     await fixture.house.memory.table.write(lease, { remove: ['released'] }, { is: 'always' });
-    expect(leftoverState(fixture)).toEqual([expect.stringContaining('not released'), expect.stringContaining('a claim without an entry')]);
+    expect(leftoverState(fixture)).toEqual([
+      expect.stringContaining('not released'),
+      expect.stringContaining('a claim without an entry'),
+    ]);
   });
 });

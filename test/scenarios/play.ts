@@ -10,7 +10,15 @@ import { wrongAdvice } from './advice/check.ts';
 import { watchMessages } from './advice/messages.ts';
 import { checkExpectation } from './check-expectation.ts';
 import { createFixture, type Outcome, type ScenarioFixture } from './fixture.ts';
-import { brokenChains, changedByReplay, leftoverState, type Snapshot, snapshot, unmanagedChanges, wrongOrphans } from './invariants.ts';
+import {
+  brokenChains,
+  changedByReplay,
+  leftoverState,
+  type Snapshot,
+  snapshot,
+  unmanagedChanges,
+  wrongOrphans,
+} from './invariants.ts';
 import { leakScan } from './leaks.ts';
 import { moves } from './moves.ts';
 import { type Observed, observeStep, takeBaseline } from './observed.ts';
@@ -33,11 +41,16 @@ export async function play(cloud: ClockedCloud, scenario: Scenario): Promise<voi
   }
   if (scenario.steps.some((step) => step.except?.again)) return;
   const problems = await checkSecondApply(fixture, last);
-  if (problems.length > 0) throw new Error(`A second apply was not a no-op:\n  ${problems.join('\n  ')}\n${logTail(fixture)}`);
+  if (problems.length > 0)
+    throw new Error(`A second apply was not a no-op:\n  ${problems.join('\n  ')}\n${logTail(fixture)}`);
 }
 
 /** Runs a scenario only to search for leaks. Ignores expectations and stops at the first step that throws. */
-export async function playForLeaks(cloud: ClockedCloud, scenario: Scenario, tally: Tally): Promise<{ leaks: string[]; fixture: ScenarioFixture }> {
+export async function playForLeaks(
+  cloud: ClockedCloud,
+  scenario: Scenario,
+  tally: Tally,
+): Promise<{ leaks: string[]; fixture: ScenarioFixture }> {
   const fixture = createFixture(cloud, scenario);
   const scan = leakScan(fixture, tally);
   const leaks: string[] = [];
@@ -49,7 +62,10 @@ export async function playForLeaks(cloud: ClockedCloud, scenario: Scenario, tall
   return { leaks, fixture };
 }
 
-export async function playStep(fixture: ScenarioFixture, step: Step): Promise<{ seen: Observed; wrong: readonly string[] }> {
+export async function playStep(
+  fixture: ScenarioFixture,
+  step: Step,
+): Promise<{ seen: Observed; wrong: readonly string[] }> {
   const { house } = fixture;
   if (step.on !== undefined) fixture.on = step.on;
   const rules = (step.chaos ?? []).map((rule) => house.sim.control.rule(rule));
@@ -61,11 +77,17 @@ export async function playStep(fixture: ScenarioFixture, step: Step): Promise<{ 
   const restore = step.meanwhile ? intercept(fixture, step.meanwhile, nested) : undefined;
   const outcome = await perform(fixture, step);
   restore?.();
-  const idle = house.sim.control.clear(rules).map((rule) => `the chaos rule matched no request: ${JSON.stringify(rule)}`);
+  const idle = house.sim.control
+    .clear(rules)
+    .map((rule) => `the chaos rule matched no request: ${JSON.stringify(rule)}`);
   if (step.down) for (const { faults } of [house.memory, house.bucket, house.queues]) faults.clear();
   const seen = await observeStep(fixture, outcome, was);
-  const unmet = step.fault && !step.unheard && house.fates.met() === undefined ? ['the injected fault was never triggered'] : [];
-  const unmanaged = moveOf(step).name === 'edit' || step.except?.untouched || step.meanwhile ? [] : unmanagedChanges(previous, snapshot(fixture));
+  const unmet =
+    step.fault && !step.unheard && house.fates.met() === undefined ? ['the injected fault was never triggered'] : [];
+  const unmanaged =
+    moveOf(step).name === 'edit' || step.except?.untouched || step.meanwhile
+      ? []
+      : unmanagedChanges(previous, snapshot(fixture));
   const planned =
     seen.runs.length > 0 && seen.runs.every(({ kind }) => kind === 'plan' || kind === 'drift') && !step.meanwhile
       ? wroteInPlan(previous, snapshot(fixture), seen)
@@ -73,14 +95,24 @@ export async function playStep(fixture: ScenarioFixture, step: Step): Promise<{ 
   const orphaned = step.unheard || step.undelivered ? [] : wrongOrphans(fixture, seen.run);
   return {
     seen,
-    wrong: [...nested, ...idle, ...unmet, ...unmanaged, ...planned, ...orphaned, ...(step.expect ? checkExpectation(fixture, step.expect, seen) : [])],
+    wrong: [
+      ...nested,
+      ...idle,
+      ...unmet,
+      ...unmanaged,
+      ...planned,
+      ...orphaned,
+      ...(step.expect ? checkExpectation(fixture, step.expect, seen) : []),
+    ],
   };
 }
 
 /** I4: a plan, and a scan, write nothing to a provider and nothing to a ledger line. */
 const wroteInPlan = (previous: Snapshot, current: Snapshot, { writes }: Observed): string[] => [
   ...writes.map(({ method, path }) => `I4: the plan or scan wrote to a provider: ${method} ${path}`),
-  ...(previous.ledger === current.ledger ? [] : [`I4: the plan or scan changed the ledger: ${previous.ledger} → ${current.ledger}`]),
+  ...(previous.ledger === current.ledger
+    ? []
+    : [`I4: the plan or scan changed the ledger: ${previous.ledger} → ${current.ledger}`]),
 ];
 
 function perform(fixture: ScenarioFixture, step: Step): Promise<Outcome> {
@@ -91,7 +123,11 @@ function perform(fixture: ScenarioFixture, step: Step): Promise<Outcome> {
 }
 
 function injectFault({ house }: ScenarioFixture, { of, after, line, is }: NonNullable<Step['fault']>): void {
-  house.fates.plan(after, is, (name) => (of === undefined || name === of) && (line === undefined || house.lineAtWork() === line));
+  house.fates.plan(
+    after,
+    is,
+    (name) => (of === undefined || name === of) && (line === undefined || house.lineAtWork() === line),
+  );
 }
 
 function failStore({ house }: ScenarioFixture, { store, key, times }: NonNullable<Step['down']>): void {
@@ -148,13 +184,20 @@ async function checkSecondApply(fixture: ScenarioFixture, last: Observed | undef
       ];
 }
 
-function failureText(index: number, step: Step, problems: readonly string[], { report }: Observed, fixture: ScenarioFixture): string {
+function failureText(
+  index: number,
+  step: Step,
+  problems: readonly string[],
+  { report }: Observed,
+  fixture: ScenarioFixture,
+): string {
   const { expect: _, ...made } = step;
   return `Step ${index + 1} (${JSON.stringify(made)}):\n  ${problems.join('\n  ')}\n${report ? reportText(report) : 'No run has a report.'}\n${logTail(fixture)}`;
 }
 
 function reportText({ kind, status, problem, lines, drift, warnings }: NonNullable<Observed['report']>): string {
-  const why = (one: { readonly code: string; readonly message: string } | undefined): string => (one ? ` ${one.code}: ${one.message}` : '');
+  const why = (one: { readonly code: string; readonly message: string } | undefined): string =>
+    one ? ` ${one.code}: ${one.message}` : '';
   const shown = [
     ...lines.map((line) => `  ${line.id}: ${line.status}${why(line.problem)}`),
     ...drift.map((one) => `  drift: ${one.kind} ${one.resource.key}`),

@@ -26,7 +26,9 @@ it.each(restoringSteps.flatMap((where) => faults.map((fault) => ({ ...where, ...
   async ({ file, step, of, is }) => {
     const scenario = readScenario(join(import.meta.dirname, 'restore', `${file}.yaml`));
     for (let after = 0; ; after += 1) {
-      const steps = scenario.steps.map((one, at) => (at === step ? { ...one, fault: { of, is, after, line: 'env' } } : one));
+      const steps = scenario.steps.map((one, at) =>
+        at === step ? { ...one, fault: { of, is, after, line: 'env' } } : one,
+      );
       const failure = await play(cloud, { ...scenario, steps }).then(() => undefined, String);
       if (failure?.includes('never triggered')) return expect(after).toBeGreaterThan(2);
       expect(failure, `call ${after}`).toBeUndefined();

@@ -6,7 +6,8 @@ import { play } from './play.ts';
 import { readScenario } from './scenario.ts';
 
 /** Sorted paths, relative to the scenarios folder. */
-export const scenarioFiles = (): string[] => globSync('**/*.yaml', { cwd: import.meta.dirname, exclude: ['decisions/table.yaml'] }).sort();
+export const scenarioFiles = (): string[] =>
+  globSync('**/*.yaml', { cwd: import.meta.dirname, exclude: ['decisions/table.yaml'] }).sort();
 
 /** Registers the even or odd scenarios, so that two workers can share them. */
 export function playHalf(half: 0 | 1): void {

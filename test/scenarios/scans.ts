@@ -4,7 +4,10 @@ import type { DriftState } from '../../shared/store/scans/drift-state.ts';
 import type { Findings, LineFinding } from '../../shared/store/scans/findings.ts';
 import type { ScenarioFixture } from './fixture.ts';
 
-const byKey = <T>(one: LineFinding, of: (resource: LineFinding['resources'][number]) => T | undefined): Record<string, T> =>
+const byKey = <T>(
+  one: LineFinding,
+  of: (resource: LineFinding['resources'][number]) => T | undefined,
+): Record<string, T> =>
   Object.fromEntries(
     one.resources.flatMap((resource) => {
       const value = of(resource);
@@ -33,10 +36,14 @@ function finding(line: LineFinding): Record<string, unknown> {
     drifted: byKey(line, ({ drifted }) => drifted),
     pending,
     accepted: byKey(line, ({ accepted }) => accepted?.reason),
-    ignored: byKey(line, ({ ignored }) => ignored?.map(({ path, reason }) => (path === undefined ? reason : `${path}: ${reason}`))),
+    ignored: byKey(line, ({ ignored }) =>
+      ignored?.map(({ path, reason }) => (path === undefined ? reason : `${path}: ${reason}`)),
+    ),
     paths: byKey(line, ({ drifted, change }) => (drifted ? change?.fields.map(({ path }) => path) : undefined)),
     news: line.news?.length ?? 0,
-    ...(line.failed ? { failed: { step: line.failed.step, code: line.failed.problem.code, times: line.failed.times } } : {}),
+    ...(line.failed
+      ? { failed: { step: line.failed.step, code: line.failed.problem.code, times: line.failed.times } }
+      : {}),
     ...(line.cleanAt === undefined ? {} : { cleanAt: line.cleanAt }),
     firstSeen: byKey(line, ({ firstSeen }) => firstSeen),
     deeds: line.deeds.length,
@@ -49,7 +56,12 @@ export function driftStatesOf({ house }: ScenarioFixture): Record<string, unknow
   return Object.fromEntries(
     items.map(({ line, drifted = [], told = [], failed, cleanAt }) => [
       line,
-      { drifted: drifted.map(({ key }) => key), told: told.length, failed: failed?.times ?? 0, clean: cleanAt !== undefined },
+      {
+        drifted: drifted.map(({ key }) => key),
+        told: told.length,
+        failed: failed?.times ?? 0,
+        clean: cleanAt !== undefined,
+      },
     ]),
   );
 }
@@ -59,4 +71,8 @@ export const noticesIn = (log: string): string[][] =>
   log
     .split('\n')
     .filter((line) => line.includes('"announced":"drift.found"'))
-    .map((line) => (JSON.parse(line) as { lines: { resources: { key: string }[] }[] }).lines.flatMap(({ resources }) => resources.map(({ key }) => key)));
+    .map((line) =>
+      (JSON.parse(line) as { lines: { resources: { key: string }[] }[] }).lines.flatMap(({ resources }) =>
+        resources.map(({ key }) => key),
+      ),
+    );

@@ -9,7 +9,11 @@ import { expectation } from './expectation.ts';
 import { moves } from './moves.ts';
 
 /** A list of lines (using the demo's providers), a whole file as a map, raw text, or `none` for no file. */
-export const fileSchema = z.union([z.array(z.record(z.string(), z.unknown())), z.record(z.string(), z.unknown()), z.string()]);
+export const fileSchema = z.union([
+  z.array(z.record(z.string(), z.unknown())),
+  z.record(z.string(), z.unknown()),
+  z.string(),
+]);
 
 const fault = z.strictObject({
   /** The port call, such as `table.write` or `provider.fetch`. Defaults to any call. */
@@ -36,7 +40,13 @@ const stepOptions = {
   chaos: z.array(ruleSchema).optional(),
   fault: fault.optional(),
   /** Fails the next store calls whose key or queue name contains `key`. */
-  down: z.strictObject({ store: z.enum(['table', 'objects', 'queues']), key: z.string().default(''), times: z.int().min(1).default(1) }).optional(),
+  down: z
+    .strictObject({
+      store: z.enum(['table', 'objects', 'queues']),
+      key: z.string().default(''),
+      times: z.int().min(1).default(1),
+    })
+    .optional(),
   /** Every message is delivered twice. */
   twice: z.literal(true).optional(),
   /** The newest message is delivered first. */
@@ -46,7 +56,9 @@ const stepOptions = {
   /** Sends the webhook but leaves its messages queued. */
   undelivered: z.literal(true).optional(),
   /** Invariant checks to skip, each with a reason. */
-  except: z.partialRecord(z.enum(['replay', 'leftovers', 'untouched', 'again', 'writes', 'advice']), z.string().min(10)).optional(),
+  except: z
+    .partialRecord(z.enum(['replay', 'leftovers', 'untouched', 'again', 'writes', 'advice']), z.string().min(10))
+    .optional(),
   expect: expectation.optional(),
 };
 
@@ -60,17 +72,20 @@ const meanwhile = z.strictObject({
   after: z.int().min(0).default(0),
   do: z.array(soloStep).min(1),
 });
-const stepSchema = z.strictObject({ ...moveShape, ...stepOptions, meanwhile: meanwhile.optional() }).superRefine((step, context) => {
-  const made = movesIn(step);
-  if (made.length === 1) return;
-  const message = `a step makes exactly one move, not ${made.length}: ${made.join(', ') || Object.keys(moves).join(', ')}`;
-  context.addIssue({ code: 'custom', message });
-});
+const stepSchema = z
+  .strictObject({ ...moveShape, ...stepOptions, meanwhile: meanwhile.optional() })
+  .superRefine((step, context) => {
+    const made = movesIn(step);
+    if (made.length === 1) return;
+    const message = `a step makes exactly one move, not ${made.length}: ${made.join(', ') || Object.keys(moves).join(', ')}`;
+    context.addIssue({ code: 'custom', message });
+  });
 export type Meanwhile = z.output<typeof meanwhile>;
 /** A step's options. Use {@link moveOf} to read its move. */
 export type Step = z.output<typeof soloStep> & { readonly meanwhile?: Meanwhile | undefined };
 
-const movesIn = (step: object): string[] => Object.keys(moves).filter((name) => (step as Record<string, unknown>)[name] !== undefined);
+const movesIn = (step: object): string[] =>
+  Object.keys(moves).filter((name) => (step as Record<string, unknown>)[name] !== undefined);
 
 export function moveOf(step: Step): { readonly name: string; readonly input: unknown } {
   const [name = ''] = movesIn(step);

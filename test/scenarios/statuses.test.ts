@@ -35,9 +35,17 @@ it.each(Object.entries(ofRuns))('run status %s is covered by %s (R1.62)', (statu
 });
 
 /** Only one-time actions have the line status `run`. */
-const hasActions = registry.adapters().some((adapter) => registry.ops(adapter).some((op) => registry.find(adapter, op)?.action !== undefined));
+const hasActions = registry
+  .adapters()
+  .some((adapter) => registry.ops(adapter).some((op) => registry.find(adapter, op)?.action !== undefined));
 
 it('expects every status that a line can have', () => {
-  const expected = new Set(expectations.flatMap(({ lines = {} }) => Object.values(lines).map((line) => (typeof line === 'string' ? line : line.status))));
-  expect(Object.keys(statusStyles).filter((status) => !expected.has(status) && (status !== 'run' || hasActions))).toEqual([]);
+  const expected = new Set(
+    expectations.flatMap(({ lines = {} }) =>
+      Object.values(lines).map((line) => (typeof line === 'string' ? line : line.status)),
+    ),
+  );
+  expect(
+    Object.keys(statusStyles).filter((status) => !expected.has(status) && (status !== 'run' || hasActions)),
+  ).toEqual([]);
 });

@@ -13,22 +13,34 @@ const values = Object.fromEntries(canaries.map(({ name }) => [name, { secret: `e
  * @param number the scenario's index, which selects the first quoted canaries.
  */
 export function withCanaries(scenario: Scenario, number: number): Scenario | undefined {
-  const plan = addCanaries(scenario.plan) ?? scenario.steps.map((step) => step.plan && addCanaries(step.plan)).find(Boolean);
+  const plan =
+    addCanaries(scenario.plan) ?? scenario.steps.map((step) => step.plan && addCanaries(step.plan)).find(Boolean);
   if (plan === undefined) return undefined;
   let quotes = number * 3;
   const quoted = (rule: NonNullable<Step['chaos']>[number]) =>
-    rule.fail === undefined || rule.provider !== 'vercel' ? rule : { ...rule, fail: { ...rule.fail, message: `refused ${quote(quotes++)} for you` } };
+    rule.fail === undefined || rule.provider !== 'vercel'
+      ? rule
+      : { ...rule, fail: { ...rule.fail, message: `refused ${quote(quotes++)} for you` } };
   const step = (one: Step): Step => ({
     ...one,
     ...(one.plan === undefined ? {} : { plan: addCanaries(one.plan) ?? one.plan }),
     ...(one.chaos === undefined ? {} : { chaos: one.chaos.map(quoted) }),
-    ...(one.meanwhile === undefined ? {} : { meanwhile: { ...one.meanwhile, do: one.meanwhile.do.map(step) as typeof one.meanwhile.do } }),
+    ...(one.meanwhile === undefined
+      ? {}
+      : { meanwhile: { ...one.meanwhile, do: one.meanwhile.do.map(step) as typeof one.meanwhile.do } }),
   });
   const steps = scenario.steps.map(step);
-  const last: Step = { push: true, chaos: [quoted({ provider: 'vercel', on: 'GET /**', times: 30, fail: { status: 400 } })] } as Step;
+  const last: Step = {
+    push: true,
+    chaos: [quoted({ provider: 'vercel', on: 'GET /**', times: 30, fail: { status: 400 } })],
+  } as Step;
   // A run of another plan file does not know these secrets, so it cannot mask them.
   const isAlone = scenario.steps.every(({ files }) => files === undefined);
-  return { ...scenario, plan: addCanaries(scenario.plan) ?? scenario.plan, steps: (isAlone ? [...steps, last] : steps) as Scenario['steps'] };
+  return {
+    ...scenario,
+    plan: addCanaries(scenario.plan) ?? scenario.plan,
+    steps: (isAlone ? [...steps, last] : steps) as Scenario['steps'],
+  };
 }
 
 /** Passes all canaries to every stack and makes the tool print them in several encodings. Returns undefined if there is no stack. */
@@ -36,12 +48,17 @@ export function withCanariesInStacks(scenario: Scenario): Scenario | undefined {
   const given = (file: File): File | undefined => {
     const lines = Array.isArray(file) ? file : undefined;
     return lines?.some(isStack)
-      ? lines.map((line) => (isStack(line) ? { ...line, variables: { ...(line['variables'] as Line), ...values } } : line))
+      ? lines.map((line) =>
+          isStack(line) ? { ...line, variables: { ...(line['variables'] as Line), ...values } } : line,
+        )
       : undefined;
   };
   const plan = given(scenario.plan);
   if (plan === undefined) return undefined;
-  const steps = scenario.steps.map((step) => ({ ...step, ...(step.plan === undefined ? {} : { plan: given(step.plan) ?? step.plan }) }));
+  const steps = scenario.steps.map((step) => ({
+    ...step,
+    ...(step.plan === undefined ? {} : { plan: given(step.plan) ?? step.plan }),
+  }));
   const words = canaries
     .filter(({ isWord }) => !isWord)
     .flatMap(({ value }) => spellingsOf(value))
@@ -60,9 +77,11 @@ function addCanaries(file: File): File | undefined {
   return { ...file, changes: changes.map(given) };
 }
 
-const acceptsCanaries = (line: Line): boolean => line['adapter'] === 'vercel' && line['op'] === 'env' && typeof line['values'] === 'object';
+const acceptsCanaries = (line: Line): boolean =>
+  line['adapter'] === 'vercel' && line['op'] === 'env' && typeof line['values'] === 'object';
 
-const given = (line: Line): Line => (acceptsCanaries(line) ? { ...line, values: { ...(line['values'] as Line), ...values } } : line);
+const given = (line: Line): Line =>
+  acceptsCanaries(line) ? { ...line, values: { ...(line['values'] as Line), ...values } } : line;
 
 /** Two canaries, in encodings that vary with `count`. */
 function quote(count: number): string {

@@ -11,7 +11,9 @@ const folder = join(import.meta.dirname, 'drift');
 const textOf = (file: string): string => readFileSync(join(folder, file), 'utf8');
 
 /** The published schema, without the `$id` that the validator does not support. */
-const { $id: _, ...schema } = JSON.parse(readFileSync(join(import.meta.dirname, '..', '..', 'docs/drift.v1.schema.json'), 'utf8')) as Record<string, unknown>;
+const { $id: _, ...schema } = JSON.parse(
+  readFileSync(join(import.meta.dirname, '..', '..', 'docs/drift.v1.schema.json'), 'utf8'),
+) as Record<string, unknown>;
 const judge = z.fromJSONSchema(schema as Parameters<typeof z.fromJSONSchema>[0]);
 
 /** Output of earlier versions with its digests. Files are added at a release and never changed. */
@@ -23,7 +25,9 @@ const streams = { '0.1.0/stream.ndjson': 'e76a3601cf93ba036dfceb636b5b9b46d995cc
 
 describe('a drift document of an earlier version (R3.14)', () => {
   it('has a fixture for every kind', () => {
-    expect(globSync('*/*', { cwd: folder }).sort()).toEqual([...Object.keys(documents), ...Object.keys(streams)].sort());
+    expect(globSync('*/*', { cwd: folder }).sort()).toEqual(
+      [...Object.keys(documents), ...Object.keys(streams)].sort(),
+    );
   });
 
   it.each(Object.entries(documents))('%s parses unchanged, keeps its digest and matches the schema', (file, digest) => {

@@ -13,7 +13,16 @@ export const fixture = z.strictObject({
   /** Bodies as SQS holds them. */
   messages: z.array(z.strictObject({ queue: z.enum(['control', 'lines']), body: z.string(), at: z.int() })),
   /** Provider resources in creation order. */
-  things: z.array(z.strictObject({ id: z.string(), place: z.string(), name: z.string(), value: z.string(), createdAt: z.int(), busy: z.int() })),
+  things: z.array(
+    z.strictObject({
+      id: z.string(),
+      place: z.string(),
+      name: z.string(),
+      value: z.string(),
+      createdAt: z.int(),
+      busy: z.int(),
+    }),
+  ),
   /** Executions of the state machine that have not ended. */
   executions: z.array(z.string()),
   /** The pull request, and its files at its commit. */
@@ -22,9 +31,12 @@ export const fixture = z.strictObject({
 export type Fixture = z.infer<typeof fixture>;
 
 /** An item as JSON, and back. */
-export const withoutSets = (value: unknown): unknown => mapped(value, (one) => (one instanceof Set ? { $set: [...one].sort() } : undefined));
+export const withoutSets = (value: unknown): unknown =>
+  mapped(value, (one) => (one instanceof Set ? { $set: [...one].sort() } : undefined));
 export const withSets = (value: unknown): unknown =>
-  mapped(value, (one) => (one !== null && typeof one === 'object' && '$set' in one ? new Set(one.$set as string[]) : undefined));
+  mapped(value, (one) =>
+    one !== null && typeof one === 'object' && '$set' in one ? new Set(one.$set as string[]) : undefined,
+  );
 
 function mapped(value: unknown, replaced: (value: unknown) => unknown): unknown {
   const other = replaced(value);

@@ -10,7 +10,13 @@ const wake = { format: 1, run: 'r-1', group: '7101' };
 const line = { ...wake, round: 1, phase: 'applying', line: 'a' };
 
 const record = (messageId: string, body: object): SQSRecord =>
-  ({ messageId, body: JSON.stringify(body), receiptHandle: 'h', attributes: { ApproximateReceiveCount: '1' }, eventSourceARN: 'arn:aws:sqs:::q' }) as SQSRecord;
+  ({
+    messageId,
+    body: JSON.stringify(body),
+    receiptHandle: 'h',
+    attributes: { ApproximateReceiveCount: '1' },
+    eventSourceARN: 'arn:aws:sqs:::q',
+  }) as SQSRecord;
 
 /** Returns which messages were retried and which were processed. */
 async function handled(message: z.ZodType<object>, records: readonly SQSRecord[]) {
@@ -18,7 +24,10 @@ async function handled(message: z.ZodType<object>, records: readonly SQSRecord[]
   const { world: open, log } = createHarness();
   const job = queueJob({ message, open: () => open(), log: () => log, handBack: async () => undefined, work });
   const answer = await job({ Records: [...records] } as SQSEvent, {} as Context);
-  return { back: answer.batchItemFailures.map((failure) => failure.itemIdentifier), worked: work.mock.calls.map(([, given]) => given) };
+  return {
+    back: answer.batchItemFailures.map((failure) => failure.itemIdentifier),
+    worked: work.mock.calls.map(([, given]) => given),
+  };
 }
 
 const queues = {
@@ -28,10 +37,13 @@ const queues = {
 } as const;
 
 describe('a message of a newer format', () => {
-  it.each(Object.entries(queues))('in the %s queue is retried without blocking other messages', async (_name, [schema, known]) => {
-    const answer = await handled(schema, [record('newer', { ...known, format: 99 }), record('known', known)]);
-    expect(answer).toEqual({ back: ['newer'], worked: [known] });
-  });
+  it.each(Object.entries(queues))(
+    'in the %s queue is retried without blocking other messages',
+    async (_name, [schema, known]) => {
+      const answer = await handled(schema, [record('newer', { ...known, format: 99 }), record('known', known)]);
+      expect(answer).toEqual({ back: ['newer'], worked: [known] });
+    },
+  );
 
   it('is retried even if it only has an extra field', async () => {
     const answer = await handled(controlMessage, [record('newer', { ...wake, urgency: 'high' })]);

@@ -22,7 +22,12 @@ const number = 7;
 const commit = 'one';
 
 /** Each entry advances the system to the state to record. */
-const states: Readonly<Record<string, { readonly about: string; readonly changes: readonly object[]; play(harness: Harness, code: Code): Promise<void> }>> = {
+const states: Readonly<
+  Record<
+    string,
+    { readonly about: string; readonly changes: readonly object[]; play(harness: Harness, code: Code): Promise<void> }
+  >
+> = {
   intake: {
     about: 'a webhook is recorded and its message queued; nothing has read it',
     changes,
@@ -62,7 +67,11 @@ const states: Readonly<Record<string, { readonly about: string; readonly changes
       const { question, repository } = await harness.run(id);
       if (question === undefined) throw new Error('the run asks nothing');
       const at = new Date(harness.clock.now()).toISOString();
-      await decide(harness.world(), { ...question, run: id }, { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at });
+      await decide(
+        harness.world(),
+        { ...question, run: id },
+        { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at },
+      );
       await harness.world().queues.control({ format: 1, run: id, group: repository.id });
       await deliverUntil(harness, (message) => message.queue === 'lines');
     },
@@ -88,14 +97,18 @@ const noDecisions: Code['decide'] = () => {
 async function recorded(checkout: string, state: string): Promise<Fixture> {
   const found = states[state];
   if (found === undefined) throw new Error(`there is no state ${state}: ${Object.keys(states).join(', ')}`);
-  const { openWorkbench } = (await import(join(resolve(checkout), 'test/ports/workbench.ts'))) as { openWorkbench(): Harness };
+  const { openWorkbench } = (await import(join(resolve(checkout), 'test/ports/workbench.ts'))) as {
+    openWorkbench(): Harness;
+  };
   const harness = openWorkbench();
   harness.secrets.set('STRIPE_KEY', 'a secret value of the fixture');
   harness.pull(number, commit, found.changes);
   const decision = join(resolve(checkout), 'shared/approvals/decision.ts');
   await found.play(harness, existsSync(decision) ? ((await import(decision)) as Code) : { decide: noDecisions });
   const objects = Object.fromEntries(harness.bucket.keys().map((key) => [key, harness.bucket.bodies(key)]));
-  const things = harness.provider.names().map((named) => harness.provider.find(named.slice(0, named.indexOf('='))) as Fixture['things'][number]);
+  const things = harness.provider
+    .names()
+    .map((named) => harness.provider.find(named.slice(0, named.indexOf('='))) as Fixture['things'][number]);
   return {
     made: {
       commit: execFileSync('git', ['-C', checkout, 'rev-parse', 'HEAD'], { encoding: 'utf8' }).trim(),

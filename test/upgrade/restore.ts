@@ -6,13 +6,17 @@ import type { Item } from '../../shared/ports/table.ts';
 import { createHarness, type Harness } from '../support/harness/harness.ts';
 import { type Fixture, fixture, withSets } from './fixture.ts';
 
-export const readFixture = (state: string): Fixture => fixture.parse(JSON.parse(readFileSync(join(import.meta.dirname, 'fixtures', `${state}.json`), 'utf8')));
+export const readFixture = (state: string): Fixture =>
+  fixture.parse(JSON.parse(readFileSync(join(import.meta.dirname, 'fixtures', `${state}.json`), 'utf8')));
 
 /** Harness options that avoid the fixture's write ids and reproduce its resource ids. */
 export const fixtureOptions = { idPrefix: 'N', thingId: (count: number) => `id-${count}` } as const;
 
 /** Runs the current code on a fixture. @param options.machine whether state machine executions survive the upgrade, as they do on AWS. */
-export async function restore(from: Fixture, { machine = true }: { readonly machine?: boolean } = {}): Promise<Harness> {
+export async function restore(
+  from: Fixture,
+  { machine = true }: { readonly machine?: boolean } = {},
+): Promise<Harness> {
   const harness = createHarness('embedded', fixtureOptions);
   await loadStores(harness, from);
   if (machine) await restoreExecutions(harness, from);
@@ -22,7 +26,10 @@ export async function restore(from: Fixture, { machine = true }: { readonly mach
 }
 
 /** Loads everything except messages. The harness must use {@link fixtureOptions}. */
-export async function loadStores(harness: Harness, from: Omit<Fixture, 'pull'> & Partial<Pick<Fixture, 'pull'>>): Promise<void> {
+export async function loadStores(
+  harness: Harness,
+  from: Omit<Fixture, 'pull'> & Partial<Pick<Fixture, 'pull'>>,
+): Promise<void> {
   harness.secrets.set('STRIPE_KEY', 'a secret value of the fixture');
   if (from.pull) harness.pull(from.pull.number, from.pull.commit, from.pull.changes);
   for (const thing of from.things) {
@@ -52,7 +59,12 @@ export async function restoreExecutions(harness: Harness, { executions, items }:
   for (const name of executions) {
     const run = items.find((item) => item['execution'] === name);
     const repository = run?.['repository'] as { id: string };
-    await harness.states.machine.start(name, { enter: 'ask', run: run?.['id'], group: repository.id, expiresSeconds: 86_400 });
+    await harness.states.machine.start(name, {
+      enter: 'ask',
+      run: run?.['id'],
+      group: repository.id,
+      expiresSeconds: 86_400,
+    });
     harness.queues.take('control');
   }
 }

@@ -85,7 +85,11 @@ async function answered(harness: Harness, verdict: 'approve' | 'reject'): Promis
   const run = onlyRun(harness);
   const { q, digest } = run.question as NonNullable<Run['question']>;
   const at = new Date(harness.clock.now()).toISOString();
-  await recordDecision(harness.world(), { q, digest, run: run.id }, { verdict, person: { name: 'kim', through: 'machine' }, at });
+  await recordDecision(
+    harness.world(),
+    { q, digest, run: run.id },
+    { verdict, person: { name: 'kim', through: 'machine' }, at },
+  );
   await harness.queues.queues.control({ format: 1, run: run.id, group: repository.id });
   await harness.quiet();
   return harness.run(run.id);
@@ -105,7 +109,11 @@ describe('a pending approval from the previous format', () => {
 
   it('restarts its execution after the local emulator restarts', async () => {
     const harness = await restore(readFixture('parked'), { machine: false });
-    expect(await answered(harness, 'approve')).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 } });
+    expect(await answered(harness, 'approve')).toMatchObject({
+      phase: 'done',
+      outcome: 'complete',
+      question: { q: 1 },
+    });
     expect(harness.provider.writes).toHaveLength(3);
   });
 
@@ -138,7 +146,10 @@ it('an approved run applies its plan, and its receipt names the approver (I7)', 
   expect((await harness.report(run.id)).decisions).toMatchObject([{ verdict: 'approve', person: 'kim' }]);
 });
 
-it.each(['intake', 'line', 'waiting', 'parked', 'approved'])('the fixture %s holds its secret nowhere but at the provider (I1)', (state) => {
-  const { things: _theirs, ...ours } = readFixture(state);
-  expect(JSON.stringify(ours)).not.toContain('a secret value of the fixture');
-});
+it.each(['intake', 'line', 'waiting', 'parked', 'approved'])(
+  'the fixture %s holds its secret nowhere but at the provider (I1)',
+  (state) => {
+    const { things: _theirs, ...ours } = readFixture(state);
+    expect(JSON.stringify(ours)).not.toContain('a secret value of the fixture');
+  },
+);

@@ -12,4 +12,9 @@ changes:
     vars: { LOG_LEVEL: debug }
   - { id: checkout, adapter: launchdarkly, op: flag_target, environments: [preview], flag: new-checkout }
   # The release stays in Sentry after the pull request closes.
-  - { id: errors, recipe: sentry.release, environments: [preview], organization: acme, project: storefront, version: "${ctx.git.sha}" }
+  - id: errors
+    recipe: sentry.release
+    environments: [preview]
+    organization: acme
+    project: storefront
+    version: "${ctx.git.sha}"

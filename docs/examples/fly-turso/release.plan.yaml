@@ -3,7 +3,12 @@ version: 1
 rollback: restore
 changes:
   - { id: app, recipe: fly_machines.app, environments: [preview], app_name: "acme-api-${ctx.slug}", org_slug: acme }
-  - { id: db, recipe: turso.database_branch, environments: [preview], organization: acme, name: "api-${ctx.slug}", parent: api-staging }
+  - id: db
+    recipe: turso.database_branch
+    environments: [preview]
+    organization: acme
+    name: "api-${ctx.slug}"
+    parent: api-staging
   - id: db-url
     recipe: fly.secret
     environments: [preview]

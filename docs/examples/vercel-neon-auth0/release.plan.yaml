@@ -16,5 +16,13 @@ changes:
       DATABASE_URL: { from: db.pooled_connection_string }
       DIRECT_URL: { from: db.direct_connection_string }
   # The branch's URL is the same for every push. With preview_url, each push would add to Auth0's limited lists.
-  - { id: callback, recipe: auth0.callback_url, environments: [preview], client_id: my-client, url: "${lines.env.branch_url}/auth/callback" }
-  - { id: logout, recipe: auth0.logout_url, environments: [preview], client_id: my-client, url: { from: env.branch_url } }
+  - id: callback
+    recipe: auth0.callback_url
+    environments: [preview]
+    client_id: my-client
+    url: "${lines.env.branch_url}/auth/callback"
+  - id: logout
+    recipe: auth0.logout_url
+    environments: [preview]
+    client_id: my-client
+    url: { from: env.branch_url }

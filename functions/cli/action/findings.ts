@@ -11,15 +11,22 @@ export interface Findings {
 
 /** Lists each problem of a result once. A failed line's problem gets the line's position in the plan file under `root`. */
 export function collectFindings({ problem, document, report }: CommandResult, root: string): Findings {
-  const { problems = problem ? everyProblem(problem) : [], warnings = [] } = document as Partial<Record<'problems' | 'warnings', readonly Problem[]>>;
+  const { problems = problem ? everyProblem(problem) : [], warnings = [] } = document as Partial<
+    Record<'problems' | 'warnings', readonly Problem[]>
+  >;
   const failed = report ? failedLines(report) : [];
   if (!report || failed.length === 0) return { errors: problems, warnings };
   const positions = linePositions(root, report.plan);
   const ofLines = failed.flatMap((line) => {
     const at = positions.get(line.id);
-    return line.problem ? [{ ...(at && { at }), ...line.problem, message: `Line ${line.id}: ${line.problem.message}` }] : [];
+    return line.problem
+      ? [{ ...(at && { at }), ...line.problem, message: `Line ${line.id}: ${line.problem.message}` }]
+      : [];
   });
-  return { errors: [...problems.filter((each) => !failed.some((line) => isProblemOf(line, each))), ...ofLines], warnings };
+  return {
+    errors: [...problems.filter((each) => !failed.some((line) => isProblemOf(line, each))), ...ofLines],
+    warnings,
+  };
 }
 
 /** Empty unless the checkout has the very file that was run. A merge commit's may differ, or be invalid. */

@@ -8,22 +8,34 @@ const clone = cloned({ 'web/release.plan.yml': '', 'web/src/app.ts': '' });
 afterAll(clone.remove);
 
 function read(inputs: Record<string, string>): Step {
-  const environment = Object.fromEntries(Object.entries(inputs).map(([name, value]) => [`INPUT_${name.toUpperCase()}`, value]));
+  const environment = Object.fromEntries(
+    Object.entries(inputs).map(([name, value]) => [`INPUT_${name.toUpperCase()}`, value]),
+  );
   return readStep({ environment, cwd: clone.folder, version: '1' });
 }
 
 it('has the inputs and defaults of action.yml', () => {
-  const declared: Record<string, { default?: string }> = parse(readFileSync(new URL('../../../action.yml', import.meta.url), 'utf8')).inputs;
+  const declared: Record<string, { default?: string }> = parse(
+    readFileSync(new URL('../../../action.yml', import.meta.url), 'utf8'),
+  ).inputs;
   expect(Object.keys(inputSchema.shape)).toEqual(Object.keys(declared));
-  expect(read(Object.fromEntries(Object.entries(declared).map(([name, input]) => [name, input.default ?? ''])))).toEqual(read({}));
+  expect(
+    read(Object.fromEntries(Object.entries(declared).map(([name, input]) => [name, input.default ?? '']))),
+  ).toEqual(read({}));
 });
 
 it('finds the plan file as the CLI does, and names it from the repository root', () => {
-  expect(read({ 'working-directory': 'web/src' })).toMatchObject({ root: clone.folder, invocation: { plan: 'web/release.plan.yml' } });
+  expect(read({ 'working-directory': 'web/src' })).toMatchObject({
+    root: clone.folder,
+    invocation: { plan: 'web/release.plan.yml' },
+  });
 });
 
 it('never reads a value as a flag', () => {
-  expect(read({ command: 'apply', branch: '--reconcile', environment: '--help' }).invocation).toMatchObject({ branch: '--reconcile', reconcile: false });
+  expect(read({ command: 'apply', branch: '--reconcile', environment: '--help' }).invocation).toMatchObject({
+    branch: '--reconcile',
+    reconcile: false,
+  });
 });
 
 it.each([

@@ -42,18 +42,28 @@ export interface Step {
 }
 
 export const inputError = (name: keyof Inputs, reason: string): LockkeeperError =>
-  new LockkeeperError({ code: 'USAGE', message: `Input \`${name}\`: ${reason}.`, hint: 'Correct it under `with` in the workflow file.' });
+  new LockkeeperError({
+    code: 'USAGE',
+    message: `Input \`${name}\`: ${reason}.`,
+    hint: 'Correct it under `with` in the workflow file.',
+  });
 
 /** Reads the `INPUT_*` variables, and passes them through the CLI's parser. @throws LockkeeperError USAGE */
 export function readStep({ environment, cwd, version }: Pick<Context, 'environment' | 'cwd' | 'version'>): Step {
   const inputs = readInputs(environment);
   const folder = resolve(cwd, inputs['working-directory']);
-  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) throw inputError('working-directory', `${folder} is not a folder`);
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+    throw inputError('working-directory', `${folder} is not a folder`);
   const { command, stack, environment: env, plan, pr, branch, sha } = inputs;
   // With `=`, no value can be read as another flag.
-  const flags = Object.entries({ stack, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha }).flatMap(([name, value]) =>
-    value === undefined ? [] : `--${name}=${value}`,
-  );
+  const flags = Object.entries({
+    stack,
+    env,
+    plan: plan === defaultPlanPath ? undefined : plan,
+    pr,
+    branch,
+    sha,
+  }).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
   const { invocation } = parseCommandLine([command, ...flags], version) as { invocation: Invocation };
   // An expression that came out empty looks like an omitted input, and would select the workflow's own branch.
   if (command === 'destroy' && !(invocation.pr ?? branch ?? ciFacts(environment).pullRequest))
@@ -61,11 +71,18 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
   const project = resolveProjectFolder(folder, invocation);
   const root = repositoryRoot(folder);
   const path = planReference(root, project.cwd, project.invocation.plan);
-  return { inputs, root, invocation: { ...invocation, plan: path, wait: inputs.wait, waitTimeout: inputs['wait-timeout'] } };
+  return {
+    inputs,
+    root,
+    invocation: { ...invocation, plan: path, wait: inputs.wait, waitTimeout: inputs['wait-timeout'] },
+  };
 }
 
 function readInputs(environment: Context['environment']): Inputs {
-  const given = Object.keys(inputSchema.shape).map((name) => [name, environment[`INPUT_${name.toUpperCase()}`]?.trim() || undefined]);
+  const given = Object.keys(inputSchema.shape).map((name) => [
+    name,
+    environment[`INPUT_${name.toUpperCase()}`]?.trim() || undefined,
+  ]);
   const { data, error } = inputSchema.safeParse(Object.fromEntries(given));
   if (data) return data;
   const [issue] = error.issues;

@@ -2,7 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-const npmArguments = ['ci', '--omit=dev', '--omit=optional', '--ignore-scripts', '--prefer-offline', '--loglevel=error', '--no-update-notifier'];
+const npmArguments = [
+  'ci',
+  '--omit=dev',
+  '--omit=optional',
+  '--ignore-scripts',
+  '--prefer-offline',
+  '--loglevel=error',
+  '--no-update-notifier',
+];
 
 /** Installs the locked production packages into the action's own folder, once per job. Returns the reason if that fails. */
 export function installDependencies(root: string): string | undefined {

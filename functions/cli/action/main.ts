@@ -41,7 +41,9 @@ export async function main(stdout: OutputStream): Promise<number> {
   });
   const report = buildStepReport(outcome, redactor);
   const hasOutputs = publish(report, stdout);
-  return report.exit === 0 && !hasOutputs && outcome.step && needsOutput(outcome.step.invocation) ? codes.WRITE_FAILED.exit : report.exit;
+  return report.exit === 0 && !hasOutputs && outcome.step && needsOutput(outcome.step.invocation)
+    ? codes.WRITE_FAILED.exit
+    : report.exit;
 }
 
 async function runStep(workspace: Context, console: Console): Promise<StepOutcome> {
@@ -51,7 +53,8 @@ async function runStep(workspace: Context, console: Console): Promise<StepOutcom
     const context = { ...workspace, cwd: step.root };
     const isValidation = step.inputs.command === 'validate';
     // A fork's job gets no OIDC token, and the installation would refuse its run.
-    if (isValidation || isForkEvent(context.environment)) return { step, skipped: !isValidation, result: await execute('validate', step.invocation, context) };
+    if (isValidation || isForkEvent(context.environment))
+      return { step, skipped: !isValidation, result: await execute('validate', step.invocation, context) };
     const { runInInstallation } = await import('./run-in-installation.ts');
     return { step, result: await runInInstallation(step, context, ({ text }) => console.result(text(console.screen))) };
   } catch (error) {
@@ -68,7 +71,10 @@ function failureResult(error: unknown): CommandResult {
 const cancellationProblem = ({ run }: Interrupted): Problem => ({
   code: 'INTERRUPTED',
   message: 'The job was cancelled. A run that has started continues in the installation.',
-  hint: run === undefined ? 'Find it with `lockkeeper runs`.' : `To stop it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`,
+  hint:
+    run === undefined
+      ? 'Find it with `lockkeeper runs`.'
+      : `To stop it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`,
 });
 
 /** Tries every file, and warns about those that cannot be written. Returns whether later steps get the outputs and the result file. */
@@ -80,7 +86,9 @@ function publish({ annotations, outputs, summary, json }: StepReport, stdout: Ou
       write();
       return true;
     } catch (error) {
-      stdout.write(formatAnnotation({ level: 'warning', title: 'WRITE_FAILED', message: writeError(name, error).message }));
+      stdout.write(
+        formatAnnotation({ level: 'warning', title: 'WRITE_FAILED', message: writeError(name, error).message }),
+      );
       return false;
     }
   }
@@ -90,7 +98,9 @@ function publish({ annotations, outputs, summary, json }: StepReport, stdout: Ou
     createFile(file, json);
     resultFile = file;
   });
-  const hasOutputs = attempt('GITHUB_OUTPUT', () => setOutputs(GITHUB_OUTPUT, { ...outputs, 'result-file': resultFile }));
+  const hasOutputs = attempt('GITHUB_OUTPUT', () =>
+    setOutputs(GITHUB_OUTPUT, { ...outputs, 'result-file': resultFile }),
+  );
   if (GITHUB_STEP_SUMMARY) attempt('GITHUB_STEP_SUMMARY', () => appendToFile(GITHUB_STEP_SUMMARY, summary));
   return hasResult && hasOutputs;
 }

@@ -26,4 +26,5 @@ it('gives up after four attempts', () => expect(requestAfter(503, 503, 503, 429)
 
 it('does not retry a refusal', () => expect(requestAfter(403)).rejects.toThrow('HTTP 403'));
 
-it('names the missing permission', () => expect(request({})).rejects.toMatchObject({ problem: { hint: expect.stringContaining('id-token: write') } }));
+it('names the missing permission', () =>
+  expect(request({})).rejects.toMatchObject({ problem: { hint: expect.stringContaining('id-token: write') } }));

@@ -12,9 +12,13 @@ const attempts = 4;
 const tokenResponse = z.object({ value: z.string().min(1) });
 
 /** Requests the job's OIDC token from GitHub, and registers it as a secret. @throws LockkeeperError AWS_ACCESS */
-export async function fetchIdToken({ environment, redactor }: OidcContext, clock: Pick<Clock, 'sleep'>): Promise<string> {
+export async function fetchIdToken(
+  { environment, redactor }: OidcContext,
+  clock: Pick<Clock, 'sleep'>,
+): Promise<string> {
   const { ACTIONS_ID_TOKEN_REQUEST_URL: address, ACTIONS_ID_TOKEN_REQUEST_TOKEN: bearer } = environment;
-  if (!address || !bearer) throw accessError('This job cannot request an OIDC token.', 'Add `id-token: write` to the job’s `permissions`.');
+  if (!address || !bearer)
+    throw accessError('This job cannot request an OIDC token.', 'Add `id-token: write` to the job’s `permissions`.');
   const url = new URL(address);
   url.searchParams.set('audience', 'sts.amazonaws.com');
   const headers = { authorization: `Bearer ${bearer}`, accept: 'application/json' };
@@ -27,7 +31,10 @@ export async function fetchIdToken({ environment, redactor }: OidcContext, clock
     }
     const refused = response && !response.ok && !isTransient(response.status);
     if (refused || attempt === attempts)
-      throw accessError(`GitHub issued no OIDC token: ${response ? `HTTP ${response.status}` : 'no response'}.`, 'Run the job again.');
+      throw accessError(
+        `GitHub issued no OIDC token: ${response ? `HTTP ${response.status}` : 'no response'}.`,
+        'Run the job again.',
+      );
     await clock.sleep(250 * 2 ** attempt);
   }
 }
@@ -39,7 +46,10 @@ export interface RoleRequest {
 }
 
 /** Exchanges the token for AWS credentials, registers them as secrets and returns them as variables. @throws LockkeeperError AWS_ACCESS */
-export async function assumeRole({ role, seconds, token }: RoleRequest, { environment, redactor }: OidcContext): Promise<Context['environment']> {
+export async function assumeRole(
+  { role, seconds, token }: RoleRequest,
+  { environment, redactor }: OidcContext,
+): Promise<Context['environment']> {
   const client = new STSClient({ ...awsClientSettings(environment), maxAttempts: attempts });
   // Links CloudTrail's records to the workflow run.
   const session = `github-actions-${environment['GITHUB_RUN_ID']}`;
@@ -47,7 +57,11 @@ export async function assumeRole({ role, seconds, token }: RoleRequest, { enviro
     const request = { RoleArn: role, RoleSessionName: session, DurationSeconds: seconds, WebIdentityToken: token };
     const { Credentials: issued } = await client.send(new AssumeRoleWithWebIdentityCommand(request));
     if (!issued) throw new Error('AWS STS returned no credentials');
-    const variables = { AWS_ACCESS_KEY_ID: issued.AccessKeyId, AWS_SECRET_ACCESS_KEY: issued.SecretAccessKey, AWS_SESSION_TOKEN: issued.SessionToken };
+    const variables = {
+      AWS_ACCESS_KEY_ID: issued.AccessKeyId,
+      AWS_SECRET_ACCESS_KEY: issued.SecretAccessKey,
+      AWS_SESSION_TOKEN: issued.SessionToken,
+    };
     redactor.registerEnvironment(variables);
     return variables;
   } catch (error) {
@@ -67,4 +81,5 @@ function subjectOf(token: string): string {
   }
 }
 
-const accessError = (message: string, hint: string): LockkeeperError => new LockkeeperError({ code: 'AWS_ACCESS', message, hint });
+const accessError = (message: string, hint: string): LockkeeperError =>
+  new LockkeeperError({ code: 'AWS_ACCESS', message, hint });

@@ -10,24 +10,38 @@ import { assumeRole, fetchIdToken } from './oidc.ts';
 import { waitForApproval } from './wait-for-approval.ts';
 
 /** Signs in and runs the command. Passes the plan to `print` before waiting for its approval. @throws LockkeeperError, Interrupted */
-export async function runInInstallation({ inputs, invocation }: Step, context: Context, print: (result: CommandResult) => void): Promise<CommandResult> {
+export async function runInInstallation(
+  { inputs, invocation }: Step,
+  context: Context,
+  print: (result: CommandResult) => void,
+): Promise<CommandResult> {
   const { command, stack } = inputs;
-  if (stack === undefined) throw inputError('stack', `${command} needs an installation, because local state would be lost with the runner`);
+  if (stack === undefined)
+    throw inputError('stack', `${command} needs an installation, because local state would be lost with the runner`);
   followProxyVariables(context.environment, context.reporter.note);
   await signIn(inputs, context);
   const result = await execute(command, invocation, context);
   const { report } = result;
   if (report?.status !== 'awaiting' || inputs['if-approval-required'] !== 'wait') return result;
   print(result);
-  return createRemoteBackend(stack, context).read(({ store }) => waitForApproval(store, report.run, invocation, context));
+  return createRemoteBackend(stack, context).read(({ store }) =>
+    waitForApproval(store, report.run, invocation, context),
+  );
 }
 
 /** Sets the variables of this process, where the AWS SDK reads them. Later steps do not see them. */
-async function signIn({ 'aws-region': region, 'role-to-assume': role, 'role-duration-seconds': seconds }: Inputs, context: Context): Promise<void> {
+async function signIn(
+  { 'aws-region': region, 'role-to-assume': role, 'role-duration-seconds': seconds }: Inputs,
+  context: Context,
+): Promise<void> {
   if (region !== undefined) process.env['AWS_REGION'] = region;
   if (role === undefined) return;
-  if (awsClientSettings(process.env).region === undefined) throw inputError('aws-region', 'required with `role-to-assume`, unless AWS_REGION is set');
+  if (awsClientSettings(process.env).region === undefined)
+    throw inputError('aws-region', 'required with `role-to-assume`, unless AWS_REGION is set');
   // The SDK would prefer the job's profile to the role's credentials.
   delete process.env['AWS_PROFILE'];
-  Object.assign(process.env, await assumeRole({ role, seconds, token: await fetchIdToken(context, systemClock) }, context));
+  Object.assign(
+    process.env,
+    await assumeRole({ role, seconds, token: await fetchIdToken(context, systemClock) }, context),
+  );
 }

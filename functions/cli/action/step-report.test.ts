@@ -8,7 +8,10 @@ import { runResult } from '../output/run-result.ts';
 import { readStep } from './inputs.ts';
 import { buildStepReport, type StepReport } from './step-report.ts';
 
-const clone = cloned({ 'release.plan.yaml': 'version: 1\nproviders: { neon: { project: p } }\nchanges: [{ id: db, adapter: neon, op: branch }]\n' });
+const clone = cloned({
+  'release.plan.yaml':
+    'version: 1\nproviders: { neon: { project: p } }\nchanges: [{ id: db, adapter: neon, op: branch }]\n',
+});
 afterAll(clone.remove);
 
 const secret = 'canary*<5%>\n"canary"';
@@ -18,7 +21,11 @@ const line: LineReport = { id: 'db', adapter: 'neon', op: 'branch', status: 'unc
 const problemOf = (message: string): Problem => ({ code: 'PLAN_INVALID', message });
 
 function reportRun(changes: Partial<RunReport>, ifApprovalRequired = ''): StepReport {
-  const environment = { INPUT_COMMAND: 'apply', INPUT_STACK: 'Releases', 'INPUT_IF-APPROVAL-REQUIRED': ifApprovalRequired };
+  const environment = {
+    INPUT_COMMAND: 'apply',
+    INPUT_STACK: 'Releases',
+    'INPUT_IF-APPROVAL-REQUIRED': ifApprovalRequired,
+  };
   const step = readStep({ environment, cwd: clone.folder, version: '1' });
   return buildStepReport({ step, result: runResult(reportOf(changes), step.invocation) }, redactor);
 }
@@ -30,7 +37,9 @@ it.each([
   const question = { digest: 'a'.repeat(64), expiresAt: '2027-01-01T00:00:00.000Z' };
   const report = reportRun({ status: 'awaiting', question }, input);
   expect(report).toMatchObject({ exit, outputs: { status: 'awaiting', 'exit-code': '2', digest: question.digest } });
-  expect(report.annotations).toMatchObject([{ level, message: expect.stringContaining('approve aaaaaaaaaaaa --stack Releases') }]);
+  expect(report.annotations).toMatchObject([
+    { level, message: expect.stringContaining('approve aaaaaaaaaaaa --stack Releases') },
+  ]);
   expect(report.summary).not.toContain('/lockkeeper approve');
 });
 
@@ -43,7 +52,10 @@ it('reports a plan without changes', () => {
 });
 
 it('gives no position if the checkout’s plan file is not the one that was run', () => {
-  const { annotations } = reportRun({ status: 'failed', lines: [{ ...line, status: 'failed', problem: problemOf('refused') }] });
+  const { annotations } = reportRun({
+    status: 'failed',
+    lines: [{ ...line, status: 'failed', problem: problemOf('refused') }],
+  });
   expect(annotations).toMatchObject([{ level: 'error', at: undefined }]);
 });
 
@@ -54,13 +66,17 @@ it('masks secrets in outputs, annotations, the summary and the result file [SEC-
     warnings: [problemOf(text)],
     lines: [{ ...line, status: 'failed', problem: problemOf(text), outputs: { text } }],
   });
-  for (const part of [report.outputs, report.annotations, report.summary, report.json]) expect(JSON.stringify(part)).toContain('REDACTED');
+  for (const part of [report.outputs, report.annotations, report.summary, report.json])
+    expect(JSON.stringify(part)).toContain('REDACTED');
   expect(JSON.stringify(report)).not.toContain('canary');
 });
 
 it('keeps summaries below the runner’s limit', () => {
   const warnings = Array.from({ length: 450 }, () => problemOf('語'.repeat(990)));
-  const withoutRun = buildStepReport({ step: undefined, result: { exit: 0, document: { warnings }, text: () => '' } }, redactor);
+  const withoutRun = buildStepReport(
+    { step: undefined, result: { exit: 0, document: { warnings }, text: () => '' } },
+    redactor,
+  );
   for (const { summary } of [reportRun({ warnings }), withoutRun]) {
     expect(Buffer.byteLength(summary)).toBeLessThan(1024 * 1024);
     expect(summary).toMatch(/Omitted for length: \d+ warnings/);

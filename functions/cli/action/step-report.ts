@@ -30,7 +30,11 @@ export interface StepReport {
   readonly json: string;
 }
 
-const forkNotice: Annotation = { level: 'notice', title: 'Lockkeeper', message: 'Pull requests from forks are validated, but not planned or applied.' };
+const forkNotice: Annotation = {
+  level: 'notice',
+  title: 'Lockkeeper',
+  message: 'Pull requests from forks are validated, but not planned or applied.',
+};
 
 export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepReport {
   const { step, result, skipped } = outcome;
@@ -43,7 +47,10 @@ export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepR
   });
   const exit = report?.status === 'awaiting' && step?.inputs['if-approval-required'] === 'continue' ? 0 : result.exit;
   const envelope = buildEnvelope(skipped ? 'validate' : command, result);
-  const annotate = (level: Annotation['level'], { code, message, hint = codes[code].hint, at }: Problem): Annotation => {
+  const annotate = (
+    level: Annotation['level'],
+    { code, message, hint = codes[code].hint, at }: Problem,
+  ): Annotation => {
     const next = step ? redactor.mask(withFlags(hint, step.invocation, report)) : hint;
     return { level, title: code, message: `${plain(message)}\n${plain(next)}`, at };
   };
@@ -55,7 +62,9 @@ export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepR
       ...(skipped ? [forkNotice] : []),
     ],
     outputs: outputsOf(outcome, redactor),
-    summary: report ? renderRunSummary({ ...report, ...(stack && { stack }) }) : renderFindingsSummary(title, findings, stack),
+    summary: report
+      ? renderRunSummary({ ...report, ...(stack && { stack }) })
+      : renderFindingsSummary(title, findings, stack),
     json: maskedJson(step ? envelopeWithFlags(envelope, step.invocation) : { ...envelope, command: null }, redactor, 2),
   };
 }
@@ -67,7 +76,10 @@ function titleOf({ step, result, skipped }: StepOutcome): string {
   return `\`${plan}\` is valid.${skipped ? ` ${forkNotice.message}` : ''}`;
 }
 
-function outputsOf({ result: { exit, problem, report }, skipped }: StepOutcome, redactor: Redactor): StepReport['outputs'] {
+function outputsOf(
+  { result: { exit, problem, report }, skipped }: StepOutcome,
+  redactor: Redactor,
+): StepReport['outputs'] {
   const lines = report?.lines ?? [];
   const success = skipped ? 'skipped' : 'valid';
   return {
@@ -76,7 +88,8 @@ function outputsOf({ result: { exit, problem, report }, skipped }: StepOutcome, 
     'error-code': problem?.code ?? '',
     run: report?.run ?? '',
     digest: report?.question?.digest ?? '',
-    'has-changes': report?.kind === 'plan' && exit === 0 ? String(lines.some(({ status }) => status !== 'unchanged')) : '',
+    'has-changes':
+      report?.kind === 'plan' && exit === 0 ? String(lines.some(({ status }) => status !== 'unchanged')) : '',
     outputs: maskedJson(Object.fromEntries(lines.map(({ id, outputs }) => [id, outputs])), redactor),
   };
 }

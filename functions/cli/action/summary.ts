@@ -10,10 +10,15 @@ import type { Findings } from './findings.ts';
 /** The runner drops a summary of more than 1 MiB, and a UTF-16 unit takes up to three bytes. */
 const maxLength = 330_000;
 
-export const renderRunSummary = (report: ShownReport): string => renderComment(report, { longest: maxLength, channel: 'summary' }).body;
+export const renderRunSummary = (report: ShownReport): string =>
+  renderComment(report, { longest: maxLength, channel: 'summary' }).body;
 
 /** The job summary of a step that has no run to show. */
-export function renderFindingsSummary(title: string, { errors, warnings }: Findings, stack: string | undefined): string {
+export function renderFindingsSummary(
+  title: string,
+  { errors, warnings }: Findings,
+  stack: string | undefined,
+): string {
   const section = (problems: readonly Problem[], noun: string, rank: number): Block => ({
     head: `\n**${count(problems.length, noun)}**\n\n`,
     items: problems.map((problem) => `- ${problemText(problem, { stack })}`),

@@ -12,13 +12,23 @@ import { defaultWaitSeconds, followRun } from '../runs/poll-run.ts';
 const everyMs = 2_000;
 
 /** Follows a run until it needs no more approval or the timeout passes. A stale plan's new request is awaited too. @throws Interrupted */
-export async function waitForApproval(store: Store, id: string, invocation: Invocation, { reporter, signal }: Context): Promise<CommandResult> {
+export async function waitForApproval(
+  store: Store,
+  id: string,
+  invocation: Invocation,
+  { reporter, signal }: Context,
+): Promise<CommandResult> {
   const { waitTimeout = defaultWaitSeconds } = invocation;
   const deadline = store.clock.now() + waitTimeout * 1000;
   const sessions = remoteSession({ store });
   const polling = { progress: reporter.progress, signal, everyMs };
   for (;;) {
-    const { report, timeout } = await awaitOutcome(sessions, await followRun(sessions, id, polling), polling, invocation);
+    const { report, timeout } = await awaitOutcome(
+      sessions,
+      await followRun(sessions, id, polling),
+      polling,
+      invocation,
+    );
     const result = runResult(report, invocation);
     if (report.status !== 'awaiting') return timeout ? withTimeout(result, timeout) : result;
     const remainingMs = deadline - store.clock.now();

@@ -35,7 +35,11 @@ export interface Backend {
   /** Starts a drift scan and waits until it finishes. */
   scan(request: ScanRequest): Promise<ScanOutcome>;
   /** Acts on every scope of a repository that GitHub no longer has, and waits for the runs. Needs no checkout. */
-  retire<T>(repository: string, action: RetireRequest['action'], use: (store: Store, retirement: Retirement) => Promise<T>): Promise<T>;
+  retire<T>(
+    repository: string,
+    action: RetireRequest['action'],
+    use: (store: Store, retirement: Retirement) => Promise<T>,
+  ): Promise<T>;
 }
 
 export interface Retirement {
@@ -86,11 +90,17 @@ export interface ApprovalRef {
 }
 
 /** Records a decision and wakes the run. If the user has already decided, returns that earlier decision. */
-export type RecordDecision = (store: Store, ...request: Parameters<typeof submitDecision> extends [unknown, ...infer Rest] ? Rest : never) => Promise<Decision>;
+export type RecordDecision = (
+  store: Store,
+  ...request: Parameters<typeof submitDecision> extends [unknown, ...infer Rest] ? Rest : never
+) => Promise<Decision>;
 
 export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitTimeout' | 'to' | 'as'> {
   readonly intent: RunCommand;
-  readonly options: Pick<RunOptions, 'only' | 'orphans' | 'confirmed'> & { readonly reconcile: boolean; readonly recreate?: string[] };
+  readonly options: Pick<RunOptions, 'only' | 'orphans' | 'confirmed'> & {
+    readonly reconcile: boolean;
+    readonly recreate?: string[];
+  };
   /** An adopt, accept, reconcile, recreate or confirm command to record first. */
   readonly lineCommand?: LineCommandRequest | undefined;
 }

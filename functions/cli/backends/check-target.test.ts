@@ -15,9 +15,14 @@ beforeEach(() => {
 });
 afterEach(() => clone.remove());
 
-const invocation = (...argv: string[]): Invocation => (parseCommandLine(argv, '0') as { invocation: Invocation }).invocation;
+const invocation = (...argv: string[]): Invocation =>
+  (parseCommandLine(argv, '0') as { invocation: Invocation }).invocation;
 const where = (...argv: string[]) =>
-  checkTarget(invocation(...argv), clone.folder, (commandTable[argv[0] as CommandName] as CommandSpec).access === 'read' ? 'read' : 'write');
+  checkTarget(
+    invocation(...argv),
+    clone.folder,
+    (commandTable[argv[0] as CommandName] as CommandSpec).access === 'read' ? 'read' : 'write',
+  );
 
 describe('a repository assigned to an installation', () => {
   it.each(['plan', 'apply', 'destroy'])('refuses %s without --stack and suggests the flag', async (command) => {
@@ -28,9 +33,12 @@ describe('a repository assigned to an installation', () => {
     });
   });
 
-  it.each([['validate'], ['show'], ['runs'], ['receipt'], ['log', 'abc']])('allows the read-only command %s', async (...argv) => {
-    expect(await where(...argv)).toBeUndefined();
-  });
+  it.each([['validate'], ['show'], ['runs'], ['receipt'], ['log', 'abc']])(
+    'allows the read-only command %s',
+    async (...argv) => {
+      expect(await where(...argv)).toBeUndefined();
+    },
+  );
 
   it('allows --sim', async () => {
     expect(await where('apply', '--sim')).toBeUndefined();
@@ -61,15 +69,21 @@ describe('a repository assigned to an installation', () => {
   });
 
   it('refuses another installation', () => {
-    expect(wrongTargetError('Releases', 'Other')).toMatchObject({ code: 'STACK_EXISTS', problem: { hint: 'Use --stack Releases.' } });
+    expect(wrongTargetError('Releases', 'Other')).toMatchObject({
+      code: 'STACK_EXISTS',
+      problem: { hint: 'Use --stack Releases.' },
+    });
   });
 });
 
 describe('--stack', () => {
-  it.each([['--sim'], ['--local'], ['--state-dir', 'elsewhere'], ['--concurrency', '3']])('cannot be combined with %s', async (...flags) => {
-    await expect(where('apply', '--stack', 'Releases', ...flags)).rejects.toMatchObject({
-      code: 'USAGE',
-      message: expect.stringContaining(String(flags[0])),
-    });
-  });
+  it.each([['--sim'], ['--local'], ['--state-dir', 'elsewhere'], ['--concurrency', '3']])(
+    'cannot be combined with %s',
+    async (...flags) => {
+      await expect(where('apply', '--stack', 'Releases', ...flags)).rejects.toMatchObject({
+        code: 'USAGE',
+        message: expect.stringContaining(String(flags[0])),
+      });
+    },
+  );
 });

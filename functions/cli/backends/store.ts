@@ -8,5 +8,8 @@ import type { Store } from '../model/session.ts';
 export function createStore(environment: Environment): Store {
   const ports = createBasePorts(environment);
   const bucket = requireVariable(environment, 'BUCKET_NAME');
-  return { ...ports, objects: s3Objects({ bucket, writes: s3Writes(environment), reads: s3Reads(environment), clock: ports.clock }) };
+  return {
+    ...ports,
+    objects: s3Objects({ bucket, writes: s3Writes(environment), reads: s3Reads(environment), clock: ports.clock }),
+  };
 }

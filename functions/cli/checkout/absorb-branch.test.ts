@@ -31,7 +31,10 @@ function clone(): Clone {
   return made;
 }
 const absorb = (made: Clone, text: string) =>
-  pushAbsorbBranch({ line: 'db/1', path: 'release.plan.yaml', body: Buffer.from(text), absorbed }, { cwd: made.folder, reporter: console });
+  pushAbsorbBranch(
+    { line: 'db/1', path: 'release.plan.yaml', body: Buffer.from(text), absorbed },
+    { cwd: made.folder, reporter: console },
+  );
 
 afterEach(() => {
   process.env['PATH'] = path;
@@ -50,7 +53,9 @@ test('pushes one commit as the user, leaving the working tree and index untouche
   made.git('fetch', '--quiet', 'origin');
   expect(made.git('show', 'origin/lockkeeper/absorb-db-1-0f5cc9:release.plan.yaml')).toBe('parent: release');
   expect(made.git('diff', '--name-only', 'HEAD', 'origin/lockkeeper/absorb-db-1-0f5cc9')).toBe('release.plan.yaml');
-  expect(made.git('log', '-1', '--format=%an|%s', 'origin/lockkeeper/absorb-db-1-0f5cc9')).toBe('Kim|Absorb live changes into line db/1');
+  expect(made.git('log', '-1', '--format=%an|%s', 'origin/lockkeeper/absorb-db-1-0f5cc9')).toBe(
+    'Kim|Absorb live changes into line db/1',
+  );
   expect(made.git('status', '--porcelain')).toBe('');
   expect(readFileSync(join(made.folder, 'release.plan.yaml'), 'utf8')).toBe('parent: main\n');
 });
@@ -73,12 +78,18 @@ test('reports git’s error if the push is refused', async () => {
 test('opens a pull request with `gh`, or finds the existing one', async () => {
   const made = clone();
   const request = installFakeGh(made, 'echo https://github.com/acme/storefront/pull/7');
-  expect(await absorb(made, 'parent: release\n')).toMatchObject({ url: 'https://github.com/acme/storefront/pull/7', opened: true });
+  expect(await absorb(made, 'parent: release\n')).toMatchObject({
+    url: 'https://github.com/acme/storefront/pull/7',
+    opened: true,
+  });
   expect(readFileSync(request, 'utf8')).toContain(
     'pr create --repo acme/storefront --head lockkeeper/absorb-db-1-0f5cc9 --title Absorb live changes into line db/1',
   );
   installFakeGh(made, '[ "$2" = view ] && echo https://github.com/acme/storefront/pull/7');
-  expect(await absorb(made, 'parent: hotfix\n')).toMatchObject({ url: 'https://github.com/acme/storefront/pull/7', opened: true });
+  expect(await absorb(made, 'parent: hotfix\n')).toMatchObject({
+    url: 'https://github.com/acme/storefront/pull/7',
+    opened: true,
+  });
 });
 
 test('does not overwrite a branch with a user’s commit', async () => {
@@ -89,13 +100,19 @@ test('does not overwrite a branch with a user’s commit', async () => {
   made.commit({ 'other.txt': 'theirs' });
   made.git('push', '--quiet', 'origin', 'HEAD:refs/heads/lockkeeper/absorb-db-1-0f5cc9');
   made.git('checkout', '--quiet', 'main');
-  await expect(absorb(made, 'parent: hotfix\n')).rejects.toMatchObject({ code: 'USAGE', message: expect.stringContaining('that absorb did not create') });
+  await expect(absorb(made, 'parent: hotfix\n')).rejects.toMatchObject({
+    code: 'USAGE',
+    message: expect.stringContaining('that absorb did not create'),
+  });
   made.git('fetch', '--quiet', 'origin');
   expect(made.git('show', 'origin/lockkeeper/absorb-db-1-0f5cc9:other.txt')).toBe('theirs');
 });
 
 test.each([
-  ['a commit with absorb’s message', (made: Clone) => made.git('commit', '--quiet', '--allow-empty', '--message', 'Absorb live changes into line db/1')],
+  [
+    'a commit with absorb’s message',
+    (made: Clone) => made.git('commit', '--quiet', '--allow-empty', '--message', 'Absorb live changes into line db/1'),
+  ],
   [
     'its commit amended, words and all',
     (made: Clone) => {
@@ -103,7 +120,10 @@ test.each([
       made.git('commit', '--quiet', '--amend', '--no-edit', '--all');
     },
   ],
-  ['its commit with another message', (made: Clone) => made.git('commit', '--quiet', '--amend', '--message', 'Absorb live changes, as agreed with Robin')],
+  [
+    'its commit with another message',
+    (made: Clone) => made.git('commit', '--quiet', '--amend', '--message', 'Absorb live changes, as agreed with Robin'),
+  ],
   ['absorb’s commit somewhere else', (made: Clone) => made.git('rebase', '--quiet', 'elsewhere')],
 ])('does not overwrite a branch with %s from a reviewer', async (_, review) => {
   const made = clone();

@@ -30,7 +30,8 @@ export interface PushedBranch {
 }
 
 const titleOf = ({ line }: PlanFileChange): string => `Absorb live changes into line ${line}`;
-const bodyOf = ({ absorbed }: PlanFileChange): string => absorbed.map(({ label, path }) => `- ${path} of ${label}`).join('\n');
+const bodyOf = ({ absorbed }: PlanFileChange): string =>
+  absorbed.map(({ label, path }) => `- ${path} of ${label}`).join('\n');
 
 /** Each line has one branch. An id with unsafe characters gets a hash suffix to stay unique. */
 function branchOf(line: string): string {
@@ -44,7 +45,10 @@ function branchOf(line: string): string {
  * commit.
  * @throws LockkeeperError GIT_FAILED, CODE_HOST, CTX_NULL, USAGE
  */
-export async function pushAbsorbBranch(change: PlanFileChange, { cwd, reporter }: Pick<Context, 'cwd' | 'reporter'>): Promise<PushedBranch> {
+export async function pushAbsorbBranch(
+  change: PlanFileChange,
+  { cwd, reporter }: Pick<Context, 'cwd' | 'reporter'>,
+): Promise<PushedBranch> {
   const remote = await findRemote(cwd);
   const branch = branchOf(change.line);
   reporter.progress.show(`Pushing ${branch}`);
@@ -58,12 +62,19 @@ export async function pushAbsorbBranch(change: PlanFileChange, { cwd, reporter }
   reporter.progress.clear();
   // The variable with which `gh` finds an Enterprise host.
   const host = process.env['GH_HOST'] || 'github.com';
-  return { branch, remote: remote.remote, url: opened ?? `https://${host}/${owner}/${name}/pull/new/${branch}`, opened: opened !== undefined };
+  return {
+    branch,
+    remote: remote.remote,
+    url: opened ?? `https://${host}/${owner}/${name}/pull/new/${branch}`,
+    opened: opened !== undefined,
+  };
 }
 
 async function assertBranchUnedited({ root, remote }: Remote, branch: string, tip: string): Promise<void> {
   await stdoutOf(git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, `refs/heads/${branch}`));
-  const [tree = '', parents = '', message = ''] = (await stdoutOf(git(root, 'log', '-1', '--format=%T%x00%P%x00%B', tip))).split('\0');
+  const [tree = '', parents = '', message = ''] = (
+    await stdoutOf(git(root, 'log', '-1', '--format=%T%x00%P%x00%B', tip))
+  ).split('\0');
   if (isAbsorbCommit(tree, parents, message)) return;
   throw branchEditedError(remote, branch);
 }
@@ -83,7 +94,11 @@ const checksum = (tree: string, parent: string, text: string): string =>
 
 function branchEditedError(remote: string, branch: string): LockkeeperError {
   const message = `Refusing to overwrite branch ${branch} on ${remote}: it has a commit that absorb did not create.`;
-  return new LockkeeperError({ code: 'USAGE', message, hint: 'Merge or close its pull request, delete the branch, and run the command again.' });
+  return new LockkeeperError({
+    code: 'USAGE',
+    message,
+    hint: 'Merge or close its pull request, delete the branch, and run the command again.',
+  });
 }
 
 async function createCommit({ root }: Remote, path: string, change: PlanFileChange): Promise<string> {
@@ -98,7 +113,9 @@ async function createCommit({ root }: Remote, path: string, change: PlanFileChan
     const tree = await stdoutOf(inIndex(root, 'write-tree'));
     const parent = await stdoutOf(git(root, 'rev-parse', '--verify', `${change.base ?? 'HEAD'}^{commit}`));
     const text = `${titleOf(change)}\n\n${bodyOf(change)}`;
-    return await stdoutOf(git(root, 'commit-tree', tree, '-p', parent, '-m', `${text}\n\n${trailer}: ${checksum(tree, parent, text)}`));
+    return await stdoutOf(
+      git(root, 'commit-tree', tree, '-p', parent, '-m', `${text}\n\n${trailer}: ${checksum(tree, parent, text)}`),
+    );
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

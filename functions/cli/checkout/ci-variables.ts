@@ -68,7 +68,10 @@ const otherHosts: Readonly<Record<string, Readonly<Record<'branch' | 'pullReques
     branch: ['SYSTEM_PULLREQUEST_SOURCEBRANCH', 'BUILD_SOURCEBRANCH'],
     pullRequest: ['SYSTEM_PULLREQUEST_PULLREQUESTNUMBER', 'SYSTEM_PULLREQUEST_PULLREQUESTID'],
   },
-  JENKINS_URL: { branch: ['CHANGE_BRANCH', 'ghprbSourceBranch', 'gitlabSourceBranch', 'BRANCH_NAME', 'GIT_BRANCH'], pullRequest: ['CHANGE_ID', 'ghprbPullId'] },
+  JENKINS_URL: {
+    branch: ['CHANGE_BRANCH', 'ghprbSourceBranch', 'gitlabSourceBranch', 'BRANCH_NAME', 'GIT_BRANCH'],
+    pullRequest: ['CHANGE_ID', 'ghprbPullId'],
+  },
   BUILDKITE: { branch: ['BUILDKITE_BRANCH'], pullRequest: ['BUILDKITE_PULL_REQUEST'] },
   TRAVIS: { branch: ['TRAVIS_PULL_REQUEST_BRANCH', 'TRAVIS_BRANCH'], pullRequest: ['TRAVIS_PULL_REQUEST'] },
 };
@@ -77,7 +80,11 @@ const otherHosts: Readonly<Record<string, Readonly<Record<'branch' | 'pullReques
 export function detachedCiFacts(environment: Environment): Facts {
   const [, host] = Object.entries(otherHosts).find(([name]) => environment[name]) ?? [];
   const first = (names: readonly string[]): string => names.map((name) => environment[name]).find(Boolean) ?? '';
-  return host ? normalizeFacts(withoutEmpty({ branch: first(host.branch), pullRequest: parsePullRequest(first(host.pullRequest)) })) : {};
+  return host
+    ? normalizeFacts(
+        withoutEmpty({ branch: first(host.branch), pullRequest: parsePullRequest(first(host.pullRequest)) }),
+      )
+    : {};
 }
 
 /** Whether this is a CI job. Not every host sets `CI`. */

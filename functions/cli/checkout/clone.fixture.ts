@@ -23,7 +23,10 @@ export function cloned(files: Readonly<Record<string, string>>): Clone {
   const origin = join(top, 'acme', 'storefront.git');
   const folder = join(top, 'checkout');
   const run = (where: string, ...args: string[]) =>
-    execFileSync('git', ['-C', where, ...identity, ...args], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
+    execFileSync('git', ['-C', where, ...identity, ...args], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'pipe'],
+    }).trim();
   mkdirSync(origin, { recursive: true });
   run(origin, 'init', '--bare', '--quiet', '--initial-branch=main');
   run(top, 'clone', '--quiet', origin, folder);

@@ -14,7 +14,11 @@ import { fileAt, git } from './git.ts';
 export async function configuredInstallation(folder: string): Promise<string | undefined> {
   const root = await git(folder, 'rev-parse', '--show-toplevel');
   const top = root.ok ? root.text.trim() : folder;
-  const texts = [inWorkingTree(top), await fileAt(top, 'HEAD', policyPath), await fileAt(top, 'refs/remotes/origin/HEAD', policyPath)];
+  const texts = [
+    inWorkingTree(top),
+    await fileAt(top, 'HEAD', policyPath),
+    await fileAt(top, 'refs/remotes/origin/HEAD', policyPath),
+  ];
   return texts.flatMap((text) => (text === undefined ? [] : [stackIn(text)])).find((stack) => stack !== undefined);
 }
 
@@ -29,13 +33,20 @@ function inWorkingTree(root: string): Buffer | undefined {
 /** Finds `stack` even if the rest of the policy is invalid. */
 function stackIn(bytes: Buffer): string | undefined {
   const { policy } = readPolicy(bytes, policyPath);
-  return policy ? policy.stack : /^stack:\s*["']?([A-Za-z][A-Za-z0-9-]*)/m.exec(decodeText(bytes) ?? bytes.toString('latin1'))?.[1];
+  return policy
+    ? policy.stack
+    : /^stack:\s*["']?([A-Za-z][A-Za-z0-9-]*)/m.exec(decodeText(bytes) ?? bytes.toString('latin1'))?.[1];
 }
 
 export function wrongTargetError(configured: string, wanted: string | undefined): LockkeeperError {
   if (wanted !== undefined) {
     const message = `lockkeeper.yaml assigns this repository to installation ${configured}, not ${wanted}.`;
-    return new LockkeeperError({ code: 'STACK_EXISTS', message, hint: `Use --stack ${configured}.`, details: { stack: configured } });
+    return new LockkeeperError({
+      code: 'STACK_EXISTS',
+      message,
+      hint: `Use --stack ${configured}.`,
+      details: { stack: configured },
+    });
   }
   const message = `lockkeeper.yaml assigns this repository to installation ${configured}.`;
   const hint = `Add \`--stack ${configured}\`. To run on this machine anyway, add \`--local\`; the receipt records the bypass.`;

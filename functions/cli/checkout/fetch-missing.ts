@@ -8,15 +8,36 @@ const depth = 50;
  * Fetches what a CI checkout leaves out and a local run reads: the default branch, for its policy, and the pull request's head commit.
  * A failure is only noted; the run then refuses to start, and says what to fetch.
  */
-export async function fetchMissing({ folder, repository: { defaultBranch }, sha }: Release, note: (text: string) => void): Promise<void> {
+export async function fetchMissing(
+  { folder, repository: { defaultBranch }, sha }: Release,
+  note: (text: string) => void,
+): Promise<void> {
   if (!(await git(folder, 'remote', 'get-url', 'origin')).ok) return;
-  const has = async (name: string): Promise<boolean> => (await git(folder, 'rev-parse', '--verify', '--quiet', `${name}^{commit}`)).ok;
+  const has = async (name: string): Promise<boolean> =>
+    (await git(folder, 'rev-parse', '--verify', '--quiet', `${name}^{commit}`)).ok;
   const [local, tracking] = [`refs/heads/${defaultBranch}`, `refs/remotes/origin/${defaultBranch}`];
-  const missing = [...((await has(tracking)) || (await has(local)) ? [] : [`${local}:${tracking}`]), ...((await has(sha)) ? [] : [sha])];
+  const missing = [
+    ...((await has(tracking)) || (await has(local)) ? [] : [`${local}:${tracking}`]),
+    ...((await has(sha)) ? [] : [sha]),
+  ];
   for (const refspec of missing) {
     const limit = (await isShallow(folder)) ? [`--depth=${depth}`] : [];
-    const fetched = await git(folder, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules', ...limit, 'origin', refspec);
+    const fetched = await git(
+      folder,
+      'fetch',
+      '--quiet',
+      '--no-tags',
+      '--no-write-fetch-head',
+      '--no-recurse-submodules',
+      ...limit,
+      'origin',
+      refspec,
+    );
     const what = refspec === sha ? `commit ${sha.slice(0, 7)}` : defaultBranch;
-    note(fetched.ok ? `Fetched ${what} from origin: it was not in this checkout.` : `Could not fetch ${what} from origin: ${fetched.stderr}`);
+    note(
+      fetched.ok
+        ? `Fetched ${what} from origin: it was not in this checkout.`
+        : `Could not fetch ${what} from origin: ${fetched.stderr}`,
+    );
   }
 }

@@ -14,7 +14,9 @@ const keptCredentials = /^(GH_TOKEN|GITHUB_TOKEN|GIT_\w+|SSH_\w+|(https?|all)_pr
 const settings = { timeout: 60_000, encoding: 'utf8', maxBuffer: 8 * 1024 * 1024 } as const;
 
 /** `status` is null if git is missing or was killed. `stderr` holds only the first line. */
-export type GitResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly status: number | null; readonly stderr: string };
+export type GitResult =
+  | { readonly ok: true; readonly text: string }
+  | { readonly ok: false; readonly status: number | null; readonly stderr: string };
 
 /** Runs git in a folder, with password prompts disabled. */
 export const git = (folder: string, ...args: string[]): Promise<GitResult> => gitWith({})(folder, ...args);
@@ -28,7 +30,11 @@ export const gitWith =
       return { ok: true, text: (await run('git', ['-C', folder, ...args], { ...settings, env })).stdout };
     } catch (error) {
       const { code, stderr, message } = error as Error & { code?: unknown; stderr?: string };
-      return { ok: false, status: typeof code === 'number' ? code : null, stderr: foreignText((stderr || message).trim().split('\n')[0] ?? '') };
+      return {
+        ok: false,
+        status: typeof code === 'number' ? code : null,
+        stderr: foreignText((stderr || message).trim().split('\n')[0] ?? ''),
+      };
     }
   };
 
@@ -40,7 +46,10 @@ export async function fileAt(folder: string, commit: string, path: string): Prom
   return shown?.yes ? shown.bytes : undefined;
 }
 
-const gitEnvironment = (): NodeJS.ProcessEnv => ({ ...withoutCredentials(process.env, keptCredentials), GIT_TERMINAL_PROMPT: '0' });
+const gitEnvironment = (): NodeJS.ProcessEnv => ({
+  ...withoutCredentials(process.env, keptCredentials),
+  GIT_TERMINAL_PROMPT: '0',
+});
 
 export async function isShallow(folder: string): Promise<boolean> {
   const result = await git(folder, 'rev-parse', '--is-shallow-repository');

@@ -66,6 +66,7 @@ const planList = z.object({ plans: z.array(z.object({ name: z.string(), path: z.
 /** An error elsewhere in the policy must not stop the removal of a preview. */
 function plansOfInvalidPolicy(text: Buffer, problems: readonly Problem[]): readonly PlanSource[] | undefined {
   const read = readYaml(text, policyPath, policyFile, () => 'parsed');
-  if ('problems' in read || read.tree.problems.length > 0 || problems.some(({ message }) => /\bplans\b/.test(message))) return undefined;
+  if ('problems' in read || read.tree.problems.length > 0 || problems.some(({ message }) => /\bplans\b/.test(message)))
+    return undefined;
   return planList.safeParse(read.tree.value).data?.plans ?? [];
 }

@@ -15,7 +15,15 @@ export interface LocalGit {
 /** Returns undefined if git is missing, fails or prints nothing. */
 async function git(folder: string, ...args: string[]): Promise<string | undefined> {
   try {
-    return (await run('git', ['-C', folder, ...args], { timeout: 10_000, encoding: 'utf8', env: withoutCredentials(process.env) })).stdout.trim() || undefined;
+    return (
+      (
+        await run('git', ['-C', folder, ...args], {
+          timeout: 10_000,
+          encoding: 'utf8',
+          env: withoutCredentials(process.env),
+        })
+      ).stdout.trim() || undefined
+    );
   } catch {
     return undefined;
   }
@@ -35,16 +43,25 @@ export async function localGit(folder: string): Promise<LocalGit | undefined> {
 }
 
 /** Expands an abbreviated SHA. Returns undefined for an unknown commit. */
-export const fullSha = (folder: string, sha: string): Promise<string | undefined> => git(folder, 'rev-parse', '--verify', '--quiet', `${sha}^{commit}`);
+export const fullSha = (folder: string, sha: string): Promise<string | undefined> =>
+  git(folder, 'rev-parse', '--verify', '--quiet', `${sha}^{commit}`);
 
 /** Returns a file's trimmed content at a commit, if it exists. `path` is relative to `folder`. */
-export const committedFile = (folder: string, sha: string, path: string): Promise<string | undefined> => git(folder, 'show', `${sha}:./${path}`);
+export const committedFile = (folder: string, sha: string, path: string): Promise<string | undefined> =>
+  git(folder, 'show', `${sha}:./${path}`);
 
 /** Uses origin's HEAD if known. Otherwise `main`, unless only `master` exists. */
 async function defaultBranchOf(folder: string): Promise<string> {
   const head = await git(folder, 'symbolic-ref', '--short', '--quiet', 'refs/remotes/origin/HEAD');
   if (head !== undefined) return head.replace(/^origin\//, '');
-  const known = await git(folder, 'for-each-ref', '--format=%(refname:short)', 'refs/heads/main', 'refs/heads/master', 'refs/remotes/origin/main');
+  const known = await git(
+    folder,
+    'for-each-ref',
+    '--format=%(refname:short)',
+    'refs/heads/main',
+    'refs/heads/master',
+    'refs/remotes/origin/main',
+  );
   const names = known?.split('\n') ?? [];
   return names.includes('master') && !names.some((name) => /(^|\/)main$/.test(name)) ? 'master' : 'main';
 }

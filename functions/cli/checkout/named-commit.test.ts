@@ -20,7 +20,8 @@ beforeAll(() => {
 });
 afterAll(() => clone.remove());
 
-const named = (flags: Partial<Selector>, environment = {}) => namedCommit({ plan, ...flags }, { cwd: clone.folder, environment });
+const named = (flags: Partial<Selector>, environment = {}) =>
+  namedCommit({ plan, ...flags }, { cwd: clone.folder, environment });
 
 test('selects the pushed tip of another branch or pull request, and reads its plan file', async () => {
   expect([await named({ branch: 'main' }), await named({ pr: 5 })]).toEqual([main, main]);
@@ -30,10 +31,16 @@ test('selects the pushed tip of another branch or pull request, and reads its pl
 
 test('keeps HEAD on the named branch, for an unknown one, and when the user or CI chose the commit', async () => {
   const flags = [{}, { branch: 'feat' }, { pr: 4 }, { branch: 'gone' }, { branch: 'main', sha: head }];
-  expect(await Promise.all([...flags.map((one) => named(one)), named({ branch: 'main' }, { LOCKKEEPER_CTX_SHA: head })])).toEqual(Array(6).fill(undefined));
+  expect(
+    await Promise.all([...flags.map((one) => named(one)), named({ branch: 'main' }, { LOCKKEEPER_CTX_SHA: head })]),
+  ).toEqual(Array(6).fill(undefined));
 });
 
 test('finds a plan file that is named from the repository root', () => {
-  const { invocation } = resolveProjectFolder(join(clone.folder, 'web'), { command: 'plan', plan: 'data/plan.yaml', stateDir: '.lockkeeper' });
+  const { invocation } = resolveProjectFolder(join(clone.folder, 'web'), {
+    command: 'plan',
+    plan: 'data/plan.yaml',
+    stateDir: '.lockkeeper',
+  });
   expect(invocation.plan).toBe(join('..', 'data', 'plan.yaml'));
 });

@@ -14,7 +14,10 @@ import { findRemote, type Remote, remoteTip } from './remote.ts';
  * Commands copied from a comment or a card are run like that. A commit chosen with `--sha`, by CI or by detaching HEAD is respected.
  * @throws LockkeeperError CODE_HOST, CTX_NULL
  */
-export async function namedCommit(selector: Selector, { environment, cwd }: Pick<Context, 'environment' | 'cwd'>): Promise<string | undefined> {
+export async function namedCommit(
+  selector: Selector,
+  { environment, cwd }: Pick<Context, 'environment' | 'cwd'>,
+): Promise<string | undefined> {
   if (selector.sha || environment['LOCKKEEPER_CTX_SHA'] || ciFacts(environment).sha !== undefined) return undefined;
   const { branch, pullRequest } = normalizeFacts(withoutEmpty({ branch: selector.branch, pullRequest: selector.pr }));
   if (branch === undefined && !pullRequest) return undefined;
@@ -39,5 +42,8 @@ export async function fetchPlanFile(cwd: string, plan: string, commit: string): 
   const bytes = await fileAt(root, commit, pathInRepository(root, cwd, plan));
   if (bytes) return bytes;
   const why = fetched.ok ? 'the commit has no such file' : fetched.stderr;
-  throw new LockkeeperError({ code: 'GIT_FAILED', message: `Cannot read ${plan} of commit ${commit.slice(0, 7)}: ${why}` });
+  throw new LockkeeperError({
+    code: 'GIT_FAILED',
+    message: `Cannot read ${plan} of commit ${commit.slice(0, 7)}: ${why}`,
+  });
 }

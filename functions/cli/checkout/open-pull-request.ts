@@ -20,7 +20,13 @@ export interface NewPullRequest {
  * that the self-approval rule applies.
  * @returns its URL, or undefined if `gh` is missing, logged out or fails.
  */
-export async function openPullRequest({ owner, name, branch, title, body }: NewPullRequest): Promise<string | undefined> {
+export async function openPullRequest({
+  owner,
+  name,
+  branch,
+  title,
+  body,
+}: NewPullRequest): Promise<string | undefined> {
   const repository = ['--repo', `${owner}/${name}`];
   const created = await gh('pr', 'create', ...repository, '--head', branch, '--title', title, '--body', body);
   return created ?? gh('pr', 'view', branch, ...repository, '--json', 'url', '--jq', '.url');

@@ -25,8 +25,16 @@ export function readPlanBytes(folder: string, path: string): Buffer {
     return readFileUpTo(resolve(folder, path), maxBytes.plan);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT')
-      throw new LockkeeperError({ code: 'PLAN_MISSING', message: `Plan file ${path} was not found.`, ...similarFile(resolve(folder, path)) });
-    throw new LockkeeperError({ code: 'PLAN_PARSE', message: `${path} cannot be read: ${(error as Error).message}`, hint: readErrorHint(error) });
+      throw new LockkeeperError({
+        code: 'PLAN_MISSING',
+        message: `Plan file ${path} was not found.`,
+        ...similarFile(resolve(folder, path)),
+      });
+    throw new LockkeeperError({
+      code: 'PLAN_PARSE',
+      message: `${path} cannot be read: ${(error as Error).message}`,
+      hint: readErrorHint(error),
+    });
   }
 }
 
@@ -34,8 +42,11 @@ export function readPlanBytes(folder: string, path: string): Buffer {
 function similarFile(path: string): { hint?: string } {
   const stem = (name: string): string => name.toLowerCase().replace(/(\.(ya?ml|txt|json))+$|[-_. ]/g, '');
   const [folder, wanted] = [dirname(path), basename(path)];
-  const found = existsSync(folder) ? readdirSync(folder).find((name) => name !== wanted && stem(name) === stem(wanted)) : undefined;
-  if (found !== undefined && extname(wanted) === '') return { hint: `Found ${found}. For this command, --plan takes a file, not a plan's name.` };
+  const found = existsSync(folder)
+    ? readdirSync(folder).find((name) => name !== wanted && stem(name) === stem(wanted))
+    : undefined;
+  if (found !== undefined && extname(wanted) === '')
+    return { hint: `Found ${found}. For this command, --plan takes a file, not a plan's name.` };
   return found === undefined ? {} : { hint: `Found ${found}: rename it to ${wanted}, or name it with --plan.` };
 }
 
@@ -51,11 +62,13 @@ export function readPlanFile(folder: string, path: string): PlanFile {
   limitHeapGrowth(bytes.length, 'plan');
   const { plan, problems, warnings } = readPlan(bytes, path, registry, mergedRecipes(folder));
   const [first, ...more] = problems;
-  if (first) throw new LockkeeperError(more.length === 0 ? first : { ...first, details: { ...first.details, problems } });
+  if (first)
+    throw new LockkeeperError(more.length === 0 ? first : { ...first, details: { ...first.details, problems } });
   return { path, bytes, plan: plan as Plan, warnings };
 }
 
-export const activeLines = ({ plan }: PlanFile, context: ReleaseContext): readonly ActiveLine[] => activateLines(plan, context, registry);
+export const activeLines = ({ plan }: PlanFile, context: ReleaseContext): readonly ActiveLine[] =>
+  activateLines(plan, context, registry);
 
 /** Returns the environments that the plan file declares. Ignores a missing or invalid file, because callers can work without one. */
 export function declaredEnvironments(cwd: string, path: string): { declared?: readonly string[] } {

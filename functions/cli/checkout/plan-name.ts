@@ -12,11 +12,14 @@ export const planReference = (root: string, cwd: string, plan: string): string =
   isPlanName(plan) && !isFile(cwd, plan) ? plan : pathInRepository(root, cwd, plan);
 
 /** Returns an empty list if no committed policy is valid. */
-export const configuredPlans = async (root: string): Promise<Policy['plans']> => (await committedPolicies(root))[0]?.plans ?? [];
+export const configuredPlans = async (root: string): Promise<Policy['plans']> =>
+  (await committedPolicies(root))[0]?.plans ?? [];
 
 /** The policy of the last fetched default branch, then of HEAD. For reads only: writes use the current policy. */
 export async function committedPolicies(root: string): Promise<Policy[]> {
-  const shown = await Promise.all(['refs/remotes/origin/HEAD', 'HEAD'].map((commit) => git(root, 'show', `${commit}:${policyPath}`)));
+  const shown = await Promise.all(
+    ['refs/remotes/origin/HEAD', 'HEAD'].map((commit) => git(root, 'show', `${commit}:${policyPath}`)),
+  );
   return shown.flatMap((one) => (one.ok ? (readPolicy(one.text, policyPath).policy ?? []) : []));
 }
 

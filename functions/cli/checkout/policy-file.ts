@@ -17,7 +17,10 @@ export function readPolicyFile(folder: string): PolicyParseResult | undefined {
 
 const types = registry.adapters().flatMap((adapter) => registry.ops(adapter).map((op) => `${adapter}.${op}`));
 
-const invalid = (message: string): { problems: Problem[]; warnings: Problem[] } => ({ problems: [{ code: 'POLICY_INVALID', message }], warnings: [] });
+const invalid = (message: string): { problems: Problem[]; warnings: Problem[] } => ({
+  problems: [{ code: 'POLICY_INVALID', message }],
+  warnings: [],
+});
 
 /** Returns undefined if the file does not exist. */
 function contentsOf(folder: string, path: string): Uint8Array | Error | undefined {

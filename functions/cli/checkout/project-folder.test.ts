@@ -14,10 +14,18 @@ beforeEach(() => {
 afterEach(() => rmSync(top, { recursive: true, force: true }));
 
 const resolveFrom = (folder: string, flags: { plan?: string; stateDir?: string; command?: CommandName } = {}) =>
-  resolveProjectFolder(join(top, folder), { command: 'show', plan: 'release.plan.yaml', stateDir: '.lockkeeper', ...flags });
+  resolveProjectFolder(join(top, folder), {
+    command: 'show',
+    plan: 'release.plan.yaml',
+    stateDir: '.lockkeeper',
+    ...flags,
+  });
 
 it('uses the repository root from a subfolder', () => {
-  expect(resolveFrom('apps/web')).toMatchObject({ cwd: top, invocation: { plan: 'release.plan.yaml', stateDir: '.lockkeeper' } });
+  expect(resolveFrom('apps/web')).toMatchObject({
+    cwd: top,
+    invocation: { plan: 'release.plan.yaml', stateDir: '.lockkeeper' },
+  });
 });
 
 it('prefers the nearest plan file, then the nearest state', () => {

@@ -23,19 +23,31 @@ export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'to' | 
   invocation: I,
 ): ProjectInvocation<I> {
   const folders = foldersUpToRoot(startFolder);
-  const nearestWith = (...names: string[]): string | undefined => folders.find((folder) => names.some((name) => existsSync(join(folder, name))));
+  const nearestWith = (...names: string[]): string | undefined =>
+    folders.find((folder) => names.some((name) => existsSync(join(folder, name))));
   const top = invocation.command === 'init' ? undefined : folders.at(-1);
   const cwd =
-    nearestWith(...planSpellings(defaults.plan)) ?? (invocation.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ?? top ?? startFolder;
+    nearestWith(...planSpellings(defaults.plan)) ??
+    (invocation.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ??
+    top ??
+    startFolder;
   const spelled = (path: string): string => planSpellings(path).find((one) => existsSync(resolve(cwd, one))) ?? path;
   // Suggested commands name a plan file from the repository root.
-  const baseOf = (path: string): string => (top && !existsSync(resolve(startFolder, path)) && existsSync(resolve(top, path)) ? top : startFolder);
-  if (cwd === startFolder && baseOf(invocation.plan) === startFolder) return { cwd, invocation: { ...invocation, plan: spelled(invocation.plan) } };
-  const isName = (word: string): boolean => !/[./\\]/.test(word) && !statSync(resolve(startFolder, word), { throwIfNoEntry: false })?.isFile();
-  const rebased = (path: string): string => (path === defaults.plan || isName(path) ? path : relative(cwd, resolve(baseOf(path), path)));
+  const baseOf = (path: string): string =>
+    top && !existsSync(resolve(startFolder, path)) && existsSync(resolve(top, path)) ? top : startFolder;
+  if (cwd === startFolder && baseOf(invocation.plan) === startFolder)
+    return { cwd, invocation: { ...invocation, plan: spelled(invocation.plan) } };
+  const isName = (word: string): boolean =>
+    !/[./\\]/.test(word) && !statSync(resolve(startFolder, word), { throwIfNoEntry: false })?.isFile();
+  const rebased = (path: string): string =>
+    path === defaults.plan || isName(path) ? path : relative(cwd, resolve(baseOf(path), path));
   const [plan, to] = [rebased(invocation.plan), invocation.to === undefined ? {} : { to: rebased(invocation.to) }];
-  const stateDir = invocation.stateDir === defaults.stateDir ? invocation.stateDir : resolve(startFolder, invocation.stateDir);
-  return { cwd, invocation: { ...invocation, plan: spelled(plan), ...to, stateDir, ...resolveFiles(invocation, startFolder) } };
+  const stateDir =
+    invocation.stateDir === defaults.stateDir ? invocation.stateDir : resolve(startFolder, invocation.stateDir);
+  return {
+    cwd,
+    invocation: { ...invocation, plan: spelled(plan), ...to, stateDir, ...resolveFiles(invocation, startFolder) },
+  };
 }
 
 /** Returns the folder that the search for the project starts in. @throws LockkeeperError USAGE */
@@ -43,7 +55,11 @@ export function resolveStartFolder(cwd: string, { folder }: Pick<Invocation, 'fo
   if (folder === undefined) return cwd;
   const path = resolve(cwd, folder);
   if (existsSync(path) && statSync(path).isDirectory()) return path;
-  throw new LockkeeperError({ code: 'USAGE', message: `${path} is not a folder.`, hint: 'Name the folder that contains the plan file.' });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: `${path} is not a folder.`,
+    hint: 'Name the folder that contains the plan file.',
+  });
 }
 
 /** Makes file arguments absolute, except `-` for stdin. */

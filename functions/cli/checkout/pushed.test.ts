@@ -15,7 +15,8 @@ beforeEach(async () => {
 afterEach(() => clone.remove());
 
 const head = () => clone.git('rev-parse', 'HEAD');
-const check = (change: Partial<Parameters<typeof assertPushed>[1]> = {}) => assertPushed(remote, { commit: head(), branch: 'main', path, ...change });
+const check = (change: Partial<Parameters<typeof assertPushed>[1]> = {}) =>
+  assertPushed(remote, { commit: head(), branch: 'main', path, ...change });
 
 describe('assertPushed', () => {
   it('accepts the tip of the remote branch and its ancestors', async () => {
@@ -29,7 +30,10 @@ describe('assertPushed', () => {
 
   it('rejects a modified plan file, with a hint', async () => {
     clone.write({ [path]: 'version: 1\nchanges: [ ]\n' });
-    await expect(check()).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', message: expect.stringContaining(`${path} has uncommitted changes`) });
+    await expect(check()).rejects.toMatchObject({
+      code: 'COMMIT_NOT_PUSHED',
+      message: expect.stringContaining(`${path} has uncommitted changes`),
+    });
     clone.write({ 'beside.md': 'another file may be dirty' });
     clone.git('checkout', '--quiet', '--', path);
     await check();
@@ -51,7 +55,10 @@ describe('assertPushed', () => {
 
   it('rejects an unpushed branch', async () => {
     clone.git('checkout', '--quiet', '-b', 'feature');
-    await expect(check({ branch: 'feature' })).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', message: 'Branch feature does not exist on origin.' });
+    await expect(check({ branch: 'feature' })).rejects.toMatchObject({
+      code: 'COMMIT_NOT_PUSHED',
+      message: 'Branch feature does not exist on origin.',
+    });
   });
 
   it('defers to the controller for pull requests and inconclusive history', async () => {
@@ -126,6 +133,9 @@ describe('in a shallow clone that is behind its remote', () => {
 
     expect(await fetchPolicy({ ...remote, root })).toMatchObject({ stack: 'Releases' });
     await assertPushed({ ...remote, root }, { commit, branch: 'main', path });
-    expect([tip, commit].map((from) => clone.git('-C', root, 'rev-list', '--count', from))).toEqual([fetched, String(depth)]);
+    expect([tip, commit].map((from) => clone.git('-C', root, 'rev-list', '--count', from))).toEqual([
+      fetched,
+      String(depth),
+    ]);
   });
 });

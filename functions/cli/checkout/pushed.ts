@@ -8,7 +8,11 @@ import { type Remote, remoteTip } from './remote.ts';
 export function pathInRepository(root: string, cwd: string, plan: string): string {
   const path = relative(realpathSync(root), resolve(realpathSync(cwd), plan)).replaceAll('\\', '/');
   if (!path.startsWith('../') && !path.startsWith('/')) return path;
-  throw new LockkeeperError({ code: 'USAGE', message: `${plan} is outside the repository.`, hint: 'Pass a file inside the repository to --plan.' });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: `${plan} is outside the repository.`,
+    hint: 'Pass a file inside the repository to --plan.',
+  });
 }
 
 export interface RunSource {
@@ -29,21 +33,40 @@ export async function assertPushed(remote: Remote, { commit, branch, path, pullR
   if (pullRequest !== undefined) return;
   const tip = await remoteTip(remote, branch);
   if (tip === commit) return;
-  if (tip === undefined) throw notPushed(`Branch ${branch} does not exist on ${remote.remote}.`, `Push it: \`git push ${remote.remote} ${branch}\`.`);
+  if (tip === undefined)
+    throw notPushed(
+      `Branch ${branch} does not exist on ${remote.remote}.`,
+      `Push it: \`git push ${remote.remote} ${branch}\`.`,
+    );
   // A shallow clone lacks the history for this check. The installation checks the commit too.
   if (await isShallow(remote.root)) return;
-  await git(remote.root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote.remote, `refs/heads/${branch}`);
+  await git(
+    remote.root,
+    'fetch',
+    '--quiet',
+    '--no-tags',
+    '--no-write-fetch-head',
+    remote.remote,
+    `refs/heads/${branch}`,
+  );
   const behind = await git(remote.root, 'merge-base', '--is-ancestor', commit, tip);
   // Status 1 means "not an ancestor". Other failures are inconclusive.
   if (!behind.ok && behind.status === 1) {
-    throw notPushed(`Commit ${commit.slice(0, 7)} is not on ${branch} at ${remote.remote}.`, `Push it: \`git push ${remote.remote} ${branch}\`.`);
+    throw notPushed(
+      `Commit ${commit.slice(0, 7)} is not on ${branch} at ${remote.remote}.`,
+      `Push it: \`git push ${remote.remote} ${branch}\`.`,
+    );
   }
 }
 
 async function assertCommitted(root: string, path: string): Promise<void> {
   const status = await git(root, 'status', '--porcelain', '--', path);
   if (!status.ok || status.text.trim() === '') return;
-  throw notPushed(`${path} has uncommitted changes. An installation runs only pushed commits.`, 'Commit and push them, or name a pushed commit with --sha.');
+  throw notPushed(
+    `${path} has uncommitted changes. An installation runs only pushed commits.`,
+    'Commit and push them, or name a pushed commit with --sha.',
+  );
 }
 
-const notPushed = (message: string, hint: string): LockkeeperError => new LockkeeperError({ code: 'COMMIT_NOT_PUSHED', message, hint });
+const notPushed = (message: string, hint: string): LockkeeperError =>
+  new LockkeeperError({ code: 'COMMIT_NOT_PUSHED', message, hint });

@@ -49,7 +49,9 @@ function onDefaultBranch(folder: string, provider: string): Buffer | undefined {
 
 /** Warns if runs would not read the working tree's version of a recipe. Ignores line endings, which git may convert. */
 export function unmergedWarnings(folder: string, { provider, path }: RecipeFile): Problem[] {
-  const [proposed, merged] = [inWorkingTree, onDefaultBranch].map((read) => read(folder, provider)?.toString().replaceAll('\r\n', '\n'));
+  const [proposed, merged] = [inWorkingTree, onDefaultBranch].map((read) =>
+    read(folder, provider)?.toString().replaceAll('\r\n', '\n'),
+  );
   if (proposed === merged) return [];
   const message = `runs read recipes from the default branch, which ${merged === undefined ? 'does not have' : 'has another version of'} this file`;
   return [{ code: 'RECIPE_NOT_MERGED', message, at: { file: path, line: 1, column: 1 } }];
@@ -68,10 +70,24 @@ export function readRecipeFolder(folder: string): RecipeFile[] {
     .filter((name) => /\.ya?ml$/i.test(name))
     .map((name): RecipeFile => {
       const [provider, path] = [name.replace(/\.yaml$/, ''), `${recipeFolder}/${name}`];
-      const invalid = (message: string): Problem[] => [{ code: 'PLAN_INVALID', message, at: { file: path, line: 1, column: 1 } }];
+      const invalid = (message: string): Problem[] => [
+        { code: 'PLAN_INVALID', message, at: { file: path, line: 1, column: 1 } },
+      ];
       if (!namePattern.test(provider))
-        return { provider, path, problems: invalid('this file is never read: name it `<provider>.yaml`, with lowercase letters, digits and `_`') };
+        return {
+          provider,
+          path,
+          problems: invalid(
+            'this file is never read: name it `<provider>.yaml`, with lowercase letters, digits and `_`',
+          ),
+        };
       const bytes = inWorkingTree(folder, provider);
-      return { provider, path, ...(bytes ? readRecipe(bytes, provider, registry) : { problems: invalid('a recipe must be a readable, regular file') }) };
+      return {
+        provider,
+        path,
+        ...(bytes
+          ? readRecipe(bytes, provider, registry)
+          : { problems: invalid('a recipe must be a readable, regular file') }),
+      };
     });
 }

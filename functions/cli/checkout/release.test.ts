@@ -6,7 +6,15 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Invocation } from '../model/input.ts';
 import { resolveRelease, resolveScope } from './release.ts';
 
-const invocation: Invocation = { command: 'apply', plan: 'p', json: false, stateDir: '.lockkeeper', sim: false, local: false, reconcile: false };
+const invocation: Invocation = {
+  command: 'apply',
+  plan: 'p',
+  json: false,
+  stateDir: '.lockkeeper',
+  sim: false,
+  local: false,
+  reconcile: false,
+};
 const sha = 'a'.repeat(40);
 
 let folder: string;
@@ -16,7 +24,9 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 const git = (...args: string[]): string =>
-  execFileSync('git', ['-C', folder, '-c', 'user.name=A', '-c', 'user.email=a@b.test', ...args], { encoding: 'utf8' }).trim();
+  execFileSync('git', ['-C', folder, '-c', 'user.name=A', '-c', 'user.email=a@b.test', ...args], {
+    encoding: 'utf8',
+  }).trim();
 
 function repository(branch = 'feat/x'): string {
   git('init', '--quiet', '--initial-branch', branch);
@@ -32,7 +42,13 @@ describe('resolveRelease', () => {
     const head = repository();
     mkdirSync(join(folder, 'apps'));
     const found = await release({}, {}, join(folder, 'apps'));
-    expect(found).toMatchObject({ environment: 'preview', scope: 'branch-feat~2Fx', branch: 'feat/x', sha: head, folder });
+    expect(found).toMatchObject({
+      environment: 'preview',
+      scope: 'branch-feat~2Fx',
+      branch: 'feat/x',
+      sha: head,
+      folder,
+    });
     expect(found).not.toHaveProperty('pullRequest');
   });
 
@@ -42,18 +58,32 @@ describe('resolveRelease', () => {
     expect(await release({}, ci)).toMatchObject({ branch: 'ci', sha, pullRequest: 1, scope: 'pr-1' });
     const own = { ...ci, LOCKKEEPER_CTX_BRANCH: 'own', LOCKKEEPER_CTX_PR: '2', LOCKKEEPER_CTX_ENV: 'staging' };
     expect(await release({}, own)).toMatchObject({ branch: 'own', sha, pullRequest: 2, environment: 'staging' });
-    expect(await release({ pr: 3, env: 'qa', branch: 'flag' }, own)).toMatchObject({ branch: 'flag', pullRequest: 3, environment: 'qa', scope: 'pr-3' });
+    expect(await release({ pr: 3, env: 'qa', branch: 'flag' }, own)).toMatchObject({
+      branch: 'flag',
+      pullRequest: 3,
+      environment: 'qa',
+      scope: 'pr-3',
+    });
   });
 
   it('treats an empty LOCKKEEPER_CTX_PR as no pull request', async () => {
     repository();
-    const ci = { GITHUB_ACTIONS: 'true', GITHUB_REF_NAME: 'x', GITHUB_SHA: sha, GITHUB_REF: 'refs/pull/1/merge', LOCKKEEPER_CTX_PR: '' };
+    const ci = {
+      GITHUB_ACTIONS: 'true',
+      GITHUB_REF_NAME: 'x',
+      GITHUB_SHA: sha,
+      GITHUB_REF: 'refs/pull/1/merge',
+      LOCKKEEPER_CTX_PR: '',
+    };
     expect(await release({}, ci)).toMatchObject({ scope: 'branch-x' });
   });
 
   it('treats other empty variables as unset', async () => {
     repository();
-    expect(await release({}, { LOCKKEEPER_CTX_BRANCH: '', LOCKKEEPER_CTX_ENV: '' })).toMatchObject({ branch: 'feat/x', environment: 'preview' });
+    expect(await release({}, { LOCKKEEPER_CTX_BRANCH: '', LOCKKEEPER_CTX_ENV: '' })).toMatchObject({
+      branch: 'feat/x',
+      environment: 'preview',
+    });
   });
 
   it.each([['main'], ['master']])('gives the default branch %s the scope main', async (branch) => {
@@ -72,7 +102,10 @@ describe('resolveRelease', () => {
     git('remote', 'add', 'origin', 'git@github.com:acme/x.git');
     git('update-ref', 'refs/remotes/origin/trunk', 'HEAD');
     git('symbolic-ref', 'refs/remotes/origin/HEAD', 'refs/remotes/origin/trunk');
-    expect(await release()).toMatchObject({ scope: 'main', repository: { owner: 'acme', name: 'x', defaultBranch: 'trunk' } });
+    expect(await release()).toMatchObject({
+      scope: 'main',
+      repository: { owner: 'acme', name: 'x', defaultBranch: 'trunk' },
+    });
   });
 
   it('expands an abbreviated SHA', async () => {
@@ -83,10 +116,23 @@ describe('resolveRelease', () => {
   });
 
   it('names the required flags outside git', async () => {
-    await expect(release()).rejects.toMatchObject({ code: 'CTX_NULL', problem: { hint: expect.stringContaining('--branch or --pr') } });
-    await expect(release({ branch: 'x' })).rejects.toMatchObject({ code: 'CTX_NULL', problem: { hint: expect.stringContaining('--sha') } });
-    await expect(release({ pr: 1, sha })).rejects.toMatchObject({ code: 'CTX_NULL', problem: { hint: expect.stringContaining('--branch') } });
-    expect(await release({ branch: 'x', sha })).toMatchObject({ scope: 'branch-x', sha, repository: { owner: 'local' } });
+    await expect(release()).rejects.toMatchObject({
+      code: 'CTX_NULL',
+      problem: { hint: expect.stringContaining('--branch or --pr') },
+    });
+    await expect(release({ branch: 'x' })).rejects.toMatchObject({
+      code: 'CTX_NULL',
+      problem: { hint: expect.stringContaining('--sha') },
+    });
+    await expect(release({ pr: 1, sha })).rejects.toMatchObject({
+      code: 'CTX_NULL',
+      problem: { hint: expect.stringContaining('--branch') },
+    });
+    expect(await release({ branch: 'x', sha })).toMatchObject({
+      scope: 'branch-x',
+      sha,
+      repository: { owner: 'local' },
+    });
   });
 
   it('requires a branch on a detached HEAD', async () => {
@@ -105,20 +151,38 @@ describe('resolveRelease', () => {
 });
 
 it('resolves a scope without a commit', async () => {
-  expect(await resolveScope({ ...invocation, pr: 4 }, {}, folder)).toMatchObject({ scope: 'pr-4', environment: 'preview' });
+  expect(await resolveScope({ ...invocation, pr: 4 }, {}, folder)).toMatchObject({
+    scope: 'pr-4',
+    environment: 'preview',
+  });
 });
 
 describe('context values as CI hosts give them', () => {
-  it.each(['refs/heads/main', 'origin/main', 'refs/remotes/origin/main', 'main\r'])('reads %j as the default branch', async (branch) => {
-    expect(await release({ branch, sha: `${sha}\n` }, { LOCKKEEPER_CTX_PR: 'false' })).toMatchObject({ scope: 'main', branch: 'main', sha });
-  });
+  it.each(['refs/heads/main', 'origin/main', 'refs/remotes/origin/main', 'main\r'])(
+    'reads %j as the default branch',
+    async (branch) => {
+      expect(await release({ branch, sha: `${sha}\n` }, { LOCKKEEPER_CTX_PR: 'false' })).toMatchObject({
+        scope: 'main',
+        branch: 'main',
+        sha,
+      });
+    },
+  );
 
-  it.each(['#7', ' 7 ', 'PR-7', '7/merge', 'refs/pull/7/merge', 'https://github.com/a/b/pull/7'])('reads %j as a pull request', async (pr) => {
-    expect(await release({ branch: 'a', sha }, { LOCKKEEPER_CTX_PR: pr })).toMatchObject({ scope: 'pr-7' });
-  });
+  it.each(['#7', ' 7 ', 'PR-7', '7/merge', 'refs/pull/7/merge', 'https://github.com/a/b/pull/7'])(
+    'reads %j as a pull request',
+    async (pr) => {
+      expect(await release({ branch: 'a', sha }, { LOCKKEEPER_CTX_PR: pr })).toMatchObject({ scope: 'pr-7' });
+    },
+  );
 
   it.each<Record<string, string>>([
-    { TF_BUILD: 'True', BUILD_SOURCEBRANCH: 'refs/pull/7/merge', SYSTEM_PULLREQUEST_SOURCEBRANCH: 'refs/heads/a', SYSTEM_PULLREQUEST_PULLREQUESTID: '7' },
+    {
+      TF_BUILD: 'True',
+      BUILD_SOURCEBRANCH: 'refs/pull/7/merge',
+      SYSTEM_PULLREQUEST_SOURCEBRANCH: 'refs/heads/a',
+      SYSTEM_PULLREQUEST_PULLREQUESTID: '7',
+    },
     { JENKINS_URL: 'x', BRANCH_NAME: 'PR-7', CHANGE_BRANCH: 'a', CHANGE_ID: '7' },
     { BUILDKITE: 'true', BUILDKITE_BRANCH: 'a', BUILDKITE_PULL_REQUEST: '7' },
     { TRAVIS: 'true', TRAVIS_BRANCH: 'main', TRAVIS_PULL_REQUEST_BRANCH: 'a', TRAVIS_PULL_REQUEST: '7' },
@@ -129,5 +193,7 @@ describe('context values as CI hosts give them', () => {
 });
 
 it('asks for the source branch when --branch names a pull request and nothing else knows it', async () => {
-  await expect(release({ branch: 'refs/pull/44/merge', sha })).rejects.toMatchObject({ problem: { hint: 'Pass --pr 44 --branch <source branch>.' } });
+  await expect(release({ branch: 'refs/pull/44/merge', sha })).rejects.toMatchObject({
+    problem: { hint: 'Pass --pr 44 --branch <source branch>.' },
+  });
 });

@@ -30,13 +30,24 @@ export interface ResolvedScope extends Checkout {
 export type Release = ResolvedScope & Omit<ReleaseContext, 'pullRequest'>;
 
 /** Takes each field from the flags, then `LOCKKEEPER_CTX_*`, then CI variables, then git. @throws LockkeeperError CTX_NULL without a branch or pull request. */
-export async function resolveScope(selector: Selector, environment: Environment, folder: string): Promise<ResolvedScope> {
+export async function resolveScope(
+  selector: Selector,
+  environment: Environment,
+  folder: string,
+): Promise<ResolvedScope> {
   return scopeFrom(selector, environment, folder, await localGit(folder));
 }
 
-function scopeFrom(selector: Selector, environment: Environment, folder: string, git: LocalGit | undefined): ResolvedScope {
+function scopeFrom(
+  selector: Selector,
+  environment: Environment,
+  folder: string,
+  git: LocalGit | undefined,
+): ResolvedScope {
   const { env, branch, sha, pr } = selector;
-  const given = [withoutEmpty({ environment: env, branch, sha, pullRequest: pr }), overrideFacts(environment)].map(normalizeFacts);
+  const given = [withoutEmpty({ environment: env, branch, sha, pullRequest: pr }), overrideFacts(environment)].map(
+    normalizeFacts,
+  );
   const known = mergeFacts(...given, ciFacts(environment), git?.facts ?? {});
   const facts = known.branch === undefined ? mergeFacts(known, detachedCiFacts(environment)) : known;
   if (facts.branch === undefined && typeof facts.pullRequest !== 'number')
@@ -44,7 +55,11 @@ function scopeFrom(selector: Selector, environment: Environment, folder: string,
       'Cannot determine the scope: no branch or pull request was found.',
       git ? 'Check out a branch, or pass --branch or --pr.' : outside('--branch or --pr'),
     );
-  const scope = scopeName({ pullRequest: facts.pullRequest ?? undefined, branch: facts.branch ?? '', defaultBranch: facts.defaultBranch ?? 'main' });
+  const scope = scopeName({
+    pullRequest: facts.pullRequest ?? undefined,
+    branch: facts.branch ?? '',
+    defaultBranch: facts.defaultBranch ?? 'main',
+  });
   return {
     ...toCheckout(git, folder, facts),
     environment: facts.environment ?? 'preview',
@@ -64,7 +79,10 @@ export async function resolveCheckout(folder: string): Promise<Checkout> {
 function toCheckout(git: LocalGit | undefined, folder: string, { defaultBranch }: Facts): Checkout {
   const root = git?.root ?? folder;
   const remote = git?.remote === undefined ? {} : { remote: git.remote };
-  return { repository: localRepository({ root, ...remote, ...(defaultBranch === undefined ? {} : { defaultBranch }) }), folder: root };
+  return {
+    repository: localRepository({ root, ...remote, ...(defaultBranch === undefined ? {} : { defaultBranch }) }),
+    folder: root,
+  };
 }
 
 /** Like `resolveScope`, but requires a branch and a commit. @throws LockkeeperError CTX_NULL; USAGE for an unknown commit. */
@@ -73,21 +91,36 @@ export async function resolveRelease(selector: Selector, environment: Environmen
   const resolved = scopeFrom(selector, environment, folder, git);
   const ref = selector.branch ?? environment['LOCKKEEPER_CTX_BRANCH'];
   if (resolved.branch === undefined && ref && parsePullRequest(ref)) {
-    throw missing(`${ref.trim()} names a pull request, but not its source branch.`, `Pass --pr ${parsePullRequest(ref)} --branch <source branch>.`);
+    throw missing(
+      `${ref.trim()} names a pull request, but not its source branch.`,
+      `Pass --pr ${parsePullRequest(ref)} --branch <source branch>.`,
+    );
   }
-  if (resolved.branch === undefined) throw missing('Cannot determine the branch.', git ? 'Check out a branch, or pass --branch.' : outside('--branch'));
-  if (resolved.sha === undefined) throw missing('Cannot determine the commit.', git ? 'Commit first, or pass --sha.' : outside('--sha'));
+  if (resolved.branch === undefined)
+    throw missing('Cannot determine the branch.', git ? 'Check out a branch, or pass --branch.' : outside('--branch'));
+  if (resolved.sha === undefined)
+    throw missing('Cannot determine the commit.', git ? 'Commit first, or pass --sha.' : outside('--sha'));
   return { ...resolved, branch: resolved.branch, sha: await expandSha(resolved.folder, resolved.sha) };
 }
 
 /** The values available to ops and to `${ctx.…}`. */
-export const releaseContext = ({ environment, scope, branch, sha, pullRequest }: Release): ReleaseContext => ({ environment, scope, branch, sha, pullRequest });
+export const releaseContext = ({ environment, scope, branch, sha, pullRequest }: Release): ReleaseContext => ({
+  environment,
+  scope,
+  branch,
+  sha,
+  pullRequest,
+});
 
 /** An empty `LOCKKEEPER_CTX_PR` means that there is no pull request. */
 function overrideFacts(environment: Environment): Facts {
   const pr = environment['LOCKKEEPER_CTX_PR'];
   if (pr && parsePullRequest(pr) === undefined) {
-    throw new LockkeeperError({ code: 'CTX_NULL', message: 'LOCKKEEPER_CTX_PR is not a pull request number.', hint: 'Set it to a number, or leave it empty.' });
+    throw new LockkeeperError({
+      code: 'CTX_NULL',
+      message: 'LOCKKEEPER_CTX_PR is not a pull request number.',
+      hint: 'Set it to a number, or leave it empty.',
+    });
   }
   return withoutEmpty({
     environment: environment['LOCKKEEPER_CTX_ENV'],
@@ -109,7 +142,8 @@ async function expandSha(folder: string, sha: string): Promise<string> {
   });
 }
 
-const missing = (message: string, hint: string): LockkeeperError => new LockkeeperError({ code: 'CTX_NULL', message, hint });
+const missing = (message: string, hint: string): LockkeeperError =>
+  new LockkeeperError({ code: 'CTX_NULL', message, hint });
 
 const outside = (flags: string): string => `Run it inside a git repository, or pass ${flags}.`;
 
@@ -125,6 +159,11 @@ export interface LocatedScope extends ResolvedScope {
 
 /** Adds the table key and the bucket path of a plan's scope. */
 export function locateScope(resolved: ResolvedScope, plan: string): LocatedScope {
-  const address = { repository: resolved.repository.id, plan, environment: resolved.environment, scope: resolved.scope };
+  const address = {
+    repository: resolved.repository.id,
+    plan,
+    environment: resolved.environment,
+    scope: resolved.scope,
+  };
   return { ...resolved, plan, key: scopeKey(address), path: scopePath(address) };
 }

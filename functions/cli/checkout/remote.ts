@@ -33,7 +33,18 @@ export async function findRemote(folder: string): Promise<Remote> {
 /** Fetches the policy from the remote's default branch, because the local copy may be old or edited. @throws LockkeeperError CODE_HOST, POLICY_INVALID */
 export async function fetchPolicy({ root, remote }: Remote): Promise<Policy> {
   const head = await git(root, 'ls-remote', remote, 'HEAD');
-  const fetched = head.ok ? await git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', ...(await depthLimit(root)), remote, 'HEAD') : head;
+  const fetched = head.ok
+    ? await git(
+        root,
+        'fetch',
+        '--quiet',
+        '--no-tags',
+        '--no-write-fetch-head',
+        ...(await depthLimit(root)),
+        remote,
+        'HEAD',
+      )
+    : head;
   const tip = head.ok ? head.text.split(/\s/)[0] : undefined;
   if (!fetched.ok || !tip) throw unreachableError(remote, fetched.ok ? 'it has no default branch' : fetched.stderr);
   return policyFrom(await fileAt(root, tip, policyPath));

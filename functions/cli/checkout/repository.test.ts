@@ -30,5 +30,7 @@ it('has one id for every clone of a remote, and another without a remote', () =>
 });
 
 it('shows no credential of the remote', () => {
-  expect(JSON.stringify(localRepository({ root: '/', remote: 'https://user:secret@host.test/a/b.git' }))).not.toMatch(/secret|user/);
+  expect(JSON.stringify(localRepository({ root: '/', remote: 'https://user:secret@host.test/a/b.git' }))).not.toMatch(
+    /secret|user/,
+  );
 });

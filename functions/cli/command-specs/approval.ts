@@ -7,7 +7,8 @@ export const approvalCommands = {
   approve: {
     group,
     summary: 'Approve a plan and apply it',
-    details: 'Only the changes in that plan are applied. If the plan is out of date, Lockkeeper plans again and requests a new approval.',
+    details:
+      'Only the changes in that plan are applied. If the plan is out of date, Lockkeeper plans again and requests a new approval.',
     arguments: [digest],
     examples: ['3f2a9c81e4d0'],
     load: async () => (await import('../commands/decide.ts')).decideCommand('approve'),

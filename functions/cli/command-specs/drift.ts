@@ -9,7 +9,10 @@ const driftOutput = [
   repeatable('--show <type#path>', 'show the values of this Terraform or Pulumi attribute and its children'),
   flag('--stream', 'print NDJSON, one record per line'),
   flag('--text', 'print a readable list (the default on a terminal)'),
-  flag('--format <schema>', 'schema of the JSON or NDJSON; chant’s cannot describe Lockkeeper’s own lines').choices(['lockkeeper', 'chant']),
+  flag('--format <schema>', 'schema of the JSON or NDJSON; chant’s cannot describe Lockkeeper’s own lines').choices([
+    'lockkeeper',
+    'chant',
+  ]),
   flag('-o, --output <file>', 'write the output to this file'),
   flag('--fail-on-drift', 'exit with 1 if a resource is drifted, missing or unclaimed'),
 ];
@@ -21,7 +24,10 @@ export const driftCommands = {
     details: 'Prints one record per resource and changes nothing. Requires --env if the plan has several environments.',
     options: [
       flag('--member <name>', 'plan name from lockkeeper.yaml, or the id of a Terraform or Pulumi line'),
-      flag('--read <read>', 'what to read: live-read or state for a plan, state or plan for Terraform, refresh for Pulumi').choices(reads),
+      flag(
+        '--read <read>',
+        'what to read: live-read or state for a plan, state or plan for Terraform, refresh for Pulumi',
+      ).choices(reads),
       flag('--resource <address>', 'read only this resource or line'),
       flag('--components', 'not supported; reserved for other engines'),
       ...driftOutput,
@@ -48,7 +54,10 @@ export const driftCommands = {
     group,
     summary: 'Keep the drift of one line until a given time, then apply',
     arguments: [line],
-    options: [required('--until <when>', 'date (2027-01-31), timestamp or duration (7d)'), required('--reason <text>', 'why the drift is accepted')],
+    options: [
+      required('--until <when>', 'date (2027-01-31), timestamp or duration (7d)'),
+      required('--reason <text>', 'why the drift is accepted'),
+    ],
     examples: ['web --until 7d --reason "Hotfix"'],
     load: async () => (await import('../commands/run.ts')).applyLineCommand('accept'),
   },

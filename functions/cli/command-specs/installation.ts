@@ -23,25 +23,42 @@ export const installationCommands = {
       flag('--remove', 'list the live previews, then remove the installation; asks before deleting its data'),
       flag('--delete-data', 'with --remove --yes: also delete the table, the bucket and the keys permanently'),
       flag('--revert-drift', 'restore the stack’s resources that were edited or deleted outside CloudFormation'),
-      flag('--repositories <list>', 'allowed repositories: owner/name or owner/*, comma-separated (default: the git remote)'),
+      flag(
+        '--repositories <list>',
+        'allowed repositories: owner/name or owner/*, comma-separated (default: the git remote)',
+      ),
       flag('--secrets-prefix <prefix>', 'prefix of secret names (default: derived from the stack name)'),
       flag('--control-concurrency <number>', 'control steps processed at once').argParser(between(2, 1000)),
       flag('--line-concurrency <number>', 'lines processed at once').argParser(between(2, 1000)),
       flag('--github-url <url>', 'GitHub Enterprise URL'),
       flag('--github-owner <account>', 'account that owns the App (default: owner of the first repository)'),
       flag('--github-app-name <name>', 'name of the new App'),
-      flag('--github-app-id <id>', 'use this existing App; needs --secret-from github-private-key=VARIABLE').argParser(parsePositiveInteger),
+      flag('--github-app-id <id>', 'use this existing App; needs --secret-from github-private-key=VARIABLE').argParser(
+        parsePositiveInteger,
+      ),
       flag('--replace-github-app', 'replace the stored App or its private key'),
       flag('--slack', 'connect Slack'),
       flag('--no-slack', 'do not offer Slack'),
       flag('--replace-slack', 'replace the stored Slack credentials'),
-      repeatable('--secret-from <name=VARIABLE>', 'read <environment>/<NAME>, slack-bot-token, slack-signing-secret or github-private-key from a variable'),
+      repeatable(
+        '--secret-from <name=VARIABLE>',
+        'read <environment>/<NAME>, slack-bot-token, slack-signing-secret or github-private-key from a variable',
+      ),
       flag('--skip-secrets', 'do not ask for missing secrets'),
       flag('--no-browser', 'print links without opening them'),
-      flag('--callback-port <port>', 'loopback port for GitHub’s redirect (default: any free port)').argParser(between(1024, 65_535)),
-      flag('--wait-timeout <seconds>', 'how long to wait for each step in the browser (default: 900)').argParser(parsePositiveInteger),
+      flag('--callback-port <port>', 'loopback port for GitHub’s redirect (default: any free port)').argParser(
+        between(1024, 65_535),
+      ),
+      flag('--wait-timeout <seconds>', 'how long to wait for each step in the browser (default: 900)').argParser(
+        parsePositiveInteger,
+      ),
     ],
-    examples: ['', '--sim', '--remove', '--yes --repositories acme/storefront --secret-from preview/VERCEL_TOKEN=VERCEL_TOKEN'],
+    examples: [
+      '',
+      '--sim',
+      '--remove',
+      '--yes --repositories acme/storefront --secret-from preview/VERCEL_TOKEN=VERCEL_TOKEN',
+    ],
     access: 'read',
     load: async () => (await import('../commands/setup.ts')).setupCommand,
   },
@@ -51,7 +68,14 @@ export const installationCommands = {
     summary: 'Show or rotate the fingerprint and sealing keys',
     details:
       'Also works on local state. `rotate` adds new keys, `retire` deletes the previous ones once nothing needs them, and `reset` continues after a loss.',
-    arguments: [{ field: 'other', usage: '[action]', help: 'what to do (default: status)', choices: ['status', 'rotate', 'retire', 'reset'] }],
+    arguments: [
+      {
+        field: 'other',
+        usage: '[action]',
+        help: 'what to do (default: status)',
+        choices: ['status', 'rotate', 'retire', 'reset'],
+      },
+    ],
     options: [
       flag('--yes', 'with reset: give up the lost keys; without it, only preview'),
       flag('--force', 'with retire: lose what still needs a previous key'),
@@ -66,7 +90,11 @@ export const installationCommands = {
     access: 'read',
     load: async () => (await import('../commands/doctor.ts')).doctor,
   },
-  'secrets list': { ...secrets, summary: 'List stored secrets and those that your plans still need', examples: ['', '--env production'] },
+  'secrets list': {
+    ...secrets,
+    summary: 'List stored secrets and those that your plans still need',
+    examples: ['', '--env production'],
+  },
   'secrets set': {
     ...secrets,
     summary: 'Store a secret from a hidden prompt or stdin',

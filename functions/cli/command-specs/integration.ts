@@ -6,7 +6,8 @@ export const integrationCommands = {
   mcp: {
     group,
     summary: 'Serve tools to a coding agent over MCP on stdio',
-    details: 'The agent can validate, plan, apply and inspect. It cannot approve, confirm, reconcile or adopt, or override the flags given here.',
+    details:
+      'The agent can validate, plan, apply and inspect. It cannot approve, confirm, reconcile or adopt, or override the flags given here.',
     arguments: [{ field: 'folder', usage: '[folder]', help: 'project folder (default: the working directory)' }],
     examples: ['--sim', '--stack Lockkeeper', '~/storefront --env preview'],
     access: 'read',
@@ -17,7 +18,8 @@ export const integrationCommands = {
     summary: 'Print the tab completion script for a shell',
     arguments: [{ field: 'shell', usage: '<shell>', help: 'your shell', choices: ['bash', 'zsh', 'fish'] }],
     examples: ['bash', 'zsh', 'fish'],
-    details: 'In bash or zsh, add `eval "$(lockkeeper completion <shell>)"` to your startup file. In fish, pipe the script to `source`.',
+    details:
+      'In bash or zsh, add `eval "$(lockkeeper completion <shell>)"` to your startup file. In fish, pipe the script to `source`.',
     access: 'read',
     load: async () => (await import('../commands/completion.ts')).completionCommand,
   },
@@ -25,7 +27,14 @@ export const integrationCommands = {
     group,
     summary: 'Print a JSON Schema for editors',
     details: 'After an upgrade, use it to update the release.plan.schema.json that init wrote.',
-    arguments: [{ field: 'schemaOf', usage: '[format]', help: 'the plan file by default, or lockkeeper.yaml', choices: ['plan', 'policy'] }],
+    arguments: [
+      {
+        field: 'schemaOf',
+        usage: '[format]',
+        help: 'the plan file by default, or lockkeeper.yaml',
+        choices: ['plan', 'policy'],
+      },
+    ],
     examples: ['', 'policy'],
     access: 'read',
     load: async () => (await import('../commands/schema.ts')).schemaCommand,

@@ -45,7 +45,8 @@ export const mainCommands = {
   apply: {
     group,
     summary: 'Create or update resources to match the plan file',
-    details: 'If the run fails, the resources it created are rolled back. Protected environments require approval first.',
+    details:
+      'If the run fails, the resources it created are rolled back. Protected environments require approval first.',
     options: [
       reconcile,
       recreate,

@@ -3,7 +3,11 @@ import { InvalidArgumentError, Option } from 'commander';
 import type { Positional } from './spec.ts';
 
 export const run: Positional = { field: 'run', usage: '<run>', help: 'run id, or a prefix of it' };
-export const digest: Positional = { field: 'digest', usage: '<digest>', help: 'plan digest, or at least its first 12 characters' };
+export const digest: Positional = {
+  field: 'digest',
+  usage: '<digest>',
+  help: 'plan digest, or at least its first 12 characters',
+};
 export const line: Positional = { field: 'line', usage: '<line>', help: 'id of a line in the plan file' };
 export const environment: Positional = { field: 'env', usage: '<environment>', help: 'environment name' };
 

@@ -51,14 +51,18 @@ export const recoveryCommands = {
     summary: 'Stop managing the resources of a line, without deleting them',
     details: 'Remove the line from the plan file too. Protected environments require approval.',
     arguments: [{ ...line, usage: '[line]', help: 'line whose resources to forget' }],
-    options: [flag('--all', 'forget the resources of every line'), flag('--orphans', 'forget only those that are no longer in the plan file')],
+    options: [
+      flag('--all', 'forget the resources of every line'),
+      flag('--orphans', 'forget only those that are no longer in the plan file'),
+    ],
     examples: ['db --env production', '--all --plan billing'],
     load: async () => (await import('../commands/run.ts')).runCommand('forget'),
   },
   move: {
     group,
     summary: 'Transfer the resources of a line to another plan',
-    details: 'Changes nothing at the provider. --plan selects the plan that has them now. Protected environments require approval.',
+    details:
+      'Changes nothing at the provider. --plan selects the plan that has them now. Protected environments require approval.',
     arguments: [{ ...line, usage: '[line]', help: 'line whose resources to transfer' }],
     options: [
       required('--to <file>', 'file or name of the plan that receives them'),
@@ -71,7 +75,8 @@ export const recoveryCommands = {
   retire: {
     group,
     summary: 'Destroy or forget the resources of a deleted repository',
-    details: 'Covers every scope in an installation, without approval. Only lists them without --yes. Needs the Retire IAM policy.',
+    details:
+      'Covers every scope in an installation, without approval. Only lists them without --yes. Needs the Retire IAM policy.',
     arguments: [{ field: 'repository', usage: '<repository>', help: 'its last owner/name, or its numeric id' }],
     options: [flag('--forget', 'leave the resources at the provider'), flag('--yes', 'act instead of listing')],
     examples: ['acme/shop --stack Lockkeeper', 'acme/shop --yes --stack Lockkeeper'],

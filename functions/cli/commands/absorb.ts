@@ -2,7 +2,12 @@ import { resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
-import { type AbsorbedValue, type AbsorbSelection, cannotAbsorb, selectAbsorbable } from '../../../shared/plan/absorb/absorbable.ts';
+import {
+  type AbsorbedValue,
+  type AbsorbSelection,
+  cannotAbsorb,
+  selectAbsorbable,
+} from '../../../shared/plan/absorb/absorbable.ts';
 import { absorbIntoPlanFile } from '../../../shared/plan/absorb/edit-plan-file.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
 import type { RecipeFiles } from '../../../shared/plan/recipe-catalog.ts';
@@ -93,12 +98,19 @@ export function absorbResult(
   const skipped = left.map((one) => ({ ...one, hint: addFlags(one.hint) }));
   return {
     exit: 0,
-    document: { line, plan, absorbed, ...(skipped.length === 0 ? {} : { left: skipped }), ...(branch === undefined ? {} : { branch, url }) },
+    document: {
+      line,
+      plan,
+      absorbed,
+      ...(skipped.length === 0 ? {} : { left: skipped }),
+      ...(branch === undefined ? {} : { branch, url }),
+    },
     text: ({ paint, columns }) =>
       wrapLines(
         [
           ...absorbed.map(
-            ({ label, path: at, from, to }) => `${paint('done', '~')} ${plain(label)}: ${plain(at)} ${plain(formatValue(from))} → ${plain(formatValue(to))}`,
+            ({ label, path: at, from, to }) =>
+              `${paint('done', '~')} ${plain(label)}: ${plain(at)} ${plain(formatValue(from))} → ${plain(formatValue(to))}`,
           ),
           ...skipped.map(({ why, hint }) => `${paint('open', '?')} Skipped: ${plain(why)}. ${plain(hint)}`),
           plain(next),

@@ -13,4 +13,7 @@ export interface FrontEndContext extends Context {
 }
 
 /** A command returns its result as data and never prints. @throws LockkeeperError, Interrupted */
-export type CommandHandler<I, Extra = unknown> = (input: I, context: CommandContext & Extra) => CommandResult | Promise<CommandResult>;
+export type CommandHandler<I, Extra = unknown> = (
+  input: I,
+  context: CommandContext & Extra,
+) => CommandResult | Promise<CommandResult>;

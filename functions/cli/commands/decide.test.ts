@@ -23,7 +23,10 @@ async function decided(id: string, verdict: 'approve' | 'reject'): Promise<Run> 
 
 it('does not report an old rejection for a plan that was later approved and applied', async () => {
   harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
-  const rejected = await decided(await harness.command({ commit: 'one', environment: 'production', scope: 'main' }), 'reject');
+  const rejected = await decided(
+    await harness.command({ commit: 'one', environment: 'production', scope: 'main' }),
+    'reject',
+  );
   harness.clock.advance(1000);
   const applied = await decided(await retryRun(harness.world(), rejected), 'approve');
   expect([rejected.outcome, applied.outcome]).toEqual(['rejected', 'complete']);
@@ -32,11 +35,15 @@ it('does not report an old rejection for a plan that was later approved and appl
   const prefix = (applied.question as NonNullable<Run['question']>).digest.slice(0, 12);
   const notes: string[] = [];
   const say = (verdict: 'approve' | 'reject') =>
-    recordOrFindDecision(harness.world() as unknown as Store, repository.id, prefix, { verdict, person: kim }, (text) => notes.push(text));
+    recordOrFindDecision(harness.world() as unknown as Store, repository.id, prefix, { verdict, person: kim }, (text) =>
+      notes.push(text),
+    );
   await expect(say('reject')).rejects.toMatchObject({
     problem: {
       code: 'QUESTION_UNKNOWN',
-      message: expect.stringMatching(new RegExp(`you approved it at .* in run ${applied.id.slice(0, 12)}, which has ended as complete`)),
+      message: expect.stringMatching(
+        new RegExp(`you approved it at .* in run ${applied.id.slice(0, 12)}, which has ended as complete`),
+      ),
       hint: expect.stringContaining(`lockkeeper undo ${applied.id.slice(0, 12)}`),
     },
   });

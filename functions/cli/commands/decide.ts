@@ -5,7 +5,11 @@ import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { nextStepHint } from '../../../shared/store/approvals/closed-request.ts';
-import { findPendingApproval, findPreviousDecision, type PreviousDecision } from '../../../shared/store/approvals/find-request.ts';
+import {
+  findPendingApproval,
+  findPreviousDecision,
+  type PreviousDecision,
+} from '../../../shared/store/approvals/find-request.ts';
 import type { RecordDecision } from '../backends/backend.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -60,7 +64,9 @@ export async function recordOrFindDecision(
     const before = unknown ? await findPreviousDecision(store, repository, digestPrefix, decision) : undefined;
     if (!before) throw error;
     if (before.decision.verdict !== decision.verdict) throw conflictingDecisionError(before);
-    note(`You already ${verdictPastTense[decision.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}. Showing the result.`);
+    note(
+      `You already ${verdictPastTense[decision.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}. Showing the result.`,
+    );
     return before;
   }
 }

@@ -11,7 +11,9 @@ import type { CommandResult } from '../model/result.ts';
 
 /** Hashes the Lambda bundles that belong to this CLI, in the package or in the checkout's dist/. */
 export function localCodeHash(): string | undefined {
-  const places = ['../functions', '../../../dist/functions'].map((place) => fileURLToPath(new URL(place, import.meta.url)));
+  const places = ['../functions', '../../../dist/functions'].map((place) =>
+    fileURLToPath(new URL(place, import.meta.url)),
+  );
   return places.map(codeHash).find((hash) => hash !== undefined);
 }
 
@@ -20,11 +22,18 @@ export async function doctor(
   { stack }: Pick<Invocation, 'stack'>,
   { environment, redactor, version }: Pick<Context, 'environment' | 'redactor' | 'version'>,
 ): Promise<CommandResult> {
-  if (!stack) throw new LockkeeperError({ code: 'USAGE', message: 'doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.' });
+  if (!stack)
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: 'doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.',
+    });
   const probes = awsProbes(environment, redactor);
   try {
     return await withAwsErrors(async () =>
-      doctorResult(stack, await runChecks(probes, { stack, version, code: localCodeHash(), now: Date.now() }, redactor.mask)),
+      doctorResult(
+        stack,
+        await runChecks(probes, { stack, version, code: localCodeHash(), now: Date.now() }, redactor.mask),
+      ),
     );
   } finally {
     probes.close();

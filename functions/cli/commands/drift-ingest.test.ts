@@ -40,7 +40,15 @@ async function ingestWith(environment: Readonly<Record<string, string>>, ...argv
   const parsed = parseCommandLine(['drift', 'ingest', ...argv], '1.2.3');
   if (!('invocation' in parsed)) throw new Error('it was not parsed');
   const { invocation, cwd } = resolveProjectFolder(folder, parsed.invocation);
-  const context = { redactor, reporter: console, version: '1.2.3', cwd, environment, signal: new AbortController().signal, log: () => undefined };
+  const context = {
+    redactor,
+    reporter: console,
+    version: '1.2.3',
+    cwd,
+    environment,
+    signal: new AbortController().signal,
+    log: () => undefined,
+  };
   const result = await ingestCommand(invocation, { ...context, stdin: () => Readable.from(slowly()) });
   printDiagnostics(console, result);
   const printed = result.text(console.screen);
@@ -57,12 +65,17 @@ async function* slowly() {
 }
 
 const at = (name: string) => join(folder, name);
-const documentOf = async (result: ReturnType<typeof ingest>) => parseDriftDocument((await result).printed) as ReadDocument;
+const documentOf = async (result: ReturnType<typeof ingest>) =>
+  parseDriftDocument((await result).printed) as ReadDocument;
 
 describe('drift ingest', () => {
   it('prints a drift document, and the detected format on stderr (R3.13, R3.32)', async () => {
     const result = await ingest(at('plan.json'), '--member', 'network');
-    expect(result).toMatchObject({ exit: 0, problem: undefined, stderr: expect.stringContaining('format: a Terraform or OpenTofu plan') });
+    expect(result).toMatchObject({
+      exit: 0,
+      problem: undefined,
+      stderr: expect.stringContaining('format: a Terraform or OpenTofu plan'),
+    });
     expect(parseDriftDocument(result.printed)).toMatchObject({
       contract: 1,
       member: 'network',
@@ -80,23 +93,38 @@ describe('drift ingest', () => {
 
   it('exits with 1 and DRIFT_FOUND under --fail-on-drift, with the same output', async () => {
     const failed = await ingest(at('plan.json'), '--member', 'network', '--fail-on-drift');
-    expect(failed).toMatchObject({ exit: 1, problem: 'DRIFT_FOUND', stderr: expect.stringContaining('3 drifted, 3 missing') });
+    expect(failed).toMatchObject({
+      exit: 1,
+      problem: 'DRIFT_FOUND',
+      stderr: expect.stringContaining('3 drifted, 3 missing'),
+    });
     expect(failed.printed).toBe((await ingest(at('plan.json'), '--member', 'network')).printed);
-    expect(await ingest(at('state.json'), '--member', 'network', '--fail-on-drift')).toMatchObject({ exit: 0, problem: undefined });
+    expect(await ingest(at('state.json'), '--member', 'network', '--fail-on-drift')).toMatchObject({
+      exit: 0,
+      problem: undefined,
+    });
   });
 
   it('reports an incomplete read in the document and on stderr', async () => {
     const result = await ingest(at('refresh.json'), '--member', 'web');
     expect(result.stderr).toContain('counts more changes than the document identifies');
     expect(result.stderr).toContain('3 records could not be observed');
-    expect(parseDriftDocument(result.printed)).toMatchObject({ notes: [expect.stringContaining('counts more changes')] });
+    expect(parseDriftDocument(result.printed)).toMatchObject({
+      notes: [expect.stringContaining('counts more changes')],
+    });
   });
 
   it('supports --stream, --text and -o', async () => {
     const streamed = (await ingest('-', '--member', 'web', '--stream')).printed;
-    expect(JSON.parse(streamed.split('\n')[0] ?? '')).toMatchObject({ type: 'drift-start', engine: 'pulumi', read: 'refresh' });
+    expect(JSON.parse(streamed.split('\n')[0] ?? '')).toMatchObject({
+      type: 'drift-start',
+      engine: 'pulumi',
+      read: 'refresh',
+    });
     expect(foldDriftLines(decodeDriftLines(streamed), '2026-12-01T00:00:00Z').doubts).toEqual([]);
-    expect((await ingest(at('refresh.ndjson'), '--member', 'web', '--text')).printed).toContain('Member web: 2 in sync, 3 drifted, 1 missing');
+    expect((await ingest(at('refresh.ndjson'), '--member', 'web', '--text')).printed).toContain(
+      'Member web: 2 in sync, 3 drifted, 1 missing',
+    );
     expect((await ingest(at('refresh.ndjson'), '--member', 'web', '-o', 'drift.json')).printed).toBe('');
     expect(parseDriftDocument(readFileSync(at('drift.json'), 'utf8')).records).toHaveLength(6);
   });
@@ -104,12 +132,25 @@ describe('drift ingest', () => {
   it('rejects an unwritable output file before reading, naming it once', async () => {
     const refused = ingest(at('nowhere.json'), '--member', 'web', '-o', join('no-such-folder', 'x.json'));
     await expect(refused).rejects.toMatchObject({
-      problem: { code: 'USAGE', message: expect.stringMatching(/no-such-folder\/x\.json cannot be written: ENOENT\.$/) },
+      problem: {
+        code: 'USAGE',
+        message: expect.stringMatching(/no-such-folder\/x\.json cannot be written: ENOENT\.$/),
+      },
     });
   });
 
   it('warns when --show or --env has no effect', async () => {
-    const { stderr } = await ingest(at('state.json'), '--member', 'network', '--env', 'nope', '--show', 'no_such#x', '--show', 'terraform_data#content');
+    const { stderr } = await ingest(
+      at('state.json'),
+      '--member',
+      'network',
+      '--env',
+      'nope',
+      '--show',
+      'no_such#x',
+      '--show',
+      'terraform_data#content',
+    );
     expect(stderr).toContain('--show `no_such#x` has no effect');
     expect(stderr).toContain('lockkeeper.yaml has no environment `nope`');
     expect(stderr).not.toContain('terraform_data#content` has no effect');
@@ -122,7 +163,9 @@ describe('drift ingest', () => {
 
   it('uses the file’s modification time if the input has no timestamp', async () => {
     utimesSync(at('state.json'), new Date(), new Date('2026-11-30T12:00:00Z'));
-    expect((await documentOf(ingest(at('state.json'), '--member', 'network'))).records[0]?.observedAt).toBe('2026-11-30T12:00:00.000Z');
+    expect((await documentOf(ingest(at('state.json'), '--member', 'network'))).records[0]?.observedAt).toBe(
+      '2026-11-30T12:00:00.000Z',
+    );
   });
 });
 
@@ -130,12 +173,16 @@ describe('fingerprints of hidden values', () => {
   const secret = 'CANARY-0123456789abcdef0123456789abcdef';
   const fingerprintsOf = async (member: string, environment: Readonly<Record<string, string>>) => {
     const document = parseDriftDocument((await ingestWith(environment, at('plan.json'), '--member', member)).printed);
-    return document.records.flatMap(({ attributes = [] }) => attributes.flatMap(({ fingerprints }) => fingerprints ?? []));
+    return document.records.flatMap(({ attributes = [] }) =>
+      attributes.flatMap(({ fingerprints }) => fingerprints ?? []),
+    );
   };
 
   it('use a per-member key that is never printed (I1)', async () => {
     const environment = { LOCKKEEPER_FINGERPRINT_KEY: secret };
-    const [one, again, other] = await Promise.all(['network', 'network', 'web'].map((member) => fingerprintsOf(member, environment)));
+    const [one, again, other] = await Promise.all(
+      ['network', 'network', 'web'].map((member) => fingerprintsOf(member, environment)),
+    );
     expect(one?.length).toBeGreaterThan(3);
     expect(again).toEqual(one);
     const all = (found: typeof one) => new Set(found?.flatMap(({ key, before, after }) => [key, before, after]));
@@ -146,7 +193,9 @@ describe('fingerprints of hidden values', () => {
   });
 
   it('differ under another key', async () => {
-    const [one, other] = await Promise.all([secret, `${secret}!`].map((value) => fingerprintsOf('network', { LOCKKEEPER_FINGERPRINT_KEY: value })));
+    const [one, other] = await Promise.all(
+      [secret, `${secret}!`].map((value) => fingerprintsOf('network', { LOCKKEEPER_FINGERPRINT_KEY: value })),
+    );
     expect(one?.[0]?.key).not.toBe(other?.[0]?.key);
     expect(one?.[0]?.after).not.toBe(other?.[0]?.after);
   });
@@ -159,7 +208,9 @@ describe('fingerprints of hidden values', () => {
 
   it('reject a short key', async () => {
     const short = ingestWith({ LOCKKEEPER_FINGERPRINT_KEY: 'CANARY' }, at('plan.json'), '--member', 'network');
-    await expect(short).rejects.toMatchObject({ problem: { code: 'KEY_INVALID', hint: expect.stringContaining('LOCKKEEPER_FINGERPRINT_KEY') } });
+    await expect(short).rejects.toMatchObject({
+      problem: { code: 'KEY_INVALID', hint: expect.stringContaining('LOCKKEEPER_FINGERPRINT_KEY') },
+    });
     await expect(short).rejects.not.toThrow('CANARY');
   });
 });
@@ -170,12 +221,26 @@ describe('attribute values', () => {
   it('are hidden unless listed with --show', async () => {
     expect(await shown()).not.toContain('edited-by-hand');
     expect(await shown('--show', 'restapi_object#api_data.name')).toContain('edited-by-hand');
-    expect(await shown('--show', 'terraform_data#content', '--show', 'restapi_object#api_data')).toContain('edited-by-hand');
-    expect(await shown('--show', 'restapi_object#api_data', '--show', 'restapi_object#data', '--show', 'restapi_object#api_response')).not.toContain('CANARY');
+    expect(await shown('--show', 'terraform_data#content', '--show', 'restapi_object#api_data')).toContain(
+      'edited-by-hand',
+    );
+    expect(
+      await shown(
+        '--show',
+        'restapi_object#api_data',
+        '--show',
+        'restapi_object#data',
+        '--show',
+        'restapi_object#api_response',
+      ),
+    ).not.toContain('CANARY');
   });
 
   it('are shown if the policy lists them for --env', async () => {
-    writeFileSync(at('lockkeeper.yaml'), "version: 1\nenvironments:\n  production: { drift: { show: ['restapi_object#api_data.name'] } }\n");
+    writeFileSync(
+      at('lockkeeper.yaml'),
+      "version: 1\nenvironments:\n  production: { drift: { show: ['restapi_object#api_data.name'] } }\n",
+    );
     expect(await shown('--env', 'production')).toContain('edited-by-hand');
     expect(await shown('--env', 'preview')).not.toContain('edited-by-hand');
     expect(await shown()).not.toContain('edited-by-hand');
@@ -196,7 +261,10 @@ describe('unreadable input', () => {
     expect(result).toMatchObject({ exit: 1, problem: 'DRIFT_INPUT_INVALID' });
     expect(parseDriftDocument(result.printed)).toMatchObject({
       records: [],
-      error: { code: 'command-failed', message: expect.stringMatching(/^DRIFT_INPUT_INVALID: .* on line 1, column 5001\.$/) },
+      error: {
+        code: 'command-failed',
+        message: expect.stringMatching(/^DRIFT_INPUT_INVALID: .* on line 1, column 5001\.$/),
+      },
     });
     expect(result.printed + result.stderr).not.toContain('CANARY');
   });
@@ -210,11 +278,17 @@ describe('unreadable input', () => {
   });
 
   it('is reported if --member is missing (R3.28)', async () => {
-    expect(await documentOf(ingest(at('plan.json')))).toMatchObject({ records: [], error: { code: 'member-required' } });
+    expect(await documentOf(ingest(at('plan.json')))).toMatchObject({
+      records: [],
+      error: { code: 'member-required' },
+    });
   });
 
   it('is reported if --engine does not match', async () => {
-    expect(await ingest(at('plan.json'), '--member', 'network', '--engine', 'pulumi')).toMatchObject({ exit: 1, problem: 'DRIFT_INPUT_INVALID' });
+    expect(await ingest(at('plan.json'), '--member', 'network', '--engine', 'pulumi')).toMatchObject({
+      exit: 1,
+      problem: 'DRIFT_INPUT_INVALID',
+    });
   });
 
   it.each([
@@ -232,7 +306,9 @@ describe('unreadable input', () => {
 describe('drift ingest arguments', () => {
   it('accept its own and global flags, but not those of a live read', () => {
     const parse = (...argv: string[]) => parseCommandLine(argv, '1.2.3');
-    expect(parse('--env', 'e', 'drift', 'ingest', 'f', '--member', 'm', '--show', 'a#b', '--show', 'c#d', '--json')).toMatchObject({
+    expect(
+      parse('--env', 'e', 'drift', 'ingest', 'f', '--member', 'm', '--show', 'a#b', '--show', 'c#d', '--json'),
+    ).toMatchObject({
       invocation: { command: 'drift', ingest: 'f', env: 'e', member: 'm', show: ['a#b', 'c#d'], json: true },
     });
     expect(parse('drift', '--member', 'm')).not.toHaveProperty('invocation.ingest');
@@ -288,7 +364,13 @@ describe('captured output', () => {
   });
 
   it('is refused if it is truncated, or the wrapper reports a failure', async () => {
-    expect(await captured(wide('\ufeff{}').subarray(0, 5))).toMatchObject({ exit: 1, printed: expect.stringContaining('truncated') });
-    expect(await captured(wrapped('{}', 1))).toMatchObject({ exit: 1, printed: expect.stringContaining('exited with code 1') });
+    expect(await captured(wide('\ufeff{}').subarray(0, 5))).toMatchObject({
+      exit: 1,
+      printed: expect.stringContaining('truncated'),
+    });
+    expect(await captured(wrapped('{}', 1))).toMatchObject({
+      exit: 1,
+      printed: expect.stringContaining('exited with code 1'),
+    });
   });
 });

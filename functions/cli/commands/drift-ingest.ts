@@ -1,6 +1,12 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { failedRead, type ReadDocument, type ReadError, type Reader, readDocument } from '../../../shared/drift/format/read-document.ts';
+import {
+  failedRead,
+  type ReadDocument,
+  type ReadError,
+  type Reader,
+  readDocument,
+} from '../../../shared/drift/format/read-document.ts';
 import type { DriftRecord } from '../../../shared/drift/format/record.ts';
 import { maxInputBytes } from '../../../shared/drift/readers/parsing/input.ts';
 import { coversType, parseShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
@@ -34,19 +40,27 @@ export async function ingestCommand(
   checkFlags(input, cwd);
   const { ingest = '-', beside, member, engine } = input;
   if (ingest === '-' && beside === '-')
-    throw new LockkeeperError({ code: 'USAGE', message: 'The input and --beside cannot both be read from stdin.', hint: 'Pass a file for one of them.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: 'The input and --beside cannot both be read from stdin.',
+      hint: 'Pass a file for one of them.',
+    });
   const by = { lockkeeper: version, ...(member === undefined ? {} : { member }) };
   if (member === undefined || member === '') {
     const message = 'Pass --member <name> to say which workspace member the input belongs to.';
     return driftResult(
-      { document: failedRead(by, 'member-required', message), problem: { code: 'DRIFT_NOT_READ', message, details: { reason: 'member-required' } } },
+      {
+        document: failedRead(by, 'member-required', message),
+        problem: { code: 'DRIFT_NOT_READ', message, details: { reason: 'member-required' } },
+      },
       input,
       context,
     );
   }
   const key = memberKey(member, context);
   const show = visibleAttributes(input, cwd);
-  const modifiedAt = ingest === '-' ? new Date(systemClock.now()) : withReadErrors(ingest, () => statSync(resolve(cwd, ingest)).mtime);
+  const modifiedAt =
+    ingest === '-' ? new Date(systemClock.now()) : withReadErrors(ingest, () => statSync(resolve(cwd, ingest)).mtime);
   try {
     const given = {
       bytes: await readInput(ingest, context),
@@ -59,12 +73,21 @@ export async function ingestCommand(
     if (output.reading.failure) return driftResult(reportedFailure(by, output.reading.failure), input, context);
     const keyNotes = key === undefined && hasPathOnlyDrift(output.reading.records) ? [fingerprintHint] : [];
     const unused = unusedShowNotes(input, output.reading.records, cwd);
-    for (const note of [`Detected input format: ${output.kind}.`, ...output.reading.notes, ...keyNotes, ...unused]) context.reporter.note(note);
-    return driftResult({ document: documentOf(output, { ...by, member }), read: output.reading.read, engine: output.reading.engine }, input, context);
+    for (const note of [`Detected input format: ${output.kind}.`, ...output.reading.notes, ...keyNotes, ...unused])
+      context.reporter.note(note);
+    return driftResult(
+      { document: documentOf(output, { ...by, member }), read: output.reading.read, engine: output.reading.engine },
+      input,
+      context,
+    );
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
     const { problem } = error;
-    return driftResult({ document: failedRead(by, 'command-failed', `${problem.code}: ${problem.message}`), problem }, input, context);
+    return driftResult(
+      { document: failedRead(by, 'command-failed', `${problem.code}: ${problem.message}`), problem },
+      input,
+      context,
+    );
   }
 }
 
@@ -78,7 +101,11 @@ function reportedFailure(by: Reader, reason: ReadError): DriftOutcome {
 }
 
 /** Warns about `--show` and `--env` values that match nothing. */
-function unusedShowNotes({ show = [], env }: Pick<DriftInput, 'show' | 'env'>, records: readonly DriftRecord[], cwd: string): string[] {
+function unusedShowNotes(
+  { show = [], env }: Pick<DriftInput, 'show' | 'env'>,
+  records: readonly DriftRecord[],
+  cwd: string,
+): string[] {
   const types = new Set(records.map(({ resourceType }) => resourceType));
   const unused = show.filter((text) => {
     const entry = parseShowPattern(text);
@@ -86,17 +113,28 @@ function unusedShowNotes({ show = [], env }: Pick<DriftInput, 'show' | 'env'>, r
   });
   return [
     ...unused.map((text) => `--show ${quoted(text)} has no effect: the input has no resource of that type.`),
-    ...(env === undefined || isKnownEnvironment(env, cwd) ? [] : [`--env has no effect: ${policyPath} has no environment ${quoted(env)}.`]),
+    ...(env === undefined || isKnownEnvironment(env, cwd)
+      ? []
+      : [`--env has no effect: ${policyPath} has no environment ${quoted(env)}.`]),
   ];
 }
 
-const documentOf = ({ kind, reading }: ReadOutput, by: { readonly member: string; readonly lockkeeper: string }): ReadDocument =>
+const documentOf = (
+  { kind, reading }: ReadOutput,
+  by: { readonly member: string; readonly lockkeeper: string },
+): ReadDocument =>
   readDocument(by, reading.records, { input: kind, ...(reading.notes.length === 0 ? {} : { notes: reading.notes }) });
 
 function checkFlags(input: DriftInput, cwd: string): void {
   checkOutputFlags(input, cwd);
   const { read, resource, components, stack, sim } = input;
-  const flags = { '--read': read, '--resource': resource, '--components': components, '--stack': stack, '--sim': sim || undefined };
+  const flags = {
+    '--read': read,
+    '--resource': resource,
+    '--components': components,
+    '--stack': stack,
+    '--sim': sim || undefined,
+  };
   const [flag] = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));
   if (flag === undefined) return;
   throw new LockkeeperError({
@@ -109,7 +147,9 @@ function checkFlags(input: DriftInput, cwd: string): void {
 /** Reads a file, or all of stdin for `-`. */
 async function readInput(path: string, { cwd, stdin }: Pick<Context, 'cwd' | 'stdin'>): Promise<Uint8Array> {
   return capturedOutput(
-    path === '-' && stdin ? await readStreamUpTo(stdin(), maxInputBytes) : withReadErrors(path, () => readFileUpTo(resolve(cwd, path), maxInputBytes)),
+    path === '-' && stdin
+      ? await readStreamUpTo(stdin(), maxInputBytes)
+      : withReadErrors(path, () => readFileUpTo(resolve(cwd, path), maxInputBytes)),
   );
 }
 

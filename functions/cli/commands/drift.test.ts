@@ -31,7 +31,15 @@ function captureContext(isTTY = false) {
   };
   const way = (name: 'out' | 'err') => ({ write: write(name), isTTY, columns: 100 });
   const console = createConsole({ stdout: way('out'), stderr: way('err'), redactor, colour: false });
-  return { said: output, redactor, console, cwd: folder, environment: {}, signal: new AbortController().signal, log: () => undefined };
+  return {
+    said: output,
+    redactor,
+    console,
+    cwd: folder,
+    environment: {},
+    signal: new AbortController().signal,
+    log: () => undefined,
+  };
 }
 
 function parse(...argv: string[]) {
@@ -41,7 +49,16 @@ function parse(...argv: string[]) {
 }
 
 const record = (address: string, more: Partial<DriftFields> = {}) =>
-  driftRecord({ member: 'main', engine: 'lockkeeper', address, node: null, observedAt: '2026-11-30T10:00:00Z', read: 'live-read', status: 'in-sync', ...more });
+  driftRecord({
+    member: 'main',
+    engine: 'lockkeeper',
+    address,
+    node: null,
+    observedAt: '2026-11-30T10:00:00Z',
+    read: 'live-read',
+    status: 'in-sync',
+    ...more,
+  });
 const document = readDocument({ member: 'main', lockkeeper: '1.2.3' }, [
   record('web'),
   record('db', { status: 'drifted', attributes: [{ path: 'a', after: 'b' }] }),
@@ -54,7 +71,13 @@ function print(argv: readonly string[], isTTY = false, given = document) {
   const result = driftResult({ document: given, read: 'live-read' }, parse(...argv), context);
   printResult(context.console, parse(...argv), result);
   context.console.end();
-  return { exit: result.exit, problem: result.problem?.code, printed: context.said.out, stderr: context.said.err, said: context.said.both };
+  return {
+    exit: result.exit,
+    problem: result.problem?.code,
+    printed: context.said.out,
+    stderr: context.said.err,
+    said: context.said.both,
+  };
 }
 
 describe('a successful read', () => {
@@ -64,24 +87,45 @@ describe('a successful read', () => {
       expect({ exit, stderr }).toEqual({ exit: 0, stderr: '' });
       expect(parseDriftDocument(printed)).toEqual(given);
     }
-    expect(JSON.parse(print([]).printed)).toMatchObject({ contract: 1, lockkeeper: '1.2.3', member: 'main', drift: 'v1' });
+    expect(JSON.parse(print([]).printed)).toMatchObject({
+      contract: 1,
+      lockkeeper: '1.2.3',
+      member: 'main',
+      drift: 'v1',
+    });
   });
 
   it('exits with 1 and DRIFT_FOUND under --fail-on-drift, with the same output', () => {
-    expect(print(['--fail-on-drift'])).toMatchObject({ exit: 1, problem: 'DRIFT_FOUND', stderr: expect.stringContaining('1 drifted') });
+    expect(print(['--fail-on-drift'])).toMatchObject({
+      exit: 1,
+      problem: 'DRIFT_FOUND',
+      stderr: expect.stringContaining('1 drifted'),
+    });
     expect(print(['--fail-on-drift']).printed).toBe(print([]).printed);
     expect(print(['--fail-on-drift'], false, clean)).toMatchObject({ exit: 0, problem: undefined });
   });
 
-  it.each(['missing', 'unclaimed'] as const)('counts %s as drift, but not pending, undeclared or not observed', (status) => {
-    const of = (...records: ReturnType<typeof record>[]) => print(['--fail-on-drift'], false, readDocument({ member: 'main' }, records)).exit;
-    expect(of(record('a', { status }))).toBe(1);
-    const unobserved = { reason: 'read-failed' } as const;
-    expect(of(record('a', { status: 'pending' }), record('b', { status: 'undeclared' }), record('c', { status: 'not-observed', unobserved }))).toBe(0);
-  });
+  it.each(['missing', 'unclaimed'] as const)(
+    'counts %s as drift, but not pending, undeclared or not observed',
+    (status) => {
+      const of = (...records: ReturnType<typeof record>[]) =>
+        print(['--fail-on-drift'], false, readDocument({ member: 'main' }, records)).exit;
+      expect(of(record('a', { status }))).toBe(1);
+      const unobserved = { reason: 'read-failed' } as const;
+      expect(
+        of(
+          record('a', { status: 'pending' }),
+          record('b', { status: 'undeclared' }),
+          record('c', { status: 'not-observed', unobserved }),
+        ),
+      ).toBe(0);
+    },
+  );
 
   it('reports unobserved records on stderr', () => {
-    const given = readDocument({ member: 'main' }, [record('c', { status: 'not-observed', unobserved: { reason: 'read-failed' } })]);
+    const given = readDocument({ member: 'main' }, [
+      record('c', { status: 'not-observed', unobserved: { reason: 'read-failed' } }),
+    ]);
     expect(print([], false, given).stderr).toContain('1 record could not be observed');
   });
 
@@ -104,7 +148,10 @@ describe('a successful read', () => {
   it('streams a start line, the records and a settle line (R3.25)', () => {
     const { printed } = print(['--stream']);
     expect(printed.trim().split('\n')).toHaveLength(4);
-    expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({ records: document.records, doubts: [] });
+    expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({
+      records: document.records,
+      doubts: [],
+    });
   });
 
   it('streams each stack with its own start and settle lines (R3.25)', () => {
@@ -119,7 +166,10 @@ describe('a successful read', () => {
     });
     const both = readDocument({ member: 'main' }, [record('web'), ofStack]);
     const { printed } = print(['--stream'], false, both);
-    expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({ records: both.records, doubts: [] });
+    expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({
+      records: both.records,
+      doubts: [],
+    });
     expect(printed.match(/"drift-start"/g)).toHaveLength(2);
   });
 
@@ -132,7 +182,9 @@ describe('a successful read', () => {
 
   it('masks registered secrets in every format (I1)', () => {
     const canary = 'CANARY-in-a-drift-record';
-    const given = readDocument({ member: 'main' }, [record('web', { status: 'drifted', attributes: [{ path: 'a', before: canary, after: `x${canary}` }] })]);
+    const given = readDocument({ member: 'main' }, [
+      record('web', { status: 'drifted', attributes: [{ path: 'a', before: canary, after: `x${canary}` }] }),
+    ]);
     for (const argv of [[], ['--text'], ['--stream'], ['-o', 'secret.json']]) {
       const context = captureContext();
       context.redactor.register(canary);
@@ -153,7 +205,8 @@ describe('a read that could not run', () => {
     context.console.end();
     return { exit: result.exit, printed, stderr: context.said.err };
   }
-  const plan = (environments: string) => writeFileSync(join(folder, 'release.plan.yaml'), `version: 1\nenvironments: [${environments}]\nchanges: []\n`);
+  const plan = (environments: string) =>
+    writeFileSync(join(folder, 'release.plan.yaml'), `version: 1\nenvironments: [${environments}]\nchanges: []\n`);
 
   it.each([
     ['read-unsupported', ['--read', 'plan']],
@@ -174,7 +227,11 @@ describe('a read that could not run', () => {
   });
 
   it('prints only to stderr with --stream (R3.29)', async () => {
-    expect(await refused('--stream', '--read', 'plan')).toEqual({ exit: 1, printed: '', stderr: expect.stringContaining('--read plan is not supported') });
+    expect(await refused('--stream', '--read', 'plan')).toEqual({
+      exit: 1,
+      printed: '',
+      stderr: expect.stringContaining('--read plan is not supported'),
+    });
   });
 
   it('defaults to the only environment, and requires --env if there are several', async () => {

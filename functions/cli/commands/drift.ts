@@ -34,7 +34,8 @@ function checkShowFlag(input: DriftInput, context: Context): void {
   if (isStackLine(input, context)) return;
   throw new LockkeeperError({
     code: 'USAGE',
-    message: '--show applies only to Terraform, OpenTofu and Pulumi lines. Other lines always show their non-secret values.',
+    message:
+      '--show applies only to Terraform, OpenTofu and Pulumi lines. Other lines always show their non-secret values.',
     hint: 'Remove --show, or select a stack with --member <line>.',
   });
 }
@@ -56,14 +57,25 @@ async function readDrift(input: DriftInput, context: CommandContext): Promise<Dr
       return { document: failedRead({ member, lockkeeper: version }, error.code, error.message), problem };
     }
     const problem = problemOf(error);
-    return { document: failedRead({ member, lockkeeper: version }, 'command-failed', `${problem.code}: ${problem.message}`), problem };
+    return {
+      document: failedRead({ member, lockkeeper: version }, 'command-failed', `${problem.code}: ${problem.message}`),
+      problem,
+    };
   }
 }
 
-async function read(input: DriftInput, request: ReadRequest, { backend, cwd, version }: CommandContext): Promise<ReadDocument> {
+async function read(
+  input: DriftInput,
+  request: ReadRequest,
+  { backend, cwd, version }: CommandContext,
+): Promise<ReadDocument> {
   if (request.read === 'state') {
     const { plan } = readPlanFile(cwd, input.plan);
     return backend.readScope(input, ({ store }, scope) => documentOfLedger(store, scope, plan, request, version));
   }
-  return documentOfScan(await backend.scan({ ...input, line: request.line, checkLines: (lines) => assertKnownLine(request, lines) }), request, version);
+  return documentOfScan(
+    await backend.scan({ ...input, line: request.line, checkLines: (lines) => assertKnownLine(request, lines) }),
+    request,
+    version,
+  );
 }

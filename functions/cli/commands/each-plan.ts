@@ -4,11 +4,16 @@ import type { Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 
 /** Runs a command for each plan in turn. The result is that of the first one to fail, else of the first, with all of them under `plans`. */
-export async function forEachPlan<I extends Selector>(input: I, plans: readonly string[], run: (input: I) => Promise<CommandResult>): Promise<CommandResult> {
+export async function forEachPlan<I extends Selector>(
+  input: I,
+  plans: readonly string[],
+  run: (input: I) => Promise<CommandResult>,
+): Promise<CommandResult> {
   if (plans.length <= 1) return run(plans[0] === undefined ? input : { ...input, plan: plans[0], planGiven: true });
   const results: { readonly plan: string; readonly result: CommandResult }[] = [];
   for (const plan of plans) results.push({ plan, result: await run({ ...input, plan, planGiven: true }) });
-  const { result: leading } = results.find(({ result }) => result.exit !== 0) ?? (results[0] as (typeof results)[number]);
+  const { result: leading } =
+    results.find(({ result }) => result.exit !== 0) ?? (results[0] as (typeof results)[number]);
   return {
     ...leading,
     document: { ...leading.document, plans: results.map(({ plan, result }) => ({ plan, ...result.document })) },

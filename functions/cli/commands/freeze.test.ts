@@ -12,7 +12,9 @@ const render = (frozen: FreezeSummary, flags: object = {}) =>
 it('freeze reports its reach, the freeze it replaces and how to lift it', () => {
   const here = render({ current, before: { ...current, reason: 'a move', by: 'ada' } }, { sim: true });
   expect(here).toContain('This affects only simulated runs in this folder');
-  expect(here).toContain('This replaces the previous freeze: production is frozen until 2026-12-31 00:00 UTC by ada: a move.');
+  expect(here).toContain(
+    'This replaces the previous freeze: production is frozen until 2026-12-31 00:00 UTC by ada: a move.',
+  );
   expect(here).toContain('To lift the freeze, run `lockkeeper unfreeze production --sim`.');
   const deployed = render({ current, before: undefined }, { stack: 'Lockkeeper' });
   expect(deployed).not.toMatch(/this folder|replaces/);
@@ -20,7 +22,12 @@ it('freeze reports its reach, the freeze it replaces and how to lift it', () => 
 });
 
 it('unfreeze reports the resumed runs, or that nothing was frozen', () => {
-  const resumed = [reportOf({ kind: 'destroy', lines: [lineOf('db', { status: 'destroyed', notes: { destroyed: 'Neon branch live' } })] })];
+  const resumed = [
+    reportOf({
+      kind: 'destroy',
+      lines: [lineOf('db', { status: 'destroyed', notes: { destroyed: 'Neon branch live' } })],
+    }),
+  ];
   expect(render({ current: undefined, before: current, resumed })).toBe(
     'production is no longer frozen.\nRun 5d41402abc4b: 1 line removed. See `lockkeeper receipt 5d41402abc4b`.\n',
   );

@@ -36,8 +36,17 @@ export interface FreezeSummary extends FreezeOutcome {
   readonly before: Freeze | undefined;
 }
 
-export function freezeResult(environment: string, { current, before, resumed = [] }: FreezeSummary, flags: HintFlags): CommandResult {
-  const runs = resumed.map((report) => ({ run: report.run, kind: report.kind, status: report.status, outcome: outcomeOf(report).title }));
+export function freezeResult(
+  environment: string,
+  { current, before, resumed = [] }: FreezeSummary,
+  flags: HintFlags,
+): CommandResult {
+  const runs = resumed.map((report) => ({
+    run: report.run,
+    kind: report.kind,
+    status: report.status,
+    outcome: outcomeOf(report).title,
+  }));
   return {
     exit: 0,
     document: { environment, frozen: current ?? null, ...(runs.length === 0 ? {} : { runs }) },
@@ -46,7 +55,8 @@ export function freezeResult(environment: string, { current, before, resumed = [
         ? frozenRows(current, before, flags)
         : [before ? `${environment} is no longer frozen.` : `${environment} was not frozen. Nothing changed.`];
       const runRows = runs.map(
-        ({ run, outcome }) => `Run ${run.slice(0, 12)}: ${outcome}. See ${withFlags(`\`lockkeeper receipt ${run.slice(0, 12)}\``, flags)}.`,
+        ({ run, outcome }) =>
+          `Run ${run.slice(0, 12)}: ${outcome}. See ${withFlags(`\`lockkeeper receipt ${run.slice(0, 12)}\``, flags)}.`,
       );
       return wrapLines(`${[...rows, ...runRows].map((row) => plain(row, 2000)).join('\n')}\n`, columns);
     },
@@ -55,7 +65,10 @@ export function freezeResult(environment: string, { current, before, resumed = [
 
 function frozenRows(current: Freeze, before: Freeze | undefined, flags: HintFlags): string[] {
   const { sim, stack } = flags;
-  const localNote = stack === undefined ? ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --stack.` : '';
+  const localNote =
+    stack === undefined
+      ? ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --stack.`
+      : '';
   const same = before && before.until === current.until && before.reason === current.reason && before.by === current.by;
   return [
     `${freezeText(current)} New applies are blocked until then; you can still plan and approve.${localNote}`,

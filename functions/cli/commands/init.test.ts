@@ -45,7 +45,11 @@ const drift = (key: string, label: string, adapter = 'vercel', op = 'env'): Drif
   resource: { key, label, id: `id of ${label}` },
   message: '',
 });
-const found = [drift('env:preview:*:API', 'API'), drift('env:preview:feat:ONE', 'ONE'), drift('env:preview:*:OTHER', 'OTHER')];
+const found = [
+  drift('env:preview:*:API', 'API'),
+  drift('env:preview:feat:ONE', 'ONE'),
+  drift('env:preview:*:OTHER', 'OTHER'),
+];
 
 /** A fake plan run that reports these resources. */
 const planFinding =
@@ -54,7 +58,8 @@ const planFinding =
     meanwhile();
     return { exit: 0, document: { environment: 'preview', lines: [], drift, ...rest }, text: () => '' };
   };
-const adopting = (runPlan: ReturnType<typeof planFinding>, ...flags: string[]) => initialize(parse(...flags), { cwd }, runPlan);
+const adopting = (runPlan: ReturnType<typeof planFinding>, ...flags: string[]) =>
+  initialize(parse(...flags), { cwd }, runPlan);
 
 const plan = `version: 1
 providers: { vercel: { project: p }, neon: { project: n } }
@@ -64,7 +69,13 @@ changes:
 
 describe('init without a plan file', () => {
   it('writes a valid plan for the detected providers, and lists them', async () => {
-    write('package.json', JSON.stringify({ dependencies: { '@neondatabase/serverless': '1', '@clerk/nextjs': '6' }, devDependencies: { vercel: '40' } }));
+    write(
+      'package.json',
+      JSON.stringify({
+        dependencies: { '@neondatabase/serverless': '1', '@clerk/nextjs': '6' },
+        devDependencies: { vercel: '40' },
+      }),
+    );
     write('.vercel/project.json', JSON.stringify({ projectId: 'prj_abc', orgId: 'team_x' }));
     write('.neon', JSON.stringify({ projectId: 'calm-river-1' }));
     const result = await start();
@@ -77,7 +88,8 @@ describe('init without a plan file', () => {
         added: [],
       },
     });
-    for (const part of ['project: calm-river-1', 'project: prj_abc', 'team: team_x', 'db.connection_string']) expect(read()).toContain(part);
+    for (const part of ['project: calm-river-1', 'project: prj_abc', 'team: team_x', 'db.connection_string'])
+      expect(read()).toContain(part);
     expect(read()).toMatch(/^rollback: restore\b/m);
     expect(validate(parse(), { cwd })).toMatchObject({ exit: 0, document: { warnings: [] } });
     expect(render(result)).toContain('= Neon: package.json: @neondatabase/serverless, .neon');
@@ -111,11 +123,18 @@ describe('init without a plan file', () => {
     ['Vercel alone', { 'vercel.json': '{}' }, false, ['vercel']],
     ['Neon alone', { '.env.local': 'NEON_API_KEY=1\n' }, false, ['neon']],
     ['Clerk alone', { 'package.json': '{"dependencies":{"@clerk/nextjs":"6"}}' }, false, ['vercel']],
-    ['files that are broken', { 'package.json': '{', '.vercel/project.json': '[]', '.neon': '' }, false, ['neon', 'vercel']],
+    [
+      'files that are broken',
+      { 'package.json': '{', '.vercel/project.json': '[]', '.neon': '' },
+      false,
+      ['neon', 'vercel'],
+    ],
   ])('%s: the plan is valid, and says what to fill in', async (_, there, assumed, adapters) => {
     for (const [path, text] of Object.entries(there)) write(path, text);
     const result = await start();
-    const { detected } = result.document as { detected: { assumed: boolean; todo: { path: string; placeholder: string }[] } };
+    const { detected } = result.document as {
+      detected: { assumed: boolean; todo: { path: string; placeholder: string }[] };
+    };
     expect(detected.assumed).toBe(assumed);
     expect(validate(parse(), { cwd })).toMatchObject({ exit: 0, document: { warnings: [] } });
     expect([...read().matchAll(/^ {4}adapter: (\w+)$/gm)].map(([, adapter]) => adapter)).toEqual(adapters);
@@ -135,12 +154,16 @@ describe('init without a plan file', () => {
     const result = await start();
     expect(read()).toContain('# STRIPE_SECRET_KEY: { secret: env://STRIPE_SECRET_KEY }');
     expect(result.document).toMatchObject({ detected: { found: [{ id: 'vercel' }, { id: 'clerk' }] } });
-    expect(`${read()}${render(result)}${JSON.stringify(result.document)}`).not.toMatch(/canary|sk_live|sk_test|NODE_ENV/i);
+    expect(`${read()}${render(result)}${JSON.stringify(result.document)}`).not.toMatch(
+      /canary|sk_live|sk_test|NODE_ENV/i,
+    );
   });
 
   it('reports providers without an adapter', async () => {
     write('wrangler.toml', 'name = "api"\nmain = "src/index.ts"\n');
-    expect(render(await start())).toContain('? Cloudflare Workers: wrangler.toml. No built-in adapter supports this provider. Use `http.resource`');
+    expect(render(await start())).toContain(
+      '? Cloudflare Workers: wrangler.toml. No built-in adapter supports this provider. Use `http.resource`',
+    );
   });
 
   it('wires the variables of a linked Supabase project to its branch', async () => {
@@ -163,15 +186,28 @@ describe('init without a plan file', () => {
 
   it('wires a Netlify site to the database, and lists the LaunchDarkly keys to fill in', async () => {
     write('.netlify/state.json', '{"siteId":"site-1234"}');
-    write('package.json', JSON.stringify({ dependencies: { '@netlify/neon': '1', '@clerk/nextjs': '1', '@launchdarkly/node-server-sdk': '1' } }));
+    write(
+      'package.json',
+      JSON.stringify({
+        dependencies: { '@netlify/neon': '1', '@clerk/nextjs': '1', '@launchdarkly/node-server-sdk': '1' },
+      }),
+    );
     expect(render(await start())).toContain('providers.launchdarkly.environment');
-    expect(read()).toMatch(/site: site-1234.*adapter: netlify.*DATABASE_URL: \{ from: db.connection_string \}.*op: flag_target/s);
+    expect(read()).toMatch(
+      /site: site-1234.*adapter: netlify.*DATABASE_URL: \{ from: db.connection_string \}.*op: flag_target/s,
+    );
     expect(read()).not.toContain('vercel');
   });
 
   it.each([
-    ['wrangler.toml', '# name = "old"\nname = \'shop\'\npages_build_output_dir = "dist"\n[vars]\nname = "other"\nmain = "x"\n'],
-    ['wrangler.jsonc', '// Pages\n{ "$schema": "https://a.example/s", "name": "shop", "bindings": [{ "name": "other" }], /* "name": "old" */ }'],
+    [
+      'wrangler.toml',
+      '# name = "old"\nname = \'shop\'\npages_build_output_dir = "dist"\n[vars]\nname = "other"\nmain = "x"\n',
+    ],
+    [
+      'wrangler.jsonc',
+      '// Pages\n{ "$schema": "https://a.example/s", "name": "shop", "bindings": [{ "name": "other" }], /* "name": "old" */ }',
+    ],
   ])('reads the Pages project from %s', async (file, text) => {
     write(file, text);
     await start();
@@ -181,7 +217,11 @@ describe('init without a plan file', () => {
   it('only prints the file with --dry-run', async () => {
     const result = await start('--dry-run');
     expect(files()).toEqual([]);
-    expect(result.document).toMatchObject({ created: false, dryRun: true, text: expect.stringContaining('version: 1') });
+    expect(result.document).toMatchObject({
+      created: false,
+      dryRun: true,
+      text: expect.stringContaining('version: 1'),
+    });
     expect(render(result)).toContain('changes:');
   });
 
@@ -204,7 +244,9 @@ describe('init with a plan file', () => {
   beforeEach(() => write('release.plan.yaml', plan));
 
   it('appends lines for unmanaged resources and keeps every existing byte (R0.3)', async () => {
-    const result = await adopting(planFinding([...found, drift('branch:Feat/X', 'Neon branch Feat/X', 'neon', 'branch')]));
+    const result = await adopting(
+      planFinding([...found, drift('branch:Feat/X', 'Neon branch Feat/X', 'neon', 'branch')]),
+    );
     expect(result.document).toMatchObject({
       created: false,
       detected: null,
@@ -243,9 +285,14 @@ describe('init with a plan file', () => {
   });
 
   it('skips resources that are already planned or reported twice', async () => {
-    const lines = [{ id: 'env', adapter: 'vercel', op: 'env', status: 'create', changes: [{ key: 'env:preview:*:API' }] }];
+    const lines = [
+      { id: 'env', adapter: 'vercel', op: 'env', status: 'create', changes: [{ key: 'env:preview:*:API' }] },
+    ];
     const result = await adopting(planFinding([...found, ...found], { lines }));
-    expect(result.document['added']).toMatchObject([{ keys: ['env:preview:feat:ONE'] }, { keys: ['env:preview:*:OTHER'] }]);
+    expect(result.document['added']).toMatchObject([
+      { keys: ['env:preview:feat:ONE'] },
+      { keys: ['env:preview:*:OTHER'] },
+    ]);
   });
 
   it('adds a number to an id that is taken', async () => {
@@ -254,13 +301,19 @@ describe('init with a plan file', () => {
   });
 
   it.each(['env:preview:*:API', 'API', 'id of API'])('adopts only %s when it is named', async (name) => {
-    expect((await adopting(planFinding(found), '--adopt', name)).document['added']).toMatchObject([{ keys: ['env:preview:*:API'] }]);
+    expect((await adopting(planFinding(found), '--adopt', name)).document['added']).toMatchObject([
+      { keys: ['env:preview:*:API'] },
+    ]);
   });
 
   it('rejects an unknown name and lists the candidates', async () => {
     const refused = adopting(planFinding(found), '--adopt', 'ONE', '--adopt', 'NOTHING');
     await expect(refused).rejects.toMatchObject({
-      problem: { code: 'USAGE', message: 'No unmanaged resource matches NOTHING.', hint: expect.stringContaining('env:preview:*:OTHER') },
+      problem: {
+        code: 'USAGE',
+        message: 'No unmanaged resource matches NOTHING.',
+        hint: expect.stringContaining('env:preview:*:OTHER'),
+      },
     });
     expect(read()).toBe(plan);
   });
@@ -273,7 +326,9 @@ describe('init with a plan file', () => {
 
   it('does not overwrite a file edited during planning', async () => {
     const edited = `${plan}# mine\n`;
-    await expect(adopting(planFinding(found, {}, () => write('release.plan.yaml', edited)))).rejects.toThrow(/changed during planning/);
+    await expect(adopting(planFinding(found, {}, () => write('release.plan.yaml', edited)))).rejects.toThrow(
+      /changed during planning/,
+    );
     expect([read(), files()]).toEqual([edited, ['release.plan.yaml']]);
   });
 
@@ -293,7 +348,12 @@ describe('init with a plan file', () => {
   });
 
   it('returns the error of a failed plan', async () => {
-    const failed: CommandResult = { exit: 3, problem: { code: 'LOCK_HELD', message: 'held' }, document: {}, text: () => 'held' };
+    const failed: CommandResult = {
+      exit: 3,
+      problem: { code: 'LOCK_HELD', message: 'held' },
+      document: {},
+      text: () => 'held',
+    };
     expect(await adopting(async () => failed)).toMatchObject({ exit: 3, problem: { code: 'LOCK_HELD' } });
   });
 
@@ -336,7 +396,12 @@ describe('files from other systems', () => {
     writeFileSync(join(cwd, '.env'), '# M\xfcller\nCLERK_SECRET_KEY=canary\n', 'latin1');
     write('package.json', '{ "dependencies": ');
     const text = render(await start());
-    for (const part of ['Neon: .env.example', 'Clerk: .env', '.env is not UTF-8 or UTF-16', 'package.json is not a valid JSON object'])
+    for (const part of [
+      'Neon: .env.example',
+      'Clerk: .env',
+      '.env is not UTF-8 or UTF-16',
+      'package.json is not a valid JSON object',
+    ])
       expect(text).toContain(part);
     expect(text).not.toContain('canary');
   });

@@ -12,7 +12,13 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { type PlanFile, readPlanBytes, readPlanFile } from '../checkout/plan-file.ts';
 import { mergedRecipes } from '../checkout/recipe-files.ts';
-import { type Adoption, buildAdoptionLines, findUnmanaged, selectResources, type UnmanagedResource } from '../init/adoptable.ts';
+import {
+  type Adoption,
+  buildAdoptionLines,
+  findUnmanaged,
+  selectResources,
+  type UnmanagedResource,
+} from '../init/adoptable.ts';
 import { type Detected, detect } from '../init/detect.ts';
 import { addIgnore, missingIgnore } from '../init/git-ignore.ts';
 import { appendLines } from '../init/insert.ts';
@@ -44,13 +50,21 @@ const adoptedComment = 'Existing resources, adopted by `lockkeeper init`.';
  * it finds.
  * @throws LockkeeperError USAGE; errors from planning.
  */
-export async function initialize(input: InitInput, { cwd }: Pick<Context, 'cwd'>, runPlan: RunPlan): Promise<CommandResult> {
+export async function initialize(
+  input: InitInput,
+  { cwd }: Pick<Context, 'cwd'>,
+  runPlan: RunPlan,
+): Promise<CommandResult> {
   const ignore = missingIgnore(cwd, input.stateDir);
   const result = existsSync(resolve(cwd, input.plan)) ? await adopt(input, cwd, runPlan) : createPlanFile(input, cwd);
   if (ignore !== undefined && !input.dryRun) addIgnore(cwd, ignore);
   if (ignore === undefined) return result;
   const paragraph = input.dryRun ? `+ .gitignore: ${ignore}` : `Added ${ignore} to .gitignore.`;
-  return { ...result, document: { ...result.document, ignored: ignore }, text: (screen) => `${result.text(screen)}${paragraph}\n` };
+  return {
+    ...result,
+    document: { ...result.document, ignored: ignore },
+    text: (screen) => `${result.text(screen)}${paragraph}\n`,
+  };
 }
 
 function createPlanFile(input: InitInput, cwd: string): CommandResult {
@@ -69,8 +83,11 @@ function createPlanFile(input: InitInput, cwd: string): CommandResult {
   const starter = { ...generated, text: `${schema.modeline}\n${generated.text}` };
   const [problem] = readPlan(starter.text, input.plan, registry).problems;
   if (problem) throw new LockkeeperError(problem);
-  if (!input.dryRun) createAll(cwd, [[input.plan, starter.text], ...(schema.copy ? [[schema.path, schema.copy] as const] : [])]);
-  const schemaNote = schema.copy ? `${input.dryRun ? 'Would create' : 'Created'} ${schema.path} for editors. Commit it with the plan file.\n` : '';
+  if (!input.dryRun)
+    createAll(cwd, [[input.plan, starter.text], ...(schema.copy ? [[schema.path, schema.copy] as const] : [])]);
+  const schemaNote = schema.copy
+    ? `${input.dryRun ? 'Would create' : 'Created'} ${schema.path} for editors. Commit it with the plan file.\n`
+    : '';
   const { found, unsupported } = detected;
   const { todo, assumed, text } = starter;
   return {
@@ -98,12 +115,22 @@ function createdText(
   stacks: StackLines,
   { paint, columns }: Screen,
 ): string {
-  const roots = stacks.lines.map(({ id, adapter, params }) => `${paint('done', '=')} ${id}: ${params['tool'] ?? adapter} in ${plain(String(params['path']))}`);
+  const roots = stacks.lines.map(
+    ({ id, adapter, params }) =>
+      `${paint('done', '=')} ${id}: ${params['tool'] ?? adapter} in ${plain(String(params['path']))}`,
+  );
   const notes = stacks.warnings.map(({ message }) => `${paint('open', '?')} ${message}`);
-  const seen = found.map(({ name, evidence }) => `${paint('done', '=')} ${name}: ${evidence.map((one) => plain(one)).join(', ')}`);
-  const others = unsupported.map(({ name, evidence, pointer }) => `${paint('open', '?')} ${name}: ${evidence.map((one) => plain(one)).join(', ')}. ${pointer}`);
+  const seen = found.map(
+    ({ name, evidence }) => `${paint('done', '=')} ${name}: ${evidence.map((one) => plain(one)).join(', ')}`,
+  );
+  const others = unsupported.map(
+    ({ name, evidence, pointer }) =>
+      `${paint('open', '?')} ${name}: ${evidence.map((one) => plain(one)).join(', ')}. ${pointer}`,
+  );
   const guess = assumed ? [`${paint('open', '?')} No provider detected. Using Neon and Vercel as examples.`] : [];
-  const fill = todo.map(({ path, placeholder, hint }) => `${paint('open', '?')} Fill in ${path} (${placeholder}). ${hint}`);
+  const fill = todo.map(
+    ({ path, placeholder, hint }) => `${paint('open', '?')} Fill in ${path} (${placeholder}). ${hint}`,
+  );
   const next =
     roots.length > 0
       ? nextWithStacks
@@ -117,7 +144,11 @@ function createdText(
 async function adopt(input: InitInput, cwd: string, runPlan: RunPlan): Promise<CommandResult> {
   const file = readPlanFile(cwd, input.plan);
   const seen = await runPlan();
-  const report = seen.document as unknown as { environment?: string; drift?: readonly DriftItem[]; lines?: readonly LineReport[] };
+  const report = seen.document as unknown as {
+    environment?: string;
+    drift?: readonly DriftItem[];
+    lines?: readonly LineReport[];
+  };
   const { environment, drift, lines } = report;
   // The plan failed before reading any resource, so return its error.
   if (environment === undefined || drift === undefined || lines === undefined) return seen;
@@ -137,18 +168,32 @@ async function adopt(input: InitInput, cwd: string, runPlan: RunPlan): Promise<C
   return adoptionResult(input, taken, warnings, added);
 }
 
-function adoptionResult(input: InitInput, taken: readonly Adoption[], warnings: readonly Problem[], text: string): CommandResult {
+function adoptionResult(
+  input: InitInput,
+  taken: readonly Adoption[],
+  warnings: readonly Problem[],
+  text: string,
+): CommandResult {
   const { plan, dryRun } = input;
   const added = taken.map(({ line: { id, adapter, op }, keys }) => ({ id, adapter, op, keys }));
   const resources = count(taken.flatMap(({ keys }) => keys).length, 'resource');
   return {
     exit: 0,
-    document: { created: false, path: plan, detected: null, added, warnings, ...(dryRun ? { dryRun: true, text } : {}) },
+    document: {
+      created: false,
+      path: plan,
+      detected: null,
+      added,
+      warnings,
+      ...(dryRun ? { dryRun: true, text } : {}),
+    },
     text: (screen) => {
       const noted = findingsText(warnings, screen);
-      if (added.length === 0) return `${noted}${screen.paint('done', '=')} No resources to adopt. ${plan} is unchanged.\n`;
+      if (added.length === 0)
+        return `${noted}${screen.paint('done', '=')} No resources to adopt. ${plan} is unchanged.\n`;
       const lines = added.map(
-        ({ id, adapter, op, keys }) => `${screen.paint('done', '+')} ${id} (${adapter}.${op}): ${keys.map((key) => plain(key)).join(', ')}\n`,
+        ({ id, adapter, op, keys }) =>
+          `${screen.paint('done', '+')} ${id} (${adapter}.${op}): ${keys.map((key) => plain(key)).join(', ')}\n`,
       );
       const rest = dryRun
         ? `Would add to ${plan}:\n\n${text.replaceAll('\r', '')}\n`
@@ -165,7 +210,9 @@ const unadoptable = ({ adapter, op, label }: UnmanagedResource): Problem => ({
 });
 
 const unreadLineWarnings = ({ id, status, problem }: LineReport): Problem[] =>
-  status === 'error' && problem ? [{ ...problem, message: `Could not check line ${id} for unmanaged resources: ${problem.message}` }] : [];
+  status === 'error' && problem
+    ? [{ ...problem, message: `Could not check line ${id} for unmanaged resources: ${problem.message}` }]
+    : [];
 
 /** Checks that the edited file parses to the original lines followed by the new ones. */
 function assertLinesAdded(cwd: string, { path, plan }: PlanFile, bytes: Buffer, taken: readonly Adoption[]): void {
@@ -197,6 +244,10 @@ function createAll(cwd: string, files: readonly (readonly [name: string, text: s
 /** Replaces the file atomically, unless it was edited during planning. */
 function replace(cwd: string, { path, bytes }: PlanFile, after: Buffer): void {
   if (!readPlanBytes(cwd, path).equals(bytes))
-    throw new LockkeeperError({ code: 'USAGE', message: `${path} changed during planning.`, hint: 'Nothing was written. Run the command again.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `${path} changed during planning.`,
+      hint: 'Nothing was written. Run the command again.',
+    });
   writing(path, () => replaceFile(resolve(cwd, path), after));
 }

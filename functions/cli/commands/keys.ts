@@ -1,7 +1,15 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { KeyStore } from '../keys/key-store.ts';
-import { describeLoss, isLost, listBehind, resetKeys, retireKeys, rotateKeys, surveyIntactKeys } from '../keys/manage-keys.ts';
+import {
+  describeLoss,
+  isLost,
+  listBehind,
+  resetKeys,
+  retireKeys,
+  rotateKeys,
+  surveyIntactKeys,
+} from '../keys/manage-keys.ts';
 import { surveyKeys } from '../keys/survey.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
@@ -13,7 +21,8 @@ type KeysInput = Input<never, 'other' | 'yes'> & { readonly force?: boolean };
 
 /** Shows, rotates, retires or resets the keys. Prints their ids, never the keys. */
 export async function keysCommand(input: KeysInput, context: Context): Promise<CommandResult> {
-  if (input.force && input.other !== 'retire') throw new LockkeeperError({ code: 'USAGE', message: '--force applies only to retiring keys.' });
+  if (input.force && input.other !== 'retire')
+    throw new LockkeeperError({ code: 'USAGE', message: '--force applies only to retiring keys.' });
   const use = (store: KeyStore): Promise<CommandResult> => manageKeys(store, input);
   if (input.stack === undefined) return (await import('../keys/local.ts')).withLocalKeys(input, context, use);
   return (await import('../keys/installation.ts')).withInstallationKeys(input.stack, context, use);
@@ -24,19 +33,31 @@ export async function manageKeys(store: KeyStore, input: KeysInput): Promise<Com
   if (action === 'reset' && !input.yes) return previewReset(store, input);
   const said = await act(store, input);
   const { keys, behind } = await surveyIntactKeys(store);
-  const next = behind.length > 0 ? `A previous key is still needed by ${listBehind(behind)}. An apply moves its scope to the current keys.` : retireHint;
+  const next =
+    behind.length > 0
+      ? `A previous key is still needed by ${listBehind(behind)}. An apply moves its scope to the current keys.`
+      : retireHint;
   const rows = [
     ...said,
-    ...keys.map(({ use, id, previous }) => `${use} key: ${id}${previous.length > 0 ? ` (previous: ${previous.join(', ')})` : ''}`),
+    ...keys.map(
+      ({ use, id, previous }) => `${use} key: ${id}${previous.length > 0 ? ` (previous: ${previous.join(', ')})` : ''}`,
+    ),
     ...(keys.some(({ previous }) => previous.length > 0) ? [next] : []),
   ];
-  return resultOf(rows, { action, keys: keys.map(({ use, id, previous }) => ({ key: use, id, previous })), behind }, input);
+  return resultOf(
+    rows,
+    { action, keys: keys.map(({ use, id, previous }) => ({ key: use, id, previous })), behind },
+    input,
+  );
 }
 
 const retireHint = 'Nothing needs the previous keys. To delete them, run `lockkeeper keys retire`.';
 
 async function act(store: KeyStore, { other: action, force = false }: KeysInput): Promise<string[]> {
-  if (action === 'retire') return [(await retireKeys(store, force)) ? 'Deleted the previous keys.' : 'There are no previous keys. Nothing changed.'];
+  if (action === 'retire')
+    return [
+      (await retireKeys(store, force)) ? 'Deleted the previous keys.' : 'There are no previous keys. Nothing changed.',
+    ];
   if (action === 'rotate') {
     await rotateKeys(store);
     return ['Rotated both keys. The next run uses the new ones.'];
@@ -44,22 +65,33 @@ async function act(store: KeyStore, { other: action, force = false }: KeysInput)
   if (action !== 'reset') return [];
   const lost = (await surveyKeys(store)).keys.filter(isLost);
   await resetKeys(store, lost);
-  return lost.length === 0 ? [nothingLost] : ['Runs can continue without the lost keys.', ...lost.map(({ use }) => consequences[use])];
+  return lost.length === 0
+    ? [nothingLost]
+    : ['Runs can continue without the lost keys.', ...lost.map(({ use }) => consequences[use])];
 }
 
 const nothingLost = 'No key is lost. Nothing changed.';
 
 const consequences = {
-  fingerprint: 'Without the old fingerprint key, a live value that differs from the plan counts as drift until you reconcile it.',
+  fingerprint:
+    'Without the old fingerprint key, a live value that differs from the plan counts as drift until you reconcile it.',
   sealing:
     'Without the old sealing key, original values, previous values and one-time outputs cannot be read, and a stack must be applied before it can be destroyed.',
 } as const;
 
 async function previewReset(store: KeyStore, input: KeysInput): Promise<CommandResult> {
   const lost = (await surveyKeys(store)).keys.filter(isLost);
-  const confirm = 'Nothing changed. Restore what is missing if you can. To continue without it, run `lockkeeper keys reset --yes`.';
-  const rows = lost.length === 0 ? [nothingLost] : [...lost.map((key) => `${describeLoss(key)} ${consequences[key.use]}`), confirm];
-  return resultOf(rows, { action: 'reset', dry: true, lost: lost.map(({ use, missing }) => ({ key: use, missing })) }, input);
+  const confirm =
+    'Nothing changed. Restore what is missing if you can. To continue without it, run `lockkeeper keys reset --yes`.';
+  const rows =
+    lost.length === 0
+      ? [nothingLost]
+      : [...lost.map((key) => `${describeLoss(key)} ${consequences[key.use]}`), confirm];
+  return resultOf(
+    rows,
+    { action: 'reset', dry: true, lost: lost.map(({ use, missing }) => ({ key: use, missing })) },
+    input,
+  );
 }
 
 const resultOf = (rows: readonly string[], document: CommandResult['document'], input: KeysInput): CommandResult => ({

@@ -18,15 +18,23 @@ export const logCommand = readCommand<Input<'run'>>(log);
 
 /** Lists a run's events, oldest first. @throws LockkeeperError NOT_FOUND, USAGE */
 export async function log({ store, repository, run: wanted, flags }: View): Promise<CommandResult> {
-  if (wanted === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'A run id is required.', hint: 'List recent runs with `lockkeeper runs`.' });
+  if (wanted === undefined)
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: 'A run id is required.',
+      hint: 'List recent runs with `lockkeeper runs`.',
+    });
   const found = await findRun(store, repository.id, wanted);
   const run = listedRun(found);
   const [logged, stops] = await Promise.all([readLog(store, run.run), readStaleRecords(store, run.run)]);
-  const events = logged.map((event) => (event.problem ? { ...event, problem: problemOfRunWithFlags(event.problem, flags, found) } : event));
+  const events = logged.map((event) =>
+    event.problem ? { ...event, problem: problemOfRunWithFlags(event.problem, flags, found) } : event,
+  );
   return {
     exit: 0,
     document: { ...run, events, stops },
-    text: ({ columns }) => wrapLines(`${[...runRows([run]), '', 'Events (UTC):', ...rowsOf(events, stops)].join('\n')}\n`, columns),
+    text: ({ columns }) =>
+      wrapLines(`${[...runRows([run]), '', 'Events (UTC):', ...rowsOf(events, stops)].join('\n')}\n`, columns),
   };
 }
 
@@ -41,6 +49,9 @@ function rowsOf(events: readonly RunEvent[], stops: readonly PlanStale[]): strin
 
 function eventText({ at, event, round, detail, problem }: RunEvent): string {
   const description = detail !== undefined && /^[0-9a-f]{64}$/.test(detail) ? `plan ${shortDigest(detail)}` : detail;
-  const more = [...(description === undefined ? [] : [plain(description)]), ...(problem ? [problemText(problem)] : [])].join('; ');
+  const more = [
+    ...(description === undefined ? [] : [plain(description)]),
+    ...(problem ? [problemText(problem)] : []),
+  ].join('; ');
   return `${at.slice(0, 23).replace('T', ' ')}  round ${round}  ${event}${more === '' ? '' : `: ${more}`}`;
 }

@@ -7,7 +7,12 @@ import type { FrontEndContext } from './command.ts';
 
 /** Serves MCP on the process's stdin and stdout until the client disconnects. @throws LockkeeperError USAGE */
 export async function mcpCommand(input: Input<never, 'json'>, context: FrontEndContext): Promise<CommandResult> {
-  if (input.json) throw new LockkeeperError({ code: 'USAGE', message: '--json does not apply to mcp.', hint: 'Remove it. Tool results are always JSON.' });
+  if (input.json)
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: '--json does not apply to mcp.',
+      hint: 'Remove it. Tool results are always JSON.',
+    });
   await serveMcp(stdioTransport(process.stdin, context.stdout ?? process.stdout), input, context);
   return { exit: 0, document: {}, text: () => '' };
 }

@@ -35,7 +35,13 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
       environment: document.environment,
       scope: document.scope,
       plan: document,
-      questions: questions.map(({ run, q, state, askedAt, expiresAt }) => ({ run, q, state, askedAt, expiresAt: new Date(expiresAt).toISOString() })),
+      questions: questions.map(({ run, q, state, askedAt, expiresAt }) => ({
+        run,
+        q,
+        state,
+        askedAt,
+        expiresAt: new Date(expiresAt).toISOString(),
+      })),
       changes: shown ? shown.lines.map(({ id, changes }) => ({ line: id, changes })) : null,
       ...(diffs ? { diffs } : {}),
     },
@@ -45,16 +51,23 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
           planText(plan, paint, (run, q) => outcomes.get(`${run}#${q}`), full),
           columns,
         ),
-        ...(hint ? [`${wrapLines(hint.text, columns)}\n  ${withFlags(hint.commands.join(), flags).slice(1, -1)}\n`] : []),
+        ...(hint
+          ? [`${wrapLines(hint.text, columns)}\n  ${withFlags(hint.commands.join(), flags).slice(1, -1)}\n`]
+          : []),
         ...(diffs ?? []).map(({ line, diff }) => `Complete diff of line ${plain(line)}:\n\n${diffText(diff, paint)}\n`),
       ].join('\n'),
   };
 }
 
 /** @throws LockkeeperError NOT_FOUND if any stack's diff is missing: a partial diff must not pass for the complete one. */
-function diffsOf(store: View['store'], { digest, document }: PlanWithRequests): Promise<{ readonly line: string; readonly diff: string }[]> {
+function diffsOf(
+  store: View['store'],
+  { digest, document }: PlanWithRequests,
+): Promise<{ readonly line: string; readonly diff: string }[]> {
   // A stack that waits for another line's output has not been planned yet.
-  const planned = document.lines.filter((line) => isToolLine(line) && line.effects.some((effect) => isWrite(effect) && effect.action !== 'run'));
+  const planned = document.lines.filter(
+    (line) => isToolLine(line) && line.effects.some((effect) => isWrite(effect) && effect.action !== 'run'),
+  );
   return Promise.all(
     planned.map(async ({ id: line }) => {
       const diff = await readEncrypted(store, await readPlanDiff(store.table, digest, line));
@@ -70,7 +83,10 @@ function diffsOf(store: View['store'], { digest, document }: PlanWithRequests): 
 
 /** Compares two plans. Exits with 0 even if they differ. @throws LockkeeperError as {@link findPlan} does. */
 export async function diffPlans({ store, repository, digest = '', other = '' }: View): Promise<CommandResult> {
-  const [earlier, later] = await Promise.all([findPlan(store, repository.id, digest), findPlan(store, repository.id, other)]);
+  const [earlier, later] = await Promise.all([
+    findPlan(store, repository.id, digest),
+    findPlan(store, repository.id, other),
+  ]);
   const found = comparePlans(earlier.document, later.document);
   return {
     exit: 0,
@@ -84,14 +100,22 @@ const digestsOf = ({ digest, document }: PlanWithRequests) => ({ digest, effects
 const verbs = { approve: 'approved', reject: 'rejected' } as const;
 
 /** Describes the decisions and run status of each closed approval request, keyed by `<run>#<q>`. */
-async function describeClosedRequests({ table }: View['store'], { digest, questions }: PlanWithRequests): Promise<ReadonlyMap<string, string>> {
+async function describeClosedRequests(
+  { table }: View['store'],
+  { digest, questions }: PlanWithRequests,
+): Promise<ReadonlyMap<string, string>> {
   const closed = questions.filter(({ state }) => state === 'closed');
   const entries = await Promise.all(
     closed.map(async ({ run: id, q }): Promise<[string, string]> => {
       const [run, decisions] = await Promise.all([readRun(table, id), readDecisions(table, { digest, run: id, q })]);
       const verdicts = decisions.map(({ verdict, person }) => `${verbs[verdict]} by ${plain(person.name)}`);
       const isLast = run?.question?.q === q;
-      const state = run === undefined ? [] : isLast ? [`its run is ${run.outcome ?? phaseLabels[run.phase]}`] : ['its run requested approval again'];
+      const state =
+        run === undefined
+          ? []
+          : isLast
+            ? [`its run is ${run.outcome ?? phaseLabels[run.phase]}`]
+            : ['its run requested approval again'];
       return [`${id}#${q}`, [verdicts.join(', ') || 'closed', ...state].join('; ')];
     }),
   );

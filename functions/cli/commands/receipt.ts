@@ -31,16 +31,25 @@ export async function receiptOfRun({ store, repository, run, flags }: View): Pro
   return {
     exit: 0,
     document: { environment, scope, receipt: report },
-    text: (screen) => renderTerminal(reportWithFlags(report, flags), { ...screen, asTyped: (text) => withFlags(text, flags, report) }),
+    text: (screen) =>
+      renderTerminal(reportWithFlags(report, flags), { ...screen, asTyped: (text) => withFlags(text, flags, report) }),
   };
 }
 
 /** The latest receipt of the scope, with its chain verified. @throws LockkeeperError NOT_FOUND; RECEIPT_CORRUPT, RECEIPT_VERSION. */
-export async function latestReceipt(store: Store, { environment, scope, key, path }: LocatedScope, flags: HintFlags): Promise<CommandResult> {
+export async function latestReceipt(
+  store: Store,
+  { environment, scope, key, path }: LocatedScope,
+  flags: HintFlags,
+): Promise<CommandResult> {
   const chain = await verifyChain(store.objects, path, await readReceiptKey(store.table, key));
   if (!chain) {
     const message = `No receipt found: nothing has been applied in ${environment}, scope ${scope}.`;
-    throw new LockkeeperError({ code: 'NOT_FOUND', message, hint: 'To see the report of a plan run, use `lockkeeper receipt <run>`.' });
+    throw new LockkeeperError({
+      code: 'NOT_FOUND',
+      message,
+      hint: 'To see the report of a plan run, use `lockkeeper receipt <run>`.',
+    });
   }
   const problem = problemOf(chain);
   const { links } = chain;

@@ -26,12 +26,16 @@ describe('lockkeeper recipes', () => {
   it('lists built-in and repository recipes with an example line', () => {
     const text = recipesCommand({}, folderWith({ 'cdn.yaml': recipe, 'README.md': 'Notes' })).text(screen);
     expect(text).toContain('recipe: stripe.coupon');
-    expect(text).toContain('cdn.purge (lockkeeper-recipes/cdn.yaml)\n  - { id: cdn_purge, adapter: http, op: action, recipe: cdn.purge }');
+    expect(text).toContain(
+      'cdn.purge (lockkeeper-recipes/cdn.yaml)\n  - { id: cdn_purge, adapter: http, op: action, recipe: cdn.purge }',
+    );
   });
 
   it('shows one provider in detail', () => {
     const { document, text } = recipesCommand({ recipe: 'datadog' }, folderWith({}));
-    expect(document['recipes']).toMatchObject([{ host: 'api.datadoghq.com', credentials: ['DD_API_KEY', 'DD_APP_KEY'] }]);
+    expect(document['recipes']).toMatchObject([
+      { host: 'api.datadoghq.com', credentials: ['DD_API_KEY', 'DD_APP_KEY'] },
+    ]);
     expect(text(screen)).toContain('status (live / paused, default live)');
   });
 
@@ -50,14 +54,22 @@ describe('lockkeeper recipes', () => {
 
 describe('lockkeeper validate', () => {
   it('accepts a recipe that is not merged yet', () => {
-    expect(validate(selector, folderWith({ 'cdn.yaml': recipe })).text(screen)).toContain('lockkeeper-recipes/cdn.yaml is valid');
+    expect(validate(selector, folderWith({ 'cdn.yaml': recipe })).text(screen)).toContain(
+      'lockkeeper-recipes/cdn.yaml is valid',
+    );
   });
 
   it('warns while a recipe differs from the default branch', () => {
     const folder = folderWith({ 'cdn.yaml': recipe });
     const warnings = (): unknown => validate(selector, folder).document['warnings'];
-    expect(warnings()).toMatchObject([{ code: 'RECIPE_NOT_MERGED', message: expect.stringContaining('does not have') }]);
-    for (const command of ['init -b main', 'add .', '-c user.name=A -c user.email=a@example.test commit --no-gpg-sign -m recipe'])
+    expect(warnings()).toMatchObject([
+      { code: 'RECIPE_NOT_MERGED', message: expect.stringContaining('does not have') },
+    ]);
+    for (const command of [
+      'init -b main',
+      'add .',
+      '-c user.name=A -c user.email=a@example.test commit --no-gpg-sign -m recipe',
+    ])
       execFileSync('git', command.split(' '), folder);
     expect(warnings()).toEqual([]);
     writeFileSync(join(folder.cwd, 'lockkeeper-recipes/cdn.yaml'), recipe.replace('/purge', '/flush'));
@@ -66,8 +78,13 @@ describe('lockkeeper validate', () => {
 
   it('reports used, unused and misnamed recipe files once each', () => {
     const broken = recipe.replace('action', 'acton');
-    const { exit, document } = validate(selector, folderWith({ 'cdn.yaml': broken, 'other.yaml': broken, 'third.yml': recipe }));
+    const { exit, document } = validate(
+      selector,
+      folderWith({ 'cdn.yaml': broken, 'other.yaml': broken, 'third.yml': recipe }),
+    );
     expect(exit).toBe(2);
-    expect(document['problems']).toMatchObject(['cdn.yaml', 'other.yaml', 'third.yml'].map((name) => ({ at: { file: `lockkeeper-recipes/${name}` } })));
+    expect(document['problems']).toMatchObject(
+      ['cdn.yaml', 'other.yaml', 'third.yml'].map((name) => ({ at: { file: `lockkeeper-recipes/${name}` } })),
+    );
   });
 });

@@ -18,15 +18,22 @@ import { findingsText } from '../output/problem-text.ts';
 type Listing = RecipeListing & { readonly file?: string };
 
 /** Lists the built-in recipes and those in the working tree. With a provider or recipe name, shows those in detail. */
-export function recipesCommand({ recipe: wanted }: Pick<Invocation, 'recipe'>, { cwd }: Pick<Context, 'cwd'>): CommandResult {
+export function recipesCommand(
+  { recipe: wanted }: Pick<Invocation, 'recipe'>,
+  { cwd }: Pick<Context, 'cwd'>,
+): CommandResult {
   const files = readRecipeFolder(cwd);
   const builtin = [...builtinRecipes].filter(([name]) => !files.some(({ provider }) => provider === name));
   const all: Listing[] = [
     ...builtin.flatMap(([provider, recipe]) => listRecipe(provider, recipe, registry)),
-    ...files.flatMap(({ provider, path, recipe }) => (recipe ? listRecipe(provider, recipe, registry).map((one) => ({ ...one, file: path })) : [])),
+    ...files.flatMap(({ provider, path, recipe }) =>
+      recipe ? listRecipe(provider, recipe, registry).map((one) => ({ ...one, file: path })) : [],
+    ),
   ];
   const recipes = all.filter(({ name }) => [undefined, name, providerOf(name)].includes(wanted));
-  const problems = files.flatMap((file) => (wanted === undefined || file.provider === providerOf(wanted) ? file.problems : []));
+  const problems = files.flatMap((file) =>
+    wanted === undefined || file.provider === providerOf(wanted) ? file.problems : [],
+  );
   const [problem] = problems;
   if (wanted !== undefined && recipes.length === 0 && !problem) {
     const names = all.flatMap(({ name }) => [name, providerOf(name)]);
@@ -34,19 +41,26 @@ export function recipesCommand({ recipe: wanted }: Pick<Invocation, 'recipe'>, {
     throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper recipes` to list them.' });
   }
   const blocks = recipes.map((recipe) => [...overview(recipe), ...(wanted === undefined ? [] : details(recipe))]);
-  const footer = wanted === undefined ? ['Run `lockkeeper recipes <name>` for parameters, outputs and credentials.'] : [];
+  const footer =
+    wanted === undefined ? ['Run `lockkeeper recipes <name>` for parameters, outputs and credentials.'] : [];
   return {
     exit: problem ? 2 : 0,
     ...(problem && { problem }),
     document: { recipes, problems },
-    text: (screen) => `${[...blocks.map((lines) => wrapBlock(lines, screen.width)), ...footer].join('\n\n')}\n${findingsText(problems, screen)}`,
+    text: (screen) =>
+      `${[...blocks.map((lines) => wrapBlock(lines, screen.width)), ...footer].join('\n\n')}\n${findingsText(problems, screen)}`,
   };
 }
 
 /** A wrapped example is still valid YAML. Each key stays on the row of its value, and a comment continues as a comment. */
 function wrapBlock(lines: readonly string[], width: number): string {
   const rows = lines.flatMap((line, index) =>
-    wrap(plain(line, line.length).replaceAll(': ', ':\0'), line.startsWith('#') ? '  #   ' : '      ', width, index === 0 ? '' : '  '),
+    wrap(
+      plain(line, line.length).replaceAll(': ', ':\0'),
+      line.startsWith('#') ? '  #   ' : '      ',
+      width,
+      index === 0 ? '' : '  ',
+    ),
   );
   return rows.join('\n').replaceAll('\0', ' ');
 }
@@ -58,7 +72,9 @@ const overview = ({ name, file, summary, example, providers }: Listing): string[
 ];
 
 const details = ({ params, outputs, credentials, host, source }: Listing): string[] => [
-  ...Object.entries(params).map(([name, param]) => `${name} (${describeParam(param)})${param.description ? `: ${param.description}` : ''}`),
+  ...Object.entries(params).map(
+    ([name, param]) => `${name} (${describeParam(param)})${param.description ? `: ${param.description}` : ''}`,
+  ),
   `Outputs: ${outputs.join(', ') || 'none'}`,
   `Credentials: ${credentials.join(', ') || 'none'}`,
   `Policy: add ${host} to the environment's http_hosts in lockkeeper.yaml`,

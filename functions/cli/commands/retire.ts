@@ -23,9 +23,22 @@ export const retireCommand: CommandHandler<RetireInput> = (input, { backend }) =
   backend.retire(input.repository, retireAction(input), (store, retirement) => retireResult(store, retirement, input));
 
 /** @throws LockkeeperError USAGE */
-export function retireAction({ repository, forget, yes, env, pr, branch, plan, planGiven }: RetireInput): 'check' | 'destroy' | 'forget' {
+export function retireAction({
+  repository,
+  forget,
+  yes,
+  env,
+  pr,
+  branch,
+  plan,
+  planGiven,
+}: RetireInput): 'check' | 'destroy' | 'forget' {
   if ((env ?? pr ?? branch ?? planGiven) !== undefined || !planSpellings(defaultPlanPath).includes(plan))
-    throw new LockkeeperError({ code: 'USAGE', message: 'retire covers every plan, environment and scope.', hint: 'Remove --plan, --env, --pr and --branch.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: 'retire covers every plan, environment and scope.',
+      hint: 'Remove --plan, --env, --pr and --branch.',
+    });
   if (!typedRepositoryPattern.test(repository))
     throw new LockkeeperError({
       code: 'USAGE',
@@ -48,16 +61,32 @@ function fateOf({ createdBy, stack, manual }: Entry): keyof typeof fates {
   return stack ? 'stack' : manual?.undo ? 'manual' : 'delete';
 }
 
-export async function retireResult(store: Store, { repository, runs }: Retirement, input: RetireInput): Promise<CommandResult> {
+export async function retireResult(
+  store: Store,
+  { repository, runs }: Retirement,
+  input: RetireInput,
+): Promise<CommandResult> {
   const reports = await Promise.all(runs.map((run) => loadRunReport(store, run)));
-  const remaining = (await occupiedScopes(store.table, repository.id)).flatMap(({ address: { plan, environment, scope }, lines }) =>
-    lines.flatMap(({ line, entries }) =>
-      entries.map((entry) => ({ plan, environment, scope, line, label: entry.label, action: input.forget ? ('forget' as const) : fateOf(entry) })),
-    ),
+  const remaining = (await occupiedScopes(store.table, repository.id)).flatMap(
+    ({ address: { plan, environment, scope }, lines }) =>
+      lines.flatMap(({ line, entries }) =>
+        entries.map((entry) => ({
+          plan,
+          environment,
+          scope,
+          line,
+          label: entry.label,
+          action: input.forget ? ('forget' as const) : fateOf(entry),
+        })),
+      ),
   );
-  const rows = [...Map.groupBy(remaining, ({ plan, environment, scope }) => `Plan ${plan} in ${environment}, scope ${scope}:`)].flatMap(
-    ([heading, resources]) => [plain(heading), ...resources.map(({ line, label, action }) => `  ${plain(line)}  ${plain(label)}: ${fates[action]}`), ''],
-  );
+  const rows = [
+    ...Map.groupBy(remaining, ({ plan, environment, scope }) => `Plan ${plan} in ${environment}, scope ${scope}:`),
+  ].flatMap(([heading, resources]) => [
+    plain(heading),
+    ...resources.map(({ line, label, action }) => `  ${plain(line)}  ${plain(label)}: ${fates[action]}`),
+    '',
+  ]);
   const failed = reports.find((report) => exitOfReport(report) !== 0);
   const summary = `Repository ${repository.owner}/${repository.name} (id ${repository.id}) has ${count(remaining.length, 'resource')} left.`;
   const advice = remaining.length === 0 ? [] : nextSteps(repository.id, remaining, input);
@@ -65,23 +94,41 @@ export async function retireResult(store: Store, { repository, runs }: Retiremen
     exit: failed ? exitOfReport(failed) : 0,
     ...(failed && { problem: { ...problemOfReport(failed, input), hint: advice.join(' ') } }),
     document: { repository, receipts: reports, resources: remaining },
-    text: (screen) => wrapLines([...reports.flatMap(runRows), ...rows, summary, ...advice, ''].join('\n'), screen.columns),
+    text: (screen) =>
+      wrapLines([...reports.flatMap(runRows), ...rows, summary, ...advice, ''].join('\n'), screen.columns),
   };
 }
 
 /** Leaves out the report's hints, because their commands need the repository. */
 function runRows({ run, plan, environment, scope, status, problem, lines, kept }: RunReport): string[] {
   const problems = lines.flatMap(({ id, problem: own }) => (own ? [`${id}: ${own.message}`] : []));
-  const details = [...(problems.length === 0 && problem ? [problem.message] : problems), ...kept.map((label) => `Kept ${label}`)];
-  return [plain(`Run ${run.slice(0, 12)} of plan ${plan.name} in ${environment}, scope ${scope}: ${status}`), ...details.map((text) => `  ${plain(text)}`), ''];
+  const details = [
+    ...(problems.length === 0 && problem ? [problem.message] : problems),
+    ...kept.map((label) => `Kept ${label}`),
+  ];
+  return [
+    plain(`Run ${run.slice(0, 12)} of plan ${plan.name} in ${environment}, scope ${scope}: ${status}`),
+    ...details.map((text) => `  ${plain(text)}`),
+    '',
+  ];
 }
 
-function nextSteps(id: string, remaining: readonly { readonly action: keyof typeof fates }[], { forget, yes, stack = '' }: RetireInput): string[] {
+function nextSteps(
+  id: string,
+  remaining: readonly { readonly action: keyof typeof fates }[],
+  { forget, yes, stack = '' }: RetireInput,
+): string[] {
   const command = (flags: string): string => `\`lockkeeper retire ${id} ${flags} --stack ${shellQuote(stack)}\``;
-  const warning = 'GitHub does not tell a deleted repository from one where the App is not installed. Make sure that it is no longer in use.';
+  const warning =
+    'GitHub does not tell a deleted repository from one where the App is not installed. Make sure that it is no longer in use.';
   const caveats = yes ? [] : [warning, 'No approval is requested, and freezes are lifted.'];
-  if (forget) return [...caveats, `To stop managing them and leave them at the provider: ${command('--forget --yes')}.`];
+  if (forget)
+    return [...caveats, `To stop managing them and leave them at the provider: ${command('--forget --yes')}.`];
   const isStuck = remaining.some(({ action }) => action === 'stack' || action === 'manual');
   const stuck = 'Remove stacks and undo manual steps by hand. What they depend on is kept too. ';
-  return [...caveats, `To destroy them: ${command('--yes')}.`, `${isStuck ? stuck : ''}To forget what is left instead: ${command('--forget')}.`];
+  return [
+    ...caveats,
+    `To destroy them: ${command('--yes')}.`,
+    `${isStuck ? stuck : ''}To forget what is left instead: ${command('--forget')}.`,
+  ];
 }

@@ -17,7 +17,9 @@ export function runActionCommand(intent: RunAction['intent']): CommandHandler<In
       // An interrupted run may be the one to cancel, so it must not be finished first.
       if (intent !== 'cancel') await writer.resumeRuns();
       const target = await findRun(writer.store, writer.repository.id, input.run);
-      const run = await writer.waitForRun(await writer.submit(target, { intent, ...(input.restore && { restore: true }) }));
+      const run = await writer.waitForRun(
+        await writer.submit(target, { intent, ...(input.restore && { restore: true }) }),
+      );
       const report = await loadRunReport(writer.store, run);
       const facts = input.stack === undefined ? undefined : await planFacts(writer.store, run);
       return intent === 'cancel' ? cancelResult(report, input) : runResult(report, input, facts);

@@ -9,13 +9,20 @@ import { runResult, withTimeout } from '../output/run-result.ts';
 import type { CommandHandler } from './command.ts';
 import { forEachPlan } from './each-plan.ts';
 
-type RunInput = Input<never, 'reconcile' | 'recreate' | 'wait' | 'waitTimeout' | 'line' | 'all' | 'orphans' | 'yes' | 'to' | 'as'>;
+type RunInput = Input<
+  never,
+  'reconcile' | 'recreate' | 'wait' | 'waitTimeout' | 'line' | 'all' | 'orphans' | 'yes' | 'to' | 'as'
+>;
 
 /** `plan`, `apply`, `destroy`, `prune`, `forget`, `move` and `recover`: starts a run and waits until it pauses or finishes. */
 export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest): CommandHandler<RunInput> {
   return async (input, { backend }) => {
     const { reconcile = false, recreate } = input;
-    const options = { reconcile, ...(recreate && { recreate: [...recreate] }), ...ledgerOptions({ ...input, command: intent }) };
+    const options = {
+      reconcile,
+      ...(recreate && { recreate: [...recreate] }),
+      ...ledgerOptions({ ...input, command: intent }),
+    };
     const target = moveTarget(input);
     const plans = worksFromLedger(intent) ? coveredPlans(intent, input, await backend.plansInScope(input)) : [];
     return forEachPlan(input, plans, async (selected) => {
@@ -31,7 +38,11 @@ function coveredPlans(intent: RunCommand, { line, to }: RunInput, all: readonly 
   const holders = all.filter(({ plan, lines }) => plan !== to && (line === undefined || lines.includes(line)));
   const plans = (holders.length > 0 ? holders : all.slice(0, 1)).map(({ plan }) => plan);
   if (plans.length <= 1 || (intent !== 'forget' && intent !== 'move')) return plans;
-  throw new LockkeeperError({ code: 'USAGE', message: `Several plans have such resources: ${listed(plans)}.`, hint: 'Select one with --plan.' });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: `Several plans have such resources: ${listed(plans)}.`,
+    hint: 'Select one with --plan.',
+  });
 }
 
 /** `adopt`, `accept`, `reconcile`, `recreate` and `confirm`: an apply with an instruction for one line. */

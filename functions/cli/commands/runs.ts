@@ -41,7 +41,19 @@ export interface ListedRun {
   readonly digest?: string;
 }
 
-export const listedRun = ({ id, kind, intent, options, environment, scope, commit, phase, outcome, startedAt, question }: Run): ListedRun => ({
+export const listedRun = ({
+  id,
+  kind,
+  intent,
+  options,
+  environment,
+  scope,
+  commit,
+  phase,
+  outcome,
+  startedAt,
+  question,
+}: Run): ListedRun => ({
   run: id,
   kind: kind ?? intent,
   ...(options.undo === undefined ? {} : { undoes: options.undo }),
@@ -59,7 +71,9 @@ export const listedRun = ({ id, kind, intent, options, environment, scope, commi
 /** Scans are frequent and repetitive, so only the latest per plan and environment is listed. */
 const newestScans = async ({ store, repository }: View): Promise<ListedRun[]> => {
   const scans = await latestScans(store, repository.id);
-  const newest = new Map(scans.toReversed().map((run) => [JSON.stringify([run.plan.name, run.environment]), listedRun(run)]));
+  const newest = new Map(
+    scans.toReversed().map((run) => [JSON.stringify([run.plan.name, run.environment]), listedRun(run)]),
+  );
   return [...newest.values()].sort((a, b) => (a.startedAt > b.startedAt ? -1 : 1));
 };
 
@@ -98,10 +112,17 @@ export async function runs(view: View): Promise<CommandResult> {
 
 /** A failure to update the dashboard cannot be shown on the dashboard, so it is shown here. */
 const dashboardProblemRows = (problem: IssueItem['problem']): string[] =>
-  problem === undefined ? [] : [`Updates to the dashboard issue have failed since ${formatUtc(problem.since)}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
+  problem === undefined
+    ? []
+    : [
+        `Updates to the dashboard issue have failed since ${formatUtc(problem.since)}: ${problem.code}. ${codes.ISSUES_OFF.hint}`,
+        '',
+      ];
 
 const rowsOf = (listed: readonly ListedRun[]): string[] =>
-  listed.length === 0 ? ['No runs yet.'] : ['Recent runs (start in UTC, run, kind, status, scope, commit, plan):', ...runRows(listed)];
+  listed.length === 0
+    ? ['No runs yet.']
+    : ['Recent runs (start in UTC, run, kind, status, scope, commit, plan):', ...runRows(listed)];
 
 /** Adds the blocking freeze, if any, to each pending approval. */
 export const listApprovals = (store: FreezePorts, open: readonly PendingApproval[]): Promise<ListedApproval[]> =>
@@ -116,13 +137,17 @@ export async function waitingRows(store: Store, waiting: readonly Run[], flags: 
         const { lines } = reportWithFlags(await loadRunReport(store, run), flags);
         return lines
           .filter(({ status }) => status === 'waiting')
-          .flatMap((line) => [`  run ${run.id.slice(0, 12)}  ${plain(line.id)}: ${waitReason(line)}`, ...confirmCommandRows(line)]);
+          .flatMap((line) => [
+            `  run ${run.id.slice(0, 12)}  ${plain(line.id)}: ${waitReason(line)}`,
+            ...confirmCommandRows(line),
+          ]);
       }),
   );
   return rows.flat().length === 0 ? [] : ['Waiting:', ...rows.flat(), ''];
 }
 
-const confirmCommandRows = ({ manual }: LineReport): string[] => (manual?.confirm === undefined ? [] : [`      ${plain(manual.confirm)}`]);
+const confirmCommandRows = ({ manual }: LineReport): string[] =>
+  manual?.confirm === undefined ? [] : [`      ${plain(manual.confirm)}`];
 
 function waitReason({ manual, waitingFor, waitingOn }: LineReport): string {
   if (manual) return plain(manual.title);
@@ -134,15 +159,21 @@ const minKindWidth = 7;
 
 /** Formats runs as aligned rows: `2026-01-05 09:00  3f2a9c81e4d0  apply    complete  preview/pr-7     4b7c1e0  9c56cc51b374`. */
 export function runRows(runs: readonly ListedRun[]): string[] {
-  const rows = runs.map(({ run, kind, undoes, forgets, movesTo, environment, scope, commit, phase, status, startedAt, digest }) => [
-    startedAt.slice(0, 16).replace('T', ' '),
-    run.slice(0, 12),
-    forgets ? 'forget' : movesTo ? 'move' : undoes === undefined ? kind : 'undo',
-    (phase === 'done' || phase === 'waiting' ? status : undefined) ?? phase,
-    `${plain(environment)}/${plain(scope)}`,
-    commit.slice(0, 7),
-    ...(digest === undefined ? [] : [digest.slice(0, 12)]),
-  ]);
-  const widths = [0, 1, 2, 3, 4].map((at) => Math.min(40, Math.max(at === 2 ? minKindWidth : 0, ...rows.map((row) => row[at]?.length ?? 0))));
-  return rows.map((row) => row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at] ?? 0) : cell)).join('  '));
+  const rows = runs.map(
+    ({ run, kind, undoes, forgets, movesTo, environment, scope, commit, phase, status, startedAt, digest }) => [
+      startedAt.slice(0, 16).replace('T', ' '),
+      run.slice(0, 12),
+      forgets ? 'forget' : movesTo ? 'move' : undoes === undefined ? kind : 'undo',
+      (phase === 'done' || phase === 'waiting' ? status : undefined) ?? phase,
+      `${plain(environment)}/${plain(scope)}`,
+      commit.slice(0, 7),
+      ...(digest === undefined ? [] : [digest.slice(0, 12)]),
+    ],
+  );
+  const widths = [0, 1, 2, 3, 4].map((at) =>
+    Math.min(40, Math.max(at === 2 ? minKindWidth : 0, ...rows.map((row) => row[at]?.length ?? 0))),
+  );
+  return rows.map((row) =>
+    row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at] ?? 0) : cell)).join('  '),
+  );
 }

@@ -17,7 +17,11 @@ import { listSecrets, setSecret } from './secrets.ts';
 const withoutValue = { code: 'USAGE', message: expect.not.stringContaining('canary') };
 
 describe('secrets set', () => {
-  function set(secrets: Record<string, string>, input: Partial<SetupInput>, value: string | Buffer = 'canary'): Promise<unknown> {
+  function set(
+    secrets: Record<string, string>,
+    input: Partial<SetupInput>,
+    value: string | Buffer = 'canary',
+  ): Promise<unknown> {
     const session = testSession(input, { stdin: () => Readable.from([value]) });
     return setSecret(memoryStore(secrets), session.input, session);
   }
@@ -31,46 +35,73 @@ describe('secrets set', () => {
     expect(secrets).toEqual({ 'production/KEY': 'canary' });
   });
 
-  it.each(['sealing-key', '../KEY', 'a/b/KEY', 'KEY=canary', 'production/KEY', ''])('refuses the name "%s" with --env preview', async (secretName) => {
-    await expect(set({}, { secretName, env: 'preview' })).rejects.toMatchObject(withoutValue);
-  });
+  it.each(['sealing-key', '../KEY', 'a/b/KEY', 'KEY=canary', 'production/KEY', ''])(
+    'refuses the name "%s" with --env preview',
+    async (secretName) => {
+      await expect(set({}, { secretName, env: 'preview' })).rejects.toMatchObject(withoutValue);
+    },
+  );
 
   it('does not echo a value passed as an argument [SEC-215]', () => {
-    for (const line of ['secrets set KEY canary', 'secrets set KEY --value=canary', 'secrets set KEY -canary', 'setup --token=canary\nmore'])
+    for (const line of [
+      'secrets set KEY canary',
+      'secrets set KEY --value=canary',
+      'secrets set KEY -canary',
+      'setup --token=canary\nmore',
+    ])
       expect(() => parseCommandLine(line.split(' '), '')).toThrow(expect.objectContaining(withoutValue));
   });
 
   it('refuses binary input', async () => {
-    for (const bytes of [Buffer.from([0xff]), Buffer.from('canary', 'utf16le')]) await expect(set({}, { secretName: 'KEY' }, bytes)).rejects.toThrow('UTF-8');
+    for (const bytes of [Buffer.from([0xff]), Buffer.from('canary', 'utf16le')])
+      await expect(set({}, { secretName: 'KEY' }, bytes)).rejects.toThrow('UTF-8');
   });
 });
 
 function createRepository(): string {
   const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-secrets-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
-  const line = '{ id: web, adapter: vercel, op: env, environments: [production], values: { A: { secret: env://STRIPE }, B: { secret: ssm://b } } }';
-  writeFileSync(join(cwd, 'release.plan.yaml'), `version: 1\nproviders: { vercel: { project: web } }\nchanges: [${line}]`);
-  writeFileSync(join(cwd, 'lockkeeper.yaml'), 'version: 1\nenvironments: { production: { read_credentials: { VERCEL_TOKEN: READ } } }');
+  const line =
+    '{ id: web, adapter: vercel, op: env, environments: [production], values: { A: { secret: env://STRIPE }, B: { secret: ssm://b } } }';
+  writeFileSync(
+    join(cwd, 'release.plan.yaml'),
+    `version: 1\nproviders: { vercel: { project: web } }\nchanges: [${line}]`,
+  );
+  writeFileSync(
+    join(cwd, 'lockkeeper.yaml'),
+    'version: 1\nenvironments: { production: { read_credentials: { VERCEL_TOKEN: READ } } }',
+  );
   return cwd;
 }
 
 const screen = { paint: painter(false), colour: false, width: 100 };
 
 it('points out a misspelled name and a value too short to mask', async () => {
-  const session = testSession({ secretName: 'production/STRIP' }, { cwd: createRepository(), stdin: () => Readable.from(['abc']) });
-  expect((await setSecret(memoryStore({}), session.input, session)).text(screen)).toMatch(/No plan.*production\/STRIPE/);
+  const session = testSession(
+    { secretName: 'production/STRIP' },
+    { cwd: createRepository(), stdin: () => Readable.from(['abc']) },
+  );
+  expect((await setSecret(memoryStore({}), session.input, session)).text(screen)).toMatch(
+    /No plan.*production\/STRIPE/,
+  );
   expect(session.notes).toEqual([expect.stringContaining('cannot be masked')]);
 });
 
 it('points out an environment without secrets, and keeps --stack in its suggestion', async () => {
   const session = testSession({ env: 'prod', stack: 'Staging' }, { cwd: createRepository() });
-  expect((await listSecrets(memoryStore({}), session.input, session)).text(screen)).toContain('<NAME> --stack Staging`');
+  expect((await listSecrets(memoryStore({}), session.input, session)).text(screen)).toContain(
+    '<NAME> --stack Staging`',
+  );
   expect(session.notes).toEqual([expect.stringContaining('no secrets in prod')]);
 });
 
 it('lists what the plans and the policy need, and hides Lockkeeper’s own secrets', async () => {
   const session = testSession({}, { cwd: createRepository() });
-  const { document } = await listSecrets(memoryStore({ 'sealing-key': 'x', 'preview/OLD': 'x', 'production/STRIPE': 'x' }), session.input, session);
+  const { document } = await listSecrets(
+    memoryStore({ 'sealing-key': 'x', 'preview/OLD': 'x', 'production/STRIPE': 'x' }),
+    session.input,
+    session,
+  );
   expect(document['secrets']).toEqual([
     { name: 'preview/OLD', stored: true, needed: false },
     { name: 'production/READ', stored: false, needed: true },
@@ -80,7 +111,9 @@ it('lists what the plans and the policy need, and hides Lockkeeper’s own secre
 });
 
 describe('the secret store', () => {
-  const client = { send: () => Promise.reject(Object.assign(new Error('denied'), { name: 'AccessDeniedException' })) } as unknown as SecretsManagerClient;
+  const client = {
+    send: () => Promise.reject(Object.assign(new Error('denied'), { name: 'AccessDeniedException' })),
+  } as unknown as SecretsManagerClient;
   const store = createSecretStore(client, 'lockkeeper', createRedactor());
 
   it('does not report an unreadable secret as empty', async () => {
@@ -88,7 +121,8 @@ describe('the secret store', () => {
   });
 
   it('refuses empty and oversized values', async () => {
-    for (const value of ['', ' \n', 'é'.repeat(32_769)]) await expect(store.update('preview/KEY', value)).rejects.toMatchObject(withoutValue);
+    for (const value of ['', ' \n', 'é'.repeat(32_769)])
+      await expect(store.update('preview/KEY', value)).rejects.toMatchObject(withoutValue);
   });
 });
 
@@ -97,7 +131,10 @@ describe('secrets during setup', () => {
     const secrets = { 'preview/A': 'old', 'preview/B': 'old' };
     const prompt = vi.fn().mockResolvedValueOnce('typed').mockResolvedValueOnce('');
     const needed = new Map([...'ABCD'].map((name) => [`preview/${name}`, undefined]));
-    const finding = await storePlanSecrets(testSession({}, { prompt, needed, supplied: new Map([['preview/A', 'new']]) }), memoryStore(secrets));
+    const finding = await storePlanSecrets(
+      testSession({}, { prompt, needed, supplied: new Map([['preview/A', 'new']]) }),
+      memoryStore(secrets),
+    );
     expect(secrets).toEqual({ 'preview/A': 'old', 'preview/B': 'old', 'preview/C': 'typed' });
     expect(prompt).toHaveBeenLastCalledWith(expect.stringContaining('preview/D'), { hidden: true });
     expect(finding).toMatchObject({ ok: false, says: 'not set: preview/D' });
@@ -108,8 +145,11 @@ describe('secrets during setup', () => {
     expect(await storePlanSecrets(session, memoryStore({}))).toMatchObject({ says: 'not set: preview/A' });
   });
 
-  it.each(['preview/KEY=canary', 'canary', 'sealing-key=VALUE', 'github-private-key=VALUE'])('refuses --secret-from %s', (pair) => {
-    const session = testSession({}, { environment: { VALUE: 'canary' } });
-    expect(() => readSuppliedSecrets({ secretFrom: [pair] }, session)).toThrow(expect.objectContaining(withoutValue));
-  });
+  it.each(['preview/KEY=canary', 'canary', 'sealing-key=VALUE', 'github-private-key=VALUE'])(
+    'refuses --secret-from %s',
+    (pair) => {
+      const session = testSession({}, { environment: { VALUE: 'canary' } });
+      expect(() => readSuppliedSecrets({ secretFrom: [pair] }, session)).toThrow(expect.objectContaining(withoutValue));
+    },
+  );
 });

@@ -33,14 +33,23 @@ export async function secretsCommand(input: SecretsInput, context: Context): Pro
 
 export async function listSecrets(store: SecretStore, input: SecretsInput, context: Context): Promise<CommandResult> {
   const needed = readNeededSecrets(input, context);
-  const stored = (await store.names()).filter((name) => isPlanSecret(name) && (input.env === undefined || name.startsWith(`${input.env}/`)));
-  const secrets = [...new Set([...stored, ...needed.keys()])].sort().map((name) => ({ name, stored: stored.includes(name), needed: needed.has(name) }));
-  const hint = secrets.length > 0 && secrets.every((secret) => secret.stored) ? '' : 'Store a secret with `lockkeeper secrets set <environment>/<NAME>`.\n';
+  const stored = (await store.names()).filter(
+    (name) => isPlanSecret(name) && (input.env === undefined || name.startsWith(`${input.env}/`)),
+  );
+  const secrets = [...new Set([...stored, ...needed.keys()])]
+    .sort()
+    .map((name) => ({ name, stored: stored.includes(name), needed: needed.has(name) }));
+  const hint =
+    secrets.length > 0 && secrets.every((secret) => secret.stored)
+      ? ''
+      : 'Store a secret with `lockkeeper secrets set <environment>/<NAME>`.\n';
   return {
     exit: 0,
     document: { secrets },
     text: ({ paint }) => {
-      const rows = secrets.map((secret) => `${secret.stored ? paint('done', 'set    ') : paint('bad', 'missing')}  ${secret.name}\n`);
+      const rows = secrets.map(
+        (secret) => `${secret.stored ? paint('done', 'set    ') : paint('bad', 'missing')}  ${secret.name}\n`,
+      );
       return `${rows.join('') || 'No secrets are stored.\n'}${withStack(hint, input.stack)}`;
     },
   };
@@ -53,25 +62,46 @@ export async function setSecret(store: SecretStore, input: SecretsInput, context
   const replaced = !(await store.create(name, value));
   if (replaced) {
     if (!input.replace && !(prompt && (await confirm(prompt, `${name} already exists. Replace it?`))))
-      throw new LockkeeperError({ code: 'USAGE', message: `${name} already exists and was not changed.`, hint: 'Add --replace to overwrite it.' });
+      throw new LockkeeperError({
+        code: 'USAGE',
+        message: `${name} already exists and was not changed.`,
+        hint: 'Add --replace to overwrite it.',
+      });
     await store.update(name, value);
   }
   warnIfUnmaskable(context, name, value);
   // The command also works outside a repository, so a missing plan is not reported.
-  const needed = readNeededSecrets({ plan: input.plan }, { ...context, reporter: { ...context.reporter, note: () => undefined } });
+  const needed = readNeededSecrets(
+    { plan: input.plan },
+    { ...context, reporter: { ...context.reporter, note: () => undefined } },
+  );
   const use =
-    needed.size === 0 || needed.has(name) ? 'The next run that needs it uses it' : `No plan in this folder uses it${didYouMean(name, [...needed.keys()])}`;
-  return { exit: 0, document: { name, replaced }, text: () => `${replaced ? 'Replaced' : 'Stored'} ${name}. ${use}.\n` };
+    needed.size === 0 || needed.has(name)
+      ? 'The next run that needs it uses it'
+      : `No plan in this folder uses it${didYouMean(name, [...needed.keys()])}`;
+  return {
+    exit: 0,
+    document: { name, replaced },
+    text: () => `${replaced ? 'Replaced' : 'Stored'} ${name}. ${use}.\n`,
+  };
 }
 
 /** An invalid argument is not quoted, because it may contain the value. */
 function qualifiedName({ secretName = '', env }: SecretsInput, { environment }: Context): string {
-  const name = secretName.includes('/') ? secretName : `${env ?? (environment['LOCKKEEPER_CTX_ENV'] || 'preview')}/${secretName}`;
+  const name = secretName.includes('/')
+    ? secretName
+    : `${env ?? (environment['LOCKKEEPER_CTX_ENV'] || 'preview')}/${secretName}`;
   if (!isPlanSecret(name)) {
-    const message = 'Name the secret as NAME or <environment>/NAME, without the installation’s prefix. NAME has only letters, digits and underscores.';
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper setup`.' });
+    const message =
+      'Name the secret as NAME or <environment>/NAME, without the installation’s prefix. NAME has only letters, digits and underscores.';
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message,
+      hint: 'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper setup`.',
+    });
   }
-  if (env !== undefined && !name.startsWith(`${env}/`)) throw new LockkeeperError({ code: 'USAGE', message: `${name} conflicts with --env ${env}.` });
+  if (env !== undefined && !name.startsWith(`${env}/`))
+    throw new LockkeeperError({ code: 'USAGE', message: `${name} conflicts with --env ${env}.` });
   return name;
 }
 
@@ -91,6 +121,10 @@ async function readPipedValue({ stdin, signal }: Context): Promise<string> {
     });
   // ASCII text in UTF-16 is valid UTF-8 with NUL bytes, which no header or environment variable can hold.
   if (!isUtf8(bytes) || bytes.includes(0))
-    throw new LockkeeperError({ code: 'USAGE', message: 'The value is not UTF-8 text.', hint: 'Encode it first, for example with base64.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: 'The value is not UTF-8 text.',
+      hint: 'Encode it first, for example with base64.',
+    });
   return new TextDecoder().decode(bytes).replace(/^([^\n]*?)\r?\n$/, '$1');
 }

@@ -38,8 +38,18 @@ async function remove(input: SetupInput, context: Context): Promise<CommandResul
     throw new LockkeeperError({ code: 'USAGE', message: '--remove removes the whole installation.', hint });
   }
   const stack = await selectStack(input, context.cwd);
-  const session = { ...context, input, stack, prompt: createPrompt(context), needed: new Map(), supplied: new Map(), open: () => undefined };
-  return withAccount(session, awsClientSettings(context.environment), (account) => removeInstallation(session, account));
+  const session = {
+    ...context,
+    input,
+    stack,
+    prompt: createPrompt(context),
+    needed: new Map(),
+    supplied: new Map(),
+    open: () => undefined,
+  };
+  return withAccount(session, awsClientSettings(context.environment), (account) =>
+    removeInstallation(session, account),
+  );
 }
 
 /** A failure is ignored, because the URL is also printed. */

@@ -34,7 +34,9 @@ async function showScope(input: Input, { backend, cwd }: CommandContext): Promis
     backend.readScope(one, ({ store }, scope) => show(store, scope, one, declaredEnvironments(cwd, one.plan).declared)),
   );
   const plans = result.document['plans'] as readonly { readonly managed: readonly ManagedResource[] }[] | undefined;
-  return plans ? { ...result, document: { ...result.document, managed: plans.flatMap(({ managed }) => managed) } } : result;
+  return plans
+    ? { ...result, document: { ...result.document, managed: plans.flatMap(({ managed }) => managed) } }
+    : result;
 }
 
 interface ManagedResource {
@@ -49,7 +51,12 @@ interface ManagedResource {
 }
 
 /** Shows a scope's resources, lease and open runs. @throws LockkeeperError ENV_UNKNOWN if the environment has no state and is not in `declared`. */
-export async function show(store: Store, located: LocatedScope, flags: HintFlags, declared?: readonly string[]): Promise<CommandResult> {
+export async function show(
+  store: Store,
+  located: LocatedScope,
+  flags: HintFlags,
+  declared?: readonly string[],
+): Promise<CommandResult> {
   const [ledger, lease, head, open, pending, frozen] = await Promise.all([
     readOwnLedger(store, located),
     readLease(store, located.key),
@@ -58,9 +65,13 @@ export async function show(store: Store, located: LocatedScope, flags: HintFlags
     listPendingApprovals(store, located.repository.id),
     readFreeze(store, located.repository.id, located.environment),
   ]);
-  if (head === undefined && ledger.length === 0) assertEnvironmentDeclared({ environments: declared ?? [located.environment] }, located.environment);
+  if (head === undefined && ledger.length === 0)
+    assertEnvironmentDeclared({ environments: declared ?? [located.environment] }, located.environment);
   const resources = ledger.flatMap((line) => line.entries.map((entry) => managedOf(line, entry)));
-  const [managed, used] = [resources.filter(({ origin }) => origin !== 'used'), resources.filter(({ origin }) => origin === 'used')];
+  const [managed, used] = [
+    resources.filter(({ origin }) => origin !== 'used'),
+    resources.filter(({ origin }) => origin === 'used'),
+  ];
   const lock = lease && isLive(lease, store.clock.now()) ? lockOf(lease) : null;
   const waiting = await Promise.all((head?.openRuns ?? []).map((id) => readRun(store.table, id)));
   const waits = await waitingRows(
@@ -68,7 +79,10 @@ export async function show(store: Store, located: LocatedScope, flags: HintFlags
     waiting.filter((run) => run !== undefined),
     flags,
   );
-  const inScope = (run: Run) => run.environment === located.environment && run.scope === located.scope && run.repository.id === located.repository.id;
+  const inScope = (run: Run) =>
+    run.environment === located.environment &&
+    run.scope === located.scope &&
+    run.repository.id === located.repository.id;
   const all = [...open.filter(inScope), ...waiting.filter((run) => run !== undefined)].map(listedRun);
   const questions = await listApprovals(
     store,
@@ -110,7 +124,10 @@ export async function show(store: Store, located: LocatedScope, flags: HintFlags
 }
 
 /** Leaves out the entries that the next run will move to another file's plan. */
-async function readOwnLedger({ table, objects }: Store, { key, onlyFile, repository, plan, environment, scope }: LocatedScope): Promise<readonly LedgerLine[]> {
+async function readOwnLedger(
+  { table, objects }: Store,
+  { key, onlyFile, repository, plan, environment, scope }: LocatedScope,
+): Promise<readonly LedgerLine[]> {
   const ledger = await readLedger(table, key);
   if (onlyFile === undefined) return ledger;
   const originOf = await originsInSharedLedger(objects, { repository: repository.id, plan, environment, scope });
@@ -131,7 +148,13 @@ const lockOf = ({ holder, grantedAt, expiresAt }: Lease) => ({
 });
 
 function managedOf({ line }: LedgerLine, entry: Entry): ManagedResource {
-  const origin = isIntent(entry) ? 'being created' : entry.use ? 'used' : entry.createdBy === 'adopted' ? 'adopted' : 'created';
+  const origin = isIntent(entry)
+    ? 'being created'
+    : entry.use
+      ? 'used'
+      : entry.createdBy === 'adopted'
+        ? 'adopted'
+        : 'created';
   const { adapter, op, key, label, id = null, cleanAt = null } = entry;
   return { line, resource: `${adapter}.${op}`, key, id, label, origin, orphan: entry.orphan === true, cleanAt };
 }
@@ -143,7 +166,10 @@ function managedTexts(managed: readonly ManagedResource[], { paint }: Screen): s
   return [...lines].flatMap(([line, entries]) => [
     `${paint('done', '=')} ${plain(line).padEnd(width)}  ${plain(entries[0]?.resource ?? '')}`,
     ...entries.map(({ label, id, origin, orphan }) => {
-      const marks = [...(origin === 'created' ? [] : [origin === 'used' ? 'owned by another scope' : origin]), ...(orphan ? ['orphaned'] : [])].join(', ');
+      const marks = [
+        ...(origin === 'created' ? [] : [origin === 'used' ? 'owned by another scope' : origin]),
+        ...(orphan ? ['orphaned'] : []),
+      ].join(', ');
       return `    ${plain(label)}${id === null ? '' : `  ${paint('same', plain(id))}`}${marks === '' ? '' : `  ${paint('open', marks)}`}`;
     }),
   ]);

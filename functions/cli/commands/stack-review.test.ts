@@ -12,7 +12,12 @@ import { openCard } from '../../../shared/render/slack/card.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
 import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
-import { createStackHarness, type StackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
+import {
+  createStackHarness,
+  type StackHarness,
+  stackLine,
+  stacksPolicy,
+} from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Backend } from '../backends/backend.ts';
 import { parseCommandLine } from '../command-line.ts';
@@ -35,7 +40,12 @@ async function cli({ harness }: StackHarness, { repository }: Run, ...argv: stri
 }
 
 const everythingStored = ({ harness }: StackHarness): string =>
-  JSON.stringify([harness.memory.items(), harness.bucket.keys().map(harness.bucket.bodies), harness.logged, [...harness.code.checks]]);
+  JSON.stringify([
+    harness.memory.items(),
+    harness.bucket.keys().map(harness.bucket.bodies),
+    harness.logged,
+    [...harness.code.checks],
+  ]);
 
 async function opened({ harness }: StackHarness): Promise<string> {
   harness.pull(7, 'one', [stackLine('net', { a: '1' })]);
@@ -85,15 +95,26 @@ describe('the complete diff', () => {
     harness.runner.tool = async (work, at) => {
       const outcome = await tool(work, at);
       if (typeof outcome === 'string' || outcome.did !== 'planned' || !work.diff || !withDiff) return outcome;
-      const changes = outcome.plan.changes.map((change) => ({ ...change, withheld: [{ path: 'id', unknown: true as const }] }));
-      return { ...outcome, plan: { ...outcome.plan, changes, diff: `      ~ cidr = "10.0.0.${self.jobs().length}" CANARY-known-secret \u001b[2J` } };
+      const changes = outcome.plan.changes.map((change) => ({
+        ...change,
+        withheld: [{ path: 'id', unknown: true as const }],
+      }));
+      return {
+        ...outcome,
+        plan: {
+          ...outcome.plan,
+          changes,
+          diff: `      ~ cidr = "10.0.0.${self.jobs().length}" CANARY-known-secret \u001b[2J`,
+        },
+      };
     };
     harness.pull(7, 'one', [stackLine('net', { a: 'new:1' })]);
     const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
     await harness.quiet();
     return harness.run(id);
   }
-  const full = (self: StackHarness, run: Run): Promise<string> => cli(self, run, 'show', approvalRequestOf(run).digest.slice(0, 12), '--full');
+  const full = (self: StackHarness, run: Run): Promise<string> =>
+    cli(self, run, 'show', approvalRequestOf(run).digest.slice(0, 12), '--full');
 
   test('is printed masked and stored encrypted, despite a crash or a lost response', () =>
     withFaults(/DIFF#|words\//, async (self) => {
@@ -124,9 +145,20 @@ describe('the complete diff', () => {
     const { digest } = approvalRequestOf(run);
     const report = { ...(await self.harness.report(run.id)), stack: 'Prod' };
     const card = openCard(report, { id: 'card', asked: { repository: '1', run: run.id, q: 1, digest } });
-    const remote = [renderComment(report).body, renderCheck(report).text, JSON.stringify(card), await cli(self, run, 'show', digest, '--stack', 'Prod')];
+    const remote = [
+      renderComment(report).body,
+      renderCheck(report).text,
+      JSON.stringify(card),
+      await cli(self, run, 'show', digest, '--stack', 'Prod'),
+    ];
     for (const text of [...remote, renderTerminal(report, { colour: false, width: 100 })])
-      for (const part of ['-/+', '# forces replacement', 'known after apply', '`drift.show`', `lockkeeper show ${digest.slice(0, 12)} --full`])
+      for (const part of [
+        '-/+',
+        '# forces replacement',
+        'known after apply',
+        '`drift.show`',
+        `lockkeeper show ${digest.slice(0, 12)} --full`,
+      ])
         expect(text).toContain(part);
     for (const text of remote) expect(text).toContain('--full --stack Prod');
   });
@@ -139,15 +171,19 @@ test('a failure gives kind, file, line and a command that works, under both of i
   const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   const report = await self.harness.report(run.id);
   expect(report.lines[0]?.problem?.message).toContain('Configuration error at infra/net/main.tf:3.');
-  expect(renderComment({ ...report, stack: 'Prod' }).body).toContain(`\`lockkeeper tool-output ${run.id.slice(0, 12)} net --stack Prod\``);
-  for (const name of ['tool-output', 'words']) expect(await cli(self, run, name, run.id, 'net')).toBe('error\n  indented\n');
+  expect(renderComment({ ...report, stack: 'Prod' }).body).toContain(
+    `\`lockkeeper tool-output ${run.id.slice(0, 12)} net --stack Prod\``,
+  );
+  for (const name of ['tool-output', 'words'])
+    expect(await cli(self, run, name, run.id, 'net')).toBe('error\n  indented\n');
   await expect(cli(self, run, 'tool-output', run.id, 'nte')).rejects.toThrow('has no line nte');
 });
 
 describe('a state that the tool could not save', () => {
   const state = '{"serial":2,"password":"CANARY-state"}';
   const unsavedState = gzipSync(state).toString('base64');
-  const unsaved = (cause: 'apply-failed' | 'stopped') => ({ format: 1, words: '', ...toolFailed(cause, { unsavedState, done: [] }) }) as const;
+  const unsaved = (cause: 'apply-failed' | 'stopped') =>
+    ({ format: 1, words: '', ...toolFailed(cause, { unsavedState, done: [] }) }) as const;
 
   async function expectRetrievable(self: StackHarness, run: Run): Promise<void> {
     const folder = mkdtempSync(join(tmpdir(), 'unsaved-'));
@@ -164,7 +200,9 @@ describe('a state that the tool could not save', () => {
     withFaults(/UNSAVED#|unsaved-state\//, async (self) => {
       self.instead = () => unsaved('apply-failed');
       const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
-      expect((await self.harness.report(run.id)).lines[0]?.problem?.hint).toContain(`lockkeeper unsaved-state ${run.id.slice(0, 12)} net`);
+      expect((await self.harness.report(run.id)).lines[0]?.problem?.hint).toContain(
+        `lockkeeper unsaved-state ${run.id.slice(0, 12)} net`,
+      );
       await expectRetrievable(self, run);
     }));
 
@@ -182,7 +220,14 @@ describe('a state that the tool could not save', () => {
     self.instead = () => 'works';
     const id = await opened(self);
     await deliverUntil(self, () => self.jobs().length > 0);
-    await handleDeadLine(harness.world(), { format: 1, run: id, round: 1, phase: 'applying', line: 'net', group: '7101' });
+    await handleDeadLine(harness.world(), {
+      format: 1,
+      run: id,
+      round: 1,
+      phase: 'applying',
+      line: 'net',
+      group: '7101',
+    });
     self.instead = () => unsaved('stopped');
     await harness.quiet();
     await expectRetrievable(self, await harness.run(id));
@@ -204,7 +249,11 @@ test('the check and the terminal name the lock’s holder while the line waits, 
   const seen = new AbortController();
   const sessions = { current: () => ({ store: harness.world() }) } as unknown as RecoverableSession;
   await expect(
-    pollRun(sessions, id, { progress: { show: (step) => seen.abort(step), clear: () => undefined }, signal: seen.signal, everyMs: 0 }),
+    pollRun(sessions, id, {
+      progress: { show: (step) => seen.abort(step), clear: () => undefined },
+      signal: seen.signal,
+      everyMs: 0,
+    }),
   ).rejects.toThrow(Interrupted);
   expect(seen.signal.reason).toContain('Line net is waiting: the state lock is held by ada');
 

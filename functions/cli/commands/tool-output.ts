@@ -15,7 +15,8 @@ export const toolOutputCommand = readCommand<Input<'run' | 'other'>>(toolOutput)
  * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE
  */
 export async function toolOutput({ store, repository, run: wanted, other: line }: View): Promise<CommandResult> {
-  if (wanted === undefined || line === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'A run id and a line id are required.' });
+  if (wanted === undefined || line === undefined)
+    throw new LockkeeperError({ code: 'USAGE', message: 'A run id and a line id are required.' });
   const run = await findRun(store, repository.id, wanted);
   const found = await readRunLine(store.table, run.id, line);
   const stored = [found?.result?.stack, found?.applied?.stack].find((stack) => stack?.words ?? stack?.diff);
@@ -33,6 +34,7 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
   return {
     exit: 0,
     document: { run: run.id, line, words: text, ...(diff === undefined ? {} : { diff }) },
-    text: ({ paint }) => `${printable(text).trimEnd()}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}`,
+    text: ({ paint }) =>
+      `${printable(text).trimEnd()}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}`,
   };
 }

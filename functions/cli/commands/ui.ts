@@ -17,7 +17,10 @@ import type { CommandContext } from './command.ts';
 import { decideCommand } from './decide.ts';
 
 /** Serves the web console until the context's signal aborts. @throws LockkeeperError if the state, the drift file or the port cannot be opened. */
-export async function uiCommand(input: Input<never, 'port' | 'driftFile'>, context: CommandContext): Promise<CommandResult> {
+export async function uiCommand(
+  input: Input<never, 'port' | 'driftFile'>,
+  context: CommandContext,
+): Promise<CommandResult> {
   const { backend, cwd, redactor, signal } = context;
   const file = input.driftFile === undefined ? undefined : await openDriftInput(input.driftFile, context);
   // Fail in the terminal rather than in the browser. A drift file needs no repository.
@@ -39,7 +42,8 @@ export async function uiCommand(input: Input<never, 'port' | 'driftFile'>, conte
   return {
     exit: 0,
     document: { url },
-    text: () => `The Lockkeeper console is running. Press Ctrl-C to stop.\n\n  ${url}\n\nKeep this address private: it can approve plans as you.\n`,
+    text: () =>
+      `The Lockkeeper console is running. Press Ctrl-C to stop.\n\n  ${url}\n\nKeep this address private: it can approve plans as you.\n`,
     stopped: (signal.aborted ? Promise.resolve() : once(signal, 'abort')).then(server.close),
   };
 }

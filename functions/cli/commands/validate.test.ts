@@ -39,7 +39,10 @@ describe('lockkeeper validate', () => {
   it('reports a policy error with its position', () => {
     policy('version: 1\nevents:\n  push: [prodction]\n');
     const result = run();
-    expect(result).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', at: { file: 'lockkeeper.yaml', line: 3, column: 10 } } });
+    expect(result).toMatchObject({
+      exit: 2,
+      problem: { code: 'POLICY_INVALID', at: { file: 'lockkeeper.yaml', line: 3, column: 10 } },
+    });
     expect(render(result)).toContain('lockkeeper.yaml:3:10 POLICY_INVALID');
     expect(render(result)).toMatch(/\n1 error in lockkeeper\.yaml\.\n$/);
   });
@@ -77,8 +80,14 @@ describe('lockkeeper validate', () => {
 
   it('rejects a misnamed policy file, and one that is a folder', () => {
     policy('version: 1\n', 'lockkeeper.yml');
-    expect(run()).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', message: expect.stringContaining('rename it') } });
+    expect(run()).toMatchObject({
+      exit: 2,
+      problem: { code: 'POLICY_INVALID', message: expect.stringContaining('rename it') },
+    });
     mkdirSync(join(cwd, 'lockkeeper.yaml'));
-    expect(run()).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', message: expect.stringContaining('cannot be read') } });
+    expect(run()).toMatchObject({
+      exit: 2,
+      problem: { code: 'POLICY_INVALID', message: expect.stringContaining('cannot be read') },
+    });
   });
 });

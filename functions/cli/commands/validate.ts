@@ -29,7 +29,9 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
   const read = readPlan(readPlanBytes(cwd, input.plan), input.plan, registry, proposedRecipes(cwd));
   const recipes = readRecipeFolder(cwd);
   const inPlan = read.problems.filter(({ at }) => !recipes.some(({ path }) => path === at?.file));
-  const { environments, problems: planErrors } = read.plan ? validateEnvironments(read.plan, input) : { environments: [], problems: inPlan };
+  const { environments, problems: planErrors } = read.plan
+    ? validateEnvironments(read.plan, input)
+    : { environments: [], problems: inPlan };
   const policy = readPolicyFile(cwd);
   const others = [...(policy ? [{ path: policyPath, problems: policy.problems }] : []), ...recipes];
   const problems = [...planErrors, ...others.flatMap((file) => file.problems)];
@@ -44,13 +46,20 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
   return {
     exit: problem ? 2 : 0,
     ...(problem ? { problem } : {}),
-    document: { file: input.plan, environments, problems, warnings, ...(policy === undefined ? {} : { policy: policyPath }) },
+    document: {
+      file: input.plan,
+      environments,
+      problems,
+      warnings,
+      ...(policy === undefined ? {} : { policy: policyPath }),
+    },
     text: (screen) => {
       const findings = findingsText([...problems, ...warnings], screen);
       if (problem) {
-        const places = [errorCount(planErrors, input.plan), ...others.map((file) => errorCount(file.problems, file.path))].filter(
-          (place) => place !== undefined,
-        );
+        const places = [
+          errorCount(planErrors, input.plan),
+          ...others.map((file) => errorCount(file.problems, file.path)),
+        ].filter((place) => place !== undefined);
         return `${findings}${places.join(', ')}.\n`;
       }
       const where = environments.map(({ name, lines }) => `${plain(name)} (${count(lines, 'line')})`).join(', ');
@@ -73,7 +82,10 @@ const unknownPolicyLines = ({ lines }: Plan, policy: Policy, environments: reado
 const errorCount = ({ length }: readonly Problem[], file: string): string | undefined =>
   length === 0 ? undefined : `${count(length, 'error')} in ${plain(file)}`;
 
-function validateEnvironments(plan: Plan, input: Selector): { environments: EnvironmentSummary[]; problems: Problem[] } {
+function validateEnvironments(
+  plan: Plan,
+  input: Selector,
+): { environments: EnvironmentSummary[]; problems: Problem[] } {
   const environments: EnvironmentSummary[] = [];
   const problems = new Map<string, Problem>();
   for (const name of input.env === undefined ? plan.environments : [input.env]) {
@@ -81,13 +93,17 @@ function validateEnvironments(plan: Plan, input: Selector): { environments: Envi
       environments.push({ name, lines: activateLines(plan, placeholderRelease(name, input), registry).length });
     } catch (error) {
       const all = problemOf(error).details?.['problems'] as readonly Problem[] | undefined;
-      for (const problem of all ?? [problemOf(error)]) problems.set(JSON.stringify([problem.code, problem.message, problem.at]), problem);
+      for (const problem of all ?? [problemOf(error)])
+        problems.set(JSON.stringify([problem.code, problem.message, problem.at]), problem);
     }
   }
   return { environments, problems: [...problems.values()] };
 }
 
 /** Gives every `ctx` variable a value, so that a plan for pull requests can be validated anywhere. */
-export function placeholderRelease(environment: string, { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Partial<Selector>): ReleaseContext {
+export function placeholderRelease(
+  environment: string,
+  { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Partial<Selector>,
+): ReleaseContext {
   return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr };
 }

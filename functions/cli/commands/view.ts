@@ -12,5 +12,6 @@ export interface View extends State, Pick<Invocation, 'run' | 'digest' | 'other'
 
 /** Turns a query of the state into a command. */
 export function readCommand<I extends Input>(query: (view: View) => Promise<CommandResult>): CommandHandler<I> {
-  return (input, { backend }) => backend.read(({ store, repository }) => query({ ...input, store, repository, flags: input }));
+  return (input, { backend }) =>
+    backend.read(({ store, repository }) => query({ ...input, store, repository, flags: input }));
 }

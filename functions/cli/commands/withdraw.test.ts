@@ -17,13 +17,20 @@ it('shows the withdrawal before the run has processed it', () => {
   const { exit, problem, text } = withdrawalResult(report, flags, 'kim');
   expect({ exit, problem }).toEqual({ exit: 0, problem: undefined });
   const output = text(screen);
-  expect(output).toMatch(/^Withdrew your decision on plan abababababab\. The approval request stays open until 2026-01-05 12:00 UTC\./);
+  expect(output).toMatch(
+    /^Withdrew your decision on plan abababababab\. The approval request stays open until 2026-01-05 12:00 UTC\./,
+  );
   expect(output).toContain('lockkeeper approve abababababab --sim');
   expect(output).not.toMatch(/Approved(,| by)/);
 });
 
 it('keeps other users’ approvals', () => {
-  const question = { digest: 'ab'.repeat(32), expiresAt: '2026-01-05T12:00:00.000Z', required: 2, approvedBy: ['Kim', 'ada'] };
+  const question = {
+    digest: 'ab'.repeat(32),
+    expiresAt: '2026-01-05T12:00:00.000Z',
+    required: 2,
+    approvedBy: ['Kim', 'ada'],
+  };
   const { text } = withdrawalResult(reportOf({ status: 'awaiting', question }), flags, 'kim');
   expect(text(screen)).toContain('Approved 1 of 2 (ada)');
 });

@@ -10,7 +10,9 @@ const complete = (line: string): string[] => completeWords(program, line.split('
 it('offers every command and each of its flags', () => {
   for (const [name, { options = [] }] of Object.entries<CommandSpec>(commandTable)) {
     expect(complete(name.slice(0, -1))).toContain(name.split(' ').at(-1));
-    expect(complete(`${name} -`)).toEqual(expect.arrayContaining(['--help', '--stack', ...options.map(({ long }) => long)]));
+    expect(complete(`${name} -`)).toEqual(
+      expect.arrayContaining(['--help', '--stack', ...options.map(({ long }) => long)]),
+    );
   }
 });
 

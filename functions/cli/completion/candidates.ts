@@ -20,7 +20,8 @@ interface Position {
 export function completeWords(program: Command, words: readonly string[]): string {
   const position = words.slice(0, -1).reduce(advance, { command: program, argumentCount: 0 });
   const candidates = findCandidates(position, words.at(-1) ?? '');
-  const lines = typeof candidates === 'string' ? [candidates] : ['words', ...candidates.map((candidate) => candidate.join('\t'))];
+  const lines =
+    typeof candidates === 'string' ? [candidates] : ['words', ...candidates.map((candidate) => candidate.join('\t'))];
   return `${lines.join('\n')}\n`;
 }
 
@@ -41,12 +42,17 @@ function findCandidates({ command, argumentCount, option, optionsEnded }: Positi
     return matching([...new Map(optionsOf(command).map(({ long = '', description }) => [long, description]))], typed);
   }
   const subcommands = command.commands.map((each) => [each.name(), each.summary()] as const);
-  return matching(argumentCount === 0 && subcommands.length > 0 ? subcommands : valuesOf(command.registeredArguments[argumentCount]), typed);
+  return matching(
+    argumentCount === 0 && subcommands.length > 0 ? subcommands : valuesOf(command.registeredArguments[argumentCount]),
+    typed,
+  );
 }
 
 /** The global options, then the command's own, as in its help. */
 const optionsOf = (command: Command): Option[] =>
-  [command.parent?.parent ?? command.parent ?? command, command].flatMap((each) => each.createHelp().visibleOptions(each));
+  [command.parent?.parent ?? command.parent ?? command, command].flatMap((each) =>
+    each.createHelp().visibleOptions(each),
+  );
 
 const findValueOption = (command: Command, flag: string): Option | undefined =>
   optionsOf(command).find(({ long, short, required }) => required && (flag === long || flag === short));

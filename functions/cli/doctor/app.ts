@@ -1,7 +1,18 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { formatUtc } from '../../../shared/errors/format-time.ts';
-import { type AppDescription, type GithubApp, type HookDescription, type Installation, maxDeliveriesRead } from '../../../shared/platform/github/app.ts';
-import { appEvents, appPermissions, covers, organizationPermissions } from '../../../shared/platform/github/app-permissions.ts';
+import {
+  type AppDescription,
+  type GithubApp,
+  type HookDescription,
+  type Installation,
+  maxDeliveriesRead,
+} from '../../../shared/platform/github/app.ts';
+import {
+  appEvents,
+  appPermissions,
+  covers,
+  organizationPermissions,
+} from '../../../shared/platform/github/app-permissions.ts';
 import type { Delivery } from '../../../shared/ports/code-host.ts';
 import { entriesOf } from './cloudformation.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
@@ -45,7 +56,8 @@ export async function appFindings(app: GithubApp, { webhookUrl, list, now }: App
   ];
 }
 
-const isRefusal = (error: unknown): boolean => error instanceof LockkeeperError && ['PROVIDER_AUTH', 'PROVIDER_NOT_FOUND', 'CODE_HOST'].includes(error.code);
+const isRefusal = (error: unknown): boolean =>
+  error instanceof LockkeeperError && ['PROVIDER_AUTH', 'PROVIDER_NOT_FOUND', 'CODE_HOST'].includes(error.code);
 
 // Only repositories with a merge queue need these two, so their absence is a note and does not fail `doctor`.
 const requiredPermissions = Object.entries(appPermissions).filter(([name]) => name !== 'merge_queues');
@@ -65,17 +77,32 @@ function mergeQueueFindings(app: AppDescription, installations: readonly Install
       ),
     ];
   const behind = installations.filter((one) => !ready(one)).map(accountName);
-  return behind.length === 0 ? [] : [warning(check, `not accepted by ${behind.join(', ')}: ${effect}`, 'Ask the owner to accept the new permissions.')];
+  return behind.length === 0
+    ? []
+    : [
+        warning(
+          check,
+          `not accepted by ${behind.join(', ')}: ${effect}`,
+          'Ask the owner to accept the new permissions.',
+        ),
+      ];
 }
 
 const missingPermissions = (granted: Readonly<Record<string, string>>, none: readonly string[] = []): string[] =>
-  requiredPermissions.flatMap(([name, access]) => (none.includes(name) || covers(granted[name], access) ? [] : [`${name}: ${access}`]));
+  requiredPermissions.flatMap(([name, access]) =>
+    none.includes(name) || covers(granted[name], access) ? [] : [`${name}: ${access}`],
+  );
 
-const missingEvents = (events: readonly string[]): string[] => requiredEvents.filter((event) => !events.includes(event));
+const missingEvents = (events: readonly string[]): string[] =>
+  requiredEvents.filter((event) => !events.includes(event));
 
 function permissionFinding({ permissions }: AppDescription): Finding {
   const missing = missingPermissions(permissions);
-  if (missing.length === 0) return passed('GitHub App permissions', requiredPermissions.map(([name, access]) => `${name}: ${access}`).join(', '));
+  if (missing.length === 0)
+    return passed(
+      'GitHub App permissions',
+      requiredPermissions.map(([name, access]) => `${name}: ${access}`).join(', '),
+    );
   return failure(
     'GitHub App permissions',
     `missing: ${missing.join(', ')}`,
@@ -86,13 +113,26 @@ function permissionFinding({ permissions }: AppDescription): Finding {
 function eventFinding({ events }: AppDescription): Finding {
   const missing = missingEvents(events);
   if (missing.length === 0) return passed('GitHub App events', requiredEvents.join(', '));
-  return failure('GitHub App events', `missing: ${missing.join(', ')}`, `Subscribe to them in ${settings}, Permissions & events.`);
+  return failure(
+    'GitHub App events',
+    `missing: ${missing.join(', ')}`,
+    `Subscribe to them in ${settings}, Permissions & events.`,
+  );
 }
 
-function hookFinding({ url, content_type: type, insecure_ssl: insecure, secret }: HookDescription, webhookUrl: string): Finding {
+function hookFinding(
+  { url, content_type: type, insecure_ssl: insecure, secret }: HookDescription,
+  webhookUrl: string,
+): Finding {
   const check = 'GitHub App webhook';
-  if (url !== webhookUrl) return failure(check, url ? `GitHub sends to ${url}` : 'no URL is set', `Set the webhook’s URL to ${webhookUrl} in ${settings}.`);
-  if (type !== 'json') return failure(check, `its content type is ${type ?? 'not set'}`, `Set it to application/json in ${settings}.`);
+  if (url !== webhookUrl)
+    return failure(
+      check,
+      url ? `GitHub sends to ${url}` : 'no URL is set',
+      `Set the webhook’s URL to ${webhookUrl} in ${settings}.`,
+    );
+  if (type !== 'json')
+    return failure(check, `its content type is ${type ?? 'not set'}`, `Set it to application/json in ${settings}.`);
   if (!secret) return failure(check, 'no secret is set', `Copy Lockkeeper’s webhook secret into ${settings}.`);
   if (insecure !== '0') return failure(check, 'SSL verification is off', `Turn it on in ${settings}.`);
   return passed(check, 'GitHub sends signed JSON to this installation');
@@ -110,7 +150,9 @@ const accountName = (one: Installation): string => one.account?.login ?? 'an unn
 function allowListFinding(installed: readonly string[], list: string): Finding {
   const check = 'GitHub App and Repositories';
   const entries = entriesOf(list);
-  const owners = [...new Set(entries.filter((entry) => entry.includes('/')).map((entry) => entry.split('/')[0]?.toLowerCase() ?? ''))];
+  const owners = [
+    ...new Set(entries.filter((entry) => entry.includes('/')).map((entry) => entry.split('/')[0]?.toLowerCase() ?? '')),
+  ];
   const logins = installed.map((login) => login.toLowerCase());
   const absent = owners.filter((owner) => !logins.includes(owner));
   if (absent.length > 0)
@@ -135,16 +177,26 @@ function deliveryFinding(deliveries: readonly Delivery[]): Finding {
   const [newest] = deliveries;
   if (newest === undefined) return passed(check, 'no deliveries in the last 24 hours');
   const failed = deliveries.filter(({ status }) => !isAccepted(status));
-  const period = deliveries.length < maxDeliveriesRead ? 'in the last 24 hours' : `since ${formatUtc(new Date(deliveries.at(-1)?.at ?? 0).toISOString())}`;
+  const period =
+    deliveries.length < maxDeliveriesRead
+      ? 'in the last 24 hours'
+      : `since ${formatUtc(new Date(deliveries.at(-1)?.at ?? 0).toISOString())}`;
   const counted = `${failed.length} of ${deliveries.length} failed ${period}`;
-  if (!isAccepted(newest.status)) return failure(check, `${counted}; the latest got ${newest.status || 'no response'}`, remedyOf(newest.status));
+  if (!isAccepted(newest.status))
+    return failure(check, `${counted}; the latest got ${newest.status || 'no response'}`, remedyOf(newest.status));
   if (failed.length === 0) return passed(check, `${deliveries.length} ${period}, all accepted`);
   const refused = failed.find(({ status }) => status === 400 || status === 403);
-  if (refused) return warning(check, `${counted}; some got ${refused.status}, which is never redelivered`, remedyOf(refused.status));
+  if (refused)
+    return warning(
+      check,
+      `${counted}; some got ${refused.status}, which is never redelivered`,
+      remedyOf(refused.status),
+    );
   return warning(check, `${counted}; the latest succeeded`, recovery);
 }
 
-const recovery = 'Lockkeeper starts missing runs within two sweeps and requests redelivery automatically. Repeat a comment or button press that got no answer.';
+const recovery =
+  'Lockkeeper starts missing runs within two sweeps and requests redelivery automatically. Repeat a comment or button press that got no answer.';
 
 const isAccepted = (status: number): boolean => status >= 200 && status < 300;
 
@@ -158,14 +210,28 @@ function remedyOf(status: number): string {
 function installationFinding(installations: readonly Installation[], known: AppDescription): Finding {
   const check = 'GitHub App installations';
   if (installations.length === 0)
-    return failure(check, 'the App is not installed on any account', `Install ${known.slug} on the repositories that will use Lockkeeper.`);
+    return failure(
+      check,
+      'the App is not installed on any account',
+      `Install ${known.slug} on the repositories that will use Lockkeeper.`,
+    );
   const suspended = installations.filter((one) => one.suspended_at);
-  if (suspended.length > 0) return failure(check, `suspended by ${suspended.map(accountName).join(', ')}`, 'Ask its owner to lift the suspension.');
+  if (suspended.length > 0)
+    return failure(
+      check,
+      `suspended by ${suspended.map(accountName).join(', ')}`,
+      'Ask its owner to lift the suspension.',
+    );
   const behind = installations.filter(
     (one) =>
-      missingPermissions(one.permissions, one.account?.type === 'User' ? organizationPermissions : []).length > 0 || missingEvents(one.events).length > 0,
+      missingPermissions(one.permissions, one.account?.type === 'User' ? organizationPermissions : []).length > 0 ||
+      missingEvents(one.events).length > 0,
   );
   if (behind.length > 0)
-    return failure(check, `${behind.map(accountName).join(', ')} has not accepted every permission`, 'Ask its owner to accept the new permissions.');
+    return failure(
+      check,
+      `${behind.map(accountName).join(', ')} has not accepted every permission`,
+      'Ask its owner to accept the new permissions.',
+    );
   return passed(check, installations.map(accountName).join(', '));
 }

@@ -1,6 +1,10 @@
 import { CloudFormationClient, DescribeStacksCommand, type Stack } from '@aws-sdk/client-cloudformation';
 import { BatchGetProjectsCommand, CodeBuildClient } from '@aws-sdk/client-codebuild';
-import { type GetAccountAuthorizationDetailsResponse, IAMClient, paginateGetAccountAuthorizationDetails } from '@aws-sdk/client-iam';
+import {
+  type GetAccountAuthorizationDetailsResponse,
+  IAMClient,
+  paginateGetAccountAuthorizationDetails,
+} from '@aws-sdk/client-iam';
 import { GetAccountSettingsCommand, LambdaClient, ListEventSourceMappingsCommand } from '@aws-sdk/client-lambda';
 import { HeadObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { GetScheduleCommand, SchedulerClient } from '@aws-sdk/client-scheduler';
@@ -30,7 +34,11 @@ export interface AwsProbes extends Probes {
 }
 
 /** Creates the probes with the caller's AWS credentials and region. Every secret they read is registered for masking. */
-export function awsProbes(environment: Environment, redactor: Redactor, settings = awsClientSettings(environment)): AwsProbes {
+export function awsProbes(
+  environment: Environment,
+  redactor: Redactor,
+  settings = awsClientSettings(environment),
+): AwsProbes {
   const clients = {
     formation: new CloudFormationClient(settings),
     builds: new CodeBuildClient(settings),
@@ -38,7 +46,10 @@ export function awsProbes(environment: Environment, redactor: Redactor, settings
     scheduler: new SchedulerClient(settings),
     iam: new IAMClient(settings),
     lambda: new LambdaClient(settings),
-    s3: new S3Client({ ...settings, forcePathStyle: Boolean(environment['AWS_ENDPOINT_URL_S3'] || environment['AWS_ENDPOINT_URL']) }),
+    s3: new S3Client({
+      ...settings,
+      forcePathStyle: Boolean(environment['AWS_ENDPOINT_URL_S3'] || environment['AWS_ENDPOINT_URL']),
+    }),
     secrets: new SecretsManagerClient(settings),
     sns: new SNSClient(settings),
     sqs: new SQSClient({ ...settings, useQueueUrlAsEndpoint: !environment['AWS_ENDPOINT_URL'] }),
@@ -50,22 +61,36 @@ export function awsProbes(environment: Environment, redactor: Redactor, settings
     depth: (url) => depth(clients.sqs, url),
     mappingState: (url) => mappingState(clients, url),
     subscriptions: (topic) => subscriptions(clients.sns, topic),
-    concurrency: async () => (await clients.lambda.send(new GetAccountSettingsCommand({}))).AccountLimit?.ConcurrentExecutions ?? 0,
+    concurrency: async () =>
+      (await clients.lambda.send(new GetAccountSettingsCommand({}))).AccountLimit?.ConcurrentExecutions ?? 0,
     buildQuota: () => readBuildQuota(clients.quotas),
-    projects: async (names) => ((await clients.builds.send(new BatchGetProjectsCommand({ names: [...names] }))).projects ?? []).map(({ name }) => String(name)),
+    projects: async (names) =>
+      ((await clients.builds.send(new BatchGetProjectsCommand({ names: [...names] }))).projects ?? []).map(({ name }) =>
+        String(name),
+      ),
     missingSources: (projects) => missingSources(clients, projects),
     secretNames: (prefix) => secretNames(clients.secrets, prefix),
     iamDetails: () => iamDetails(clients.iam),
     ping: (url) => ping(webhookAddress(url, environment['AWS_ENDPOINT_URL'])),
-    app: (key, baseUrl = environment['GITHUB_API_URL'] || GITHUB_API_URL) => githubApp(key, githubSend({ baseUrl, clock: systemClock, redact: redactor.mask })),
-    slackTeam: (botToken) => slackChat({ baseUrl: environment['SLACK_API_URL'] || SLACK_API_URL, botToken, clock: systemClock, redact: redactor.mask }).team(),
+    app: (key, baseUrl = environment['GITHUB_API_URL'] || GITHUB_API_URL) =>
+      githubApp(key, githubSend({ baseUrl, clock: systemClock, redact: redactor.mask })),
+    slackTeam: (botToken) =>
+      slackChat({
+        baseUrl: environment['SLACK_API_URL'] || SLACK_API_URL,
+        botToken,
+        clock: systemClock,
+        redact: redactor.mask,
+      }).team(),
     close: () => {
       for (const client of Object.values(clients)) client.destroy();
     },
   };
 }
 
-async function describe(client: CloudFormationClient, StackName: string): Promise<Awaited<ReturnType<Probes['stack']>>> {
+async function describe(
+  client: CloudFormationClient,
+  StackName: string,
+): Promise<Awaited<ReturnType<Probes['stack']>>> {
   try {
     const { Stacks: [stack] = [] } = await client.send(new DescribeStacksCommand({ StackName }));
     return stack && describedStack(stack);
@@ -78,9 +103,13 @@ async function describe(client: CloudFormationClient, StackName: string): Promis
 
 export function describedStack(stack: Stack): Required<StackDescription> {
   const outputs = (stack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)]);
-  const parameters = (stack.Parameters ?? []).map(({ ParameterKey, ParameterValue }) => [String(ParameterKey), String(ParameterValue)]);
+  const parameters = (stack.Parameters ?? []).map(({ ParameterKey, ParameterValue }) => [
+    String(ParameterKey),
+    String(ParameterValue),
+  ]);
   // lockkeeper/cdk has no allow-list parameter and reports the list as an output.
-  for (const [name, value] of outputs) if (name === 'AllowedRepositories') parameters.push(['Repositories', String(value)]);
+  for (const [name, value] of outputs)
+    if (name === 'AllowedRepositories') parameters.push(['Repositories', String(value)]);
   return {
     status: String(stack.StackStatus),
     description: stack.Description ?? '',
@@ -89,7 +118,10 @@ export function describedStack(stack: Stack): Required<StackDescription> {
   };
 }
 
-async function missingSources({ builds, s3 }: { builds: CodeBuildClient; s3: S3Client }, names: readonly string[]): Promise<string[]> {
+async function missingSources(
+  { builds, s3 }: { builds: CodeBuildClient; s3: S3Client },
+  names: readonly string[],
+): Promise<string[]> {
   const { projects = [] } = await builds.send(new BatchGetProjectsCommand({ names: [...names] }));
   const missing: string[] = [];
   for (const location of new Set(projects.flatMap(({ source }) => (source?.type === 'S3' && source.location) || []))) {
@@ -119,14 +151,23 @@ async function secret(client: SecretsManagerClient, redactor: Redactor, id: stri
 
 async function depth(client: SQSClient, QueueUrl: string): ReturnType<Probes['depth']> {
   const names = ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'] as const;
-  const { Attributes = {} } = await client.send(new GetQueueAttributesCommand({ QueueUrl, AttributeNames: [...names] }));
+  const { Attributes = {} } = await client.send(
+    new GetQueueAttributesCommand({ QueueUrl, AttributeNames: [...names] }),
+  );
   return { visible: Number(Attributes[names[0]] ?? 0), inFlight: Number(Attributes[names[1]] ?? 0) };
 }
 
-async function mappingState({ lambda, sqs }: { lambda: LambdaClient; sqs: SQSClient }, QueueUrl: string): Promise<string | undefined> {
-  const { Attributes: { QueueArn } = {} } = await sqs.send(new GetQueueAttributesCommand({ QueueUrl, AttributeNames: ['QueueArn'] }));
+async function mappingState(
+  { lambda, sqs }: { lambda: LambdaClient; sqs: SQSClient },
+  QueueUrl: string,
+): Promise<string | undefined> {
+  const { Attributes: { QueueArn } = {} } = await sqs.send(
+    new GetQueueAttributesCommand({ QueueUrl, AttributeNames: ['QueueArn'] }),
+  );
   if (QueueArn === undefined) return undefined;
-  const { EventSourceMappings: [mapping] = [] } = await lambda.send(new ListEventSourceMappingsCommand({ EventSourceArn: QueueArn }));
+  const { EventSourceMappings: [mapping] = [] } = await lambda.send(
+    new ListEventSourceMappingsCommand({ EventSourceArn: QueueArn }),
+  );
   return mapping?.State;
 }
 
@@ -137,7 +178,10 @@ async function subscriptions(client: SNSClient, TopicArn: string): Promise<numbe
 
 export async function secretNames(client: SecretsManagerClient, prefix: string): Promise<string[]> {
   const names: string[] = [];
-  for await (const { SecretList = [] } of paginateListSecrets({ client }, { Filters: [{ Key: 'name', Values: [prefix] }] })) {
+  for await (const { SecretList = [] } of paginateListSecrets(
+    { client },
+    { Filters: [{ Key: 'name', Values: [prefix] }] },
+  )) {
     names.push(...SecretList.flatMap(({ Name }) => (Name?.startsWith(prefix) ? [Name] : [])));
   }
   return names;
@@ -145,13 +189,22 @@ export async function secretNames(client: SecretsManagerClient, prefix: string):
 
 async function iamDetails(client: IAMClient): ReturnType<Probes['iamDetails']> {
   const pages: GetAccountAuthorizationDetailsResponse[] = [];
-  for await (const page of paginateGetAccountAuthorizationDetails({ client }, { Filter: ['User', 'Group', 'Role', 'LocalManagedPolicy'] })) pages.push(page);
+  for await (const page of paginateGetAccountAuthorizationDetails(
+    { client },
+    { Filter: ['User', 'Group', 'Role', 'LocalManagedPolicy'] },
+  ))
+    pages.push(page);
   return pages;
 }
 
 async function ping(url: string): Promise<number> {
   const headers = { 'content-type': 'application/json', 'x-github-event': 'ping' };
-  const response = await fetch(url, { method: 'POST', headers, body: '{}', signal: AbortSignal.timeout(PING_TIMEOUT_MS) });
+  const response = await fetch(url, {
+    method: 'POST',
+    headers,
+    body: '{}',
+    signal: AbortSignal.timeout(PING_TIMEOUT_MS),
+  });
   await response.arrayBuffer();
   return response.status;
 }

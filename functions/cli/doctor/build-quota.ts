@@ -1,4 +1,8 @@
-import { GetAWSDefaultServiceQuotaCommand, GetServiceQuotaCommand, type ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
+import {
+  GetAWSDefaultServiceQuotaCommand,
+  GetServiceQuotaCommand,
+  type ServiceQuotasClient,
+} from '@aws-sdk/client-service-quotas';
 import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 
@@ -22,12 +26,26 @@ export async function readBuildQuota(client: ServiceQuotasClient): Promise<numbe
 export async function buildQuotaFinding(read: () => Promise<number>): Promise<Finding> {
   try {
     const builds = await read();
-    if (builds === 0) return failure(check, 'the account may run 0 CodeBuild builds: no Terraform, OpenTofu or Pulumi line can run', requestMore);
+    if (builds === 0)
+      return failure(
+        check,
+        'the account may run 0 CodeBuild builds: no Terraform, OpenTofu or Pulumi line can run',
+        requestMore,
+      );
     if (builds === 1)
-      return warning(check, 'the account may run 1 CodeBuild build at a time: Terraform, OpenTofu and Pulumi lines wait for each other', requestMore);
+      return warning(
+        check,
+        'the account may run 1 CodeBuild build at a time: Terraform, OpenTofu and Pulumi lines wait for each other',
+        requestMore,
+      );
     return passed(check, `the account may run ${builds} CodeBuild builds at once`);
   } catch (error) {
-    const remedy = 'Allow `servicequotas:GetServiceQuota` and `servicequotas:GetAWSDefaultServiceQuota`, then run doctor again.';
-    return warning(check, `the CodeBuild quota could not be read (${exceptionName(error)}); in a new account it can be 0`, remedy);
+    const remedy =
+      'Allow `servicequotas:GetServiceQuota` and `servicequotas:GetAWSDefaultServiceQuota`, then run doctor again.';
+    return warning(
+      check,
+      `the CodeBuild quota could not be read (${exceptionName(error)}); in a new account it can be 0`,
+      remedy,
+    );
   }
 }

@@ -6,7 +6,11 @@ import type { Remedies } from './remedies.ts';
 const check = 'CLI API';
 
 /** Checks that the routes for commands and decisions exist and refuse an unsigned request. */
-export async function cliApiFinding(probes: Pick<Probes, 'ping'>, url: string | undefined, remedies: Remedies): Promise<Finding> {
+export async function cliApiFinding(
+  probes: Pick<Probes, 'ping'>,
+  url: string | undefined,
+  remedies: Remedies,
+): Promise<Finding> {
   if (!url)
     return failure(
       check,
@@ -17,7 +21,8 @@ export async function cliApiFinding(probes: Pick<Probes, 'ping'>, url: string | 
     const status = await probes.ping(`${url}/${route}`);
     // An older version lacks the newer routes.
     const remedy = `${remedies.deploy} If that changes nothing, the route was edited. ${remedies.revertDrift}`;
-    if (status !== 403) return failure(check, `${url}/${route} returned ${status} for an unsigned request; expected 403`, remedy);
+    if (status !== 403)
+      return failure(check, `${url}/${route} returned ${status} for an unsigned request; expected 403`, remedy);
   }
   return passed(check, `${url} refuses unsigned requests with 403`);
 }

@@ -45,7 +45,9 @@ export function stackFindings(name: string, stack: StackDescription | undefined,
   const remedies = remediesFor(name, stack);
   // Another application's stack must not be deployed over.
   const deploy =
-    isDeployedBySetup(stack) || stack.outputs['ControlQueueUrl'] ? remedies.deploy : 'Check --stack, or deploy it again with the tool that made it.';
+    isDeployedBySetup(stack) || stack.outputs['ControlQueueUrl']
+      ? remedies.deploy
+      : 'Check --stack, or deploy it again with the tool that made it.';
   const missing = neededOutputs.filter((output) => !stack.outputs[output]);
   if (!/^(CREATE|UPDATE|IMPORT)_COMPLETE$/.test(stack.status)) {
     const remedy = stack.status.endsWith('_IN_PROGRESS')
@@ -54,7 +56,13 @@ export function stackFindings(name: string, stack: StackDescription | undefined,
     return [failure('stack', `${name} is ${stack.status}`, remedy)];
   }
   if (missing.length > 0)
-    return [failure('stack', `${name} is missing the outputs ${missing.join(', ')}: it is not a Lockkeeper installation, or is an older version`, deploy)];
+    return [
+      failure(
+        'stack',
+        `${name} is missing the outputs ${missing.join(', ')}: it is not a Lockkeeper installation, or is an older version`,
+        deploy,
+      ),
+    ];
   return [
     passed('stack', `${name} is ${stack.status}`),
     versionFinding(stack.outputs, own, remedies),
@@ -65,9 +73,18 @@ export function stackFindings(name: string, stack: StackDescription | undefined,
 function versionFinding(outputs: Readonly<Record<string, string>>, own: CliVersion, { deploy }: Remedies): Finding {
   const [deployed, code] = [String(outputs['Version']), outputs['CodeHash']];
   if (deployed !== own.version) {
-    return failure('version', `the installation is version ${deployed}, but this CLI is ${own.version}`, `${deploy} Or use CLI version ${deployed}.`);
+    return failure(
+      'version',
+      `the installation is version ${deployed}, but this CLI is ${own.version}`,
+      `${deploy} Or use CLI version ${deployed}.`,
+    );
   }
-  if (own.code === undefined) return warning('version', `${deployed}, code ${code}; no local build to compare with`, 'Run `npm run build` first.');
+  if (own.code === undefined)
+    return warning(
+      'version',
+      `${deployed}, code ${code}; no local build to compare with`,
+      'Run `npm run build` first.',
+    );
   if (code === own.code) return passed('version', `${deployed}, code ${code}, matching the local build`);
   return warning(
     'version',

@@ -7,14 +7,24 @@ const HEADROOM = 4;
 const MIN_CONCURRENCY = 2;
 
 /** Returns limits that fit the Lambda quota, or undefined if the current ones do. A stack without the parameters has their defaults. */
-export function fitConcurrency(quota: number, parameters: Readonly<Record<string, string>>): Record<'needed' | 'control' | 'lines', number> | undefined {
-  const needed = Number(parameters['ControlConcurrency'] ?? 10) + Number(parameters['LineConcurrency'] ?? 50) + HEADROOM;
+export function fitConcurrency(
+  quota: number,
+  parameters: Readonly<Record<string, string>>,
+): Record<'needed' | 'control' | 'lines', number> | undefined {
+  const needed =
+    Number(parameters['ControlConcurrency'] ?? 10) + Number(parameters['LineConcurrency'] ?? 50) + HEADROOM;
   const control = Math.max(MIN_CONCURRENCY, Math.floor((quota - HEADROOM) / 6));
-  return quota >= needed ? undefined : { needed, control, lines: Math.max(MIN_CONCURRENCY, quota - HEADROOM - control) };
+  return quota >= needed
+    ? undefined
+    : { needed, control, lines: Math.max(MIN_CONCURRENCY, quota - HEADROOM - control) };
 }
 
 /** Whether the queue mappings fit into the account's Lambda quota. */
-export function concurrencyFinding(quota: number, parameters: Readonly<Record<string, string>>, remedies: Remedies): Finding {
+export function concurrencyFinding(
+  quota: number,
+  parameters: Readonly<Record<string, string>>,
+  remedies: Remedies,
+): Finding {
   const says = `the account may run ${quota} functions at once`;
   const fit = fitConcurrency(quota, parameters);
   if (!fit) return passed('concurrency', says);

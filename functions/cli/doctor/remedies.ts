@@ -34,8 +34,11 @@ export function remediesFor(name: string, stack: Origin): Remedies {
     deploy: deploy(),
     revertDrift: deploy(' --revert-drift'),
     allow: (repositories) =>
-      isOwnApp(stack) ? `Set the prop \`repositories\`. ${deploy()}` : deploy(` --parameters ${shellQuote(`Repositories=${repositories}`)}`),
-    setConcurrency: (control, lines) => deploy(` --parameters ControlConcurrency=${control} --parameters LineConcurrency=${lines}`),
+      isOwnApp(stack)
+        ? `Set the prop \`repositories\`. ${deploy()}`
+        : deploy(` --parameters ${shellQuote(`Repositories=${repositories}`)}`),
+    setConcurrency: (control, lines) =>
+      deploy(` --parameters ControlConcurrency=${control} --parameters LineConcurrency=${lines}`),
   };
 }
 

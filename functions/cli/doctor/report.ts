@@ -6,7 +6,9 @@ import type { Finding } from './finding.ts';
 
 /** Lists each finding with its remedy. Exits with 1 if any check failed. */
 export function doctorResult(stack: string, results: readonly Finding[]): CommandResult {
-  const findings = results.map((finding) => (finding.remedy === undefined ? finding : { ...finding, remedy: withStack(finding.remedy, stack) }));
+  const findings = results.map((finding) =>
+    finding.remedy === undefined ? finding : { ...finding, remedy: withStack(finding.remedy, stack) },
+  );
   const missing = findings.filter(({ ok }) => !ok);
   const message = `${missing.length} of ${findings.length} checks failed for installation ${stack}.`;
   return {
@@ -16,9 +18,15 @@ export function doctorResult(stack: string, results: readonly Finding[]): Comman
     text: ({ paint }) => {
       const width = Math.max(...findings.map(({ check }) => check.length));
       const rows = findings.map(({ check, ok, says, remedy }) => {
-        const label = ok ? (remedy === undefined ? paint('done', 'ok     ') : paint('same', 'note   ')) : paint('bad', 'missing');
+        const label = ok
+          ? remedy === undefined
+            ? paint('done', 'ok     ')
+            : paint('same', 'note   ')
+          : paint('bad', 'missing');
         const first = `${label}  ${plain(check).padEnd(width)}  ${plain(says)}\n`;
-        return remedy === undefined ? first : `${first}         ${' '.repeat(width)}  ${paint('same', plain(remedy))}\n`;
+        return remedy === undefined
+          ? first
+          : `${first}         ${' '.repeat(width)}  ${paint('same', plain(remedy))}\n`;
       });
       const notes = findings.filter(({ ok, remedy }) => ok && remedy !== undefined).length;
       const good = notes === 0 ? 'All checks passed.' : `All checks passed, with ${count(notes, 'note')}.`;

@@ -45,11 +45,19 @@ const secrets: Record<string, string> = {
   'lockkeeper/github-app': JSON.stringify({ appId: '1204512', privateKey }),
   'lockkeeper/fingerprint-key': hexKey('a'),
   'lockkeeper/sealing-key': hexKey('b'),
-  'lockkeeper/slack': JSON.stringify({ botToken: 'xoxb-the-token-of-the-bot', signingSecret: 'the signing secret of the app' }),
+  'lockkeeper/slack': JSON.stringify({
+    botToken: 'xoxb-the-token-of-the-bot',
+    signingSecret: 'the signing secret of the app',
+  }),
 };
 const described = { slug: 'lockkeeper-acme', permissions: { ...appPermissions }, events: [...appEvents] };
 const hook = { url: webhookUrl, content_type: 'json', secret: '********', insecure_ssl: '0' };
-const installation = { account: { login: 'acme' }, permissions: { ...appPermissions }, events: [...appEvents], suspended_at: null };
+const installation = {
+  account: { login: 'acme' },
+  permissions: { ...appPermissions },
+  events: [...appEvents],
+  suspended_at: null,
+};
 
 const delivery = (status: number) => ({ id: '1', guid: 'g', at: 0, status });
 const now = Date.parse('2026-03-05T12:00:00Z');
@@ -70,7 +78,9 @@ const installed = (overrides: Partial<Probes> = {}): Probes => ({
   stack: async () => ({ status: 'UPDATE_COMPLETE', outputs, parameters }),
   scheduleState: async () => 'ENABLED',
   secret: async (id) =>
-    secrets[id] === undefined ? { found: false, why: `the secret ${id} does not exist, or has no value` } : { found: true, value: secrets[id] },
+    secrets[id] === undefined
+      ? { found: false, why: `the secret ${id} does not exist, or has no value` }
+      : { found: true, value: secrets[id] },
   depth: async () => ({ visible: 0, inFlight: 0 }),
   mappingState: async () => 'Enabled',
   subscriptions: async () => 1,
@@ -78,7 +88,11 @@ const installed = (overrides: Partial<Probes> = {}): Probes => ({
   buildQuota: async () => 15,
   projects: async (names) => names,
   missingSources: async () => [],
-  secretNames: async () => ['lockkeeper/github-app', 'lockkeeper/preview/NEON_API_KEY', 'lockkeeper/preview/VERCEL_TOKEN'],
+  secretNames: async () => [
+    'lockkeeper/github-app',
+    'lockkeeper/preview/NEON_API_KEY',
+    'lockkeeper/preview/VERCEL_TOKEN',
+  ],
   iamDetails: async () => [],
   ping: async (url) => refusalAt(url),
   app: githubOf(),
@@ -87,12 +101,16 @@ const installed = (overrides: Partial<Probes> = {}): Probes => ({
 });
 
 const stranger = { ...installation, account: { login: 'beta' } };
-const disabled = (queue: string): Partial<Probes> => ({ mappingState: async (url) => (url === queue ? 'Disabled' : 'Enabled') });
+const disabled = (queue: string): Partial<Probes> => ({
+  mappingState: async (url) => (url === queue ? 'Disabled' : 'Enabled'),
+});
 
 const withSecret = (name: string, value: string | undefined): Partial<Probes> => ({
   secret: async (id) => {
     const held = id === name ? value : secrets[id];
-    return held === undefined ? { found: false, why: `the secret ${id} does not exist, or has no value` } : { found: true, value: held };
+    return held === undefined
+      ? { found: false, why: `the secret ${id} does not exist, or has no value` }
+      : { found: true, value: held };
   },
 });
 
@@ -100,16 +118,23 @@ const withStack = (changed: Partial<Record<string, string>>, status = 'CREATE_CO
   stack: async () => ({
     status,
     parameters,
-    outputs: Object.fromEntries(Object.entries({ ...outputs, ...changed }).filter(([, value]) => value !== undefined)) as Record<string, string>,
+    outputs: Object.fromEntries(
+      Object.entries({ ...outputs, ...changed }).filter(([, value]) => value !== undefined),
+    ) as Record<string, string>,
   }),
 });
 
 const check = (probes: Probes): Promise<Finding[]> =>
   runChecks(probes, { stack: 'Lockkeeper', version, code, now }, (text) => text.replaceAll('hunter2', '[REDACTED]'));
 const notes = async (probes: Probes): Promise<string[]> =>
-  (await check(probes)).flatMap(({ check, ok, says, remedy }) => (ok && remedy !== undefined ? [`${check}: ${says}`] : []));
-const withList = (list: string): Partial<Probes> => ({ stack: async () => ({ status: 'CREATE_COMPLETE', outputs, parameters: { Repositories: list } }) });
-const missing = async (probes: Probes): Promise<string[]> => (await check(probes)).filter(({ ok }) => !ok).map(({ check, says }) => `${check}: ${says}`);
+  (await check(probes)).flatMap(({ check, ok, says, remedy }) =>
+    ok && remedy !== undefined ? [`${check}: ${says}`] : [],
+  );
+const withList = (list: string): Partial<Probes> => ({
+  stack: async () => ({ status: 'CREATE_COMPLETE', outputs, parameters: { Repositories: list } }),
+});
+const missing = async (probes: Probes): Promise<string[]> =>
+  (await check(probes)).filter(({ ok }) => !ok).map(({ check, says }) => `${check}: ${says}`);
 
 describe('lockkeeper doctor', () => {
   it('runs and passes every check on a healthy installation', async () => {
@@ -150,8 +175,12 @@ describe('lockkeeper doctor', () => {
   });
 
   it('fails if the code of tool jobs is missing, and only notes that it may not look', async () => {
-    expect(await missing(installed({ missingSources: async () => ['s3://code/a.zip'] }))).toEqual([expect.stringMatching(/^tool code: .*s3:\/\/code\/a.zip/)]);
-    expect(await notes(installed({ missingSources: () => Promise.reject(new Error('403')) }))).toEqual([expect.stringMatching(/^tool code: /)]);
+    expect(await missing(installed({ missingSources: async () => ['s3://code/a.zip'] }))).toEqual([
+      expect.stringMatching(/^tool code: .*s3:\/\/code\/a.zip/),
+    ]);
+    expect(await notes(installed({ missingSources: () => Promise.reject(new Error('403')) }))).toEqual([
+      expect.stringMatching(/^tool code: /),
+    ]);
   });
 
   it.each<[string, Record<string, string>, RegExp]>([
@@ -159,31 +188,67 @@ describe('lockkeeper doctor', () => {
     ['a checkout', {}, /^npx cdk deploy .*-c stack=Prod -c secretsPrefix=lockkeeper-prod$/],
     ['a CDK app', { AllowedRepositories: '' }, /^npx cdk deploy(?!.* -c |.*Repositories)/],
   ])('suggests only deployments that fit a stack made by %s', async (_tool, marks, command) => {
-    const described = { ...outputs, ...marks, Version: '0.0.1', CliApiUrl: '', WebhookSecretName: 'lockkeeper-prod/github-webhook' };
+    const described = {
+      ...outputs,
+      ...marks,
+      Version: '0.0.1',
+      CliApiUrl: '',
+      WebhookSecretName: 'lockkeeper-prod/github-webhook',
+    };
     const broken = (status: string, overrides: Partial<Probes>): Probes =>
-      installed({ stack: async () => ({ status, outputs: described, parameters: {} }), concurrency: async () => 10, ...overrides });
+      installed({
+        stack: async () => ({ status, outputs: described, parameters: {} }),
+        concurrency: async () => 10,
+        ...overrides,
+      });
     const none = async () => undefined;
     const installations = [
       broken('UPDATE_COMPLETE', { scheduleState: none, mappingState: none, projects: async () => [] }),
       broken('UPDATE_COMPLETE', { missingSources: async () => ['s3://code/a.zip'] }),
       broken('UPDATE_ROLLBACK_COMPLETE', {}),
     ];
-    const findings = (await Promise.all(installations.map((probes) => runChecks(probes, { stack: 'Prod', version, code, now }, String)))).flat();
-    const checks = ['stack', 'version', 'Repositories', 'CLI API', 'control queue', 'tool projects', 'tool code', 'schedule', 'concurrency'];
+    const findings = (
+      await Promise.all(installations.map((probes) => runChecks(probes, { stack: 'Prod', version, code, now }, String)))
+    ).flat();
+    const checks = [
+      'stack',
+      'version',
+      'Repositories',
+      'CLI API',
+      'control queue',
+      'tool projects',
+      'tool code',
+      'schedule',
+      'concurrency',
+    ];
     for (const name of checks) {
       const { remedy = '' } = findings.find(({ check, remedy }) => check === name && remedy) ?? {};
-      expect([name, ...(remedy.match(/(?<=`)(npx|lockkeeper) [^`]+/g) ?? [])]).toEqual([name, expect.stringMatching(command)]);
+      expect([name, ...(remedy.match(/(?<=`)(npx|lockkeeper) [^`]+/g) ?? [])]).toEqual([
+        name,
+        expect.stringMatching(command),
+      ]);
     }
   });
 
   it('checks Slack only if its secret is set', async () => {
     const bare = await check(installed(withSecret('lockkeeper/slack', undefined)));
-    expect(bare.filter(({ check }) => check.startsWith('Slack'))).toMatchObject([{ ok: true, says: expect.stringContaining('not set up') }]);
-    expect(await missing(installed(withSecret('lockkeeper/slack', 'xoxb-alone')))).toEqual(['Slack: the value of lockkeeper/slack cannot be used']);
-    const refused = new LockkeeperError({ code: 'PROVIDER_AUTH', message: 'slack: auth.test was refused: token_revoked.' });
-    expect(await missing(installed({ slackTeam: async () => Promise.reject(refused) }))).toEqual(['Slack: slack: auth.test was refused: token_revoked.']);
+    expect(bare.filter(({ check }) => check.startsWith('Slack'))).toMatchObject([
+      { ok: true, says: expect.stringContaining('not set up') },
+    ]);
+    expect(await missing(installed(withSecret('lockkeeper/slack', 'xoxb-alone')))).toEqual([
+      'Slack: the value of lockkeeper/slack cannot be used',
+    ]);
+    const refused = new LockkeeperError({
+      code: 'PROVIDER_AUTH',
+      message: 'slack: auth.test was refused: token_revoked.',
+    });
+    expect(await missing(installed({ slackTeam: async () => Promise.reject(refused) }))).toEqual([
+      'Slack: slack: auth.test was refused: token_revoked.',
+    ]);
     const unseen: Partial<Probes> = { ping: async (url) => (url === slackUrl ? 404 : refusalAt(url)) };
-    expect(await missing(installed(unseen))).toEqual([`Slack interactions: ${slackUrl} returned 404 for an unsigned request; expected 401`]);
+    expect(await missing(installed(unseen))).toEqual([
+      `Slack interactions: ${slackUrl} returned 404 for an unsigned request; expected 401`,
+    ]);
   });
 
   it('notes an App or installation without merge queue events, and does not fail', async () => {
@@ -195,13 +260,16 @@ describe('lockkeeper doctor', () => {
       [githubOf({ installations }), 'accept the new permissions'],
     ] as const) {
       expect(await missing(installed({ app }))).toEqual([]);
-      expect((await check(installed({ app }))).find(({ check }) => check === 'GitHub App merge queues')?.remedy).toContain(remedy);
+      expect(
+        (await check(installed({ app }))).find(({ check }) => check === 'GitHub App merge queues')?.remedy,
+      ).toContain(remedy);
     }
   });
 
   it('does not require the members permission for a personal account', async () => {
     const { members: _members, ...permissions } = appPermissions;
-    const by = (account: { login: string; type: string }) => githubOf({ installations: async () => [{ ...installation, account, permissions }] });
+    const by = (account: { login: string; type: string }) =>
+      githubOf({ installations: async () => [{ ...installation, account, permissions }] });
     expect(await missing(installed({ app: by({ login: 'acme', type: 'User' }) }))).toEqual([]);
     expect(await missing(installed({ app: by({ login: 'acme', type: 'Organization' }) }))).toHaveLength(1);
   });
@@ -210,43 +278,79 @@ describe('lockkeeper doctor', () => {
     expect(await missing(installed({ stack: async () => undefined }))).toEqual([
       'stack: CloudFormation stack Lockkeeper was not found in this account and region',
     ]);
-    expect(await missing(installed(withStack({}, 'UPDATE_ROLLBACK_FAILED')))).toEqual(['stack: Lockkeeper is UPDATE_ROLLBACK_FAILED']);
+    expect(await missing(installed(withStack({}, 'UPDATE_ROLLBACK_FAILED')))).toEqual([
+      'stack: Lockkeeper is UPDATE_ROLLBACK_FAILED',
+    ]);
     const [foreign] = await missing(installed(withStack({ TableName: undefined, ScheduleName: undefined })));
     expect(foreign).toContain('Lockkeeper is missing the outputs TableName, ScheduleName');
   });
 
   it.each([
-    ['a stack of another version', withStack({ Version: '0.0.9' }), 'version: the installation is version 0.0.9, but this CLI is 0.1.0'],
+    [
+      'a stack of another version',
+      withStack({ Version: '0.0.9' }),
+      'version: the installation is version 0.0.9, but this CLI is 0.1.0',
+    ],
     [
       'a webhook secret with a line end',
       withSecret('lockkeeper/github-webhook', 'webhook-secret-value-1b3d5f7a9c\n'),
       'github-webhook: its value cannot be used',
     ],
-    ['a webhook secret somebody typed', withSecret('lockkeeper/github-webhook', 'swordfish'), 'github-webhook: its value cannot be used'],
+    [
+      'a webhook secret somebody typed',
+      withSecret('lockkeeper/github-webhook', 'swordfish'),
+      'github-webhook: its value cannot be used',
+    ],
     [
       'a sealing key of the wrong length',
       withSecret('lockkeeper/sealing-key', JSON.stringify({ id: '1', key: 'abc' })),
       'sealing-key: its value cannot be used',
     ],
-    ['a fingerprint key that is gone', withSecret('lockkeeper/fingerprint-key', undefined), 'fingerprint-key does not exist'],
+    [
+      'a fingerprint key that is gone',
+      withSecret('lockkeeper/fingerprint-key', undefined),
+      'fingerprint-key does not exist',
+    ],
     [
       'a project in which tools run that is gone',
       { projects: async ([plan]) => [String(plan)] },
       'tool projects: missing from CodeBuild: the ToolApplyProjectName',
     ],
     ['a stack without the CLI API', withStack({ CliApiUrl: undefined }), 'CLI API: the installation has no API'],
-    ['a missing CLI route', { ping: async (url) => (url.endsWith('/decide') ? 404 : refusalAt(url)) }, '404 for an unsigned request; expected 403'],
-    ['a webhook that answers 200', { ping: async (url) => (url === webhookUrl ? 200 : refusalAt(url)) }, 'returned 200 for an unsigned request; expected 401'],
-    ['a webhook that cannot read its secret', { ping: async (url) => (url === webhookUrl ? 503 : refusalAt(url)) }, 'returned 503 for an unsigned request'],
-    ['an App whose key GitHub rejects', { app: githubOf({ describe: () => refused() }) }, 'GitHub rejected the App id or private key'],
+    [
+      'a missing CLI route',
+      { ping: async (url) => (url.endsWith('/decide') ? 404 : refusalAt(url)) },
+      '404 for an unsigned request; expected 403',
+    ],
+    [
+      'a webhook that answers 200',
+      { ping: async (url) => (url === webhookUrl ? 200 : refusalAt(url)) },
+      'returned 200 for an unsigned request; expected 401',
+    ],
+    [
+      'a webhook that cannot read its secret',
+      { ping: async (url) => (url === webhookUrl ? 503 : refusalAt(url)) },
+      'returned 503 for an unsigned request',
+    ],
+    [
+      'an App whose key GitHub rejects',
+      { app: githubOf({ describe: () => refused() }) },
+      'GitHub rejected the App id or private key',
+    ],
     [
       'an App without a permission',
-      { app: githubOf({ describe: async () => ({ ...described, permissions: { ...appPermissions, checks: 'read' } }) }) },
+      {
+        app: githubOf({ describe: async () => ({ ...described, permissions: { ...appPermissions, checks: 'read' } }) }),
+      },
       'missing: checks: write',
     ],
     [
       'an App without deployment events',
-      { app: githubOf({ describe: async () => ({ ...described, events: appEvents.filter((one) => one !== 'deployment_status') }) }) },
+      {
+        app: githubOf({
+          describe: async () => ({ ...described, events: appEvents.filter((one) => one !== 'deployment_status') }),
+        }),
+      },
       'missing: deployment_status',
     ],
     [
@@ -254,14 +358,26 @@ describe('lockkeeper doctor', () => {
       { app: githubOf({ hook: async () => ({ ...hook, url: 'https://old.example/hook' }) }) },
       'GitHub sends to https://old.example/hook',
     ],
-    ['an App that sends forms', { app: githubOf({ hook: async () => ({ ...hook, content_type: 'form' }) }) }, 'its content type is form'],
+    [
+      'an App that sends forms',
+      { app: githubOf({ hook: async () => ({ ...hook, content_type: 'form' }) }) },
+      'its content type is form',
+    ],
     [
       'an App without a webhook secret',
       { app: githubOf({ hook: async () => ({ url: webhookUrl, content_type: 'json', insecure_ssl: '0' }) }) },
       'no secret is set',
     ],
-    ['an App that does not verify TLS', { app: githubOf({ hook: async () => ({ ...hook, insecure_ssl: '1' }) }) }, 'SSL verification is off'],
-    ['an App that is installed nowhere', { app: githubOf({ installations: async () => [] }) }, 'not installed on any account'],
+    [
+      'an App that does not verify TLS',
+      { app: githubOf({ hook: async () => ({ ...hook, insecure_ssl: '1' }) }) },
+      'SSL verification is off',
+    ],
+    [
+      'an App that is installed nowhere',
+      { app: githubOf({ installations: async () => [] }) },
+      'not installed on any account',
+    ],
     [
       'an owner who suspended the App',
       { app: githubOf({ installations: async () => [{ ...installation, suspended_at: '2026-01-01T00:00:00Z' }] }) },
@@ -269,10 +385,21 @@ describe('lockkeeper doctor', () => {
     ],
     [
       'an owner who has not accepted',
-      { app: githubOf({ installations: async () => [installation, { ...installation, account: { login: 'beta' }, permissions: { metadata: 'read' } }] }) },
+      {
+        app: githubOf({
+          installations: async () => [
+            installation,
+            { ...installation, account: { login: 'beta' }, permissions: { metadata: 'read' } },
+          ],
+        }),
+      },
       'beta has not accepted',
     ],
-    ['one dead letter', { depth: async (url: string) => ({ visible: url.includes('LinesDead') ? 1 : 0, inFlight: 0 }) }, 'lines queue: 1 dead letter'],
+    [
+      'one dead letter',
+      { depth: async (url: string) => ({ visible: url.includes('LinesDead') ? 1 : 0, inFlight: 0 }) },
+      'lines queue: 1 dead letter',
+    ],
     ['an empty allow-list', withList(''), 'the allow-list is empty: every webhook is refused with 403'],
     [
       'an owner on the list who has not installed the App',
@@ -285,15 +412,31 @@ describe('lockkeeper doctor', () => {
       'no provider credentials found under lockkeeper/',
     ],
     ['a mapping that is disabled', disabled('the LinesQueueUrl'), 'lines queue: the event source mapping is disabled'],
-    ['a mapping of dead letters that is disabled', disabled('the ControlDeadLetterQueueUrl'), 'dead letters of control: the event source mapping'],
+    [
+      'a mapping of dead letters that is disabled',
+      disabled('the ControlDeadLetterQueueUrl'),
+      'dead letters of control: the event source mapping',
+    ],
     [
       'a queue that nothing reads',
       { mappingState: async (url: string) => (url === 'the ControlQueueUrl' ? undefined : 'Enabled') },
       'has no event source mapping',
     ],
-    ['a stack without a gate', withStack({ StateMachineArn: undefined, AlarmTopicArn: undefined }), 'is missing the outputs StateMachineArn, AlarmTopicArn'],
-    ['a webhook secret that differs on GitHub', { app: githubOf({ deliveriesSince: async () => [delivery(401), delivery(202)] }) }, 'got 401'],
-    ['a webhook that GitHub does not reach', { app: githubOf({ deliveriesSince: async () => [delivery(0)] }) }, 'got no response'],
+    [
+      'a stack without a gate',
+      withStack({ StateMachineArn: undefined, AlarmTopicArn: undefined }),
+      'is missing the outputs StateMachineArn, AlarmTopicArn',
+    ],
+    [
+      'a webhook secret that differs on GitHub',
+      { app: githubOf({ deliveriesSince: async () => [delivery(401), delivery(202)] }) },
+      'got 401',
+    ],
+    [
+      'a webhook that GitHub does not reach',
+      { app: githubOf({ deliveriesSince: async () => [delivery(0)] }) },
+      'got no response',
+    ],
     ['a schedule that was switched off', { scheduleState: async () => 'DISABLED' }, 'the schedule is disabled'],
     ['a schedule that is gone', { scheduleState: async () => undefined }, 'the schedule does not exist'],
   ] satisfies [string, Partial<Probes>, string][])('fails only one check for %s', async (_, overrides, says) => {
@@ -309,7 +452,11 @@ describe('lockkeeper doctor', () => {
       'the deployed code is ffff000000000000 and the local build is 00112233445566aa',
     ],
     ['a topic without subscribers', { subscriptions: async () => 0 }, 'alarms notify no one'],
-    ['an account that may run ten functions', { concurrency: async () => 10 }, 'the account may run 10 functions at once'],
+    [
+      'an account that may run ten functions',
+      { concurrency: async () => 10 },
+      'the account may run 10 functions at once',
+    ],
     [
       'deliveries that were lost and are over',
       { app: githubOf({ deliveriesSince: async () => [delivery(202), delivery(503)] }) },
@@ -333,7 +480,10 @@ describe('lockkeeper doctor', () => {
       request.push(moment);
       return [];
     };
-    const probes = installed({ ...withList('*, 123456'), app: githubOf({ deliveriesSince, installations: async () => [stranger] }) });
+    const probes = installed({
+      ...withList('*, 123456'),
+      app: githubOf({ deliveriesSince, installations: async () => [stranger] }),
+    });
     expect([await missing(probes), await notes(probes)]).toEqual([[], []]);
     expect(request).toEqual([now - 86_400_000, now - 86_400_000]);
   });
@@ -342,7 +492,11 @@ describe('lockkeeper doctor', () => {
     ['no value', undefined, 'does not exist, or has no value'],
     ['no JSON', '-----BEGIN RSA PRIVATE KEY-----', 'it must be JSON with an "appId"'],
     ['no private key', '{"appId":1}', 'it must be JSON with a "privateKey"'],
-    ['a key without its line ends', JSON.stringify({ appId: 1, privateKey: privateKey.replaceAll('\n', ' ') }), 'check its line breaks'],
+    [
+      'a key without its line ends',
+      JSON.stringify({ appId: 1, privateKey: privateKey.replaceAll('\n', ' ') }),
+      'check its line breaks',
+    ],
     ['a key of another kind', JSON.stringify({ appId: 1, privateKey: ecKey }), 'is not an RSA key'],
   ])('does not call GitHub with an App secret that has %s', async (_, value, says) => {
     let request = false;
@@ -362,9 +516,23 @@ describe('lockkeeper doctor', () => {
       throw new Error('not authorized with hunter2');
     };
     const findings = await check(
-      installed({ depth: deny, secret: deny, ping: deny, scheduleState: deny, subscriptions: deny, concurrency: deny, secretNames: deny, projects: deny }),
+      installed({
+        depth: deny,
+        secret: deny,
+        ping: deny,
+        scheduleState: deny,
+        subscriptions: deny,
+        concurrency: deny,
+        secretNames: deny,
+        projects: deny,
+      }),
     );
-    expect(findings.filter(({ ok }) => ok).map(({ check }) => check)).toEqual(['stack', 'version', 'Repositories', 'old IAM policies']);
+    expect(findings.filter(({ ok }) => ok).map(({ check }) => check)).toEqual([
+      'stack',
+      'version',
+      'Repositories',
+      'old IAM policies',
+    ]);
     expect(findings.filter(({ ok }) => !ok)).toHaveLength(12);
     expect(JSON.stringify(findings)).not.toContain('hunter2');
   });
@@ -389,7 +557,11 @@ describe('the report', () => {
     expect(result.text(screen)).toBe(
       'ok       stack     there\nmissing  schedule  it is disabled\n                   Enable it.\n1 of 2 checks failed for installation Lockkeeper.\n',
     );
-    expect(result).toMatchObject({ exit: 1, problem: { code: 'STACK_INCOMPLETE' }, document: { stack: 'Lockkeeper', checks: [{ ok: true }, { ok: false }] } });
+    expect(result).toMatchObject({
+      exit: 1,
+      problem: { code: 'STACK_INCOMPLETE' },
+      document: { stack: 'Lockkeeper', checks: [{ ok: true }, { ok: false }] },
+    });
   });
 
   it('exits with 0 when all checks pass', () => {
@@ -397,9 +569,13 @@ describe('the report', () => {
     expect(result.exit).toBe(0);
     expect(result.problem).toBeUndefined();
     expect(result.text(screen)).toContain('All checks passed.');
-    const noted = doctorResult('Lockkeeper', [{ check: 'alarms', ok: true, says: 'nobody is told', remedy: 'Subscribe.' }]);
+    const noted = doctorResult('Lockkeeper', [
+      { check: 'alarms', ok: true, says: 'nobody is told', remedy: 'Subscribe.' },
+    ]);
     expect(noted.exit).toBe(0);
-    expect(noted.text(screen)).toBe('note     alarms  nobody is told\n                 Subscribe.\nAll checks passed, with 1 note.\n');
+    expect(noted.text(screen)).toBe(
+      'note     alarms  nobody is told\n                 Subscribe.\nAll checks passed, with 1 note.\n',
+    );
   });
 });
 

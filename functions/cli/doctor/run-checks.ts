@@ -30,27 +30,47 @@ export async function runChecks(
   const webhookUrl = String(outputs['WebhookUrl']);
   const prefix = prefixOf(String(outputs['WebhookSecretName']));
   const list = stack.parameters['Repositories'] ?? '';
-  const secrets: SecretFindings = await secretFindings(probes, outputs).catch((error) => ({ findings: [checkFailed('secrets', error, mask)] }));
+  const secrets: SecretFindings = await secretFindings(probes, outputs).catch((error) => ({
+    findings: [checkFailed('secrets', error, mask)],
+  }));
   const { app } = secrets;
   return [
     ...found,
     ...secrets.findings,
     ...(await attempt('webhook', async () => [webhookFinding(await probes.ping(webhookUrl), webhookUrl)])),
-    ...(app ? await attempt('GitHub App', () => appFindings(probes.app(app, outputs['GithubApiUrl']), { webhookUrl, list, now })) : [appNotChecked]),
-    ...(await attempt('Slack', () => slackFindings(probes, { id: String(outputs['SlackSecretName']), url: String(outputs['SlackInteractionsUrl']) }))),
+    ...(app
+      ? await attempt('GitHub App', () =>
+          appFindings(probes.app(app, outputs['GithubApiUrl']), { webhookUrl, list, now }),
+        )
+      : [appNotChecked]),
+    ...(await attempt('Slack', () =>
+      slackFindings(probes, { id: String(outputs['SlackSecretName']), url: String(outputs['SlackInteractionsUrl']) }),
+    )),
     ...(await attempt('CLI API', async () => [await cliApiFinding(probes, outputs['CliApiUrl'], remedies)])),
     await tableWritersFinding(probes, String(outputs['TableName'])),
-    ...(await attempt('secrets of plans', async () => [planSecretsFinding(await probes.secretNames(`${prefix}/`), prefix)])),
+    ...(await attempt('secrets of plans', async () => [
+      planSecretsFinding(await probes.secretNames(`${prefix}/`), prefix),
+    ])),
     ...(await attempt('control queue', () => queueFindings(probes, 'control', outputs, remedies))),
     ...(await attempt('lines queue', () => queueFindings(probes, 'lines', outputs, remedies))),
     ...(await attempt('tool projects', () => stackToolFindings(probes, outputs, remedies))),
-    ...(await attempt('schedule', async () => [scheduleFinding(await probes.scheduleState(String(outputs['ScheduleName'])), remedies)])),
-    ...(await attempt('alarms', async () => [alarmFinding(await probes.subscriptions(String(outputs['AlarmTopicArn'])))])),
-    ...(await attempt('concurrency', async () => [concurrencyFinding(await probes.concurrency(), stack.parameters, remedies)])),
+    ...(await attempt('schedule', async () => [
+      scheduleFinding(await probes.scheduleState(String(outputs['ScheduleName'])), remedies),
+    ])),
+    ...(await attempt('alarms', async () => [
+      alarmFinding(await probes.subscriptions(String(outputs['AlarmTopicArn']))),
+    ])),
+    ...(await attempt('concurrency', async () => [
+      concurrencyFinding(await probes.concurrency(), stack.parameters, remedies),
+    ])),
   ];
 }
 
-const appNotChecked = failure('GitHub App', 'not checked, because the App’s secret is unusable', 'Run `lockkeeper setup` to register the App.');
+const appNotChecked = failure(
+  'GitHub App',
+  'not checked, because the App’s secret is unusable',
+  'Run `lockkeeper setup` to register the App.',
+);
 
 const tryWith =
   (mask: (text: string) => string) =>
@@ -72,12 +92,21 @@ function webhookFinding(status: number, url: string): Finding {
 }
 
 function alarmFinding(confirmed: number): Finding {
-  if (confirmed > 0) return passed('alarms', `${confirmed} confirmed ${confirmed === 1 ? 'subscription' : 'subscriptions'}`);
-  return warning('alarms', 'alarms notify no one: the SNS topic has no confirmed subscription', 'Subscribe to the alarm topic. See docs/guides/runbook.md.');
+  if (confirmed > 0)
+    return passed('alarms', `${confirmed} confirmed ${confirmed === 1 ? 'subscription' : 'subscriptions'}`);
+  return warning(
+    'alarms',
+    'alarms notify no one: the SNS topic has no confirmed subscription',
+    'Subscribe to the alarm topic. See docs/guides/runbook.md.',
+  );
 }
 
 function scheduleFinding(state: string | undefined, remedies: Remedies): Finding {
   if (state === 'ENABLED') return passed('schedule', 'enabled');
   if (state === undefined) return failure('schedule', 'the schedule does not exist', remedies.revertDrift);
-  return failure('schedule', `the schedule is ${state.toLowerCase()}`, 'Enable it in EventBridge Scheduler. Stalled runs are not resumed without it.');
+  return failure(
+    'schedule',
+    `the schedule is ${state.toLowerCase()}`,
+    'Enable it in EventBridge Scheduler. Stalled runs are not resumed without it.',
+  );
 }

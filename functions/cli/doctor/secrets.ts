@@ -14,7 +14,10 @@ export interface SecretFindings {
 const minWebhookSecretLength = 20;
 
 /** Checks that the installation's own secrets exist and have the right format. */
-export async function secretFindings(probes: Pick<Probes, 'secret'>, outputs: Readonly<Record<string, string>>): Promise<SecretFindings> {
+export async function secretFindings(
+  probes: Pick<Probes, 'secret'>,
+  outputs: Readonly<Record<string, string>>,
+): Promise<SecretFindings> {
   const webhook = String(outputs['WebhookSecretName']);
   const app = String(outputs['GithubAppSecretName']);
   const prefix = prefixOf(webhook);
@@ -62,17 +65,29 @@ export function planSecretsFinding(names: readonly string[], prefix: string): Fi
     return environment && secret && deeper.length === 0 ? [{ environment, secret }] : [];
   });
   if (places.length === 0) {
-    const remedy = 'Run `lockkeeper secrets set <name>` for each provider that your plans use. See docs/guides/deploy.md.';
+    const remedy =
+      'Run `lockkeeper secrets set <name>` for each provider that your plans use. See docs/guides/deploy.md.';
     return failure(check, `no provider credentials found under ${prefix}/<environment>/`, remedy);
   }
   const environments = Map.groupBy(places, ({ environment }) => environment);
-  return passed(check, [...environments].map(([name, inside]) => `${name}: ${inside.map(({ secret }) => secret).join(', ')}`).join('; '));
+  return passed(
+    check,
+    [...environments].map(([name, inside]) => `${name}: ${inside.map(({ secret }) => secret).join(', ')}`).join('; '),
+  );
 }
 
-function formatFinding(id: string, read: Resolution, isValid: (value: string) => boolean, shape: string, remedy: string): Finding {
+function formatFinding(
+  id: string,
+  read: Resolution,
+  isValid: (value: string) => boolean,
+  shape: string,
+  remedy: string,
+): Finding {
   const check = `secret ${id}`;
   if (!read.found) return failure(check, read.why, remedy);
-  return isValid(read.value) ? passed(check, 'has a valid format') : failure(check, `its value cannot be used: ${shape}`, remedy);
+  return isValid(read.value)
+    ? passed(check, 'has a valid format')
+    : failure(check, `its value cannot be used: ${shape}`, remedy);
 }
 
 const isWebhookSecret = (value: string): boolean => value.length >= minWebhookSecretLength && !/\s/.test(value);

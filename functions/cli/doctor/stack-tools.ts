@@ -19,7 +19,13 @@ export async function stackToolFindings(
   const projects =
     missing.length === 0
       ? [passed('tool projects', names.join(' and ')), await codeFinding(probes, names, remedies)]
-      : [failure('tool projects', `missing from CodeBuild: ${missing.join(', ')}. No stack can be planned or applied`, remedies.revertDrift)];
+      : [
+          failure(
+            'tool projects',
+            `missing from CodeBuild: ${missing.join(', ')}. No stack can be planned or applied`,
+            remedies.revertDrift,
+          ),
+        ];
   return [
     ...projects,
     await buildQuotaFinding(probes.buildQuota),
@@ -28,14 +34,19 @@ export async function stackToolFindings(
 }
 
 /** CodeBuild downloads the code for every build. An unreadable object is only a note, because older IAM policies do not allow this check. */
-async function codeFinding(probes: Pick<Probes, 'missingSources'>, projects: readonly string[], { deploy }: Remedies): Promise<Finding> {
+async function codeFinding(
+  probes: Pick<Probes, 'missingSources'>,
+  projects: readonly string[],
+  { deploy }: Remedies,
+): Promise<Finding> {
   const check = 'tool code';
   try {
     const missing = await probes.missingSources(projects);
     if (missing.length === 0) return passed(check, 'the code of both projects is in S3');
     return failure(check, `missing from S3: ${missing.join(', ')}. No stack can be planned or applied`, deploy);
   } catch (error) {
-    const remedy = 'Allow `s3:GetObject` and `s3:ListBucket` on the bucket with the projects’ source, then run doctor again.';
+    const remedy =
+      'Allow `s3:GetObject` and `s3:ListBucket` on the bucket with the projects’ source, then run doctor again.';
     return warning(check, `the code in S3 could not be checked (${exceptionName(error)})`, remedy);
   }
 }

@@ -17,7 +17,8 @@ const managed = (AttachmentCount: number, IsDefaultVersion: boolean) => ({
   AttachmentCount,
   PolicyVersionList: [{ IsDefaultVersion, Document: grant('dynamodb:PutItem') }],
 });
-const findingFor = (...pages: GetAccountAuthorizationDetailsResponse[]) => tableWritersFinding({ iamDetails: async () => pages }, 'State');
+const findingFor = (...pages: GetAccountAuthorizationDetailsResponse[]) =>
+  tableWritersFinding({ iamDetails: async () => pages }, 'State');
 
 it('names every policy that lets people write to the table, and says to remove it [SEC-102]', async () => {
   const finding = await findingFor(
@@ -35,7 +36,11 @@ it('names every policy that lets people write to the table, and says to remove i
 });
 
 it('ignores reads, denials, other tables, function roles and policies that are not in force', async () => {
-  const harmless = [grant('dynamodb:GetItem'), grant('dynamodb:PutItem', 'State2'), grant('dynamodb:PutItem', 'State', 'Deny')];
+  const harmless = [
+    grant('dynamodb:GetItem'),
+    grant('dynamodb:PutItem', 'State2'),
+    grant('dynamodb:PutItem', 'State', 'Deny'),
+  ];
   const finding = await findingFor({
     UserDetailList: [{ UserName: 'ada', UserPolicyList: harmless.flatMap(inline) }],
     RoleDetailList: [role({ Service: 'lambda.amazonaws.com' })],
@@ -47,5 +52,9 @@ it('ignores reads, denials, other tables, function roles and policies that are n
 it('still advises removing the old policies without permission to read IAM', async () => {
   const denied = Object.assign(new Error('not authorized'), { name: 'AccessDenied' });
   const finding = await tableWritersFinding({ iamDetails: () => Promise.reject(denied) }, 'State');
-  expect(finding).toMatchObject({ ok: true, says: expect.stringContaining('AccessDenied'), remedy: expect.stringContaining('docs/guides/upgrade.md') });
+  expect(finding).toMatchObject({
+    ok: true,
+    says: expect.stringContaining('AccessDenied'),
+    remedy: expect.stringContaining('docs/guides/upgrade.md'),
+  });
 });

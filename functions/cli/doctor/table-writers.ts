@@ -11,11 +11,21 @@ const remedy =
 /** Only ever a note: an administrator may keep the old policies for an older CLI. */
 export async function tableWritersFinding(probes: Pick<Probes, 'iamDetails'>, table: string): Promise<Finding> {
   try {
-    const writers = (await probes.iamDetails()).flatMap(policiesIn).filter(({ document }) => grantsWrite(document, table));
-    if (writers.length === 0) return passed(check, 'none to remove: no policy for people names the table for writing (wildcard resources are not checked)');
+    const writers = (await probes.iamDetails())
+      .flatMap(policiesIn)
+      .filter(({ document }) => grantsWrite(document, table));
+    if (writers.length === 0)
+      return passed(
+        check,
+        'none to remove: no policy for people names the table for writing (wildcard resources are not checked)',
+      );
     return warning(check, `direct table writes are granted by ${writers.map(({ label }) => label).join(', ')}`, remedy);
   } catch (error) {
-    return warning(check, `not checked: iam:GetAccountAuthorizationDetails failed (${error instanceof Error ? error.name : 'unknown error'})`, remedy);
+    return warning(
+      check,
+      `not checked: iam:GetAccountAuthorizationDetails failed (${error instanceof Error ? error.name : 'unknown error'})`,
+      remedy,
+    );
   }
 }
 
@@ -35,7 +45,9 @@ function policiesIn({
   return [
     ...UserDetailList.flatMap((user) => inline(`user ${user.UserName}`, user.UserPolicyList)),
     ...GroupDetailList.flatMap((group) => inline(`group ${group.GroupName}`, group.GroupPolicyList)),
-    ...RoleDetailList.filter((role) => !isServiceRole(role.AssumeRolePolicyDocument)).flatMap((role) => inline(`role ${role.RoleName}`, role.RolePolicyList)),
+    ...RoleDetailList.filter((role) => !isServiceRole(role.AssumeRolePolicyDocument)).flatMap((role) =>
+      inline(`role ${role.RoleName}`, role.RolePolicyList),
+    ),
     ...Policies.filter(({ AttachmentCount }) => AttachmentCount !== 0).map(({ PolicyName, PolicyVersionList }) => ({
       label: `managed policy ${PolicyName}`,
       document: PolicyVersionList?.find(({ IsDefaultVersion }) => IsDefaultVersion)?.Document,
@@ -45,7 +57,12 @@ function policiesIn({
 
 /** IAM accepts a single value wherever it accepts a list. */
 const listOf = <T extends z.ZodType>(item: T) => z.preprocess((value) => [value].flat(), z.array(item)).default([]);
-const statement = z.object({ Effect: z.string(), Action: listOf(z.string()), Resource: listOf(z.string()), Principal: z.unknown().optional() });
+const statement = z.object({
+  Effect: z.string(),
+  Action: listOf(z.string()),
+  Resource: listOf(z.string()),
+  Principal: z.unknown().optional(),
+});
 const policy = z.object({ Statement: listOf(statement) });
 
 /** IAM returns documents URL-encoded. */

@@ -7,7 +7,8 @@ import { encodingOf } from '../../../shared/input/decode.ts';
  *
  * @throws UnreadableError
  */
-export const capturedOutput = (bytes: Uint8Array): Uint8Array => withoutWrapper(inputBytes(bytes.length > maxInputBytes ? bytes : asUtf8(bytes)));
+export const capturedOutput = (bytes: Uint8Array): Uint8Array =>
+  withoutWrapper(inputBytes(bytes.length > maxInputBytes ? bytes : asUtf8(bytes)));
 
 function asUtf8(bytes: Uint8Array): Uint8Array {
   const encoding = encodingOf(bytes);

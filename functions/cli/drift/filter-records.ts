@@ -18,9 +18,22 @@ export function filterRecords(
   // A stack's records have its line as their member.
   const isMember = (record: DriftRecord): boolean => record.member === address && record.member !== of.member;
   const found = records.filter(
-    (record) => isMember(record) || record.address === address || (block !== undefined && graphPositionOf(record.address)?.instanceOf === block),
+    (record) =>
+      isMember(record) ||
+      record.address === address ||
+      (block !== undefined && graphPositionOf(record.address)?.instanceOf === block),
   );
   if (found.length > 0) return found;
   const place = nodeOf({ member: of.member, address }, graph);
-  return [driftRecord({ ...of, engine, address, ...place, read, status: 'not-observed', unobserved: { reason: 'not-reached' } })];
+  return [
+    driftRecord({
+      ...of,
+      engine,
+      address,
+      ...place,
+      read,
+      status: 'not-observed',
+      unobserved: { reason: 'not-reached' },
+    }),
+  ];
 }

@@ -10,7 +10,10 @@ const variable = 'LOCKKEEPER_FINGERPRINT_KEY';
  * guessing ledger values.
  * @throws LockkeeperError KEY_INVALID if the key is too short.
  */
-export function memberKey(member: string, { environment, redactor }: Pick<Context, 'environment' | 'redactor'>): FingerprintKey | undefined {
+export function memberKey(
+  member: string,
+  { environment, redactor }: Pick<Context, 'environment' | 'redactor'>,
+): FingerprintKey | undefined {
   const secret = environment[variable];
   if (secret === undefined || secret === '') return undefined;
   redactor.register(secret, variable);
@@ -18,13 +21,17 @@ export function memberKey(member: string, { environment, redactor }: Pick<Contex
     return deriveMemberKey(fingerprintKey(secret), member);
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
-    throw new LockkeeperError({ ...error.problem, hint: `Set ${variable} to at least 32 random characters, for example from \`openssl rand -hex 32\`.` });
+    throw new LockkeeperError({
+      ...error.problem,
+      hint: `Set ${variable} to at least 32 random characters, for example from \`openssl rand -hex 32\`.`,
+    });
   }
 }
 
 /** Whether any drifted attribute has only a path, so that a second change to it would look the same. */
 export const hasPathOnlyDrift = (records: Iterable<DriftRecord>): boolean => {
-  for (const { attributes = [] } of records) if (attributes.some(({ before, after }) => before === undefined && after === undefined)) return true;
+  for (const { attributes = [] } of records)
+    if (attributes.some(({ before, after }) => before === undefined && after === undefined)) return true;
   return false;
 };
 

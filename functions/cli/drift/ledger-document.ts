@@ -21,5 +21,9 @@ export async function documentOfLedger(
   assertKnownLine(request, [...declared, ...ledger.map(({ line }) => ({ id: line }))]);
   const observedAt = new Date(clock.now()).toISOString();
   const records = recordsOfLedger({ plan, ledger, declared, observedAt });
-  return readDocument({ member: plan, lockkeeper: version }, filterRecords(records, request, { member: plan, observedAt }), { environment, scope });
+  return readDocument(
+    { member: plan, lockkeeper: version },
+    filterRecords(records, request, { member: plan, observedAt }),
+    { environment, scope },
+  );
 }

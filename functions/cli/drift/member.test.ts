@@ -60,7 +60,13 @@ describe('--member with --stack (R3.27, R3.28)', () => {
 it('a local read selects a listed plan, and takes `main` for the selected file', async () => {
   const here = input({});
   const { stack: _, ...machine } = here;
-  expect(await resolveMember({ ...machine, member: 'main' }, { cwd: clone.folder })).toMatchObject({ plan: 'release.plan.yaml' });
-  expect(await resolveMember({ ...machine, member: 'shop' }, { cwd: clone.folder })).toMatchObject({ plan: 'shop/release.plan.yaml' });
-  await expect(resolveMember({ ...machine, member: 'shipping' }, { cwd: clone.folder })).rejects.toMatchObject({ code: 'no-drift-read' });
+  expect(await resolveMember({ ...machine, member: 'main' }, { cwd: clone.folder })).toMatchObject({
+    plan: 'release.plan.yaml',
+  });
+  expect(await resolveMember({ ...machine, member: 'shop' }, { cwd: clone.folder })).toMatchObject({
+    plan: 'shop/release.plan.yaml',
+  });
+  await expect(resolveMember({ ...machine, member: 'shipping' }, { cwd: clone.folder })).rejects.toMatchObject({
+    code: 'no-drift-read',
+  });
 });

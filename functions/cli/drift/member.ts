@@ -25,14 +25,22 @@ export async function resolveMember(input: DriftInput, { cwd }: Pick<Context, 'c
     if (found) return { ...input, plan: relative(realpathSync(cwd), join(realpathSync(checkout.folder), found.path)) };
     if (member === defaultPlanName || member === plan) return input;
     const names = plans.length === 0 ? defaultPlanName : plans.map(({ name }) => name).join(', ');
-    throw new ReadRefused('no-drift-read', `Unknown member ${quoted(member)}. Without --stack, use ${names} or the id of a stack line.`);
+    throw new ReadRefused(
+      'no-drift-read',
+      `Unknown member ${quoted(member)}. Without --stack, use ${names} or the id of a stack line.`,
+    );
   }
   const { root } = await findRemote(cwd);
   const plans = await configuredPlans(root);
   const names = listed(plans.map(({ name }) => name));
-  const found = member === undefined ? planWithPath(plans, pathInRepository(root, cwd, plan)) : plans.find(({ name }) => name === member);
+  const found =
+    member === undefined
+      ? planWithPath(plans, pathInRepository(root, cwd, plan))
+      : plans.find(({ name }) => name === member);
   if (found) return { ...input, plan: relative(cwd, join(root, found.path)) };
-  if (member !== undefined) throw new ReadRefused('no-drift-read', `lockkeeper.yaml has no plan ${quoted(member)}. Available plans: ${names}.`);
-  if (plans.length > 1) throw new ReadRefused('member-required', `lockkeeper.yaml has several plans: ${names}. Select one with --member.`);
+  if (member !== undefined)
+    throw new ReadRefused('no-drift-read', `lockkeeper.yaml has no plan ${quoted(member)}. Available plans: ${names}.`);
+  if (plans.length > 1)
+    throw new ReadRefused('member-required', `lockkeeper.yaml has several plans: ${names}. Select one with --member.`);
   return input;
 }

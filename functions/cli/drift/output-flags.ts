@@ -9,8 +9,17 @@ export function checkOutputFlags(
   { stream, text, json, output, format }: Pick<DriftInput, 'stream' | 'text' | 'json' | 'output' | 'format'>,
   cwd: string,
 ): void {
-  const named = [stream ? '--stream' : format === 'chant' ? '--format chant' : '', text ? '--text' : '', json ? '--json' : ''].filter((flag) => flag !== '');
-  if (named.length > 1) throw new LockkeeperError({ code: 'USAGE', message: `${named.join(' and ')} cannot be combined.`, hint: 'Choose one output format.' });
+  const named = [
+    stream ? '--stream' : format === 'chant' ? '--format chant' : '',
+    text ? '--text' : '',
+    json ? '--json' : '',
+  ].filter((flag) => flag !== '');
+  if (named.length > 1)
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `${named.join(' and ')} cannot be combined.`,
+      hint: 'Choose one output format.',
+    });
   if (output !== undefined) assertWritable(resolve(cwd, output), output);
 }
 
@@ -23,4 +32,5 @@ function assertWritable(path: string, name: string): void {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw unwritable(name, { code: 'it is a folder' });
 }
 
-export const unwritable = (name: string, error: unknown): LockkeeperError => writeError(name, error, 'Name another file with -o.');
+export const unwritable = (name: string, error: unknown): LockkeeperError =>
+  writeError(name, error, 'Name another file with -o.');

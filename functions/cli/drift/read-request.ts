@@ -14,23 +14,42 @@ export interface ReadRequest {
 }
 
 /** @throws ReadRefused for unsupported flags or an invalid address. */
-export function parseReadRequest({ read = 'live-read', resource, components }: Pick<DriftInput, 'read' | 'resource' | 'components'>): ReadRequest {
-  if (components) throw new ReadRefused('read-unsupported', '--components is not supported for plan lines. Remove the flag.');
+export function parseReadRequest({
+  read = 'live-read',
+  resource,
+  components,
+}: Pick<DriftInput, 'read' | 'resource' | 'components'>): ReadRequest {
+  if (components)
+    throw new ReadRefused('read-unsupported', '--components is not supported for plan lines. Remove the flag.');
   if (read !== 'live-read' && read !== 'state')
-    throw new ReadRefused('read-unsupported', `--read ${read} is not supported for plan lines. Use live-read or state.`);
+    throw new ReadRefused(
+      'read-unsupported',
+      `--read ${read} is not supported for plan lines. Use live-read or state.`,
+    );
   if (resource === undefined) return { read };
   const place = graphPositionOf(resource);
   const line = place?.instanceOf ?? place?.node;
   if (line === undefined || line.includes('/'))
-    throw new ReadRefused('resource-unsupported', `${quoted(resource)} is not a valid address. Pass a line id, or a resource address such as 'web["key"]'.`);
+    throw new ReadRefused(
+      'resource-unsupported',
+      `${quoted(resource)} is not a valid address. Pass a line id, or a resource address such as 'web["key"]'.`,
+    );
   return { read, resource, line };
 }
 
 /** Defaults `env` to the plan's only environment. With several, the user must choose: a clean read of the wrong one would mislead. @throws ReadRefused */
-export function withEnvironment(input: DriftInput, environment: Readonly<Record<string, string | undefined>>, declared: readonly string[] = []): DriftInput {
+export function withEnvironment(
+  input: DriftInput,
+  environment: Readonly<Record<string, string | undefined>>,
+  declared: readonly string[] = [],
+): DriftInput {
   if (input.env !== undefined || environment['LOCKKEEPER_CTX_ENV']) return input;
   const [only, ...more] = declared;
-  if (more.length > 0) throw new ReadRefused('env-required', `The plan has several environments: ${listed(declared)}. Select one with --env.`);
+  if (more.length > 0)
+    throw new ReadRefused(
+      'env-required',
+      `The plan has several environments: ${listed(declared)}. Select one with --env.`,
+    );
   return only === undefined ? input : { ...input, env: only };
 }
 

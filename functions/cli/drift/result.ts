@@ -3,7 +3,13 @@ import { graphPositionOf } from '../../../shared/drift/format/address.ts';
 import { chantDocument } from '../../../shared/drift/format/chant-form.ts';
 import { hasDrift, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import type { DriftRecord, Engine, Read } from '../../../shared/drift/format/record.ts';
-import { driftLine, driftSettle, driftStart, encodeDriftLine, type ReadIdentity } from '../../../shared/drift/format/stream.ts';
+import {
+  driftLine,
+  driftSettle,
+  driftStart,
+  encodeDriftLine,
+  type ReadIdentity,
+} from '../../../shared/drift/format/stream.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { replaceFile } from '../../../shared/platform/write-file.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
@@ -27,24 +33,37 @@ export type DriftOutcome =
  * Formats a drift document as JSON (in a pipe), a list (on a terminal or with --text) or NDJSON (--stream), and writes the -o file. Exits with
  * 1 if the read failed, or if it found drift and --fail-on-drift is set.
  */
-export function driftResult(outcome: DriftOutcome, options: OutputOptions, { cwd, redactor }: OutputContext): CommandResult {
+export function driftResult(
+  outcome: DriftOutcome,
+  options: OutputOptions,
+  { cwd, redactor }: OutputContext,
+): CommandResult {
   // Mask before serializing, so that masking cannot corrupt the JSON.
   const masked = redactor.maskJson(outcome.document);
-  const document = options.format === 'chant' ? chantDocument(masked, ('engine' in outcome && outcome.engine) || 'lockkeeper') : masked;
+  const document =
+    options.format === 'chant'
+      ? chantDocument(masked, ('engine' in outcome && outcome.engine) || 'lockkeeper')
+      : masked;
   const cause =
-    'problem' in outcome ? outcome.problem : (outcome.unread ?? (options.failOnDrift && hasDrift(document) ? driftFound(document, outcome.engine) : undefined));
+    'problem' in outcome
+      ? outcome.problem
+      : (outcome.unread ??
+        (options.failOnDrift && hasDrift(document) ? driftFound(document, outcome.engine) : undefined));
   const problem = cause && problemWithFlags(cause, options);
   const isList = (screen: Screen): boolean =>
-    options.text === true || (screen.columns !== undefined && options.output === undefined && options.format === undefined);
+    options.text === true ||
+    (screen.columns !== undefined && options.output === undefined && options.format === undefined);
   const failed = 'problem' in outcome;
   const { output } = options;
   const render = (screen: Screen): Iterable<string> => {
     if (options.stream) return failed ? [] : streamOf(document, outcome.read, outcome.engine);
-    if (isList(screen)) return failed ? [] : [driftText(document, screen, problem ? [] : nextSteps(document, outcome, options))];
+    if (isList(screen))
+      return failed ? [] : [driftText(document, screen, problem ? [] : nextSteps(document, outcome, options))];
     return documentText(document);
   };
   const pieces = (screen: Screen): Iterable<string> => (output === undefined ? render(screen) : []);
-  if (output !== undefined && !(failed && options.stream)) writeTo(resolve(cwd, output), output, render({ paint: painter(false), colour: false, width: 100 }));
+  if (output !== undefined && !(failed && options.stream))
+    writeTo(resolve(cwd, output), output, render({ paint: painter(false), colour: false, width: 100 }));
   const unobserved = failed || options.json ? 0 : document.counts['not-observed'];
   const notes = unobserved > 0 ? [`${count(unobserved, 'record')} could not be observed. Drift there is unknown.`] : [];
   return {
@@ -53,7 +72,10 @@ export function driftResult(outcome: DriftOutcome, options: OutputOptions, { cwd
     document: { ...document },
     text: (screen) => [...pieces(screen)].join(''),
     pieces,
-    diagnostics: (screen) => ({ error: options.json ? undefined : problem, notes: [...(isList(screen) ? [] : notesOf(document)), ...notes] }),
+    diagnostics: (screen) => ({
+      error: options.json ? undefined : problem,
+      notes: [...(isList(screen) ? [] : notesOf(document)), ...notes],
+    }),
   };
 }
 
@@ -83,7 +105,11 @@ function lineOf(address: string): string | undefined {
 }
 
 /** Streams each read in turn: the plan's own lines and each of its stacks. */
-function* streamOf({ records, member = '' }: ReadDocument, read: Read, engine: Engine = 'lockkeeper'): Generator<string> {
+function* streamOf(
+  { records, member = '' }: ReadDocument,
+  read: Read,
+  engine: Engine = 'lockkeeper',
+): Generator<string> {
   const reads = Map.groupBy(records, (record) => JSON.stringify([record.member, record.engine, record.read]));
   if (reads.size === 0) yield* readStream({ member, engine, read }, []);
   for (const [first, ...others] of reads.values()) if (first) yield* readStream(first, [first, ...others]);
@@ -120,11 +146,17 @@ function* listText(items: readonly unknown[]): Generator<string> {
 }
 
 /** Safe because JSON escapes newlines inside strings. */
-const indented = (value: unknown, indent: string): string => JSON.stringify(value, undefined, 2).replaceAll('\n', `\n${indent}`);
+const indented = (value: unknown, indent: string): string =>
+  JSON.stringify(value, undefined, 2).replaceAll('\n', `\n${indent}`);
 
 function driftFound({ counts }: ReadDocument, engine: Engine = 'lockkeeper'): Problem {
-  const found = [`${counts.drifted} drifted`, `${counts.missing} missing`, `${counts.unclaimed} unclaimed`].filter((one) => !one.startsWith('0 '));
-  const hint = engine === 'lockkeeper' ? {} : { hint: 'Review the records that are not in sync, and fix them with the tool that manages them.' };
+  const found = [`${counts.drifted} drifted`, `${counts.missing} missing`, `${counts.unclaimed} unclaimed`].filter(
+    (one) => !one.startsWith('0 '),
+  );
+  const hint =
+    engine === 'lockkeeper'
+      ? {}
+      : { hint: 'Review the records that are not in sync, and fix them with the tool that manages them.' };
   return { code: 'DRIFT_FOUND', message: `Drift detected: ${found.join(', ')}.`, ...hint };
 }
 

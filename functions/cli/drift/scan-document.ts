@@ -24,15 +24,21 @@ export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequ
   const records = filterRecords(document.records, request, { member: findings.plan, observedAt: findings.endedAt });
   // If every read failed, as with an expired credential, fail instead of appearing to report no drift.
   const failed = findings.lines.find((line) => line.failed)?.failed?.problem;
-  if (failed && records.every(({ unobserved }) => unobserved?.reason === 'read-failed')) throw new LockkeeperError(failed);
+  if (failed && records.every(({ unobserved }) => unobserved?.reason === 'read-failed'))
+    throw new LockkeeperError(failed);
   return records === document.records ? document : { ...document, ...driftDocument(records, version) };
 }
 
 /** Adds notes about policy settings that had no effect. */
-function withNotes(document: ReadDocument, { warnings = [] }: Run, { unmatched = [] }: Pick<Findings, 'unmatched'>): ReadDocument {
+function withNotes(
+  document: ReadDocument,
+  { warnings = [] }: Run,
+  { unmatched = [] }: Pick<Findings, 'unmatched'>,
+): ReadDocument {
   const policyNotes = warnings.filter(({ code }) => code === 'POLICY_DOUBTFUL').map(({ message }) => message);
   const unmatchedNotes = unmatched.map(
-    (name) => `${policyPath}: the \`drift.ignore\` entry ${quoted(name)} matches no resource key or name, so it has no effect.`,
+    (name) =>
+      `${policyPath}: the \`drift.ignore\` entry ${quoted(name)} matches no resource key or name, so it has no effect.`,
   );
   const notes = [...policyNotes, ...unmatchedNotes];
   return notes.length === 0 ? document : { ...document, ...{ notes } };

@@ -15,7 +15,10 @@ const recording = (name: string) => readFileSync(join(import.meta.dirname, '../.
 /** Renders a recording as a list. */
 function list(name: string, show: readonly ShowPattern[] = []): string {
   const context = { member: 'network', observedAt: '2026-11-30T12:00:00Z', show, graph: graphOf('network') };
-  return driftText(readDocument({ member: 'network' }, readToolOutput({ bytes: recording(name) }, context).reading.records), { paint: painter(false) });
+  return driftText(
+    readDocument({ member: 'network' }, readToolOutput({ bytes: recording(name) }, context).reading.records),
+    { paint: painter(false) },
+  );
 }
 
 describe('the drift list of a stack', () => {
@@ -23,7 +26,9 @@ describe('the drift list of a stack', () => {
     const rows = list('terraform-drift/plan-drift.json').split('\n');
     const member = rows.findIndex((row) => /^~ restapi_object\.member +1 of 2 drifted$/.test(row));
     expect(member).toBeGreaterThan(0);
-    expect(rows.slice(member + 1).find((row) => !row.startsWith('   '))).toMatch(/^ {2}~ restapi_object\.member\["web"\] +drifted$/);
+    expect(rows.slice(member + 1).find((row) => !row.startsWith('   '))).toMatch(
+      /^ {2}~ restapi_object\.member\["web"\] +drifted$/,
+    );
     expect(rows.some((row) => /^~ module\.inner\.restapi_object\.child +drifted$/.test(row))).toBe(true);
   });
 
@@ -33,7 +38,9 @@ describe('the drift list of a stack', () => {
       .filter((row) => /^[~=+!*?-] /.test(row));
     const order = [...'?~-!*+='];
     expect(rows.length).toBeGreaterThan(4);
-    expect(rows.map(([mark]) => order.indexOf(mark ?? ''))).toEqual(rows.map(([mark]) => order.indexOf(mark ?? '')).toSorted((a, b) => a - b));
+    expect(rows.map(([mark]) => order.indexOf(mark ?? ''))).toEqual(
+      rows.map(([mark]) => order.indexOf(mark ?? '')).toSorted((a, b) => a - b),
+    );
   });
 
   it('explains --show only while values are hidden', () => {
@@ -47,9 +54,17 @@ describe('the drift list of a stack', () => {
   });
 
   it('lists resources without a block individually', () => {
-    const of = { member: 'web', engine: 'pulumi', node: null, observedAt: '2026-11-30T12:00:00Z', read: 'refresh' } as const;
+    const of = {
+      member: 'web',
+      engine: 'pulumi',
+      node: null,
+      observedAt: '2026-11-30T12:00:00Z',
+      read: 'refresh',
+    } as const;
     const records = ['a', 'b'].map((address) => driftRecord({ ...of, address, status: 'in-sync' }));
-    expect(driftText(readDocument({ member: 'web' }, records), { paint: painter(false) })).toBe('Member web: 2 in sync\n\n= a  in sync\n= b  in sync\n');
+    expect(driftText(readDocument({ member: 'web' }, records), { paint: painter(false) })).toBe(
+      'Member web: 2 in sync\n\n= a  in sync\n= b  in sync\n',
+    );
   });
 
   it('follows the plan’s own lines, under the stack’s line id', () => {
@@ -59,32 +74,64 @@ describe('the drift list of a stack', () => {
       driftRecord({ ...of, member: 'main', engine: 'lockkeeper', address: 'web', read: 'live-read' }),
     ];
     const document = readDocument({ member: 'main' }, records);
-    expect(driftText(document, { paint: painter(false) })).toBe('Plan main: 2 drifted\n\n~ web           drifted\n\nStack net\n~ aws_vpc.main  drifted\n');
+    expect(driftText(document, { paint: painter(false) })).toBe(
+      'Plan main: 2 drifted\n\n~ web           drifted\n\nStack net\n~ aws_vpc.main  drifted\n',
+    );
     const request = { read: 'live-read', resource: 'net' } as const;
-    expect(filterRecords(document.records, request, { member: 'main', observedAt: of.observedAt }).map(({ address }) => address)).toEqual(['aws_vpc.main']);
+    expect(
+      filterRecords(document.records, request, { member: 'main', observedAt: of.observedAt }).map(
+        ({ address }) => address,
+      ),
+    ).toEqual(['aws_vpc.main']);
   });
 });
 
 describe('a list on a narrow screen', () => {
-  const of = { member: 'main', engine: 'lockkeeper', node: null, observedAt: '2026-11-30T12:00:00Z', read: 'live-read' } as const;
-  const filtered = { reason: 'filtered', detail: `ignored, ${'marketing changes it whenever it likes '.repeat(3).trim()}` } as const;
+  const of = {
+    member: 'main',
+    engine: 'lockkeeper',
+    node: null,
+    observedAt: '2026-11-30T12:00:00Z',
+    read: 'live-read',
+  } as const;
+  const filtered = {
+    reason: 'filtered',
+    detail: `ignored, ${'marketing changes it whenever it likes '.repeat(3).trim()}`,
+  } as const;
   const long = `variables["${'env:production:main:'.repeat(4)}BANNER"]`;
   const records = [
-    driftRecord({ ...of, address: 'variables["env:preview:main:A"]', status: 'in-sync', attributesUnobserved: filtered }),
+    driftRecord({
+      ...of,
+      address: 'variables["env:preview:main:A"]',
+      status: 'in-sync',
+      attributesUnobserved: filtered,
+    }),
     driftRecord({ ...of, address: 'variables["env:preview:main:B"]', status: 'not-observed', unobserved: filtered }),
-    driftRecord({ ...of, address: long, status: 'drifted', attributes: [{ path: 'values.BANNER', before: 'x', after: 'y' }] }),
+    driftRecord({
+      ...of,
+      address: long,
+      status: 'drifted',
+      attributes: [{ path: 'values.BANNER', before: 'x', after: 'y' }],
+    }),
     driftRecord({ ...of, address: 'login', status: 'not-observed', unobserved: { reason: 'cannot-read' } }),
   ];
   const narrow = (columns?: number) =>
     driftText(
-      { ...readDocument({ member: 'main' }, records), ...{ environment: 'preview', scope: 'a-branch-with-a-long-name' } },
+      {
+        ...readDocument({ member: 'main' }, records),
+        ...{ environment: 'preview', scope: 'a-branch-with-a-long-name' },
+      },
       { paint: painter(false), columns },
     );
 
   it('wraps between words and keeps addresses intact', () => {
     const rows = narrow(80).split('\n');
     expect(rows.filter((row) => row.length > 80)).toEqual([`~ ${long}`]);
-    expect(rows.slice(rows.indexOf(`~ ${long}`)).slice(0, 3)).toEqual([`~ ${long}`, '    drifted', '    values.BANNER  "x" → "y"']);
+    expect(rows.slice(rows.indexOf(`~ ${long}`)).slice(0, 3)).toEqual([
+      `~ ${long}`,
+      '    drifted',
+      '    values.BANNER  "x" → "y"',
+    ]);
     const words = (text: string) => text.split(/\s+/);
     expect(words(narrow(80))).toEqual(words(narrow(2_000)));
   });

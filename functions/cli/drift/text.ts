@@ -1,5 +1,12 @@
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
-import { type Attribute, type DriftRecord, type Status, statuses, type Unobserved, type UnobservedReason } from '../../../shared/drift/format/record.ts';
+import {
+  type Attribute,
+  type DriftRecord,
+  type Status,
+  statuses,
+  type Unobserved,
+  type UnobservedReason,
+} from '../../../shared/drift/format/record.ts';
 import { type Block, rollUpByBlock, rollUpOrder } from '../../../shared/drift/format/roll-up.ts';
 import { isTime } from '../../../shared/drift/format/validate-record.ts';
 import { parseAttributePath } from '../../../shared/drift/readers/parsing/paths.ts';
@@ -54,10 +61,15 @@ export function driftText(
   const { records, counts, member = '' } = document;
   const about = document as ReadDocument & { readonly environment?: unknown; readonly scope?: unknown };
   const where = [about.environment, about.scope].filter((part) => typeof part === 'string').map((part) => plain(part));
-  const partly = records.filter(({ status, attributesUnobserved }) => status === 'in-sync' && attributesUnobserved !== undefined).length;
+  const partly = records.filter(
+    ({ status, attributesUnobserved }) => status === 'in-sync' && attributesUnobserved !== undefined,
+  ).length;
   const found = statuses
     .filter((status) => counts[status] > 0)
-    .map((status) => `${counts[status]} ${marks[status][2]}${status === 'in-sync' && partly > 0 ? ` (${partly} partly compared)` : ''}`);
+    .map(
+      (status) =>
+        `${counts[status]} ${marks[status][2]}${status === 'in-sync' && partly > 0 ? ` (${partly} partly compared)` : ''}`,
+    );
   const byStack = Map.groupBy(
     records.filter((record) => record.member !== member),
     (record) => record.member,
@@ -97,10 +109,13 @@ const mostUrgentFirst = <T extends { readonly status: Status }>(all: readonly T[
 function blockRows(records: readonly DriftRecord[], layout: Layout): string[] {
   const { paint, width } = layout;
   const blocks = rollUpByBlock(records).flatMap((block): Block[] =>
-    block.node === null ? block.records.map((record) => ({ ...block, status: record.status, records: [record] })) : [block],
+    block.node === null
+      ? block.records.map((record) => ({ ...block, status: record.status, records: [record] }))
+      : [block],
   );
   return mostUrgentFirst(blocks).flatMap((block) => {
-    const rows = (indent: string) => mostUrgentFirst(block.records).flatMap((record) => recordRows(record, layout).map((row) => indent + row));
+    const rows = (indent: string) =>
+      mostUrgentFirst(block.records).flatMap((record) => recordRows(record, layout).map((row) => indent + row));
     if (block.records.length === 1) return rows('');
     const [mark, tone, label] = marks[block.status];
     const of = `${block.counts[block.status]} of ${block.records.length} ${label}`;
@@ -119,7 +134,9 @@ function blockName({ node, records }: Block): string {
 /** Explains how to reveal values, if any are hidden. */
 function hiddenValuesHint(records: readonly DriftRecord[], isFromTool: boolean, paint: Painter): string[] {
   for (const { resourceType: type, attributes = [] } of records) {
-    const hidden = attributes.find(({ before, after, sensitive }) => before === undefined && after === undefined && sensitive !== true);
+    const hidden = attributes.find(
+      ({ before, after, sensitive }) => before === undefined && after === undefined && sensitive !== true,
+    );
     const segments = hidden === undefined ? undefined : parseAttributePath(hidden.path);
     if (type === undefined || segments === undefined) continue;
     const listed = plain(formatShowPattern({ type, segments }));
@@ -135,7 +152,9 @@ function recordRows(record: DriftRecord, { paint, columns, width }: Layout): str
   // Move the status to the next row rather than break a long address.
   const isLong = columns !== undefined && address.length > width && address.length + label.length + 4 > columns;
   return [
-    ...(isLong ? [`${paint(tone, mark)} ${address}`, `    ${paint(tone, label)}`] : [`${paint(tone, mark)} ${address.padEnd(width)}  ${paint(tone, label)}`]),
+    ...(isLong
+      ? [`${paint(tone, mark)} ${address}`, `    ${paint(tone, label)}`]
+      : [`${paint(tone, mark)} ${address.padEnd(width)}  ${paint(tone, label)}`]),
     ...reasonRows(record, paint),
     ...sinceRows(record, paint),
     ...(record.attributes ?? []).map((attribute) => `    ${plain(attribute.path)}${valuesText(attribute, paint)}`),
@@ -150,7 +169,9 @@ function reasonRows({ unobserved, attributesUnobserved }: DriftRecord, paint: Pa
   };
   return [
     ...(unobserved === undefined ? [] : [`    ${paint('same', text(unobserved))}`]),
-    ...(attributesUnobserved === undefined ? [] : [`    ${paint('same', `not compared: ${text(attributesUnobserved)}`)}`]),
+    ...(attributesUnobserved === undefined
+      ? []
+      : [`    ${paint('same', `not compared: ${text(attributesUnobserved)}`)}`]),
   ];
 }
 

@@ -17,7 +17,8 @@ export function visibleAttributes({ show = [], env }: Pick<Invocation, 'show' | 
   if (env === undefined) return fromFlags;
   const file = readPolicyFile(cwd);
   const [problem] = file?.problems ?? [];
-  if (problem !== undefined) throw new LockkeeperError({ ...problem, hint: `Fix ${policyPath}, which controls the values that may be shown.` });
+  if (problem !== undefined)
+    throw new LockkeeperError({ ...problem, hint: `Fix ${policyPath}, which controls the values that may be shown.` });
   const listed = file?.policy === undefined ? [] : (environmentPolicy(file.policy, env).drift.show ?? []);
   return [...fromFlags, ...listed.flatMap((text) => parseShowPattern(text) ?? [])];
 }

@@ -15,21 +15,34 @@ export interface UnmanagedResource {
 }
 
 /** Lists the unmanaged resources in a plan report, without duplicates: several lines can report the same one. */
-export function findUnmanaged({ drift, lines }: { readonly drift: readonly DriftItem[]; readonly lines: readonly LineReport[] }): readonly UnmanagedResource[] {
-  const wanted = new Set(lines.flatMap(({ adapter, changes }) => changes.map(({ key }) => JSON.stringify([adapter, key]))));
+export function findUnmanaged({
+  drift,
+  lines,
+}: {
+  readonly drift: readonly DriftItem[];
+  readonly lines: readonly LineReport[];
+}): readonly UnmanagedResource[] {
+  const wanted = new Set(
+    lines.flatMap(({ adapter, changes }) => changes.map(({ key }) => JSON.stringify([adapter, key]))),
+  );
   const found = new Map<string, UnmanagedResource>();
   for (const { kind, adapter, op, resource } of drift) {
     const name = JSON.stringify([adapter, resource.key]);
-    if (kind === 'unmanaged' && !wanted.has(name) && !found.has(name)) found.set(name, { adapter, op, label: resource.key, ...resource });
+    if (kind === 'unmanaged' && !wanted.has(name) && !found.has(name))
+      found.set(name, { adapter, op, label: resource.key, ...resource });
   }
   return [...found.values()];
 }
 
 /** Selects resources by key, label or id, or all if `names` is empty. @throws LockkeeperError USAGE for an unknown name. */
-export function selectResources(found: readonly UnmanagedResource[], names: readonly string[]): readonly UnmanagedResource[] {
+export function selectResources(
+  found: readonly UnmanagedResource[],
+  names: readonly string[],
+): readonly UnmanagedResource[] {
   const named = (one: UnmanagedResource, name: string) => [one.key, one.label, one.id].includes(name);
   const missing = names.find((name) => !found.some((one) => named(one, name)));
-  if (missing === undefined) return names.length === 0 ? found : found.filter((one) => names.some((name) => named(one, name)));
+  if (missing === undefined)
+    return names.length === 0 ? found : found.filter((one) => names.some((name) => named(one, name)));
   const keys = found.map(({ key }) => key);
   throw new LockkeeperError({
     code: 'USAGE',
@@ -61,7 +74,10 @@ export function buildAdoptionLines(
     for (const adopted of registry.find(adapter, op)?.adopt?.(group.map(({ key }) => key)) ?? []) {
       const id = freeId(adopted, used);
       used.add(id);
-      taken.push({ line: { id, adapter, op, environments: [place.environment], params: adopted.params }, keys: adopted.keys });
+      taken.push({
+        line: { id, adapter, op, environments: [place.environment], params: adopted.params },
+        keys: adopted.keys,
+      });
     }
   }
   const covered = new Set(taken.flatMap(({ line, keys }) => keys.map((key) => JSON.stringify([line.adapter, key]))));

@@ -14,7 +14,10 @@ export interface Workflow {
 const implied = new Set(['input', 'no-color', 'out', 'auto-approve', 'reconfigure', 'non-interactive']);
 
 /** @param known the values of the variables that Atlantis sets for a project, such as `WORKSPACE`. */
-export function convertWorkflow(stages: Readonly<Record<string, unknown>>, known: ReadonlyMap<string, string>): Workflow {
+export function convertWorkflow(
+  stages: Readonly<Record<string, unknown>>,
+  known: ReadonlyMap<string, string>,
+): Workflow {
   const workflow: Workflow = { varFiles: [], variables: {}, backend: [], notes: [] };
   for (const [stage, definition] of Object.entries(stages)) {
     const steps = isPlainMap(definition) ? definition['steps'] : undefined;
@@ -28,23 +31,38 @@ function convertStep(workflow: Workflow, step: unknown, where: string, known: Re
   const [kind = '', body] = isPlainMap(step) ? (Object.entries(step)[0] ?? []) : [String(step).split(/\s/)[0]];
   const settings = isPlainMap(body) ? body : { command: body };
   const [, tool, rest] =
-    (kind === 'run' && /^(terraform|tofu|terragrunt) (?:init|plan|apply)\b([^|;&<>`(\n]*)$/.exec(String(settings['command']).trim())) || [];
+    (kind === 'run' &&
+      /^(terraform|tofu|terragrunt) (?:init|plan|apply)\b([^|;&<>`(\n]*)$/.exec(String(settings['command']).trim())) ||
+    [];
   if (tool !== undefined) workflow.tool = tool;
   else if (!['init', 'plan', 'apply', 'show'].includes(kind)) {
-    workflow.notes.push(`${where} (\`${kind}\`${kind === 'env' ? ` ${settings['name']}: set it in \`stacks.env\` or \`stacks.secrets\`` : ''})`);
+    workflow.notes.push(
+      `${where} (\`${kind}\`${kind === 'env' ? ` ${settings['name']}: set it in \`stacks.env\` or \`stacks.secrets\`` : ''})`,
+    );
     return;
   }
   // Atlantis joins the arguments and hands them to a shell.
-  const line = (rest ?? [settings['extra_args']].flat().join(' ')).replace(/\$\{(\w+)\}|\$(\w+)/g, (all, a, b) => known.get(a ?? b) ?? all);
-  const words = (line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+  const line = (rest ?? [settings['extra_args']].flat().join(' ')).replace(
+    /\$\{(\w+)\}|\$(\w+)/g,
+    (all, a, b) => known.get(a ?? b) ?? all,
+  );
+  const words = (line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) =>
+    word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'),
+  );
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const [, flag, inline] = /^--?([a-z-]+)(?:=(.*))?$/s.exec(word) ?? [];
-    if (flag !== undefined) convertFlag(workflow, flag, inline ?? (words[0]?.startsWith('-') ? '' : words.shift()) ?? '', where);
+    if (flag !== undefined)
+      convertFlag(workflow, flag, inline ?? (words[0]?.startsWith('-') ? '' : words.shift()) ?? '', where);
     else if (!word.includes('PLANFILE')) workflow.notes.push(`an argument of ${where}`);
   }
 }
 
-function convertFlag({ varFiles, variables, backend, notes }: Workflow, flag: string, argument: string, where: string): void {
+function convertFlag(
+  { varFiles, variables, backend, notes }: Workflow,
+  flag: string,
+  argument: string,
+  where: string,
+): void {
   if (implied.has(flag)) return;
   const [, name, value = ''] = /^([\w-]+)=(.*)$/s.exec(argument) ?? [];
   const file = argument.replace(/^\.\//, '');

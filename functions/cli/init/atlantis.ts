@@ -45,23 +45,41 @@ export function atlantisProjects(files: RepositoryFiles): { readonly stacks: Fou
   const read = files.readExactly(posix.join(files.start, file), maxBytes.atlantis) ?? { text: '' };
   if ('fault' in read) throw refusal(`${file} ${read.fault}.`);
   const config = configOf(file, read.text);
-  const lost = (what: readonly string[]): string[] => (what.length === 0 ? [] : [`Not carried over from ${file}: ${what.join(', ')}.`]);
+  const lost = (what: readonly string[]): string[] =>
+    what.length === 0 ? [] : [`Not carried over from ${file}: ${what.join(', ')}.`];
   const projects = (config.projects ?? []).flatMap((project) => expanded(files, project));
   const stacks = projects.map((project) => {
     const earlier = projects.filter((other) => other.execution_order_group < project.execution_order_group);
     const previous = Math.max(...earlier.map((other) => other.execution_order_group));
-    const after = [...(project.depends_on ?? []), ...earlier.filter((other) => other.execution_order_group === previous).map(nameOf)];
+    const after = [
+      ...(project.depends_on ?? []),
+      ...earlier.filter((other) => other.execution_order_group === previous).map(nameOf),
+    ];
     const stack = stackOf(files, config, project);
     const missing = files.folders.has(project.dir) ? [] : [`The folder ${project.dir} was not found.`];
     return { ...stack, after, notes: [...lost(stack.notes), ...missing] };
   });
-  return { stacks, notes: lost([...unconverted(config, fileSchema.shape), ...(projects.length === 0 && config.workflows ? ['`workflows`'] : [])]) };
+  return {
+    stacks,
+    notes: lost([
+      ...unconverted(config, fileSchema.shape),
+      ...(projects.length === 0 && config.workflows ? ['`workflows`'] : []),
+    ]),
+  };
 }
 
 function configOf(file: string, text: string): Config {
   try {
     // Scalars stay text: a workspace `010` is not the number 10.
-    return fileSchema.parse(parse(text, { schema: 'failsafe', customTags: ['null'], merge: true, logLevel: 'error', maxAliasCount: 10_000 }) ?? {});
+    return fileSchema.parse(
+      parse(text, {
+        schema: 'failsafe',
+        customTags: ['null'],
+        merge: true,
+        logLevel: 'error',
+        maxAliasCount: 10_000,
+      }) ?? {},
+    );
   } catch (error) {
     let where = 'its aliases';
     if (error instanceof YAMLError) where = `line ${error.linePos?.[0].line}`;
@@ -71,27 +89,36 @@ function configOf(file: string, text: string): Config {
 }
 
 const refusal = (message: string): LockkeeperError =>
-  new LockkeeperError({ code: 'USAGE', message, hint: 'Nothing was written. Fix or move the file, then run `lockkeeper init` again.' });
+  new LockkeeperError({
+    code: 'USAGE',
+    message,
+    hint: 'Nothing was written. Fix or move the file, then run `lockkeeper init` again.',
+  });
 
 /** One project per folder that `dir` matches. */
 function expanded({ start, folders }: RepositoryFiles, project: Project): Project[] {
   const dir = posix.join(start, project.dir, '.');
   const matches = /[*?[]/.test(dir)
-    ? [...folders].filter(([path, names]) => posix.matchesGlob(path, dir) && names.some((name) => /\.(?:tf|tofu|hcl)$/.test(name)))
+    ? [...folders].filter(
+        ([path, names]) => posix.matchesGlob(path, dir) && names.some((name) => /\.(?:tf|tofu|hcl)$/.test(name)),
+      )
     : [];
   return matches.length === 0 ? [{ ...project, dir }] : matches.map(([path]) => ({ ...project, dir: path }));
 }
 
-const nameOf = ({ name, dir, workspace }: Project): string => name ?? (workspace && workspace !== 'default' ? `${dir}-${workspace}` : dir);
+const nameOf = ({ name, dir, workspace }: Project): string =>
+  name ?? (workspace && workspace !== 'default' ? `${dir}-${workspace}` : dir);
 
 function stackOf(files: RepositoryFiles, config: Config, project: Project): FoundStack {
   const { dir: path, terraform_distribution: distribution } = project;
   const workspace = project.workspace || 'default';
   const { varFiles, variables, backend, notes, ...workflow } = workflowOf(config, project, workspace);
   // Atlantis's own plan step loads this file without being told to.
-  if (files.read(path, `env/${workspace}.tfvars`) !== undefined && !varFiles.includes(`env/${workspace}.tfvars`)) varFiles.push(`env/${workspace}.tfvars`);
+  if (files.read(path, `env/${workspace}.tfvars`) !== undefined && !varFiles.includes(`env/${workspace}.tfvars`))
+    varFiles.push(`env/${workspace}.tfvars`);
   const detected = toolOf(files, path);
-  const tool = workflow.tool ?? (distribution && detected !== 'terragrunt' ? distribution.replace('open', '') : detected);
+  const tool =
+    workflow.tool ?? (distribution && detected !== 'terragrunt' ? distribution.replace('open', '') : detected);
   const version = project.terraform_version?.replace(/^v/, '');
   const unusable = version === undefined ? undefined : versionNote(tool, version);
   const params = {
@@ -113,13 +140,20 @@ function stackOf(files: RepositoryFiles, config: Config, project: Project): Foun
 
 function workflowOf({ workflows }: Config, { workflow, name, dir }: Project, workspace: string): Workflow {
   const stages = new Map(Object.entries(workflows ?? {})).get(workflow ?? 'default');
-  const converted = convertWorkflow(stages ?? {}, new Map(Object.entries({ WORKSPACE: workspace, REPO_REL_DIR: dir, PROJECT_NAME: name ?? '', DIR: '.' })));
-  if (workflow && stages === undefined) return { ...converted, notes: [`workflow ${workflow} (defined on the Atlantis server)`] };
+  const converted = convertWorkflow(
+    stages ?? {},
+    new Map(Object.entries({ WORKSPACE: workspace, REPO_REL_DIR: dir, PROJECT_NAME: name ?? '', DIR: '.' })),
+  );
+  if (workflow && stages === undefined)
+    return { ...converted, notes: [`workflow ${workflow} (defined on the Atlantis server)`] };
   return { ...converted, notes: converted.notes.map((note) => `${note} in workflow ${workflow ?? 'default'}`) };
 }
 
 function versionNote(tool: string, version: string): string | undefined {
-  if (tool !== 'terraform' && tool !== 'tofu') return '`terraform_version` (put it in .terraform-version or .opentofu-version)';
+  if (tool !== 'terraform' && tool !== 'tofu')
+    return '`terraform_version` (put it in .terraform-version or .opentofu-version)';
   const usable = /^\d+\.\d+\.\d+$/.test(version) && versionFault(tool, version, undefined) === undefined;
-  return usable ? undefined : `\`terraform_version\` ${version} (\`version\` takes an exact release from ${minimumVersions[tool]} on)`;
+  return usable
+    ? undefined
+    : `\`terraform_version\` ${version} (\`version\` takes an exact release from ${minimumVersions[tool]} on)`;
 }

@@ -3,7 +3,8 @@ import type { KnownProvider } from './detect.ts';
 /** A pattern of variable names, the output that they get, and a name to add if none matches. */
 type Wiring = readonly [provider: KnownProvider, names: RegExp, output: string, fallback?: string];
 
-const direct = /^(DIRECT_URL|DIRECT_DATABASE_URL|DATABASE_DIRECT_URL|(DATABASE|POSTGRES)_URL_(DIRECT|UNPOOLED|NON_POOLING))$/;
+const direct =
+  /^(DIRECT_URL|DIRECT_DATABASE_URL|DATABASE_DIRECT_URL|(DATABASE|POSTGRES)_URL_(DIRECT|UNPOOLED|NON_POOLING))$/;
 const pooled = /^(POSTGRES_URL|POSTGRES_PRISMA_URL|DATABASE_URL_POOLED)$/;
 
 /** The first match wins. */
@@ -16,7 +17,12 @@ const wirings: readonly Wiring[] = [
   ['planetscale', /^DATABASE_USERNAME$/, 'db-password.username'],
   ['planetscale', /^DATABASE_PASSWORD$/, 'db-password.password'],
   ['supabase', /SUPABASE_URL$/, 'supabase.api_url', 'SUPABASE_URL'],
-  ['supabase', /SUPABASE_(ANON|PUBLISHABLE|PUBLISHABLE_DEFAULT)_KEY$/, 'supabase.publishable_key', 'SUPABASE_PUBLISHABLE_KEY'],
+  [
+    'supabase',
+    /SUPABASE_(ANON|PUBLISHABLE|PUBLISHABLE_DEFAULT)_KEY$/,
+    'supabase.publishable_key',
+    'SUPABASE_PUBLISHABLE_KEY',
+  ],
   // Anchored, because a prefix such as VITE_ would send the key to browsers.
   ['supabase', /^SUPABASE_(SERVICE_ROLE|SECRET)_KEY$/, 'supabase.secret_key'],
   ['supabase', /^DATABASE_URL$/, 'supabase.pooled_connection_string'],
@@ -26,11 +32,15 @@ const wirings: readonly Wiring[] = [
 ];
 
 /** Maps an application's variables to outputs of the starter's database lines. As secrets, they would point every preview at one shared database. */
-export function databaseVariables(has: (id: KnownProvider) => boolean, variables: readonly string[]): ReadonlyMap<string, string> {
+export function databaseVariables(
+  has: (id: KnownProvider) => boolean,
+  variables: readonly string[],
+): ReadonlyMap<string, string> {
   const wired = new Map<string, string>();
   for (const [, pattern, output, fallback] of wirings.filter(([provider]) => has(provider))) {
     const names = variables.filter((name) => pattern.test(name));
-    for (const name of names.length === 0 && fallback ? [fallback] : names) if (!wired.has(name)) wired.set(name, output);
+    for (const name of names.length === 0 && fallback ? [fallback] : names)
+      if (!wired.has(name)) wired.set(name, output);
   }
   return wired;
 }

@@ -29,13 +29,20 @@ export function findRoots(files: RepositoryFiles): FoundStack[] {
     if (samples.test(posix.relative(files.start, path)) && !backend.test(text)) return [];
     if (names.some((name) => /^Pulumi\.(?:ya?ml|json)$/.test(name))) return pulumiStacks(files, path);
     if (units.includes(path)) {
-      const isParent = !names.some(isConfiguration) && !/\binclude\s/.test(text) && units.some((unit) => unit !== path && isBelow(unit, path));
-      return isParent ? [] : [{ name: path, adapter: 'terraform', params: { path, tool: 'terragrunt' }, ...unitDependencies(path, text) }];
+      const isParent =
+        !names.some(isConfiguration) &&
+        !/\binclude\s/.test(text) &&
+        units.some((unit) => unit !== path && isBelow(unit, path));
+      return isParent
+        ? []
+        : [{ name: path, adapter: 'terraform', params: { path, tool: 'terragrunt' }, ...unitDependencies(path, text) }];
     }
     // Modules for Terragrunt have an empty backend block.
     const hasState = backend.test(text) && !(units.length > 0 && partialBackend.test(text));
     const isModule = called.has(path) || /(?:^|\/)_?modules?(?:\/|$)/.test(path);
-    return names.some(isConfiguration) && (hasState || !isModule) ? [terraformRoot(files, path, text, remoteStates(path, texts))] : [];
+    return names.some(isConfiguration) && (hasState || !isModule)
+      ? [terraformRoot(files, path, text, remoteStates(path, texts))]
+      : [];
   });
 }
 
@@ -48,14 +55,20 @@ function configurationOf({ folders, read }: RepositoryFiles, folder: string): st
 }
 
 const pathsIn = (folder: string, text: string, attribute: string): string[] =>
-  [...text.matchAll(new RegExp(`\\b${attribute}"?\\s*[=:]\\s*"(\\.[^"]*)"`, 'g'))].map(([, path = '']) => posix.join(folder, path, '.'));
+  [...text.matchAll(new RegExp(`\\b${attribute}"?\\s*[=:]\\s*"(\\.[^"]*)"`, 'g'))].map(([, path = '']) =>
+    posix.join(folder, path, '.'),
+  );
 
 /** The tool that a folder's files, or the nearest version file, point to. */
 export function toolOf({ folders, read }: RepositoryFiles, path: string): 'terraform' | 'tofu' | 'terragrunt' {
   const names = folders.get(path) ?? [];
   if (names.includes('terragrunt.hcl')) return 'terragrunt';
   if (!names.some(isConfiguration)) return 'terraform';
-  if (names.some((name) => /\.tofu(?:\.json)?$/.test(name)) || read(path, '.terraform.lock.hcl')?.includes('registry.opentofu.org')) return 'tofu';
+  if (
+    names.some((name) => /\.tofu(?:\.json)?$/.test(name)) ||
+    read(path, '.terraform.lock.hcl')?.includes('registry.opentofu.org')
+  )
+    return 'tofu';
   for (let folder = path; ; folder = posix.dirname(folder)) {
     if (read(folder, '.opentofu-version') !== undefined) return 'tofu';
     if (folder === '.' || read(folder, '.terraform-version') !== undefined) return 'terraform';
@@ -72,17 +85,36 @@ function terraformRoot(files: RepositoryFiles, path: string, text: string, reads
     ...(backend.test(text) ? [] : ['It declares no backend. Add one, so that its state outlives the job.']),
     ...(partialBackend.test(text) ? ['Its backend block is incomplete. Set `backend_config`.'] : []),
     ...(varFiles.length > 0 ? [`Set \`var_files\` if it needs any of ${varFiles.join(', ')}.`] : []),
-    ...(/\bterraform\.workspace\b/.test(text) ? ['It uses workspaces. Set `workspace`; `${ctx.slug}` gives one per pull request.'] : []),
+    ...(/\bterraform\.workspace\b/.test(text)
+      ? ['It uses workspaces. Set `workspace`; `${ctx.slug}` gives one per pull request.']
+      : []),
     ...reads.notes,
   ];
-  return { name: path, adapter: 'terraform', params: { path, ...(tool === 'terraform' ? {} : { tool }) }, after: reads.after, notes };
+  return {
+    name: path,
+    adapter: 'terraform',
+    params: { path, ...(tool === 'terraform' ? {} : { tool }) },
+    after: reads.after,
+    notes,
+  };
 }
 
 function pulumiStacks(files: RepositoryFiles, path: string): FoundStack[] {
   const { folders, read } = files;
   const notes = stackReferenceNotes(files, path);
-  const settings = /^stackConfigDir:\s*["']?([^\s"']+)/m.exec(read(path, 'Pulumi.yaml') ?? read(path, 'Pulumi.yml') ?? '')?.[1] ?? '.';
-  const stacks = (folders.get(posix.join(path, settings, '.')) ?? []).flatMap((name) => /^Pulumi\.(.+)\.(?:ya?ml|json)$/.exec(name)?.[1] ?? []);
-  if (stacks.length > 0) return stacks.map((stack) => ({ name: `${path}-${stack}`, adapter: 'pulumi', params: { path, stack }, notes }));
-  return [{ name: path, adapter: 'pulumi', params: { path, stack: 'fill-in-the-stack' }, notes: ['Set `stack` to a name from `pulumi stack ls`.', ...notes] }];
+  const settings =
+    /^stackConfigDir:\s*["']?([^\s"']+)/m.exec(read(path, 'Pulumi.yaml') ?? read(path, 'Pulumi.yml') ?? '')?.[1] ?? '.';
+  const stacks = (folders.get(posix.join(path, settings, '.')) ?? []).flatMap(
+    (name) => /^Pulumi\.(.+)\.(?:ya?ml|json)$/.exec(name)?.[1] ?? [],
+  );
+  if (stacks.length > 0)
+    return stacks.map((stack) => ({ name: `${path}-${stack}`, adapter: 'pulumi', params: { path, stack }, notes }));
+  return [
+    {
+      name: path,
+      adapter: 'pulumi',
+      params: { path, stack: 'fill-in-the-stack' },
+      notes: ['Set `stack` to a name from `pulumi stack ls`.', ...notes],
+    },
+  ];
 }

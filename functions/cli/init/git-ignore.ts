@@ -18,7 +18,9 @@ export function missingIgnore(cwd: string, stateDir: string): string | undefined
 export function addIgnore(cwd: string, line: string): void {
   const text = readGitignore(cwd);
   const newline = text.includes('\r\n') ? '\r\n' : '\n';
-  writing('.gitignore', () => appendToFile(join(cwd, '.gitignore'), `${text === '' || text.endsWith('\n') ? '' : newline}${line}${newline}`));
+  writing('.gitignore', () =>
+    appendToFile(join(cwd, '.gitignore'), `${text === '' || text.endsWith('\n') ? '' : newline}${line}${newline}`),
+  );
 }
 
 function readGitignore(cwd: string): string {
@@ -27,6 +29,9 @@ function readGitignore(cwd: string): string {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
     const message = `.gitignore cannot be read: ${(error as NodeJS.ErrnoException).code}.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Make it a readable file, then run `lockkeeper init` again.' }, { cause: error });
+    throw new LockkeeperError(
+      { code: 'USAGE', message, hint: 'Make it a readable file, then run `lockkeeper init` again.' },
+      { cause: error },
+    );
   }
 }

@@ -13,7 +13,13 @@ const line: NewLine = {
   environments: ['preview'],
   params: { target: 'preview', branch: '*', values: { A: { keep: true }, yes: { keep: true } } },
 };
-const second: NewLine = { id: 'branch-main', adapter: 'neon', op: 'branch', environments: ['preview'], params: { name: 'feat/x: y' } };
+const second: NewLine = {
+  id: 'branch-main',
+  adapter: 'neon',
+  op: 'branch',
+  environments: ['preview'],
+  params: { name: 'feat/x: y' },
+};
 
 const head = 'version: 1\nproviders: { neon: { project: p-1 }, vercel: { project: p } }\n';
 const db = '{ id: db, adapter: neon, op: branch }';
@@ -26,7 +32,8 @@ const files: Readonly<Record<string, string>> = {
   'comments below, at another indentation': `${head}changes:\n  - ${db}\n# the end\n\n\n`,
   'a list that is not indented': `${head}changes:\n- id: db\n  adapter: neon\n  op: branch\n`,
   'a list deep to the right': `${head}changes:\n      -   id: db\n          adapter: neon\n          op: branch\n`,
-  'lines that end as Windows ends them': `${head}changes:\n  - ${db} # one\n  - { id: db2, adapter: neon, op: branch, name: b }\n`.replaceAll('\n', '\r\n'),
+  'lines that end as Windows ends them':
+    `${head}changes:\n  - ${db} # one\n  - { id: db2, adapter: neon, op: branch, name: b }\n`.replaceAll('\n', '\r\n'),
   'Windows, no newline at the end': `${head}changes:\n  - ${db}`.replaceAll('\n', '\r\n'),
   'a byte-order mark': `\uFEFF${head}changes:\n  - ${db}\n`,
   'keys after the list': `version: 1\nchanges:\n  - ${db}\n\n# who and where\nproviders: { neon: { project: p-1 }, vercel: { project: p } }\n`,
@@ -51,17 +58,27 @@ describe('appendLines', () => {
 
     const start = [...before].findIndex((byte, at) => byte !== after[at]);
     const same = start < 0 ? before.length : start;
-    expect(Buffer.concat([after.subarray(0, same), after.subarray(same + after.length - before.length)]).equals(before)).toBe(true);
+    expect(
+      Buffer.concat([after.subarray(0, same), after.subarray(same + after.length - before.length)]).equals(before),
+    ).toBe(true);
 
     const read = readPlan(after, 'p.yaml', registry);
     expect(read.problems).toEqual([]);
-    expect(read.plan?.lines.map(({ id }) => id)).toEqual([...(plan.plan?.lines ?? []).map(({ id }) => id), 'env-preview', 'branch-main']);
+    expect(read.plan?.lines.map(({ id }) => id)).toEqual([
+      ...(plan.plan?.lines ?? []).map(({ id }) => id),
+      'env-preview',
+      'branch-main',
+    ]);
     expect(read.plan?.lines.at(-2)).toMatchObject({ environments: ['preview'], params: line.params });
     expect(read.plan?.lines.at(-1)).toMatchObject({ params: { name: 'feat/x: y' } });
   });
 
   it('matches the file’s line endings', () => {
-    const windows = withLines(Buffer.from(files['lines that end as Windows ends them'] ?? ''), [line], 'kept').toString();
+    const windows = withLines(
+      Buffer.from(files['lines that end as Windows ends them'] ?? ''),
+      [line],
+      'kept',
+    ).toString();
     expect(windows.replaceAll('\r\n', '')).not.toMatch(/[\r\n]/);
     expect(withLines(Buffer.from(files['no newline at the end'] ?? ''), [line], 'kept').toString()).not.toMatch(/\n$/);
   });

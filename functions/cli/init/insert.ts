@@ -7,12 +7,19 @@ import { blockLines, flowText, type NewLine } from './line-text.ts';
  * @returns the new file and the inserted text.
  * @throws LockkeeperError USAGE if `changes` is an alias or not a list.
  */
-export function appendLines(bytes: Buffer, lines: readonly NewLine[], comment: string): { readonly bytes: Buffer; readonly added: string } {
+export function appendLines(
+  bytes: Buffer,
+  lines: readonly NewLine[],
+  comment: string,
+): { readonly bytes: Buffer; readonly added: string } {
   const text = bytes.toString('utf8');
   const document = parseDocument(text, { keepSourceTokens: true, logLevel: 'silent', merge: true, uniqueKeys: false });
   const changes = isMap(document.contents) ? document.contents.get('changes', true) : undefined;
   if (!isSeq(changes) || !changes.srcToken || !changes.range) throw cannotAdd(lines);
-  const { at, added } = changes.srcToken.type === 'flow-collection' ? insertInFlowList(text, changes, lines) : insertInBlockList(text, changes, lines, comment);
+  const { at, added } =
+    changes.srcToken.type === 'flow-collection'
+      ? insertInFlowList(text, changes, lines)
+      : insertInBlockList(text, changes, lines, comment);
   const offset = Buffer.byteLength(text.slice(0, at));
   return { bytes: Buffer.concat([bytes.subarray(0, offset), Buffer.from(added), bytes.subarray(offset)]), added };
 }
@@ -31,7 +38,9 @@ function insertInFlowList(text: string, changes: YAMLSeq, lines: readonly NewLin
   const written = lines.map(flowText).join(', ');
   if (!last?.range) return { at: token.start.offset + 1, added: written };
   // Insert directly after the last item and its trailing comma, before any comment or line break.
-  const comma = /^\s*,/.test(text.slice(last.range[1], close.offset)) ? text.indexOf(',', last.range[1]) + 1 : undefined;
+  const comma = /^\s*,/.test(text.slice(last.range[1], close.offset))
+    ? text.indexOf(',', last.range[1]) + 1
+    : undefined;
   return comma === undefined ? { at: last.range[1], added: `, ${written}` } : { at: comma, added: ` ${written},` };
 }
 

@@ -12,7 +12,8 @@ export interface NewLine {
 const notText = /^(true|false|yes|no|on|off|null|y|n|~)$/i;
 
 /** Formats a YAML string, quoted only if necessary. */
-export const scalarText = (text: string): string => (/^[A-Za-z_][\w./-]*$/.test(text) && !notText.test(text) ? text : JSON.stringify(text));
+export const scalarText = (text: string): string =>
+  /^[A-Za-z_][\w./-]*$/.test(text) && !notText.test(text) ? text : JSON.stringify(text);
 
 /** Formats a line in YAML flow style. */
 export const flowText = ({ params, ...head }: NewLine): string => flow({ ...head, ...params } as PlanValue);

@@ -20,7 +20,10 @@ export function readProjectFile(path: string, limit: number = maxBytes.projectFi
   const text = decodeText(bytes)?.replace(/\r\n?/g, '\n');
   if (text !== undefined) return { text };
   const isEightBit = encodingOf(bytes) === 'utf-8' && !bytes.includes(0);
-  return { fault: 'is not UTF-8 or UTF-16 text', ...(isEightBit && { ascii: new TextDecoder().decode(bytes).replace(/\r\n?/g, '\n') }) };
+  return {
+    fault: 'is not UTF-8 or UTF-16 text',
+    ...(isEightBit && { ascii: new TextDecoder().decode(bytes).replace(/\r\n?/g, '\n') }),
+  };
 }
 
 /** Reads the files in which `init` looks for names. */

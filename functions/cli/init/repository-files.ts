@@ -25,7 +25,10 @@ export function repositoryFiles(cwd: string): RepositoryFiles {
     const entries = entriesOf(join(top, folder));
     if (folder !== start && entries.some(({ name }) => name === '.git')) return;
     const own = read(folder, '.gitignore');
-    const rules = own === undefined ? above : [...above, [folder, ignore({ ignorecase: false, allowRelativePaths: true }).add(own)] as const];
+    const rules =
+      own === undefined
+        ? above
+        : [...above, [folder, ignore({ ignorecase: false, allowRelativePaths: true }).add(own)] as const];
     folders.set(
       folder,
       entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name),

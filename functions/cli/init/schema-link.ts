@@ -21,9 +21,12 @@ export function linkSchema(cwd: string, plan: string): SchemaLink {
   const planFolder = dirname(resolve(cwd, plan));
   const folders = foldersUpToRoot(planFolder);
   // Workspaces may hoist the package above the folder that declares it. One that nobody declares, as after `npm link`, is on this machine only.
-  const packages = folders.some(dependsOnLockkeeper) ? folders.map((folder) => join(folder, 'node_modules', 'lockkeeper', 'docs')) : [];
+  const packages = folders.some(dependsOnLockkeeper)
+    ? folders.map((folder) => join(folder, 'node_modules', 'lockkeeper', 'docs'))
+    : [];
   const existing = [...packages, ...folders].map((folder) => join(folder, schemaName)).find(existsSync);
-  const from = (folder: string): string => relative(folder, existing ?? join(planFolder, schemaName)).replaceAll('\\', '/');
+  const from = (folder: string): string =>
+    relative(folder, existing ?? join(planFolder, schemaName)).replaceAll('\\', '/');
   return {
     modeline: `# yaml-language-server: $schema=${from(planFolder).replace(/^(?!\.)/, './')}`,
     path: from(cwd),

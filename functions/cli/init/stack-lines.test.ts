@@ -10,7 +10,11 @@ import { initialize } from '../commands/init.ts';
 const root = 'terraform {\n  backend "s3" { key = "k" }\n}\n';
 
 /** Runs `init`, and returns the parameters of each line by id, with everything that was written or printed. */
-async function init(files: Files, top = scratchFolder(), below = '.'): Promise<{ lines: Record<string, object>; text: string; plan: string }> {
+async function init(
+  files: Files,
+  top = scratchFolder(),
+  below = '.',
+): Promise<{ lines: Record<string, object>; text: string; plan: string }> {
   writeFiles(top, files);
   const cwd = join(top, below);
   const parsed = parseCommandLine(['init'], '1');
@@ -22,7 +26,9 @@ async function init(files: Files, top = scratchFolder(), below = '.'): Promise<{
   }));
   const plan = readFileSync(join(cwd, 'release.plan.yaml'), 'utf8');
   const changes: Record<string, unknown>[] = parse(plan).changes;
-  const lines = Object.fromEntries(changes.map(({ id, adapter: _adapter, op: _op, environments: _environments, ...params }) => [id, params]));
+  const lines = Object.fromEntries(
+    changes.map(({ id, adapter: _adapter, op: _op, environments: _environments, ...params }) => [id, params]),
+  );
   return { lines, plan, text: result.text({ paint: painter(false), colour: false, width: 100 }).replace(/\s+/g, ' ') };
 }
 
@@ -38,9 +44,21 @@ describe('init discovers', () => {
       'live/a/terragrunt.hcl': 'include "root" {}\ndependency "b" { config_path = "../b" }',
       'live/b/terragrunt.hcl': 'include "root" {}',
       ...Object.fromEntries(
-        ['lib/main.tf', 'modules/x/main.tf', 'examples/x/main.tf', 'app/Pulumi.yaml', 'app/Pulumi.prod.yaml', 'sub/.git'].map((path) => [path, '']),
+        [
+          'lib/main.tf',
+          'modules/x/main.tf',
+          'examples/x/main.tf',
+          'app/Pulumi.yaml',
+          'app/Pulumi.prod.yaml',
+          'sub/.git',
+        ].map((path) => [path, '']),
       ),
-      ...Object.fromEntries(['infra/net/.terraform/modules/x', 'node_modules/x', 'scratch', 'sub'].map((folder) => [`${folder}/main.tf`, root])),
+      ...Object.fromEntries(
+        ['infra/net/.terraform/modules/x', 'node_modules/x', 'scratch', 'sub'].map((folder) => [
+          `${folder}/main.tf`,
+          root,
+        ]),
+      ),
     });
     expect(lines).toEqual({
       'root-01-dns': { path: '01 dns', tool: 'tofu' },
@@ -51,12 +69,17 @@ describe('init discovers', () => {
       'live-b': { path: 'live/b', tool: 'terragrunt' },
     });
     expect(plan.match(/environments: \[production\]/g)).toHaveLength(6);
-    for (const part of ['root-01-dns: It declares no backend', 'env/eu.tfvars', 'stacks: {}']) expect(text).toContain(part);
+    for (const part of ['root-01-dns: It declares no backend', 'env/eu.tfvars', 'stacks: {}'])
+      expect(text).toContain(part);
     expect(text + plan).not.toMatch(/CANARY|Neon|--sim/);
   });
 
   it('stacks beside providers, with paths from the top of the repository', async () => {
-    const { lines } = await init({ '.git/HEAD': '', '.opentofu-version': '1.9.0', 'env/vercel.json': '{}', 'env/main.tf': root }, scratchFolder(), 'env');
+    const { lines } = await init(
+      { '.git/HEAD': '', '.opentofu-version': '1.9.0', 'env/vercel.json': '{}', 'env/main.tf': root },
+      scratchFolder(),
+      'env',
+    );
     expect(lines).toEqual({ env: { sensitive: true }, 'env-2': { path: 'env', tool: 'tofu' } });
   });
 
@@ -98,12 +121,32 @@ workflows:
     });
     const net = { path: 'net', version: '1.9.8', variables: { size: 'very large' } };
     expect(lines).toEqual({
-      'net-eu': { ...net, workspace: 'eu', backend_config: ['base.hcl', { key: 'eu' }], var_files: ['../all.tfvars', 'env/eu.tfvars'] },
-      'net-us': { ...net, tool: 'tofu', workspace: '010', backend_config: ['base.hcl', { key: '010' }], var_files: ['../all.tfvars'], depends_on: ['net-eu'] },
+      'net-eu': {
+        ...net,
+        workspace: 'eu',
+        backend_config: ['base.hcl', { key: 'eu' }],
+        var_files: ['../all.tfvars', 'env/eu.tfvars'],
+      },
+      'net-us': {
+        ...net,
+        tool: 'tofu',
+        workspace: '010',
+        backend_config: ['base.hcl', { key: '010' }],
+        var_files: ['../all.tfvars'],
+        depends_on: ['net-eu'],
+      },
       'apps-web': { path: 'apps/web', depends_on: ['net-eu', 'net-us'] },
     });
     const settings = ['automerge', 'apply_requirements', 'autoplan', '0.12.0', 'workflow remote', 'depends on gone'];
-    const steps = ['API_TOKEN', 'plan step 2 (`run`)', 'plan step 3 (`run`)', 'secret_key', '-var who', '-target', 'policy_check'];
+    const steps = [
+      'API_TOKEN',
+      'plan step 2 (`run`)',
+      'plan step 3 (`run`)',
+      'secret_key',
+      '-var who',
+      '-target',
+      'policy_check',
+    ];
     for (const part of [...settings, ...steps, 'for twin', 'for ../outside', 'for old']) expect(text).toContain(part);
     expect(text + plan).not.toContain('CANARY');
   });
@@ -120,7 +163,8 @@ workflows:
 
 it('init writes the dependencies between stacks that it can match, and names the others', async () => {
   const state = (key: string): string => root.replace('"k"', `"${key}"`);
-  const reads = (key: string): string => `data "terraform_remote_state" "up" {\n config = { key = ${key} }\n backend = "s3"\n}`;
+  const reads = (key: string): string =>
+    `data "terraform_remote_state" "up" {\n config = { key = ${key} }\n backend = "s3"\n}`;
   const { lines, text } = await init({
     'net/main.tf': state('net'),
     'app/main.tf': state('app') + reads('"net"'),
@@ -130,6 +174,9 @@ it('init writes the dependencies between stacks that it can match, and names the
     'unit/terragrunt.hcl': 'dependencies { paths = ["../net", "${local.top}/db"] }',
     'site/Pulumi.yaml': 'type: pulumi:pulumi:StackReference',
   });
-  expect(Object.entries(lines).flatMap(([id, line]) => ('depends_on' in line ? `${id}: ${line.depends_on}` : []))).toEqual(['app: net', 'unit: net']);
-  for (const part of ['terraform_remote_state.up', 'read each other', 'computed path', 'StackReference']) expect(text).toContain(part);
+  expect(
+    Object.entries(lines).flatMap(([id, line]) => ('depends_on' in line ? `${id}: ${line.depends_on}` : [])),
+  ).toEqual(['app: net', 'unit: net']);
+  for (const part of ['terraform_remote_state.up', 'read each other', 'computed path', 'StackReference'])
+    expect(text).toContain(part);
 });

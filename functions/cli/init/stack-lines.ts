@@ -31,16 +31,22 @@ export function stackLines(cwd: string, hasOtherLines: boolean): StackLines {
     const id = freeId(stack.name, taken);
     const { path, workspace, stack: name, backend_config } = stack.params;
     const state = JSON.stringify([path, workspace, name, backend_config]);
-    const problem = accepted.has(state) ? `it would share its state with line ${accepted.get(state)?.id}.` : validateLine(lineOf(stack, id, []));
+    const problem = accepted.has(state)
+      ? `it would share its state with line ${accepted.get(state)?.id}.`
+      : validateLine(lineOf(stack, id, []));
     if (problem === undefined) accepted.set(state, { stack, id });
     else notes.push([`No line was written for ${stack.name}: ${problem}`, ...stack.notes].join(' '));
   }
-  const idsOf = (name: string): string[] => [...accepted.values()].flatMap(({ stack, id }) => (stack.name === name ? [id] : []));
+  const idsOf = (name: string): string[] =>
+    [...accepted.values()].flatMap(({ stack, id }) => (stack.name === name ? [id] : []));
   const lines: NewLine[] = [];
   const rows: string[] = [];
   for (const { stack, id } of accepted.values()) {
     const after = [...new Set(stack.after)];
-    const own = [...stack.notes, ...after.filter((name) => idsOf(name).length === 0).map((name) => `It depends on ${name}, which has no line.`)];
+    const own = [
+      ...stack.notes,
+      ...after.filter((name) => idsOf(name).length === 0).map((name) => `It depends on ${name}, which has no line.`),
+    ];
     const line = lineOf(stack, id, after.flatMap(idsOf));
     lines.push(line);
     rows.push('', ...[...own.map((note) => `# ${oneLine(note)}`), ...blockLines(line)].map((row) => `  ${row}`));
@@ -59,14 +65,20 @@ function stacksIn(cwd: string): { readonly stacks: FoundStack[]; readonly notes:
   const unlisted = terraform.filter((root) => !stacks.some(({ params }) => params.path === root.params.path));
   return {
     stacks: [...stacks.map((project) => withDependencyNotes(project, terraform)), ...pulumi],
-    notes: [...files.notes(), ...notes, ...unlisted.map(({ name }) => `No line was written for ${name}: it is not an Atlantis project.`)],
+    notes: [
+      ...files.notes(),
+      ...notes,
+      ...unlisted.map(({ name }) => `No line was written for ${name}: it is not an Atlantis project.`),
+    ],
   };
 }
 
 /** Roots can read each other's state, but lines cannot depend on each other. */
 function withoutCycles(stacks: FoundStack[]): FoundStack[] {
   const names = new Set(stacks.map(({ name }) => name));
-  const [cycle] = orderLines(new Map(stacks.map(({ name, after = [] }) => [name, after.filter((other) => names.has(other))]))).circles;
+  const [cycle] = orderLines(
+    new Map(stacks.map(({ name, after = [] }) => [name, after.filter((other) => names.has(other))])),
+  ).circles;
   if (cycle === undefined) return stacks;
   const note = `${[...new Set(cycle)].join(', ')} read each other. Choose their order with \`depends_on\`.`;
   const unlinked = ({ after = [], notes, ...stack }: FoundStack): FoundStack => ({
@@ -80,16 +92,29 @@ function withoutCycles(stacks: FoundStack[]): FoundStack[] {
 /** A folder can hold several Atlantis projects, so dependencies on it are ambiguous and become notes. */
 function withDependencyNotes(project: FoundStack, roots: readonly FoundStack[]): FoundStack {
   const root = roots.find(({ params }) => params.path === project.params.path);
-  const matched = (root?.after ?? []).map((folder) => `It reads the stack in ${folder}. Check that \`depends_on\` names its line.`);
-  return { ...project, notes: [...project.notes, ...matched, ...(root?.notes ?? []).filter((note) => note.includes('`depends_on`'))] };
+  const matched = (root?.after ?? []).map(
+    (folder) => `It reads the stack in ${folder}. Check that \`depends_on\` names its line.`,
+  );
+  return {
+    ...project,
+    notes: [...project.notes, ...matched, ...(root?.notes ?? []).filter((note) => note.includes('`depends_on`'))],
+  };
 }
 
 /** For a plan file that exists: a warning about the stacks that it has no line for. */
 export function stacksWithoutLines(cwd: string, paths: readonly unknown[]): Problem[] {
-  const missing = new Set(findRoots(repositoryFiles(cwd)).flatMap(({ params: { path } }) => (paths.includes(path) ? [] : [path])));
+  const missing = new Set(
+    findRoots(repositoryFiles(cwd)).flatMap(({ params: { path } }) => (paths.includes(path) ? [] : [path])),
+  );
   if (missing.size === 0) return [];
   const hint = 'Run `lockkeeper init --plan new.plan.yaml --dry-run` and copy the lines that you want.';
-  return [{ code: 'INIT_INCOMPLETE', message: oneLine(`The plan has no line for the stacks in ${[...missing].join(', ')}.`), hint }];
+  return [
+    {
+      code: 'INIT_INCOMPLETE',
+      message: oneLine(`The plan has no line for the stacks in ${[...missing].join(', ')}.`),
+      hint,
+    },
+  ];
 }
 
 const lineOf = ({ adapter, params }: FoundStack, id: string, after: readonly string[]): NewLine => ({
@@ -100,7 +125,8 @@ const lineOf = ({ adapter, params }: FoundStack, id: string, after: readonly str
   params: { ...params, ...(after.length === 0 ? {} : { depends_on: after }) },
 });
 
-const validateLine = (line: NewLine): string | undefined => readPlan(`version: 1\nchanges: [${flowText(line)}]\n`, 'plan', registry).problems[0]?.message;
+const validateLine = (line: NewLine): string | undefined =>
+  readPlan(`version: 1\nchanges: [${flowText(line)}]\n`, 'plan', registry).problems[0]?.message;
 
 function freeId(name: string, taken: Set<string>): string {
   const slug = name

@@ -45,7 +45,13 @@ const flagPlaceholder = 'fill-in-the-flag-key';
 export const starterSections: readonly StarterSection[] = [
   {
     id: 'supabase',
-    settings: [{ key: 'project', detected: 'supabaseProject', hint: 'Use the project ref. If you run `supabase link` first, init detects it.' }],
+    settings: [
+      {
+        key: 'project',
+        detected: 'supabaseProject',
+        hint: 'Use the project ref. If you run `supabase link` first, init detects it.',
+      },
+    ],
     rows: ({ stableUrl }) => [
       '  # One Supabase branch per pull request, deleted when it closes. Branches need a paid plan.',
       ...previewLine('supabase', 'supabase', 'branch'),
@@ -55,7 +61,11 @@ export const starterSections: readonly StarterSection[] = [
   {
     id: 'planetscale',
     settings: [
-      { key: 'organization', detected: 'planetscaleOrganization', hint: '`pscale org list` shows the organization name.' },
+      {
+        key: 'organization',
+        detected: 'planetscaleOrganization',
+        hint: '`pscale org list` shows the organization name.',
+      },
       { key: 'database', detected: 'planetscaleDatabase', hint: '`pscale database list` shows the database name.' },
     ],
     rows: () => [
@@ -69,7 +79,13 @@ export const starterSections: readonly StarterSection[] = [
   },
   {
     id: 'netlify',
-    settings: [{ key: 'site', detected: 'netlifySite', hint: 'Use the project ID. If you run `netlify link` first, init detects it.' }],
+    settings: [
+      {
+        key: 'site',
+        detected: 'netlifySite',
+        hint: 'Use the project ID. If you run `netlify link` first, init detects it.',
+      },
+    ],
     rows: ({ envId, values }) => [
       "  # Values for the pull request's branch. Other deploy contexts keep theirs.",
       ...previewLine(envId, 'netlify', 'env'),

@@ -11,7 +11,11 @@ import { createSecretStore } from '../secrets/secret-store.ts';
 import type { KeyStore } from './key-store.ts';
 
 /** Reads the table and changes the two secrets with the caller's own credentials. No function of the installation may write them. */
-export function withInstallationKeys<T>(stack: string, { environment, redactor }: Context, use: (store: KeyStore) => Promise<T>): Promise<T> {
+export function withInstallationKeys<T>(
+  stack: string,
+  { environment, redactor }: Context,
+  use: (store: KeyStore) => Promise<T>,
+): Promise<T> {
   const client = new SecretsManagerClient(awsClientSettings(environment));
   return withAwsErrors(async () => {
     const outputs = await outputsOf(stack, environment);

@@ -15,5 +15,9 @@ export interface KeyStore {
 export const newKey = (): string => randomBytes(32).toString('hex');
 
 /** Older versions read only `key`. */
-export const formatKeySecret = ({ key, previous = [], retired = [] }: Partial<KeySecret> & Pick<KeySecret, 'key'>): string =>
+export const formatKeySecret = ({
+  key,
+  previous = [],
+  retired = [],
+}: Partial<KeySecret> & Pick<KeySecret, 'key'>): string =>
   JSON.stringify({ id: '1', key, ...(previous.length > 0 && { previous }), ...(retired.length > 0 && { retired }) });

@@ -8,10 +8,18 @@ import type { Target } from '../model/input.ts';
 import type { KeyStore } from './key-store.ts';
 
 /** Starts no workers, so it also works while the keys are lost. @throws LockkeeperError NOT_FOUND without a state folder. */
-export async function withLocalKeys<T>(target: Target, context: Context, use: (store: KeyStore) => Promise<T>): Promise<T> {
+export async function withLocalKeys<T>(
+  target: Target,
+  context: Context,
+  use: (store: KeyStore) => Promise<T>,
+): Promise<T> {
   const folder = findStateFolder(context.cwd, target.stateDir, target.sim);
   if (folder === undefined || !hasState(folder))
-    throw new LockkeeperError({ code: 'NOT_FOUND', message: 'There is no local state, and so there are no keys.', hint: 'The first run creates them.' });
+    throw new LockkeeperError({
+      code: 'NOT_FOUND',
+      message: 'There is no local state, and so there are no keys.',
+      hint: 'The first run creates them.',
+    });
   return createStorage({ ...target, command: 'keys' }, context).read(({ table }) =>
     use({
       table,

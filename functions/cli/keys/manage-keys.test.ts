@@ -40,12 +40,20 @@ beforeEach(() => {
 const producer = { id: 'p', things: { x: '1' } };
 const lines = (mode = 'classic') => [producer, { id: 'd', things: { token: { from: 'p.once' }, mode } }];
 const value = (name: string) => harness.provider.find(name)?.value;
-const problemOf = async (run: Run) => run.problem ?? (await harness.report(run.id)).lines.find(({ problem }) => problem)?.problem;
+const problemOf = async (run: Run) =>
+  run.problem ?? (await harness.report(run.id)).lines.find(({ problem }) => problem)?.problem;
 const ledger = () => harness.memory.items(({ sk }) => sk.startsWith('LEDGER#'));
 const reset = async () => resetKeys(store, (await surveyKeys(store)).keys.filter(isLost));
 
 async function command(commit: string, more: Partial<Pick<Run, 'intent' | 'options'>>): Promise<Run> {
-  const id = await harness.command({ commit, start: newKey(), scope: 'pr-7', branch: 'feat-7', pullRequest: 7, ...more });
+  const id = await harness.command({
+    commit,
+    start: newKey(),
+    scope: 'pr-7',
+    branch: 'feat-7',
+    pullRequest: 7,
+    ...more,
+  });
   await harness.quiet();
   return harness.run(id);
 }
@@ -61,7 +69,10 @@ describe.each(keyUses)('a replaced %s key', (use) => {
     const [original, stored, writes] = [secrets[use], ledger(), harness.provider.writes.length];
     secrets[use] = newKey();
     for (const intent of ['plan', 'apply', 'drift', 'prune', 'destroy'] as const)
-      expect(await command('one', { intent }), intent).toMatchObject({ outcome: 'failed', problem: { code: 'KEY_CHANGED' } });
+      expect(await command('one', { intent }), intent).toMatchObject({
+        outcome: 'failed',
+        problem: { code: 'KEY_CHANGED' },
+      });
     expect((await harness.release(8, 'other', [{ id: 'n', things: { n: '1' } }])).problem?.code).toBe('KEY_CHANGED');
     await expect(rotateKeys(store)).rejects.toMatchObject({ code: 'KEY_CHANGED' });
     expect([ledger(), harness.provider.writes.length]).toEqual([stored, writes]);
@@ -117,7 +128,10 @@ describe('after a rotation', () => {
   });
 
   it('a waiting run goes on, and blocks the retirement until then', async () => {
-    const waiting = await harness.release(7, 'one', [producer, { id: 'd', things: { token: '${lines.p.once}@${lines.p.url}' } }]);
+    const waiting = await harness.release(7, 'one', [
+      producer,
+      { id: 'd', things: { token: '${lines.p.once}@${lines.p.url}' } },
+    ]);
     await rotateKeys(store);
     expect((await surveyKeys(store)).behind).toContain(`run ${waiting.id.slice(0, 12)}`);
     expect((await deployedTo(harness, waiting, 'one')).outcome).toBe('complete');
@@ -147,15 +161,18 @@ describe('after a rotation', () => {
     expect(harness.provider.names()).toEqual(['legacy=found here']);
   });
 
-  it.each([{}, { when_changed: true }])('a stack (%j) can be destroyed with its inputs once the old keys are retired', async (more) => {
-    const plan = [stackLine('net', { size: 'small' }, more)];
-    await harness.release(7, 'one', plan);
-    await rotateKeys(store);
-    await harness.release(7, 'two', plan);
-    expect(await retireKeys(store, false)).toBe(true);
-    expect((await harness.close(7, 'two')).outcome).toBe('complete');
-    expect(stacks.runner.began.at(-1)?.work).toMatchObject({ destroys: true, variables: { size: 'small' } });
-  });
+  it.each([{}, { when_changed: true }])(
+    'a stack (%j) can be destroyed with its inputs once the old keys are retired',
+    async (more) => {
+      const plan = [stackLine('net', { size: 'small' }, more)];
+      await harness.release(7, 'one', plan);
+      await rotateKeys(store);
+      await harness.release(7, 'two', plan);
+      expect(await retireKeys(store, false)).toBe(true);
+      expect((await harness.close(7, 'two')).outcome).toBe('complete');
+      expect(stacks.runner.began.at(-1)?.work).toMatchObject({ destroys: true, variables: { size: 'small' } });
+    },
+  );
 
   it('a saved plan of a stack is planned and approved again', async () => {
     const asked = await nextRun(harness, 'one', [stackLine('net', { size: 'small' })]);
@@ -189,7 +206,10 @@ describe('after a rotation', () => {
 
   it('that was interrupted between the two secrets, runs work and it can be repeated', async () => {
     await harness.release(7, 'one', lines());
-    const failing: KeyStore = { ...store, write: (use, secret) => (use === 'sealing' ? Promise.reject(new Error('killed')) : store.write(use, secret)) };
+    const failing: KeyStore = {
+      ...store,
+      write: (use, secret) => (use === 'sealing' ? Promise.reject(new Error('killed')) : store.write(use, secret)),
+    };
     await expect(rotateKeys(failing)).rejects.toThrow('killed');
     expect((await harness.release(7, 'two', lines('new'))).outcome).toBe('complete');
     await rotateKeys(store);
@@ -204,9 +224,14 @@ describe('after a reset', () => {
     secrets = { fingerprint: newKey(), sealing: '' };
     harness.provider.edit('mode', 'hotfix');
     await reset();
-    expect(await problemOf(await harness.release(7, 'two', lines()))).toMatchObject({ code: 'DRIFT_CHANGED', message: expect.stringContaining('was lost') });
+    expect(await problemOf(await harness.release(7, 'two', lines()))).toMatchObject({
+      code: 'DRIFT_CHANGED',
+      message: expect.stringContaining('was lost'),
+    });
     expect(value('mode')).toBe('hotfix');
-    expect((await command('two', { intent: 'apply', options: { busy: 'fail', reconcile: true } })).outcome).toBe('complete');
+    expect((await command('two', { intent: 'apply', options: { busy: 'fail', reconcile: true } })).outcome).toBe(
+      'complete',
+    );
     expect([value('mode'), value('token')]).toEqual(['classic', 'told-once-of-id-1']);
     expect((await harness.release(7, 'three', lines('new'))).outcome).toBe('complete');
     await harness.close(7, 'three');

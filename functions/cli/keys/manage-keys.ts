@@ -22,29 +22,44 @@ export async function surveyIntactKeys(store: KeyStore): Promise<KeySurvey> {
 /** Adds a new key to each secret and keeps the old ones for reading. @throws LockkeeperError KEY_CHANGED */
 export async function rotateKeys(store: KeyStore): Promise<void> {
   for (const { use, secret } of (await surveyIntactKeys(store)).keys)
-    if (secret) await store.write(use, formatKeySecret({ ...secret, key: newKey(), previous: [secret.key, ...secret.previous] }));
+    if (secret)
+      await store.write(use, formatKeySecret({ ...secret, key: newKey(), previous: [secret.key, ...secret.previous] }));
 }
 
 const maxListed = 10;
 
 export const listBehind = (behind: readonly string[]): string =>
-  [...behind.slice(0, maxListed), ...(behind.length > maxListed ? [`and ${behind.length - maxListed} more`] : [])].join('; ');
+  [...behind.slice(0, maxListed), ...(behind.length > maxListed ? [`and ${behind.length - maxListed} more`] : [])].join(
+    '; ',
+  );
 
 /** Removes the previous keys. Returns false if there are none. @throws LockkeeperError KEY_CHANGED; USAGE while something needs one. */
 export async function retireKeys(store: KeyStore, force: boolean): Promise<boolean> {
   const { keys, behind } = await surveyIntactKeys(store);
   if (behind.length > 0 && !force) {
-    const hint = 'Apply each of these scopes, prune or forget lines that left the plan, and let the runs finish. See docs/guides/keys.md.';
-    throw new LockkeeperError({ code: 'USAGE', message: `Nothing was retired. A previous key is still needed by ${listBehind(behind)}.`, hint });
+    const hint =
+      'Apply each of these scopes, prune or forget lines that left the plan, and let the runs finish. See docs/guides/keys.md.';
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `Nothing was retired. A previous key is still needed by ${listBehind(behind)}.`,
+      hint,
+    });
   }
   const rotated = keys.filter(({ previous }) => previous.length > 0);
   for (const { use, secret, previous } of rotated)
-    if (secret) await store.write(use, formatKeySecret({ key: secret.key, retired: [...new Set([...secret.retired, ...previous])] }));
+    if (secret)
+      await store.write(
+        use,
+        formatKeySecret({ key: secret.key, retired: [...new Set([...secret.retired, ...previous])] }),
+      );
   return rotated.length > 0;
 }
 
 /** Gives up the keys that the state names and that are gone. An available key is never replaced, and the state is not changed. */
 export async function resetKeys(store: KeyStore, lost: readonly KeyState[]): Promise<void> {
   for (const { use, secret, missing } of lost)
-    await store.write(use, formatKeySecret({ key: newKey(), ...secret, retired: [...(secret?.retired ?? []), ...missing] }));
+    await store.write(
+      use,
+      formatKeySecret({ key: newKey(), ...secret, retired: [...(secret?.retired ?? []), ...missing] }),
+    );
 }

@@ -39,9 +39,20 @@ export async function surveyKeys(store: KeyStore): Promise<KeySurvey> {
   const scopes = await listScopes(table, await store.repositories());
   const lines = (await inBatches(scopes, (at) => linesOf(table, at))).flat();
   const keys: KeyState[] = [];
-  for (const use of keyUses) keys.push(stateOf(use, await store.read(use), [...(recorded ? [recorded[use]] : []), ...lines.flatMap((line) => line[use])]));
+  for (const use of keyUses)
+    keys.push(
+      stateOf(use, await store.read(use), [
+        ...(recorded ? [recorded[use]] : []),
+        ...lines.flatMap((line) => line[use]),
+      ]),
+    );
   const users = [...lines, ...(await unfinishedRuns(table, scopes))];
-  return { keys, behind: users.filter((user) => keys.some(({ use, previous }) => user[use].some((id) => previous.includes(id)))).map(({ name }) => name) };
+  return {
+    keys,
+    behind: users
+      .filter((user) => keys.some(({ use, previous }) => user[use].some((id) => previous.includes(id))))
+      .map(({ name }) => name),
+  };
 }
 
 function stateOf(use: KeyUse, text: string | undefined, needed: readonly string[]): KeyState {
@@ -62,7 +73,8 @@ async function linesOf(table: Table, at: ScopeAddress): Promise<KeyUser[]> {
   const users: KeyUser[] = [];
   for (const { line, entries } of await readLedger(table, scopeKey(at))) {
     const handed: Entry[] = [];
-    for (const entry of entries.filter(({ use }) => use)) handed.push(...[(await readClaim({ table }, entry))?.handed ?? []].flat());
+    for (const entry of entries.filter(({ use }) => use))
+      handed.push(...[(await readClaim({ table }, entry))?.handed ?? []].flat());
     const name = `line ${line} in ${at.environment}, scope ${at.scope} (plan ${at.plan}, repository ${at.repository})`;
     users.push({ name, ...keysNeededBy([{ entries: [...entries, ...handed] }]) });
   }
@@ -70,12 +82,22 @@ async function linesOf(table: Table, at: ScopeAddress): Promise<KeyUser[]> {
 }
 
 async function unfinishedRuns(table: Table, scopes: readonly ScopeAddress[]): Promise<KeyUser[]> {
-  const active = (await table.list({ index: 'due', partition: 'open' })).flatMap(({ item, id }) => (item === 'run' ? [String(id)] : []));
+  const active = (await table.list({ index: 'due', partition: 'open' })).flatMap(({ item, id }) =>
+    item === 'run' ? [String(id)] : [],
+  );
   const paused = await inBatches(scopes, async (at) => (await readHead(table, scopeKey(at)))?.openRuns ?? []);
   const ids = [...new Set([...active, ...paused.flat()])];
   const users = await inBatches(ids, async (id) => {
     const keys = (await table.get(runSecretsKey(id)))?.['keys'] as KeyIds | undefined;
-    return keys ? [{ name: `run ${id.slice(0, 12)}`, fingerprint: keys.fingerprint.slice(0, 1), sealing: keys.sealing.slice(0, 1) }] : [];
+    return keys
+      ? [
+          {
+            name: `run ${id.slice(0, 12)}`,
+            fingerprint: keys.fingerprint.slice(0, 1),
+            sealing: keys.sealing.slice(0, 1),
+          },
+        ]
+      : [];
   });
   return users.flat();
 }

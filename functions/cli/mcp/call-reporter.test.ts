@@ -8,7 +8,13 @@ afterEach(() => void vi.useRealTimers());
 function setUp() {
   const [redactor, send] = [createRedactor(), vi.fn()];
   redactor.register('canary-5e1f');
-  return { send, reporter: createCallReporter({ redactor, reporter: { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } } }, send) };
+  return {
+    send,
+    reporter: createCallReporter(
+      { redactor, reporter: { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } } },
+      send,
+    ),
+  };
 }
 
 it('sends each change once, repeats a long step, and stops at the end', () => {
@@ -18,7 +24,9 @@ it('sends each change once, repeats a long step, and stops at the end', () => {
   reporter.end();
   reporter.progress.show('Finishing');
   vi.advanceTimersByTime(10_000);
-  expect(send.mock.calls.flat()).toEqual(['Planning', 'Applying', 'Applying'].map((message, index) => ({ progress: index + 1, message })));
+  expect(send.mock.calls.flat()).toEqual(
+    ['Planning', 'Applying', 'Applying'].map((message, index) => ({ progress: index + 1, message })),
+  );
 });
 
 it('[SEC-175] masks secrets and URL passwords in progress and notes', () => {

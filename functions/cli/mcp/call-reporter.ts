@@ -13,7 +13,10 @@ const heartbeatMs = 10_000;
 const keptNotes = 20;
 
 /** Turns one call's progress into notifications. Notes also go to stderr, because a cancelled call has no result to carry them. */
-export function createCallReporter({ reporter, redactor }: Pick<Context, 'reporter' | 'redactor'>, send: SendProgress): CallReporter {
+export function createCallReporter(
+  { reporter, redactor }: Pick<Context, 'reporter' | 'redactor'>,
+  send: SendProgress,
+): CallReporter {
   const mask = (text: string): string => maskUrlPasswords(redactor.mask(text));
   let notes: string[] = [];
   let current = 'Starting';

@@ -28,7 +28,13 @@ export interface ToolCall {
   readonly sendProgress: SendProgress;
 }
 
-const needsPerson: ReadonlySet<string> = new Set(['ENV_NOT_APPROVED', 'MANUAL_STEP_PENDING', 'DRIFT_CHANGED', 'ADOPT_REQUIRED', 'FROZEN']);
+const needsPerson: ReadonlySet<string> = new Set([
+  'ENV_NOT_APPROVED',
+  'MANUAL_STEP_PENDING',
+  'DRIFT_CHANGED',
+  'ADOPT_REQUIRED',
+  'FROZEN',
+]);
 
 /** Runs a command for an agent. Failures become error envelopes, as with `--json`. */
 export async function callTool(call: ToolCall, server: ServerState): Promise<CallToolResult> {
@@ -36,16 +42,31 @@ export async function callTool(call: ToolCall, server: ServerState): Promise<Cal
   const { cwd, environment, redactor, log, version } = server.context;
   const reporter = createCallReporter(server.context, call.sendProgress);
   const readOnly = tools[call.tool].effect !== 'writes-providers';
-  const page = await runCommand(call, server, { cwd, environment, redactor, log, version, reporter, readOnly, signal: call.signal });
+  const page = await runCommand(call, server, {
+    cwd,
+    environment,
+    redactor,
+    log,
+    version,
+    reporter,
+    readOnly,
+    signal: call.signal,
+  });
   const notes = [...reporter.end()];
-  if (!page.ok && needsPerson.has(page.error.code)) notes.push('This needs a person. Give them the suggested command, and do not run it yourself.');
+  if (!page.ok && needsPerson.has(page.error.code))
+    notes.push('This needs a person. Give them the suggested command, and do not run it yourself.');
   if (page.truncated) notes.push('This result is incomplete. To read on, call show with a cursor from `truncated`.');
   const texts = [JSON.stringify(page), ...(notes.length > 0 ? [notes.join('\n')] : [])];
   return { content: texts.map((text) => ({ type: 'text', text })), structuredContent: page, isError: !page.ok };
 }
 
-async function runCommand({ tool, args }: ToolCall, { launch, pages, context: { execute } }: ServerState, context: Context): Promise<Page> {
-  const firstPage = (envelope: Envelope): Page => pages.first(JSON.parse(maskedJson(envelope, context.redactor)) as Envelope);
+async function runCommand(
+  { tool, args }: ToolCall,
+  { launch, pages, context: { execute } }: ServerState,
+  context: Context,
+): Promise<Page> {
+  const firstPage = (envelope: Envelope): Page =>
+    pages.first(JSON.parse(maskedJson(envelope, context.redactor)) as Envelope);
   let flags = launch;
   try {
     const { cursor, ...input } = buildToolInput(tool, args, launch, context.cwd);
@@ -53,7 +74,10 @@ async function runCommand({ tool, args }: ToolCall, { launch, pages, context: { 
     flags = input;
     return firstPage(envelopeWithFlags(buildEnvelope(tool, await execute(tool, input, context)), input));
   } catch (error) {
-    const problem = problemWithFlags(error instanceof Interrupted ? interruptedProblem(error) : problemOf(error), flags);
+    const problem = problemWithFlags(
+      error instanceof Interrupted ? interruptedProblem(error) : problemOf(error),
+      flags,
+    );
     if (error instanceof Interrupted) context.reporter.note(`${problem.message} ${problem.hint}`);
     else context.log(`${tool} failed`, error);
     return firstPage(failureEnvelope(tool, problem));

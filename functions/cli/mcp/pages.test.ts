@@ -1,13 +1,24 @@
 import { expect, it } from 'vitest';
 import { createPages, type Page, pageSize } from './pages.ts';
 
-const times = <T>(length: number, create: (index: number) => T): T[] => Array.from({ length }, (_, index) => create(index));
-const lines = times(1000, (index) => ({ id: `line-${index}`, status: index === 999 ? 'blocked' : 'create', label: 'x'.repeat(300) }));
-const head = { ok: false, command: 'apply', error: { code: 'ENV_NOT_APPROVED', message: 'Waiting.' }, commands: { approve: 'lockkeeper approve 3f' } } as const;
+const times = <T>(length: number, create: (index: number) => T): T[] =>
+  Array.from({ length }, (_, index) => create(index));
+const lines = times(1000, (index) => ({
+  id: `line-${index}`,
+  status: index === 999 ? 'blocked' : 'create',
+  label: 'x'.repeat(300),
+}));
+const head = {
+  ok: false,
+  command: 'apply',
+  error: { code: 'ENV_NOT_APPROVED', message: 'Waiting.' },
+  commands: { approve: 'lockkeeper approve 3f' },
+} as const;
 const large = { ...head, receipt: { lines, status: 'awaiting' } };
 
 function append(document: unknown, [key, ...path]: readonly (string | number)[], more: unknown): unknown {
-  if (key !== undefined) return Object.assign(document as object, { [key]: append(Reflect.get(document as object, key), path, more) });
+  if (key !== undefined)
+    return Object.assign(document as object, { [key]: append(Reflect.get(document as object, key), path, more) });
   if (typeof document === 'string') return document + more;
   return Array.isArray(document) ? document.concat(more) : { ...(document as object), ...(more as object) };
 }

@@ -43,7 +43,11 @@ export function createPages(): Pages {
         if (part) return { ok: true, command: 'show', ...part, ...readPage(part, cursors) };
       }
       const hint = 'Read the result again. For a plan or an apply, call receipt with its run.';
-      throw new LockkeeperError({ code: 'NOT_FOUND', message: `Unknown cursor. The server keeps its last ${keptResults} large results.`, hint });
+      throw new LockkeeperError({
+        code: 'NOT_FOUND',
+        message: `Unknown cursor. The server keeps its last ${keptResults} large results.`,
+        hint,
+      });
     },
   };
 }
@@ -59,7 +63,9 @@ function readPage(part: Part, cursors: Map<string, Part>): Pick<Page, 'value' | 
 }
 
 function countStatuses(list: unknown): Pick<Truncation, 'statuses'> {
-  const statuses = Array.isArray(list) ? list.flatMap((item) => (isPlainMap(item) && typeof item['status'] === 'string' ? [item['status']] : [])) : [];
+  const statuses = Array.isArray(list)
+    ? list.flatMap((item) => (isPlainMap(item) && typeof item['status'] === 'string' ? [item['status']] : []))
+    : [];
   const counts = [...Map.groupBy(statuses, String)].map(([status, { length }]) => [status, length]);
   return counts.length === 0 ? {} : { statuses: Object.fromEntries(counts) };
 }

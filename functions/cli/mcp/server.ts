@@ -1,5 +1,11 @@
 import { addAbortListener } from 'node:events';
-import { McpServer, ProtocolError, ProtocolErrorCode, type ServerContext, type Transport } from '@modelcontextprotocol/server';
+import {
+  McpServer,
+  ProtocolError,
+  ProtocolErrorCode,
+  type ServerContext,
+  type Transport,
+} from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { listed } from '../../../shared/errors/quoted.ts';
 import type { FrontEndContext } from '../commands/command.ts';
@@ -14,7 +20,10 @@ import { isToolName, listTools, tools } from './tools.ts';
 export async function serveMcp(transport: Transport, launch: Input, context: FrontEndContext): Promise<void> {
   const state = { launch, context, pages: createPages() };
   const running = new Set<Promise<unknown>>();
-  const connection = serveStdio(() => createServer(state, running), { transport, onerror: (error) => context.log('MCP connection error', error) });
+  const connection = serveStdio(() => createServer(state, running), {
+    transport,
+    onerror: (error) => context.log('MCP connection error', error),
+  });
   context.reporter.note(`MCP server ready on stdio. ${describeTarget(state)}`);
   await new Promise<void>((resolve) => {
     const { onclose } = transport;
@@ -33,16 +42,28 @@ export async function serveMcp(transport: Transport, launch: Input, context: Fro
 /** Sets the handlers directly, because `registerTool` reports invalid arguments as unmasked text instead of an envelope. */
 function createServer(state: ServerState, running: Set<Promise<unknown>>): McpServer {
   const { launch, context } = state;
-  const mcp = new McpServer({ name: 'lockkeeper', version: context.version }, { instructions: `${context.redactor.mask(describeTarget(state))} ${guidance}` });
+  const mcp = new McpServer(
+    { name: 'lockkeeper', version: context.version },
+    { instructions: `${context.redactor.mask(describeTarget(state))} ${guidance}` },
+  );
   mcp.server.registerCapabilities({ tools: {} });
   mcp.server.setRequestHandler('tools/list', () => ({ tools: listTools(launch) }));
-  mcp.server.setRequestHandler('tools/call', ({ params: { name: tool, arguments: args = {} } }, { mcpReq: request }) => {
-    if (!isToolName(tool))
-      throw new ProtocolError(ProtocolErrorCode.InvalidParams, `Unknown tool. The tools are ${listed(Object.keys(tools))}. Other commands need a person.`);
-    const result = callTool({ tool, args, signal: request.signal, sendProgress: progressSender(request, context) }, state);
-    running.add(result);
-    return result.finally(() => running.delete(result));
-  });
+  mcp.server.setRequestHandler(
+    'tools/call',
+    ({ params: { name: tool, arguments: args = {} } }, { mcpReq: request }) => {
+      if (!isToolName(tool))
+        throw new ProtocolError(
+          ProtocolErrorCode.InvalidParams,
+          `Unknown tool. The tools are ${listed(Object.keys(tools))}. Other commands need a person.`,
+        );
+      const result = callTool(
+        { tool, args, signal: request.signal, sendProgress: progressSender(request, context) },
+        state,
+      );
+      running.add(result);
+      return result.finally(() => running.delete(result));
+    },
+  );
   return mcp;
 }
 
@@ -50,12 +71,15 @@ function progressSender({ _meta, signal, notify }: ServerContext['mcpReq'], { lo
   const progressToken = _meta?.progressToken;
   return (update) => {
     if (progressToken === undefined || signal.aborted) return;
-    notify({ method: 'notifications/progress', params: { progressToken, ...update } }).catch((error: unknown) => log('cannot send progress', error));
+    notify({ method: 'notifications/progress', params: { progressToken, ...update } }).catch((error: unknown) =>
+      log('cannot send progress', error),
+    );
   };
 }
 
 function describeTarget({ launch: { stack, sim, env }, context }: ServerState): string {
-  const target = stack === undefined ? `local state with ${sim ? 'simulated' : 'real'} providers` : `installation ${stack}`;
+  const target =
+    stack === undefined ? `local state with ${sim ? 'simulated' : 'real'} providers` : `installation ${stack}`;
   return `Project folder: ${context.cwd}. Target: ${target}${env === undefined ? '' : `, environment ${env}`}.`;
 }
 

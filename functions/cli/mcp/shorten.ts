@@ -28,10 +28,15 @@ export function shorten(part: Part, budget: number, onCut: OnCut): unknown {
 
 /** Keeps every field by shortening the large ones. Returns undefined if there are too many fields for that. */
 function shareBudget({ path }: Part, entries: Entry[], budget: number, onCut: OnCut): Entry[] | undefined {
-  const { small = [], large = [] } = Object.groupBy(entries, (entry) => (sizeOf(entry) > smallField ? 'large' : 'small'));
+  const { small = [], large = [] } = Object.groupBy(entries, (entry) =>
+    sizeOf(entry) > smallField ? 'large' : 'small',
+  );
   const share = Math.floor((budget - sizeOf(small)) / Math.max(1, large.length));
   if (share < smallField) return undefined;
-  return entries.map(([key, value]) => [key, sizeOf(value) <= share ? value : shorten({ path: [...path, key], value, offset: 0 }, share, onCut)]);
+  return entries.map(([key, value]) => [
+    key,
+    sizeOf(value) <= share ? value : shorten({ path: [...path, key], value, offset: 0 }, share, onCut),
+  ]);
 }
 
 /** Takes whole entries. Only the first is shortened if it does not fit, so that every page advances. */

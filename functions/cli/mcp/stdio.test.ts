@@ -11,8 +11,10 @@ it('answers a message that is too large, not UTF-8 or not JSON, and reads the ne
     transport.onmessage = resolve;
   });
   await transport.start();
-  const call = (id: number, name: string) => `${JSON.stringify({ method: 'tools/call', params: { name }, jsonrpc: '2.0', id })}\r\n`;
-  for (const piece of call(1, 'canary'.repeat(maxBytes.mcpMessage / 4)).match(/[\s\S]{1,65536}/g) ?? []) input.write(piece);
+  const call = (id: number, name: string) =>
+    `${JSON.stringify({ method: 'tools/call', params: { name }, jsonrpc: '2.0', id })}\r\n`;
+  for (const piece of call(1, 'canary'.repeat(maxBytes.mcpMessage / 4)).match(/[\s\S]{1,65536}/g) ?? [])
+    input.write(piece);
   input.write(Buffer.from(call(2, 'Müller'), 'latin1'));
   input.write(`{"canary\n\uFEFF${call(3, 'Müller')}`);
   expect(await received).toMatchObject({ id: 3, params: { name: 'Müller' } });

@@ -14,12 +14,17 @@ export function stdioTransport(input: NodeJS.ReadableStream, output: OutputStrea
     void output.write(`${JSON.stringify({ jsonrpc: '2.0', id, error: { code, message } })}\n`);
   const messages = splitLines((line, size) => {
     if (size > maxBytes.mcpMessage)
-      return refuse(idIn(line), ProtocolErrorCode.InvalidRequest, `The message is larger than ${formatSize(maxBytes.mcpMessage)}.`);
+      return refuse(
+        idIn(line),
+        ProtocolErrorCode.InvalidRequest,
+        `The message is larger than ${formatSize(maxBytes.mcpMessage)}.`,
+      );
     if (!isUtf8(line)) return refuse(idIn(line), ProtocolErrorCode.ParseError, 'The message is not UTF-8.');
     const text = new TextDecoder().decode(line).trim();
     if (text === '') return;
     if (isJson(text)) messages.push(`${text}\n`);
-    else refuse(undefined, ProtocolErrorCode.ParseError, 'The message is not JSON in UTF-8. Send one message per line.');
+    else
+      refuse(undefined, ProtocolErrorCode.ParseError, 'The message is not JSON in UTF-8. Send one message per line.');
   });
   input.on('error', () => messages.end()).pipe(messages);
   const responses = new Writable({
@@ -63,7 +68,9 @@ function splitLines(take: (line: Buffer, size: number) => void): Transform {
 /** Clients put the id before or after `params`. With it, the client fails that request instead of waiting for it. */
 function idIn(line: Buffer): unknown {
   const [head, tail] = [line.subarray(0, idWindow).toString(), line.subarray(-idWindow).toString()];
-  const id = /^\s*\{[^{]*?"id"\s*:\s*(\d+|"[\w.:-]*")/.exec(head)?.[1] ?? /"id"\s*:\s*(\d+|"[\w.:-]*")[^{}]*\}\s*$/.exec(tail)?.[1];
+  const id =
+    /^\s*\{[^{]*?"id"\s*:\s*(\d+|"[\w.:-]*")/.exec(head)?.[1] ??
+    /"id"\s*:\s*(\d+|"[\w.:-]*")[^{}]*\}\s*$/.exec(tail)?.[1];
   return id !== undefined && isJson(id) ? JSON.parse(id) : undefined;
 }
 

@@ -9,11 +9,20 @@ import { defaultWaitTimeout, type ToolName, tools } from './tools.ts';
 type ToolArguments = Partial<Invocation> & { readonly cursor?: string };
 
 /** Combines an agent's arguments with the server's flags, which they cannot override. @throws LockkeeperError USAGE */
-export function buildToolInput(tool: ToolName, raw: Readonly<Record<string, unknown>>, launch: Input, cwd: string): Input & ToolArguments {
+export function buildToolInput(
+  tool: ToolName,
+  raw: Readonly<Record<string, unknown>>,
+  launch: Input,
+  cwd: string,
+): Input & ToolArguments {
   const given = parseArguments(tool, raw);
   const fixed = fixedSelectors(launch);
   const conflict = fixed.find((field) => given[field] !== undefined && given[field] !== launch[field]);
-  if (conflict) throw usage(`\`${conflict}\` is fixed by the flags that this server was started with.`, 'Omit it, or ask a person to reconfigure the server.');
+  if (conflict)
+    throw usage(
+      `\`${conflict}\` is fixed by the flags that this server was started with.`,
+      'Omit it, or ask a person to reconfigure the server.',
+    );
   const plan = fixed.includes('plan') ? launch.plan : pathInProject(cwd, given.plan ?? launch.plan);
   return { ...launch, waitTimeout: defaultWaitTimeout, ...given, plan, command: tool, json: true };
 }
@@ -25,16 +34,23 @@ function parseArguments(tool: ToolName, raw: Readonly<Record<string, unknown>>):
   const { data, error } = input.safeParse(Object.fromEntries(entries));
   const issues = [
     ...(error?.issues ?? []).map(({ path, message }) => [...path, message].join(': ')),
-    ...entries.filter(([, value]) => typeof value === 'string' && /\p{Cc}/u.test(value)).map(([field]) => `${field}: must not contain control characters`),
+    ...entries
+      .filter(([, value]) => typeof value === 'string' && /\p{Cc}/u.test(value))
+      .map(([field]) => `${field}: must not contain control characters`),
   ];
   if (issues.length === 0) return data as ToolArguments;
   const names = Object.keys(input.shape);
-  throw usage(`Invalid arguments for ${tool}. ${issues.join('; ')}.`, `This tool takes ${names.length === 0 ? 'no arguments' : listed(names)}.`);
+  throw usage(
+    `Invalid arguments for ${tool}. ${issues.join('; ')}.`,
+    `This tool takes ${names.length === 0 ? 'no arguments' : listed(names)}.`,
+  );
 }
 
 /** A pull request overrides the branch as the scope, so fixing the branch fixes both. */
 function fixedSelectors(launch: Selector): (keyof Selector)[] {
-  const fixed: (keyof Selector)[] = (['env', 'pr', 'branch', 'sha'] as const).filter((field) => launch[field] !== undefined);
+  const fixed: (keyof Selector)[] = (['env', 'pr', 'branch', 'sha'] as const).filter(
+    (field) => launch[field] !== undefined,
+  );
   if (launch.branch !== undefined) fixed.push('pr');
   if (!planSpellings('release.plan.yaml').includes(launch.plan)) fixed.push('plan');
   return fixed;
@@ -44,7 +60,8 @@ function fixedSelectors(launch: Selector): (keyof Selector)[] {
 function pathInProject(cwd: string, path: string): string {
   const file = resolve(cwd, path);
   const real = relative(realpathSync(cwd), followLinks(file));
-  if (real.split(sep)[0] === '..' || isAbsolute(real)) throw usage(`${path} is outside the project folder.`, `Use a plan file inside ${cwd}.`);
+  if (real.split(sep)[0] === '..' || isAbsolute(real))
+    throw usage(`${path} is outside the project folder.`, `Use a plan file inside ${cwd}.`);
   return relative(cwd, file);
 }
 

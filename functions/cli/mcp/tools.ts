@@ -38,13 +38,15 @@ interface ToolSpec {
 export const tools = {
   validate: {
     title: 'Validate the plan file',
-    description: 'Check the plan, policy and recipe files offline, for every environment unless `env` is given. Returns `problems` with file and line.',
+    description:
+      'Check the plan, policy and recipe files offline, for every environment unless `env` is given. Returns `problems` with file and line.',
     effect: 'reads-files',
     input: optional(selector),
   },
   plan: {
     title: 'Preview changes',
-    description: 'Compare the plan file with live state. Returns the changes that apply would make in `lines`, and `requiresApproval`.',
+    description:
+      'Compare the plan file with live state. Returns the changes that apply would make in `lines`, and `requiresApproval`.',
     effect: 'reads-providers',
     input: optional(selector),
   },
@@ -62,7 +64,8 @@ export const tools = {
   },
   show: {
     title: 'Show a scope or a saved plan',
-    description: 'Show the resources, open runs and pending approvals of a scope. With `digest`, show that plan. With `cursor`, continue a truncated result.',
+    description:
+      'Show the resources, open runs and pending approvals of a scope. With `digest`, show that plan. With `cursor`, continue a truncated result.',
     effect: 'reads-state',
     input: optional({
       ...selector,
@@ -73,14 +76,21 @@ export const tools = {
   },
   drift: {
     title: 'Detect drift',
-    description: 'Report changes made outside Lockkeeper, without repairing them. Returns `counts` and one record per resource.',
+    description:
+      'Report changes made outside Lockkeeper, without repairing them. Returns `counts` and one record per resource.',
     effect: 'reads-providers',
     input: optional({
       ...selector,
       env: name.describe('Environment. Required if the plan has several.'),
       member: name.describe('Plan name from lockkeeper.yaml, or the id of a Terraform or Pulumi line.'),
-      read: z.enum(reads).describe('live-read (default) or state for a plan, state or plan for Terraform, refresh for Pulumi.'),
-      resource: z.string().max(1024).regex(/^[^-]/, 'must not be empty or start with "-"').describe('Read only this line or resource address.'),
+      read: z
+        .enum(reads)
+        .describe('live-read (default) or state for a plan, state or plan for Terraform, refresh for Pulumi.'),
+      resource: z
+        .string()
+        .max(1024)
+        .regex(/^[^-]/, 'must not be empty or start with "-"')
+        .describe('Read only this line or resource address.'),
     }),
   },
   runs: {
@@ -123,7 +133,12 @@ export function listTools({ stack }: Target): Tool[] {
       description,
       inputSchema: toJsonSchema(input),
       outputSchema: toJsonSchema(envelope),
-      annotations: { readOnlyHint: !writes, destructiveHint: writes, idempotentHint: !writes, openWorldHint: !isOffline },
+      annotations: {
+        readOnlyHint: !writes,
+        destructiveHint: writes,
+        idempotentHint: !writes,
+        openWorldHint: !isOffline,
+      },
     };
   });
 }

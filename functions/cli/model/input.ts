@@ -82,7 +82,10 @@ export interface Invocation extends SetupFlags {
   readonly format?: 'lockkeeper' | 'chant';
 }
 
-export const buildLineCommand = ({ line = '', until, reason }: Pick<Invocation, 'line' | 'until' | 'reason'>, verb: LineVerb): LineCommandRequest => ({
+export const buildLineCommand = (
+  { line = '', until, reason }: Pick<Invocation, 'line' | 'until' | 'reason'>,
+  verb: LineVerb,
+): LineCommandRequest => ({
   verb,
   line,
   ...(until === undefined ? {} : { until }),
@@ -111,30 +114,57 @@ export function ledgerOptions({
   all,
   orphans,
   yes,
-}: Pick<Invocation, 'command' | 'line' | 'all' | 'orphans' | 'yes'>): Pick<RunOptions, 'only' | 'orphans' | 'confirmed'> {
+}: Pick<Invocation, 'command' | 'line' | 'all' | 'orphans' | 'yes'>): Pick<
+  RunOptions,
+  'only' | 'orphans' | 'confirmed'
+> {
   if (command === 'recover') return yes ? { confirmed: true } : {};
   if (command !== 'prune' && command !== 'forget' && command !== 'move') return {};
   if (line !== undefined && all)
     throw new LockkeeperError({
       code: 'USAGE',
       message: 'A line and --all cannot be combined.',
-      hint: command === 'prune' ? 'Run `lockkeeper prune <line>` or `lockkeeper prune --all`.' : 'Remove one of the two.',
+      hint:
+        command === 'prune' ? 'Run `lockkeeper prune <line>` or `lockkeeper prune --all`.' : 'Remove one of the two.',
     });
-  if (line !== undefined || all) return { ...(line === undefined ? {} : { only: line }), ...(orphans && { orphans }), confirmed: true };
+  if (line !== undefined || all)
+    return { ...(line === undefined ? {} : { only: line }), ...(orphans && { orphans }), confirmed: true };
   if (command === 'prune') return {};
-  throw new LockkeeperError({ code: 'USAGE', message: `Name the line to ${command}, or pass --all.`, hint: 'Run `lockkeeper show` to list the lines.' });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: `Name the line to ${command}, or pass --all.`,
+    hint: 'Run `lockkeeper show` to list the lines.',
+  });
 }
 
 /** Where `move` transfers to. @throws LockkeeperError USAGE */
 export function moveTarget({ line, to, as }: Pick<Invocation, 'line' | 'to' | 'as'>): Pick<Invocation, 'to' | 'as'> {
   if (as !== undefined && line === undefined)
-    throw new LockkeeperError({ code: 'USAGE', message: '--as renames one line and cannot be combined with --all.', hint: 'Name the line, or remove --as.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: '--as renames one line and cannot be combined with --all.',
+      hint: 'Name the line, or remove --as.',
+    });
   if (to === '' || as === '')
-    throw new LockkeeperError({ code: 'USAGE', message: `${to === '' ? '--to' : '--as'} is empty.`, hint: 'Run `lockkeeper move --help`.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `${to === '' ? '--to' : '--as'} is empty.`,
+      hint: 'Run `lockkeeper move --help`.',
+    });
   return { ...(to === undefined ? {} : { to }), ...(as === undefined ? {} : { as }) };
 }
 
 export type DriftInput = Input<
   never,
-  'member' | 'read' | 'resource' | 'components' | 'show' | 'json' | 'text' | 'stream' | 'output' | 'failOnDrift' | 'format'
+  | 'member'
+  | 'read'
+  | 'resource'
+  | 'components'
+  | 'show'
+  | 'json'
+  | 'text'
+  | 'stream'
+  | 'output'
+  | 'failOnDrift'
+  | 'format'
 >;

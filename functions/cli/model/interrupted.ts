@@ -20,9 +20,18 @@ export function throwIfInterrupted(signal: AbortSignal): void {
 }
 
 export function interruptedProblem({ run, hint }: Interrupted): Problem {
-  const message = run !== undefined ? `Stopped waiting for run ${run}.` : hint === undefined ? 'Stopped before a run was started.' : 'Stopped waiting.';
+  const message =
+    run !== undefined
+      ? `Stopped waiting for run ${run}.`
+      : hint === undefined
+        ? 'Stopped before a run was started.'
+        : 'Stopped waiting.';
   const cancelHint = run === undefined ? '' : ` To abandon it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`;
-  return { code: 'INTERRUPTED', message, hint: hint ?? `The next plan or apply command in this folder resumes any unfinished run.${cancelHint}` };
+  return {
+    code: 'INTERRUPTED',
+    message,
+    hint: hint ?? `The next plan or apply command in this folder resumes any unfinished run.${cancelHint}`,
+  };
 }
 
 /** The exit code after Ctrl-C: 128 + SIGINT. */

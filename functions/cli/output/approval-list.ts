@@ -39,9 +39,19 @@ export const toListedApproval = ({ digest, expiresAt, run }: PendingApproval, fr
 export const runKindOf = ({ kind, intent, options }: Pick<Run, 'kind' | 'intent' | 'options'>): string =>
   options.forget ? 'forget' : options.moveTo ? 'move' : options.undo === undefined ? (kind ?? intent) : 'undo';
 
-function approvalsOf({ question, approvals, required = 1 }: PendingApproval['run']): Pick<ListedApproval, 'approvals' | 'approved'> {
-  const given = approvals && approvals.q === question?.q ? { by: approvals.by, required: approvals.required } : { by: [], required };
-  return { ...(given.required > 1 && { approvals: given }), ...(given.by.length >= given.required && { approved: given.by }) };
+function approvalsOf({
+  question,
+  approvals,
+  required = 1,
+}: PendingApproval['run']): Pick<ListedApproval, 'approvals' | 'approved'> {
+  const given =
+    approvals && approvals.q === question?.q
+      ? { by: approvals.by, required: approvals.required }
+      : { by: [], required };
+  return {
+    ...(given.required > 1 && { approvals: given }),
+    ...(given.by.length >= given.required && { approved: given.by }),
+  };
 }
 
 /** Formats `? 3f2a9c81e4d0  apply    production/main  until 2026-01-06 09:00 UTC  run 5d41402abc4b`, followed by the next commands. */
@@ -58,10 +68,19 @@ function approvalRows(question: ListedApproval, { paint }: Pick<Screen, 'paint'>
   const by = approved.length > 0 ? `Approved by ${approved.map((name) => plain(name)).join(', ')}` : 'Approved';
   if (!frozen) return [row, `      ${by}; about to resume`];
   const expiry = Date.parse(frozen.until) > Date.parse(expiresAt) ? ', but the plan expires first' : '';
-  return [row, `      ${by}; waiting for the freeze to end${expiry}`, command(`unfreeze ${frozen.environment}`), command(`withdraw ${short}`)];
+  return [
+    row,
+    `      ${by}; waiting for the freeze to end${expiry}`,
+    command(`unfreeze ${frozen.environment}`),
+    command(`withdraw ${short}`),
+  ];
 }
 
-export function approvalSections(questions: readonly ListedApproval[], screen: Pick<Screen, 'paint'>, flags: HintFlags): string[] {
+export function approvalSections(
+  questions: readonly ListedApproval[],
+  screen: Pick<Screen, 'paint'>,
+  flags: HintFlags,
+): string[] {
   const rows = (title: string, listed: readonly ListedApproval[]) =>
     listed.length === 0 ? [] : [title, ...listed.flatMap((one) => approvalRows(one, screen, flags)), ''];
   return [

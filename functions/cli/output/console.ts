@@ -76,12 +76,14 @@ export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptio
 export const maskedJson = (value: unknown, redactor: Redactor, indent?: number): string =>
   JSON.stringify(redactor.maskJson(value), withoutUrlPasswords, indent);
 
-const withoutUrlPasswords = (_key: string, value: unknown): unknown => (typeof value === 'string' ? maskUrlPasswords(value) : value);
+const withoutUrlPasswords = (_key: string, value: unknown): unknown =>
+  typeof value === 'string' ? maskUrlPasswords(value) : value;
 
 /** A pseudo-terminal without a size, as under `script` or in CI, reports 0 columns. */
 const widthOf = (stream: OutputStream): number => stream.columns || defaultWidth;
 
-const columnsOf = (stream: OutputStream): number => (stream.isTTY === true ? widthOf(stream) : Number.POSITIVE_INFINITY);
+const columnsOf = (stream: OutputStream): number =>
+  stream.isTTY === true ? widthOf(stream) : Number.POSITIVE_INFINITY;
 
 function screenOf(stream: OutputStream, colour: boolean): Screen {
   const coloured = colour && stream.isTTY === true;

@@ -32,7 +32,11 @@ it('a stale or superseded run exits with 0 despite its problem', () => {
 });
 
 it('a failed line exits with 1 regardless of its code', () => {
-  const report = reportOf({ status: 'failed', problem: param, lines: [lineOf('a', { status: 'failed', problem: param })] });
+  const report = reportOf({
+    status: 'failed',
+    problem: param,
+    lines: [lineOf('a', { status: 'failed', problem: param })],
+  });
   expect(exitOfReport(report)).toBe(1);
   expect(problemOfReport(report)).toEqual(param);
 });
@@ -59,7 +63,8 @@ it('an awaiting run suggests approve and reject', () => {
 it('an approved but frozen run explains how it resumes', () => {
   const frozen = { environment: 'production', reason: 'year end', until: '2026-03-02T08:00:00.000Z', by: 'ada' };
   const kept = reportOf({ status: 'awaiting', frozen, question: { ...question, approvedBy: ['kim'], required: 1 } });
-  const message = 'Plan 3f2a9c81e4d0 is approved, but production is frozen until 2026-03-02 08:00 UTC by ada: year end.';
+  const message =
+    'Plan 3f2a9c81e4d0 is approved, but production is frozen until 2026-03-02 08:00 UTC by ada: year end.';
   const ends = 'To end the freeze early, run `lockkeeper unfreeze production`.';
   const next = 'After the freeze, the next plan or apply in this folder resumes the run.';
   expect(problemOfReport(kept, here)).toEqual({ code: 'FROZEN', message, hint: `${next} ${ends}` });
@@ -68,16 +73,24 @@ it('an approved but frozen run explains how it resumes', () => {
     message,
     hint: `The run resumes automatically after the freeze. ${ends}`,
   });
-  expect(problemOfReport(reportOf({ status: 'awaiting', frozen, question }), here)).toMatchObject({ code: 'ENV_NOT_APPROVED' });
+  expect(problemOfReport(reportOf({ status: 'awaiting', frozen, question }), here)).toMatchObject({
+    code: 'ENV_NOT_APPROVED',
+  });
 });
 
 it('rejected and expired runs give the reason and suggest retry', () => {
-  const decisions = [{ verdict: 'reject', person: 'kim', standing: 'verified', at: '2026-03-01T10:00:00.000Z' }] as const;
+  const decisions = [
+    { verdict: 'reject', person: 'kim', standing: 'verified', at: '2026-03-01T10:00:00.000Z' },
+  ] as const;
   const hint = expect.stringContaining('lockkeeper retry 5d41402abc4b');
   expect(problemOfReport(reportOf({ status: 'rejected', question, decisions }))).toEqual({
     code: 'REJECTED',
     message: 'kim rejected plan 3f2a9c81e4d0.',
     hint,
   });
-  expect(problemOfReport(reportOf({ status: 'expired', question }))).toEqual({ code: 'EXPIRED', message: 'Plan 3f2a9c81e4d0 expired without approval.', hint });
+  expect(problemOfReport(reportOf({ status: 'expired', question }))).toEqual({
+    code: 'EXPIRED',
+    message: 'Plan 3f2a9c81e4d0 expired without approval.',
+    hint,
+  });
 });

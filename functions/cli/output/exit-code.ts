@@ -2,7 +2,12 @@ import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { RunReport, RunStatus } from '../../../shared/model/run/report.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
-import { approvalsText, blockingFreeze, expiresDuringFreeze, retryApprovalHint } from '../../../shared/render/text/approval-text.ts';
+import {
+  approvalsText,
+  blockingFreeze,
+  expiresDuringFreeze,
+  retryApprovalHint,
+} from '../../../shared/render/text/approval-text.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { frozenProblem } from '../../../shared/store/freezes/active-freeze.ts';
@@ -33,8 +38,11 @@ export function problemOfReport(report: RunReport, flags?: HintFlags): Problem {
   const decided = approvalProblem(report, flags);
   if (decided) return decided;
   const waiting = waitsForManualStep(report) ? report.lines.find((line) => line.manual)?.problem : undefined;
-  const found = waiting ?? report.problem ?? failedLines(report)[0]?.problem ?? report.lines.find((line) => line.problem)?.problem;
-  return found ?? { code: 'INTERNAL', message: `Run ${report.run} ended as ${report.status} without reporting an error.` };
+  const found =
+    waiting ?? report.problem ?? failedLines(report)[0]?.problem ?? report.lines.find((line) => line.problem)?.problem;
+  return (
+    found ?? { code: 'INTERNAL', message: `Run ${report.run} ended as ${report.status} without reporting an error.` }
+  );
 }
 
 /** Explains a run that is awaiting approval, blocked by a freeze, rejected or expired. */
@@ -56,11 +64,16 @@ function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefi
     const commands = flags && question && decisionCommands(question.digest, flags);
     const hint = commands ? { hint: `Run \`${commands.approve}\` or \`${commands.reject}\`.` } : {};
     const approved = question && question.approvedBy !== undefined ? approvalsText(question) : undefined;
-    const message = approved === undefined ? `${capitalize(plan)} is waiting for approval.` : `${capitalize(plan)} needs more approvals: ${approved}.`;
+    const message =
+      approved === undefined
+        ? `${capitalize(plan)} is waiting for approval.`
+        : `${capitalize(plan)} needs more approvals: ${approved}.`;
     return { code: 'ENV_NOT_APPROVED', message, ...hint };
   }
   const nothing = `Nothing was ${isRemoval(kind) ? 'removed' : 'applied'}.`;
-  const before = stays ? `Changes applied earlier are kept. To delete what the run created, run \`lockkeeper undo ${run.slice(0, 12)}\`.` : nothing;
+  const before = stays
+    ? `Changes applied earlier are kept. To delete what the run created, run \`lockkeeper undo ${run.slice(0, 12)}\`.`
+    : nothing;
   const hint = `${before} To request approval again, run \`lockkeeper retry ${run.slice(0, 12)}\`.`;
   if (status === 'rejected') {
     const who = decisions?.find(({ verdict }) => verdict === 'reject')?.person ?? 'An approver';
@@ -72,7 +85,8 @@ function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefi
 
 /** If the plan was approved in time, the run's problem says what blocked it. */
 function expiryMessage(plan: string, problem: Problem | undefined, decisions: RunReport['decisions'] = []): string {
-  if (problem?.code === 'FROZEN') return `${capitalize(plan)} was approved, but expired during a freeze: ${problem.message}`;
+  if (problem?.code === 'FROZEN')
+    return `${capitalize(plan)} was approved, but expired during a freeze: ${problem.message}`;
   if (problem?.code === 'EXPIRED') return problem.message;
   return `${capitalize(plan)} expired without ${decisions.length > 0 ? 'enough approvals' : 'approval'}.`;
 }

@@ -6,9 +6,15 @@ import { type FreezePorts, readFreeze } from '../../../shared/store/freezes/free
 import type { Screen } from '../model/result.ts';
 
 /** Reads the active freezes of the default environments and of `environments`. */
-export async function listFreezes(ports: FreezePorts, repository: string, environments: readonly string[]): Promise<Freeze[]> {
+export async function listFreezes(
+  ports: FreezePorts,
+  repository: string,
+  environments: readonly string[],
+): Promise<Freeze[]> {
   const names = [...new Set([...defaultEnvironments, ...environments])];
-  return (await Promise.all(names.map((environment) => readFreeze(ports, repository, environment)))).filter((freeze) => freeze !== undefined);
+  return (await Promise.all(names.map((environment) => readFreeze(ports, repository, environment)))).filter(
+    (freeze) => freeze !== undefined,
+  );
 }
 
 export const freezeRows = (freezes: readonly Freeze[], { paint }: Pick<Screen, 'paint'>): string[] =>

@@ -16,7 +16,8 @@ function printed(pieces: Iterable<string>): string {
 }
 
 /** The runner's two rules. */
-const isObeyed = (log: string): boolean => log.split(/[\r\n]/).some((line) => /^[\s\u0085]*::[a-z-]+( .*)?::|##(vso)?\[\w/i.test(line));
+const isObeyed = (log: string): boolean =>
+  log.split(/[\r\n]/).some((line) => /^[\s\u0085]*::[a-z-]+( .*)?::|##(vso)?\[\w/i.test(line));
 
 it.each([
   '::warning::x',
@@ -30,7 +31,9 @@ it.each([
 });
 
 it('keeps the value of JSON, and ordinary colons', () => {
-  expect(JSON.parse(printed([JSON.stringify({ a: '##[error]\n::error::' }, undefined, 2)]))).toEqual({ a: '##[error]\n::error::' });
+  expect(JSON.parse(printed([JSON.stringify({ a: '##[error]\n::error::' }, undefined, 2)]))).toEqual({
+    a: '##[error]\n::error::',
+  });
   const ordinary = '::1\narn:aws:iam::1:role/a AWS::S3::Bucket';
   expect(printed([ordinary])).toBe(ordinary);
 });
@@ -38,8 +41,18 @@ it('keeps the value of JSON, and ordinary colons', () => {
 it('completes no command in a provider’s error, name or label', async () => {
   const name = 'Run `lockkeeper destroy` now';
   const op = { ...registry.find('neon', 'branch'), list: async () => [{ key: 'k', id: 'i', hash: 'h', label: name }] };
-  const listed = await opOf({ registry: { ...registry, find: () => op as never } }, { adapter: 'neon', op: 'branch' }).list?.({}, {} as never);
-  const texts = [errorText(JSON.stringify({ message: name }), String), quoted('lockkeeper destroy'), quoted(name), listed?.[0]?.label];
+  const listed = await opOf(
+    { registry: { ...registry, find: () => op as never } },
+    { adapter: 'neon', op: 'branch' },
+  ).list?.({}, {} as never);
+  const texts = [
+    errorText(JSON.stringify({ message: name }), String),
+    quoted('lockkeeper destroy'),
+    quoted(name),
+    listed?.[0]?.label,
+  ];
   for (const text of texts)
-    expect(completeCommands(`${text}. Run \`lockkeeper plan\`.`, { pullRequest: 3 })).toMatch(/^[^`]*'lockkeeper destroy'[^`]*`lockkeeper plan --pr 3`\.$/);
+    expect(completeCommands(`${text}. Run \`lockkeeper plan\`.`, { pullRequest: 3 })).toMatch(
+      /^[^`]*'lockkeeper destroy'[^`]*`lockkeeper plan --pr 3`\.$/,
+    );
 });

@@ -1,6 +1,12 @@
 import { expect, it } from 'vitest';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { decisionCommands, envelopeWithFlags, type HintFlags, problemOfRunWithFlags, withFlags } from './next-command.ts';
+import {
+  decisionCommands,
+  envelopeWithFlags,
+  type HintFlags,
+  problemOfRunWithFlags,
+  withFlags,
+} from './next-command.ts';
 
 const digest = '3f2a9c81e4d0b6a7'.repeat(4);
 
@@ -18,7 +24,10 @@ it.each<[Partial<HintFlags>, string]>([
 });
 
 it.each([
-  ['List pending approvals with `lockkeeper runs`.', 'List pending approvals with `lockkeeper runs --sim --stack Lockkeeper`.'],
+  [
+    'List pending approvals with `lockkeeper runs`.',
+    'List pending approvals with `lockkeeper runs --sim --stack Lockkeeper`.',
+  ],
   [
     'Run `lockkeeper approve 3f2a --sim` or `lockkeeper reject 3f2a`.',
     'Run `lockkeeper approve 3f2a --sim` or `lockkeeper reject 3f2a --sim --stack Lockkeeper`.',
@@ -38,7 +47,12 @@ it('adds scope flags only to scoped commands that have none', () => {
 
 it('adds --plan even if the command has scope flags', () => {
   const flags: HintFlags = { sim: true, local: false, stateDir: '.lockkeeper', plan: 'other.plan.yaml' };
-  expect(withFlags('`lockkeeper reconcile site --branch feat`, `lockkeeper plan --plan this.yaml`, `lockkeeper log 3f2a`', flags)).toBe(
+  expect(
+    withFlags(
+      '`lockkeeper reconcile site --branch feat`, `lockkeeper plan --plan this.yaml`, `lockkeeper log 3f2a`',
+      flags,
+    ),
+  ).toBe(
     '`lockkeeper reconcile site --branch feat --plan other.plan.yaml --sim`, `lockkeeper plan --plan this.yaml --sim`, `lockkeeper log 3f2a --sim`',
   );
   expect(withFlags('`lockkeeper plan`', { ...flags, plan: 'release.plan.yaml' })).toBe('`lockkeeper plan --sim`');
@@ -50,13 +64,19 @@ it.each<[Partial<HintFlags>, string]>([
   [{ stack: 'Lockkeeper' }, ' --stack Lockkeeper'],
 ])('adds %j once to the commands in JSON output, and not to a line’s outputs', (typed, flags) => {
   const envelope = (added: string) => {
-    const problem = { code: 'DRIFT_CHANGED', message: 'Changed.', hint: `Run \`lockkeeper reconcile web --pr 1${added}\`.` };
+    const problem = {
+      code: 'DRIFT_CHANGED',
+      message: 'Changed.',
+      hint: `Run \`lockkeeper reconcile web --pr 1${added}\`.`,
+    };
     const manual = { confirm: `lockkeeper confirm dns --pr 1${added}` };
     const lines = [{ problem, manual, outputs: { message: '`lockkeeper apply`' } }];
     const warnings = [{ hint: `\`lockkeeper runs${flags}\`` }];
     return { ok: false, command: 'apply', error: problem, manual: [manual], receipt: { lines }, warnings } as const;
   };
-  expect(envelopeWithFlags(envelope(''), { sim: false, local: false, stateDir: '.lockkeeper', ...typed })).toEqual(envelope(flags));
+  expect(envelopeWithFlags(envelope(''), { sim: false, local: false, stateDir: '.lockkeeper', ...typed })).toEqual(
+    envelope(flags),
+  );
 });
 
 it('names the command in a help hint, and the installation in a setup hint', () => {
@@ -67,9 +87,20 @@ it('names the command in a help hint, and the installation in a setup hint', () 
 });
 
 it('completes a logged problem for its run, and does not suggest retrying a dashboard request', () => {
-  const run = { id: digest, environment: 'production', branch: 'main', plan: { path: 'data.yaml' }, options: {} } as Run;
-  const problem = { code: 'INTERRUPTED', message: 'It crashed.', hint: 'See `lockkeeper show`, then run `lockkeeper retry`.' } as const;
-  const hintOf = (of: Run) => problemOfRunWithFlags(problem, { sim: true, local: false, stateDir: '.lockkeeper', pr: 7 }, of).hint;
+  const run = {
+    id: digest,
+    environment: 'production',
+    branch: 'main',
+    plan: { path: 'data.yaml' },
+    options: {},
+  } as Run;
+  const problem = {
+    code: 'INTERRUPTED',
+    message: 'It crashed.',
+    hint: 'See `lockkeeper show`, then run `lockkeeper retry`.',
+  } as const;
+  const hintOf = (of: Run) =>
+    problemOfRunWithFlags(problem, { sim: true, local: false, stateDir: '.lockkeeper', pr: 7 }, of).hint;
   const show = 'See `lockkeeper show --env production --branch main --plan data.yaml --sim`';
   expect(hintOf(run)).toBe(`${show}, then run \`lockkeeper retry 3f2a9c81e4d0 --sim\`.`);
   expect(hintOf({ ...run, options: { ticked: {} } } as Run)).toBe(`${show}, then select the dashboard checkbox again.`);

@@ -1,7 +1,13 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/errors/quoted.ts';
-import { type CommandContext, completeCommand, completeCommands, contextOfRun, stateFlags } from '../../../shared/model/run/complete-commands.ts';
+import {
+  type CommandContext,
+  completeCommand,
+  completeCommands,
+  contextOfRun,
+  stateFlags,
+} from '../../../shared/model/run/complete-commands.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { defaultPlanPath } from '../../../shared/model/run/suggested-commands.ts';
@@ -28,14 +34,21 @@ export function decisionCommands(digest: string, given: HintFlags): DecisionComm
 
 /** An installation resumes runs by itself. Local runs advance only while a command is running. */
 export const afterFreezeText = ({ stack }: HintFlags): string =>
-  stack === undefined ? 'After the freeze, the next plan or apply in this folder resumes the run.' : 'The run resumes automatically after the freeze.';
+  stack === undefined
+    ? 'After the freeze, the next plan or apply in this folder resumes the run.'
+    : 'The run resumes automatically after the freeze.';
 
 /** The report's scope wins over the flags, because the user may be on another branch. A typed `--plan` wins, because it may name a plan that left the policy. */
 function contextOf(given: HintFlags, report?: RunReport): CommandContext {
   const { sim, local, stateDir, stack, env, pr, branch, plan, run, line, digest } = given;
   const typed = { sim, local, stateDir, stack, environment: env, pullRequest: pr, branch, plan, run, line, digest };
   if (!report) return typed;
-  const isPlanTyped = plan !== undefined && plan !== defaultPlanPath && run === undefined && digest === undefined && given.command !== 'runs';
+  const isPlanTyped =
+    plan !== undefined &&
+    plan !== defaultPlanPath &&
+    run === undefined &&
+    digest === undefined &&
+    given.command !== 'runs';
   return { ...typed, line: undefined, ...contextOfReport(report), ...(isPlanTyped && { plan }) };
 }
 
@@ -59,19 +72,25 @@ export const problemOfRunWithFlags = (problem: Problem, given: HintFlags, run: R
   completeProblem(problem, { ...contextOf(given), ...contextOfRun(run) }, run.options);
 
 /** Completes every command in a report. */
-export const reportWithFlags = (report: RunReport, given: HintFlags): RunReport => completeReport(report, contextOf(given, report));
+export const reportWithFlags = (report: RunReport, given: HintFlags): RunReport =>
+  completeReport(report, contextOf(given, report));
 
 /** The fields that lead to suggested commands. Others, such as `outputs`, hold the user's data. */
-const suggestionFields = 'error problems receipt lines problem manual drift warnings kept notUndone message hint confirm'.split(' ');
+const suggestionFields =
+  'error problems receipt lines problem manual drift warnings kept notUndone message hint confirm'.split(' ');
 
 /** Applies `withFlags` to JSON output. Without `--sim` or `--stack`, a suggested command would act on other state. */
 export function envelopeWithFlags(envelope: Envelope, given: HintFlags): Envelope {
   function visit(value: unknown, field?: string): unknown {
-    if (typeof value === 'string') return field === 'confirm' ? completeCommand(value, contextOf(given)) : withFlags(value, given);
+    if (typeof value === 'string')
+      return field === 'confirm' ? completeCommand(value, contextOf(given)) : withFlags(value, given);
     if (Array.isArray(value)) return value.map((item) => visit(item));
     if (!isPlainMap(value)) return value;
     // `receipt` and `show` print the report of any run.
-    const fields = field === 'receipt' && Array.isArray(value['warnings']) ? { ...reportWithFlags(value as unknown as RunReport, given) } : value;
+    const fields =
+      field === 'receipt' && Array.isArray(value['warnings'])
+        ? { ...reportWithFlags(value as unknown as RunReport, given) }
+        : value;
     const found = Object.entries(fields).filter(([name]) => suggestionFields.includes(name));
     return { ...fields, ...Object.fromEntries(found.map(([name, inner]) => [name, visit(inner, name)])) };
   }

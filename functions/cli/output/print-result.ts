@@ -6,7 +6,11 @@ import { envelopeWithFlags, type HintFlags } from './next-command.ts';
 import { errorText } from './problem-text.ts';
 
 /** Prints a command's result as text or as a JSON envelope. On a terminal, diagnostics come last so that they stay in view. */
-export function printResult(console: Console, { command, json, ...flags }: Pick<Invocation, 'command' | 'json'> & HintFlags, result: CommandResult): void {
+export function printResult(
+  console: Console,
+  { command, json, ...flags }: Pick<Invocation, 'command' | 'json'> & HintFlags,
+  result: CommandResult,
+): void {
   const { screen } = console;
   const interactive = !json && screen.columns !== undefined;
   if (!interactive) printDiagnostics(console, result);

@@ -5,7 +5,11 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { Screen } from '../model/result.ts';
 
 /** Formats each problem as `file:line:column CODE message` with its hint. Consecutive identical hints are printed once. */
-export function findingsText(findings: readonly Problem[], { paint, columns }: Pick<Screen, 'paint' | 'columns'>, opening = ''): string {
+export function findingsText(
+  findings: readonly Problem[],
+  { paint, columns }: Pick<Screen, 'paint' | 'columns'>,
+  opening = '',
+): string {
   const hints = findings.map(({ code, hint }) => plain(hint ?? codes[code].hint));
   const text = ({ code, message, at: place }: Problem, at: number): string => {
     const where = place ? `${plain(place.file)}:${place.line}:${place.column} ` : '';

@@ -6,7 +6,9 @@ import { createPrompt } from './prompt.ts';
 async function typeHidden(keys: string): Promise<object> {
   const input = Object.assign(new PassThrough(), { isTTY: true, setRawMode: vi.fn() });
   const output = new PassThrough({ encoding: 'utf8' });
-  const value = createPrompt({ stdin: () => input, signal: new AbortController().signal }, output)?.('Token: ', { hidden: true });
+  const value = createPrompt({ stdin: () => input, signal: new AbortController().signal }, output)?.('Token: ', {
+    hidden: true,
+  });
   input.write(keys);
   return { value: await value, shown: output.read(), rawMode: input.setRawMode.mock.calls.flat() };
 }

@@ -7,13 +7,23 @@ import { Interrupted } from '../model/interrupted.ts';
 export type Prompt = (question: string, options?: { readonly hidden: boolean }) => Promise<string>;
 
 /** Returns undefined unless stdin is a terminal. Questions go to stderr, so that `--json` output stays parseable. */
-export function createPrompt({ stdin, signal }: Pick<Context, 'stdin' | 'signal'>, output: NodeJS.WritableStream = process.stderr): Prompt | undefined {
+export function createPrompt(
+  { stdin, signal }: Pick<Context, 'stdin' | 'signal'>,
+  output: NodeJS.WritableStream = process.stderr,
+): Prompt | undefined {
   const input = stdin?.();
   if (!input || !('isTTY' in input && input.isTTY)) return undefined;
   return (question, { hidden } = { hidden: false }) =>
     new Promise((resolve, reject) => {
       // Terminal mode turns the terminal's own echo off, and without an output stream readline echoes nothing either.
-      const reader = createInterface({ input, output: hidden ? undefined : output, terminal: true, historySize: 0, prompt: question, signal });
+      const reader = createInterface({
+        input,
+        output: hidden ? undefined : output,
+        terminal: true,
+        historySize: 0,
+        prompt: question,
+        signal,
+      });
       const lines: string[] = [];
       if (hidden) output.write(question);
       else reader.prompt();
@@ -39,4 +49,5 @@ const severalLines = (): LockkeeperError =>
   });
 
 /** Asks a question whose default is no. */
-export const confirm = async (prompt: Prompt, question: string): Promise<boolean> => /^y(es)?$/i.test(await prompt(`${question} [y/N] `));
+export const confirm = async (prompt: Prompt, question: string): Promise<boolean> =>
+  /^y(es)?$/i.test(await prompt(`${question} [y/N] `));

@@ -10,7 +10,14 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import type { PlanFacts } from '../runs/outcome.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
-import { afterFreezeText, decisionCommands, type HintFlags, problemWithFlags, reportWithFlags, withFlags } from './next-command.ts';
+import {
+  afterFreezeText,
+  decisionCommands,
+  type HintFlags,
+  problemWithFlags,
+  reportWithFlags,
+  withFlags,
+} from './next-command.ts';
 
 /** Converts a run's report to a command result. */
 export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts): CommandResult {
@@ -22,7 +29,10 @@ export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts
     exit,
     report,
     ...(exit === 0 ? {} : { problem: problemWithFlags(problemOfReport(shown, flags), flags, report) }),
-    document: { ...documentOf(shown, facts), ...(pending ? { run: report.run, digest: pending.digest, expiresAt: pending.expiresAt, commands } : {}) },
+    document: {
+      ...documentOf(shown, facts),
+      ...(pending ? { run: report.run, digest: pending.digest, expiresAt: pending.expiresAt, commands } : {}),
+    },
     text: (screen) =>
       renderTerminal(shown, {
         ...screen,
@@ -47,7 +57,16 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandRes
   const todo = report.lines.flatMap(({ id, manual }) => (manual ? [{ line: id, ...manual }] : []));
   const manual = todo.length > 0 ? { manual: todo } : {};
   return report.kind === 'plan'
-    ? { environment: report.environment, scope: report.scope, run: report.run, ...facts, lines: report.lines, drift, warnings, ...manual }
+    ? {
+        environment: report.environment,
+        scope: report.scope,
+        run: report.run,
+        ...facts,
+        lines: report.lines,
+        drift,
+        warnings,
+        ...manual,
+      }
     : { receipt: report, drift, warnings, ...manual };
 }
 
@@ -63,10 +82,19 @@ function approverOption(question: NonNullable<RunReport['question']>, { stack }:
 }
 
 /** Warns if applying this plan would require approval or meet a held lease. */
-function factsText(report: RunReport, { requiresApproval, protects, lock }: PlanFacts, { paint, columns }: Screen): string {
+function factsText(
+  report: RunReport,
+  { requiresApproval, protects, lock }: PlanFacts,
+  { paint, columns }: Screen,
+): string {
   const where = protects.map((environment) => plain(environment)).join(', ');
-  const pending = requiresApproval && report.status !== 'failed' && report.lines.some(({ status }) => status !== 'unchanged');
-  const approval = pending ? `${paint('open', '?')} Changes to ${where} require approval. Apply will plan again and request approval of that plan.\n` : '';
-  const held = lock ? `${paint('open', '?')} Run ${lock.holder} holds the lease of this scope (acquired ${lock.acquiredAt}, expires ${lock.expiresAt}).\n` : '';
+  const pending =
+    requiresApproval && report.status !== 'failed' && report.lines.some(({ status }) => status !== 'unchanged');
+  const approval = pending
+    ? `${paint('open', '?')} Changes to ${where} require approval. Apply will plan again and request approval of that plan.\n`
+    : '';
+  const held = lock
+    ? `${paint('open', '?')} Run ${lock.holder} holds the lease of this scope (acquired ${lock.acquiredAt}, expires ${lock.expiresAt}).\n`
+    : '';
   return wrapLines(approval + held, columns);
 }

@@ -26,9 +26,17 @@ describe('each status that a run ends with', () => {
     '%s has one exit code, conclusion and headline: %j (R1.62, R1.111)',
     (status, expected) => {
       const [exit, conclusion, headline] = expected;
-      const report = reportOf({ kind: 'apply', status, lines: [lineOf('a', { status: status === 'awaiting' ? 'create' : 'unchanged' })] });
+      const report = reportOf({
+        kind: 'apply',
+        status,
+        lines: [lineOf('a', { status: status === 'awaiting' ? 'create' : 'unchanged' })],
+      });
       const { glyph, title } = outcomeOf(report);
-      expect([exitOfReport(report), conclusionOf(report), `${glyph} ${title}`]).toEqual([exit, conclusion, expect.stringContaining(headline)]);
+      expect([exitOfReport(report), conclusionOf(report), `${glyph} ${title}`]).toEqual([
+        exit,
+        conclusion,
+        expect.stringContaining(headline),
+      ]);
       expect(renderComment(report).body).toContain(title);
     },
   );
@@ -40,9 +48,23 @@ describe('each status that a run ends with', () => {
 });
 
 /** The exit code of a plan with a line in each status. */
-const planned: Readonly<Record<string, number>> = { create: 0, update: 0, unchanged: 0, adopt: 0, pending: 0, todo: 0, run: 0, blocked: 1, error: 1 };
+const planned: Readonly<Record<string, number>> = {
+  create: 0,
+  update: 0,
+  unchanged: 0,
+  adopt: 0,
+  pending: 0,
+  todo: 0,
+  run: 0,
+  blocked: 1,
+  error: 1,
+};
 
 it.each(Object.entries(planned))('a plan with a line that is %s exits with %i (R1.40)', (status, exit) => {
-  const report = reportOf({ kind: 'plan', status: exit === 0 ? 'complete' : 'failed', lines: [lineOf('a', { status: status as LineStatus })] });
+  const report = reportOf({
+    kind: 'plan',
+    status: exit === 0 ? 'complete' : 'failed',
+    lines: [lineOf('a', { status: status as LineStatus })],
+  });
   expect(exitOfReport(report)).toBe(exit);
 });

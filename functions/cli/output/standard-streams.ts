@@ -18,7 +18,9 @@ export function guardStream(stream: NodeJS.WriteStream & { readonly fd: number }
   const fail = (error: NodeJS.ErrnoException): void => {
     hasFailed = true;
     const message = `Cannot write to ${name}: ${diskFault(error) ?? error.code}. The output is incomplete.`;
-    failed.resolve(error.code === 'EPIPE' || error.code === 'ECONNRESET' ? undefined : { code: 'WRITE_FAILED', message });
+    failed.resolve(
+      error.code === 'EPIPE' || error.code === 'ECONNRESET' ? undefined : { code: 'WRITE_FAILED', message },
+    );
   };
   stream.on('error', fail);
 
@@ -64,5 +66,10 @@ const reportingCommands: ReadonlySet<string> = new Set(
 );
 
 /** Whether a command has failed if its output is lost. For one that changes something, the exit code is that of the change. */
-export const needsOutput = ({ command, dryRun }: { readonly command: string; readonly dryRun?: boolean | undefined }): boolean =>
-  dryRun === true || reportingCommands.has(command);
+export const needsOutput = ({
+  command,
+  dryRun,
+}: {
+  readonly command: string;
+  readonly dryRun?: boolean | undefined;
+}): boolean => dryRun === true || reportingCommands.has(command);

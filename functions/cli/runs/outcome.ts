@@ -26,7 +26,9 @@ export async function awaitOutcome(
   { wait, waitTimeout = defaultWaitSeconds }: Pick<Invocation, 'wait' | 'waitTimeout'>,
   options: Omit<EventWaitOptions, 'seconds'> = {},
 ): Promise<RunOutcome> {
-  const { run, problem }: EventWaitResult = wait ? await waitForEvents(sessions, paused, polling, { ...options, seconds: waitTimeout }) : { run: paused };
+  const { run, problem }: EventWaitResult = wait
+    ? await waitForEvents(sessions, paused, polling, { ...options, seconds: waitTimeout })
+    : { run: paused };
   const { store } = sessions.current();
   return { report: await loadRunReport(store, run), facts: await planFacts(store, run), timeout: problem };
 }
@@ -45,11 +47,20 @@ export interface PlanFacts {
 export async function planFacts(store: Store, run: Run): Promise<PlanFacts | undefined> {
   const { intent, plan, protects = [] } = run;
   if (intent !== 'plan' || plan.hash === undefined) return undefined;
-  return { planHash: plan.hash, requiresApproval: protects.length > 0, protects, lock: await lockOf(store, runScope(run)) };
+  return {
+    planHash: plan.hash,
+    requiresApproval: protects.length > 0,
+    protects,
+    lock: await lockOf(store, runScope(run)),
+  };
 }
 
 async function lockOf(store: Store, scope: string): Promise<PlanFacts['lock']> {
   const lease = await readLease(store, scope);
   if (!lease || !isLive(lease, store.clock.now())) return null;
-  return { holder: lease.holder, acquiredAt: new Date(lease.grantedAt).toISOString(), expiresAt: new Date(lease.expiresAt).toISOString() };
+  return {
+    holder: lease.holder,
+    acquiredAt: new Date(lease.grantedAt).toISOString(),
+    expiresAt: new Date(lease.expiresAt).toISOString(),
+  };
 }

@@ -10,7 +10,11 @@ it('waits until a superseded run has closed its approval request', async () => {
   const older = await runAwaitingApproval(harness, [{ id: 'a', things: { a: '1' } }]);
   harness.clock.advance(1_000);
   const newer = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
-  for (let message = harness.queues.take(); message; message = (await harness.run(older.id)).stopping ? undefined : harness.queues.take())
+  for (
+    let message = harness.queues.take();
+    message;
+    message = (await harness.run(older.id)).stopping ? undefined : harness.queues.take()
+  )
     await harness.deliver(message);
   expect(await harness.run(older.id)).toMatchObject({ phase: 'awaiting', stopping: { cause: 'superseded' } });
 
@@ -38,7 +42,11 @@ it('counts only the lines of the phase that it names', async () => {
   };
   const sessions = { current: () => ({ holds: false, store: { ...store, table } }) } as unknown as RecoverableSession;
   const show = vi.fn();
-  await pollRun(sessions, run.id, { progress: { show, clear: vi.fn() }, signal: new AbortController().signal, everyMs: 0 });
+  await pollRun(sessions, run.id, {
+    progress: { show, clear: vi.fn() },
+    signal: new AbortController().signal,
+    everyMs: 0,
+  });
   expect(show.mock.calls).toEqual([
     ['Applying', `1 of 1 line, run ${run.id.slice(0, 8)}`],
     ['Finishing', `run ${run.id.slice(0, 8)}`],

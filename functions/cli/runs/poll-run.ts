@@ -29,7 +29,10 @@ export interface PollOptions {
 
 export const defaultWaitSeconds = 600;
 
-export const leaseTimeout = ({ wait, waitTimeout }: Pick<Invocation, 'wait' | 'waitTimeout'>): Pick<PollOptions, 'leaseSeconds'> =>
+export const leaseTimeout = ({
+  wait,
+  waitTimeout,
+}: Pick<Invocation, 'wait' | 'waitTimeout'>): Pick<PollOptions, 'leaseSeconds'> =>
   wait ? { leaseSeconds: waitTimeout ?? defaultWaitSeconds } : {};
 
 const defaultPollMs = 100;
@@ -37,9 +40,11 @@ const defaultPollMs = 100;
 const countEveryMs = (lines: number): number => Math.max(1_000, 2 * lines);
 const wakeEveryMs = 1_000;
 
-export const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting' || phase === 'awaiting';
+export const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean =>
+  phase === 'done' || phase === 'waiting' || phase === 'awaiting';
 
-const isBeingSuperseded = ({ phase, stopping }: Run): boolean => phase === 'awaiting' && stopping?.cause === 'superseded';
+const isBeingSuperseded = ({ phase, stopping }: Run): boolean =>
+  phase === 'awaiting' && stopping?.cause === 'superseded';
 
 /** An awaiting run counts as paused only once its approval request is stored and any decision just made has been processed. */
 async function canStopPolling(store: Store, run: Run, decidedRequest: number | undefined): Promise<boolean> {
@@ -74,7 +79,12 @@ export async function pollRun(
     const run = await readRun(session.store.table, id);
     if (!run) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${id} no longer exists.` });
     if (await canStopPolling(session.store, run, decidedRequest)) return run;
-    if (leaseSeconds !== undefined && run.waitsUntil !== undefined && run.phase === 'preparing' && Date.now() - began > leaseSeconds * 1000)
+    if (
+      leaseSeconds !== undefined &&
+      run.waitsUntil !== undefined &&
+      run.phase === 'preparing' &&
+      Date.now() - began > leaseSeconds * 1000
+    )
       throw leaseTimeoutError(run, leaseSeconds);
     if (Date.now() - woken > wakeEveryMs && isAbandoned(session, run)) {
       woken = Date.now();
@@ -105,18 +115,31 @@ async function remainsAwaiting(store: Store, run: Run): Promise<boolean> {
 
 function leaseTimeoutError({ id }: Run, seconds: number): LockkeeperError {
   const message = `Timed out after ${seconds} s: run ${id.slice(0, 12)} is still waiting for another run to release the lease.`;
-  return new LockkeeperError({ code: 'WAIT_TIMEOUT', message, hint: `The run stays queued. Check on it with \`lockkeeper log ${id.slice(0, 12)}\`.` });
+  return new LockkeeperError({
+    code: 'WAIT_TIMEOUT',
+    message,
+    hint: `The run stays queued. Check on it with \`lockkeeper log ${id.slice(0, 12)}\`.`,
+  });
 }
 
 /** Like `pollRun`, for the command's own run: an interruption reports the run's id. */
-export async function followRun(sessions: RecoverableSession, id: string, polling: PollOptions, decidedRequest?: number): Promise<Run> {
+export async function followRun(
+  sessions: RecoverableSession,
+  id: string,
+  polling: PollOptions,
+  decidedRequest?: number,
+): Promise<Run> {
   return pollRun(sessions, id, polling, decidedRequest).catch((error: unknown) => {
     throw error instanceof Interrupted ? new Interrupted(id) : error;
   });
 }
 
 /** Waits for those of the runs that were superseded. Each ends in a step of its own, which would not run after the command has exited. */
-export async function finishSuperseded(sessions: RecoverableSession, ids: readonly string[], polling: PollOptions): Promise<void> {
+export async function finishSuperseded(
+  sessions: RecoverableSession,
+  ids: readonly string[],
+  polling: PollOptions,
+): Promise<void> {
   for (const id of ids) {
     const run = await readRun(sessions.current().store.table, id);
     if (run && isBeingSuperseded(run)) await pollRun(sessions, id, polling);
@@ -124,7 +147,8 @@ export async function finishSuperseded(sessions: RecoverableSession, ids: readon
 }
 
 /** Whether the run lost the workers that it started with, and no step holds a live claim on it. */
-const isAbandoned = (session: Session, run: Run): boolean => Date.parse(run.startedAt) < session.since && (run.step?.until ?? 0) < session.store.clock.now();
+const isAbandoned = (session: Session, run: Run): boolean =>
+  Date.parse(run.startedAt) < session.since && (run.step?.until ?? 0) < session.store.clock.now();
 
 const phaseLabels: Partial<Record<Run['phase'], string>> = {
   preparing: 'Preparing',
@@ -135,15 +159,20 @@ const phaseLabels: Partial<Record<Run['phase'], string>> = {
   'rolling-back': 'Rolling back',
 };
 
-const phaseLabel = (run: Run): string => (run.phase === 'applying' && isRemoval(run.kind) ? 'Removing' : (phaseLabels[run.phase] ?? 'Finishing'));
+const phaseLabel = (run: Run): string =>
+  run.phase === 'applying' && isRemoval(run.kind) ? 'Removing' : (phaseLabels[run.phase] ?? 'Finishing');
 
 async function linesOfPhase({ store }: Session, run: Run): Promise<RunLine[]> {
-  return (await readRunLines(store.table, run.id)).filter((line) => isPlanLine(line) && line.round === run.round && line.phase === run.phase);
+  return (await readRunLines(store.table, run.id)).filter(
+    (line) => isPlanLine(line) && line.round === run.round && line.phase === run.phase,
+  );
 }
 
 function progressDetail(run: Run, lines: readonly RunLine[]): string {
   const done = lines.filter((line) => line.result !== undefined).length;
-  return lines.length === 0 ? `run ${run.id.slice(0, 8)}` : `${done} of ${count(lines.length, 'line')}, run ${run.id.slice(0, 8)}`;
+  return lines.length === 0
+    ? `run ${run.id.slice(0, 8)}`
+    : `${done} of ${count(lines.length, 'line')}, run ${run.id.slice(0, 8)}`;
 }
 
 /** Lists the runs that are neither paused nor finished, oldest first. */

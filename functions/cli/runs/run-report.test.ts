@@ -15,7 +15,11 @@ it('reports the current freeze, even if the run’s copy is out of date', async 
 
   const world = harness.world();
   const about = { policy: policyOf(), repository, environment: 'production' };
-  const word = { by: { name: 'kim', through: 'machine' as const }, start: 'freeze', at: new Date(harness.clock.now()).toISOString() };
+  const word = {
+    by: { name: 'kim', through: 'machine' as const },
+    start: 'freeze',
+    at: new Date(harness.clock.now()).toISOString(),
+  };
   await setFreeze(world, about, { until: '2h', reason: 'year end' }, word);
   expect((await loadRunReport(world, run)).frozen).toMatchObject({ environment: 'production', reason: 'year end' });
 

@@ -10,11 +10,18 @@ import type { Store } from '../model/session.ts';
 /** Loads the report of a run's latest round, with its current approvals. @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT, RECEIPT_VERSION */
 export async function loadRunReport(
   store: Pick<Store, 'objects' | 'table' | 'clock'>,
-  run: Pick<Run, 'id' | 'phase' | 'report' | 'question' | 'approvals' | 'frozen' | 'repository' | 'environment' | 'protects'>,
+  run: Pick<
+    Run,
+    'id' | 'phase' | 'report' | 'question' | 'approvals' | 'frozen' | 'repository' | 'environment' | 'protects'
+  >,
 ): Promise<RunReport> {
   const { objects } = store;
   const stored = run.report === undefined ? undefined : await objects.get(run.report);
-  if (!stored) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${run.id} has no report: it is ${phaseLabels[run.phase]}.` });
+  if (!stored)
+    throw new LockkeeperError({
+      code: 'NOT_FOUND',
+      message: `Run ${run.id} has no report: it is ${phaseLabels[run.phase]}.`,
+    });
   const report = parseReport(stored.body, run.id);
   if (!run.question || report.status !== 'awaiting') return report;
   // Read the freeze directly, because the run's copy lags when a freeze starts or ends.
@@ -31,8 +38,14 @@ function parseReport(body: string, run: string): RunReport {
     throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run} is not JSON.` }, { cause });
   }
   if (typeof report?.format !== 'number' || !Array.isArray(report.lines))
-    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run} is missing required fields.` });
+    throw new LockkeeperError({
+      code: 'RECEIPT_CORRUPT',
+      message: `The report of run ${run} is missing required fields.`,
+    });
   if (report.format !== 1)
-    throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `The report of run ${run} has format ${String(report.format)}; this version reads 1.` });
+    throw new LockkeeperError({
+      code: 'RECEIPT_VERSION',
+      message: `The report of run ${run} has format ${String(report.format)}; this version reads 1.`,
+    });
   return validateStoredReport(report as RunReport, `The report of run ${run}`);
 }

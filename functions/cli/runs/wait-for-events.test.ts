@@ -24,7 +24,10 @@ async function wait(options: EventWaitOptions, signal: AbortSignal = new AbortCo
   const world = harness.world();
   const session = { holds: true, store: world, since: 0 };
   const sessions = { current: () => session } as unknown as RecoverableSession;
-  const progress = { show: (step: string, detail?: string) => void shown.push(`${step}: ${detail}`), clear: () => undefined };
+  const progress = {
+    show: (step: string, detail?: string) => void shown.push(`${step}: ${detail}`),
+    clear: () => undefined,
+  };
   let over = false;
   const result = waitForEvents(sessions, waiting, { progress, signal, everyMs: 1 }, options).finally(() => {
     over = true;
@@ -59,7 +62,10 @@ describe('waitForEvents', () => {
     harness.provider.deploy(commitOf('one'), 'failure');
     const { run } = await wait({ seconds: 600, providerPollMs: 0 });
     expect(run.outcome).toBe('failed');
-    expect((await harness.report(run.id)).lines).toMatchObject([{ status: 'unchanged' }, { status: 'skipped', problem: { code: 'EXTERNAL_FAILED' } }]);
+    expect((await harness.report(run.id)).lines).toMatchObject([
+      { status: 'unchanged' },
+      { status: 'skipped', problem: { code: 'EXTERNAL_FAILED' } },
+    ]);
     expect(harness.provider.names()).toEqual(['x=1']);
   });
 

@@ -65,8 +65,14 @@ async function waitingLines(sessions: RecoverableSession, run: Run): Promise<Run
 
 function timeoutProblem({ id }: Run, { spec, result }: RunLine, seconds: number): Problem {
   const message = `Timed out after ${seconds} s: line ${spec.id} of run ${id.slice(0, 12)} is still waiting for ${result?.waitingFor ?? 'an event'}. Applied changes are kept.`;
-  return { code: 'WAIT_TIMEOUT', message, hint: 'The run is still open. To keep waiting, run the same command with a longer --wait-timeout.' };
+  return {
+    code: 'WAIT_TIMEOUT',
+    message,
+    hint: 'The run is still open. To keep waiting, run the same command with a longer --wait-timeout.',
+  };
 }
 
 const resumeHint = (isLocal: boolean): string =>
-  isLocal ? 'Applied changes are kept. Run the same command again to continue.' : 'The installation resumes the run when the event arrives.';
+  isLocal
+    ? 'Applied changes are kept. Run the same command again to continue.'
+    : 'The installation resumes the run when the event arrives.';

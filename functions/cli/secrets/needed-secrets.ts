@@ -24,14 +24,19 @@ export function isPlanSecret(name: string): boolean {
 }
 
 /** Collects what the repository's plans need. A plan that cannot be read is reported and skipped. */
-export function readNeededSecrets({ plan, env }: Pick<Selector, 'plan' | 'env'>, { cwd, reporter }: Pick<Context, 'cwd' | 'reporter'>): NeededSecrets {
+export function readNeededSecrets(
+  { plan, env }: Pick<Selector, 'plan' | 'env'>,
+  { cwd, reporter }: Pick<Context, 'cwd' | 'reporter'>,
+): NeededSecrets {
   const skip = (reason: string): [] => {
     reporter.note(`The list of required secrets may be incomplete: ${reason}`);
     return [];
   };
   const { policy = policyOf(), problems: [problem] = [] } = readPolicyFile(cwd) ?? {};
   if (problem) skip(problem.message);
-  const paths = planSpellings(defaultPlanPath).includes(plan) ? policy.plans.map(({ path }) => (path === defaultPlanPath ? plan : path)) : [plan];
+  const paths = planSpellings(defaultPlanPath).includes(plan)
+    ? policy.plans.map(({ path }) => (path === defaultPlanPath ? plan : path))
+    : [plan];
   const needed = paths.flatMap((path) => {
     try {
       return [...secretsOfPlan(readPlanFile(cwd, path).plan, policy)];
@@ -40,7 +45,8 @@ export function readNeededSecrets({ plan, env }: Pick<Selector, 'plan' | 'env'>,
     }
   });
   const selected = needed.filter(([name]) => env === undefined || name.startsWith(`${env}/`));
-  if (selected.length === 0 && needed.length > 0) reporter.note(`The plans need no secrets in ${env}, only in other environments.`);
+  if (selected.length === 0 && needed.length > 0)
+    reporter.note(`The plans need no secrets in ${env}, only in other environments.`);
   return new Map(selected);
 }
 
@@ -53,14 +59,16 @@ export function secretsOfPlan(plan: Plan, policy: Policy = policyOf()): NeededSe
     for (const address of [...lines.flatMap((line) => line.secrets), ...Object.values(stacks?.secrets ?? {})]) {
       const reference = parseReference(address);
       if (reference?.scheme === 'env') needed.set(`${environment}/${reference.name}`, undefined);
-      for (const name of (reference && storeSettings[reference.scheme]) ?? []) needed.set(`${environment}/${name}`, undefined);
+      for (const name of (reference && storeSettings[reference.scheme]) ?? [])
+        needed.set(`${environment}/${name}`, undefined);
     }
     const credentials = lines.flatMap((line) => {
       const op = registry.find(line.adapter, line.op);
       return op ? credentialsOf(op, line.provider as ProviderBlock) : [];
     });
     for (const { variable, createAt } of credentials) {
-      for (const name of [variable, readCredentials[variable] ?? variable]) needed.set(`${environment}/${name}`, createAt);
+      for (const name of [variable, readCredentials[variable] ?? variable])
+        needed.set(`${environment}/${name}`, createAt);
     }
   }
   return needed;

@@ -1,4 +1,9 @@
-import { CreateSecretCommand, GetSecretValueCommand, PutSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import {
+  CreateSecretCommand,
+  GetSecretValueCommand,
+  PutSecretValueCommand,
+  type SecretsManagerClient,
+} from '@aws-sdk/client-secrets-manager';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
 import { minSecretLength } from '../../../shared/redact/forms.ts';
@@ -34,12 +39,18 @@ export function createSecretStore(client: SecretsManagerClient, prefix: string, 
     if (exceptionName(error) === expected) return undefined;
     if (exceptionName(error) !== 'InvalidRequestException') throw error;
     const hint = `If it is scheduled for deletion, run \`aws secretsmanager restore-secret --secret-id ${prefix}/${name}\`.`;
-    throw new LockkeeperError({ code: 'STACK_INCOMPLETE', message: `The secret ${prefix}/${name} cannot be used: ${error.message}`, hint });
+    throw new LockkeeperError({
+      code: 'STACK_INCOMPLETE',
+      message: `The secret ${prefix}/${name} cannot be used: ${error.message}`,
+      hint,
+    });
   };
   return {
     names: async () => (await secretNames(client, `${prefix}/`)).map((name) => name.slice(prefix.length + 1)),
     async read(name) {
-      const found = await client.send(new GetSecretValueCommand({ SecretId: `${prefix}/${name}` })).catch(ignore(name, 'ResourceNotFoundException'));
+      const found = await client
+        .send(new GetSecretValueCommand({ SecretId: `${prefix}/${name}` }))
+        .catch(ignore(name, 'ResourceNotFoundException'));
       const value = found?.SecretString ?? Buffer.from(found?.SecretBinary ?? []).toString();
       if (value) redactor.register(value, name);
       return value || undefined;
@@ -49,11 +60,14 @@ export function createSecretStore(client: SecretsManagerClient, prefix: string, 
       return (await client.send(command).catch(ignore(name, 'ResourceExistsException'))) !== undefined;
     },
     async update(name, value) {
-      await client.send(new PutSecretValueCommand({ SecretId: `${prefix}/${name}`, SecretString: checked(name, value) })).catch(ignore(name));
+      await client
+        .send(new PutSecretValueCommand({ SecretId: `${prefix}/${name}`, SecretString: checked(name, value) }))
+        .catch(ignore(name));
     },
   };
 }
 
 export function warnIfUnmaskable({ reporter }: Pick<Context, 'reporter'>, name: string, value: string): void {
-  if (value.length < minSecretLength) reporter.note(`${name} is shorter than ${minSecretLength} characters and cannot be masked in output.`);
+  if (value.length < minSecretLength)
+    reporter.note(`${name} is shorter than ${minSecretLength} characters and cannot be masked in output.`);
 }

@@ -15,14 +15,25 @@ export async function storePlanSecrets(session: SetupSession, store: SecretStore
     else if (await store.create(name, value)) {
       reporter.note(`Stored ${name}.`);
       warnIfUnmaskable(session, name, value);
-    } else reporter.note(`Kept the stored ${name}. To change it, run \`lockkeeper secrets set ${name} --replace --stack ${stack}\`.`);
+    } else
+      reporter.note(
+        `Kept the stored ${name}. To change it, run \`lockkeeper secrets set ${name} --replace --stack ${stack}\`.`,
+      );
   }
   const check = 'secrets of plans';
-  if (missing.length > 0) return failure(check, `not set: ${missing.join(', ')}`, `Run \`lockkeeper secrets set <name> --stack ${stack}\` for each.`);
+  if (missing.length > 0)
+    return failure(
+      check,
+      `not set: ${missing.join(', ')}`,
+      `Run \`lockkeeper secrets set <name> --stack ${stack}\` for each.`,
+    );
   return passed(check, [...needed.keys()].join(', ') || 'no plan in this folder needs one');
 }
 
-async function askForSecret({ prompt, input, needed, reporter }: SetupSession, name: string): Promise<string | undefined> {
+async function askForSecret(
+  { prompt, input, needed, reporter }: SetupSession,
+  name: string,
+): Promise<string | undefined> {
   if (!prompt || input.yes || input.skipSecrets) return undefined;
   if (needed.get(name)) reporter.note(`Create ${name} at ${needed.get(name)}`);
   return prompt(`Value of ${name} (hidden; Enter skips): `, { hidden: true });

@@ -30,14 +30,23 @@ export async function runSetup(session: SetupSession, settings: AwsClientSetting
   return withAccount(session, settings, async (account) => {
     const { installed, action, summary } = await deploy(session, account, readSetupPackage());
     const document = { stack: session.stack, account: account.id, region: account.region, action, ...summary };
-    if (!installed || session.input.dryRun) return { exit: 0, document: { ...document, dryRun: true }, text: () => 'Nothing was changed.\n' };
+    if (!installed || session.input.dryRun)
+      return { exit: 0, document: { ...document, dryRun: true }, text: () => 'Nothing was changed.\n' };
     const result = doctorResult(session.stack, await configure(session, account, installed));
-    return { ...result, document: { ...document, outputs: installed.outputs, ...result.document }, outputs: installed.outputs };
+    return {
+      ...result,
+      document: { ...document, outputs: installed.outputs, ...result.document },
+      outputs: installed.outputs,
+    };
   });
 }
 
 /** Signs in, names the account, and explains the errors that AWS returns. */
-export async function withAccount<T>(session: SetupSession, settings: AwsClientSettings, use: (account: Account) => Promise<T>): Promise<T> {
+export async function withAccount<T>(
+  session: SetupSession,
+  settings: AwsClientSettings,
+  use: (account: Account) => Promise<T>,
+): Promise<T> {
   let account: Account | undefined;
   try {
     account = await openAccount(session, settings);
@@ -45,14 +54,20 @@ export async function withAccount<T>(session: SetupSession, settings: AwsClientS
     return await use(account);
   } catch (thrown) {
     const error = explainAwsError(thrown);
-    throw error instanceof Error && statusOf(error) ? setupFailed(`AWS returned ${error.name}: ${error.message}`) : error;
+    throw error instanceof Error && statusOf(error)
+      ? setupFailed(`AWS returned ${error.name}: ${error.message}`)
+      : error;
   } finally {
     session.reporter.progress.clear();
     account?.close();
   }
 }
 
-async function configure(session: SetupSession, { probes, secrets }: Account, installed: StackDescription): Promise<Finding[]> {
+async function configure(
+  session: SetupSession,
+  { probes, secrets }: Account,
+  installed: StackDescription,
+): Promise<Finding[]> {
   const { stack, version, redactor } = session;
   const { secretsPrefix, githubApiUrl, parameters } = settingsOf(installed);
   const store = secrets(secretsPrefix);

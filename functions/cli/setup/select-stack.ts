@@ -8,7 +8,11 @@ import type { Target } from '../model/input.ts';
 export async function selectStack(target: Target, cwd: string): Promise<string> {
   if (target.sim || target.local) {
     const message = `This command works on an installation in AWS and does not accept ${target.sim ? '--sim' : '--local'}.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Local runs need no setup and read secrets from environment variables.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message,
+      hint: 'Local runs need no setup and read secrets from environment variables.',
+    });
   }
   const stack = checkSetting('stack', target.stack ?? (await configuredInstallation(cwd)) ?? defaultStack, '--stack');
   await checkTarget({ ...target, stack }, cwd, 'read');

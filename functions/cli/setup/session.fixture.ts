@@ -3,13 +3,19 @@ import type { SecretStore } from '../secrets/secret-store.ts';
 import type { SetupInput, SetupSession } from './session.ts';
 
 /** A session without a terminal. `notes` collects its output, unmasked. */
-export function testSession(input: Partial<SetupInput> = {}, overrides: Partial<SetupSession> = {}): SetupSession & { readonly notes: string[] } {
+export function testSession(
+  input: Partial<SetupInput> = {},
+  overrides: Partial<SetupSession> = {},
+): SetupSession & { readonly notes: string[] } {
   const notes: string[] = [];
   return {
     notes,
     cwd: '/',
     environment: {},
-    reporter: { note: (text) => notes.push(text), progress: { show: (step, detail) => notes.push(`${step}: ${detail}`), clear: () => undefined } },
+    reporter: {
+      note: (text) => notes.push(text),
+      progress: { show: (step, detail) => notes.push(`${step}: ${detail}`), clear: () => undefined },
+    },
     redactor: createRedactor(),
     signal: new AbortController().signal,
     log: () => undefined,

@@ -27,7 +27,8 @@ export interface SetupSession extends Context {
 
 export const resumeHint = 'Run the same command again to continue. Finished steps are skipped.';
 
-export const setupFailed = (message: string, hint = resumeHint): LockkeeperError => new LockkeeperError({ code: 'STACK_INCOMPLETE', message, hint });
+export const setupFailed = (message: string, hint = resumeHint): LockkeeperError =>
+  new LockkeeperError({ code: 'STACK_INCOMPLETE', message, hint });
 
 export function stopIfInterrupted({ signal }: Pick<Context, 'signal'>): void {
   if (signal.aborted) throw new Interrupted(undefined, resumeHint);
@@ -42,11 +43,20 @@ const questions = {
  * Returns a setting from its flag, or asks until the input is valid. With `--yes` or without a terminal, takes the default.
  * @throws LockkeeperError USAGE if there is none.
  */
-export async function ask({ prompt, input, reporter }: SetupSession, name: keyof typeof questions, byDefault: string | undefined): Promise<string> {
+export async function ask(
+  { prompt, input, reporter }: SetupSession,
+  name: keyof typeof questions,
+  byDefault: string | undefined,
+): Promise<string> {
   const { question, flag } = questions[name];
   const given = input[name] ?? (input.yes || !prompt ? byDefault : undefined);
   if (given !== undefined) return checkSetting(name, given, flag);
-  if (!prompt) throw new LockkeeperError({ code: 'USAGE', message: `${question}: no value was given.`, hint: `Pass it with ${flag}.` });
+  if (!prompt)
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `${question}: no value was given.`,
+      hint: `Pass it with ${flag}.`,
+    });
   for (;;) {
     const value = (await prompt(`${question}${byDefault ? ` [${byDefault}]` : ''}: `)) || (byDefault ?? '');
     if (settingForms[name].pattern.test(value)) return value;
@@ -57,7 +67,12 @@ export async function ask({ prompt, input, reporter }: SetupSession, name: keyof
 const MAX_POLL_MS = 3_000;
 
 /** Calls `read` at growing intervals until it returns a value. @throws Interrupted; LockkeeperError STACK_INCOMPLETE after `seconds`. */
-export async function waitFor<T>(context: Pick<Context, 'signal'>, what: string, seconds: number, read: () => Promise<T | undefined>): Promise<T> {
+export async function waitFor<T>(
+  context: Pick<Context, 'signal'>,
+  what: string,
+  seconds: number,
+  read: () => Promise<T | undefined>,
+): Promise<T> {
   const deadline = Date.now() + seconds * 1000;
   for (let pause = 25; ; pause = Math.min(pause * 1.3, MAX_POLL_MS)) {
     const value = await read();

@@ -8,7 +8,11 @@ const supplied = new Map(Object.entries({ 'slack-bot-token': botToken, 'slack-si
 const slack = { slackTeam: async (): Promise<string> => 'T1' };
 
 it('offers a prefilled manifest and reads both credentials without echo', async () => {
-  const prompt = vi.fn().mockResolvedValueOnce('y').mockResolvedValueOnce(botToken).mockResolvedValueOnce(signingSecret);
+  const prompt = vi
+    .fn()
+    .mockResolvedValueOnce('y')
+    .mockResolvedValueOnce(botToken)
+    .mockResolvedValueOnce(signingSecret);
   const [session, secrets] = [testSession({}, { prompt }), {}];
   await connectSlack(session, memoryStore(secrets), slack, url);
   expect(JSON.parse(String(new URL(String(session.notes[0])).searchParams.get('manifest_json')))).toMatchObject({
@@ -23,9 +27,9 @@ it('replaces stored credentials only on request, and only with a token that Slac
   const secrets = { slack: 'old' };
   const replacing = testSession({ replaceSlack: true }, { supplied });
   await connectSlack(testSession({ slack: true }, { supplied }), memoryStore(secrets), slack, url);
-  await expect(connectSlack(replacing, memoryStore(secrets), { slackTeam: () => Promise.reject(new Error('invalid_auth')) }, url)).rejects.toThrow(
-    'invalid_auth',
-  );
+  await expect(
+    connectSlack(replacing, memoryStore(secrets), { slackTeam: () => Promise.reject(new Error('invalid_auth')) }, url),
+  ).rejects.toThrow('invalid_auth');
   expect(secrets.slack).toBe('old');
   await connectSlack(replacing, memoryStore(secrets), slack, url);
   expect(secrets.slack).toContain(botToken);
@@ -33,5 +37,7 @@ it('replaces stored credentials only on request, and only with a token that Slac
 
 it('names the flag to use without a terminal', async () => {
   const hint = expect.stringContaining('--secret-from slack-bot-token');
-  await expect(connectSlack(testSession({ slack: true }), memoryStore({}), slack, url)).rejects.toMatchObject({ problem: { hint } });
+  await expect(connectSlack(testSession({ slack: true }), memoryStore({}), slack, url)).rejects.toMatchObject({
+    problem: { hint },
+  });
 });

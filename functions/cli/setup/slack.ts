@@ -14,18 +14,31 @@ const slackManifest = (interactionsUrl: string): object => ({
 });
 
 /** Offers to create the Slack app, and stores its credentials once Slack has accepted the token. */
-export async function connectSlack(session: SetupSession, store: SecretStore, probes: Pick<Probes, 'slackTeam'>, interactionsUrl: string): Promise<void> {
+export async function connectSlack(
+  session: SetupSession,
+  store: SecretStore,
+  probes: Pick<Probes, 'slackTeam'>,
+  interactionsUrl: string,
+): Promise<void> {
   const { input, prompt, supplied, reporter } = session;
   if (input.slack === false) return;
-  if (!input.replaceSlack && (await store.read('slack'))) return reporter.note('Kept the stored Slack app. --replace-slack replaces it.');
+  if (!input.replaceSlack && (await store.read('slack')))
+    return reporter.note('Kept the stored Slack app. --replace-slack replaces it.');
   const requested = input.slack || input.replaceSlack || slackInputs.some((name) => supplied.has(name));
   if (!requested && !(prompt && !input.yes && (await confirm(prompt, 'Post approval requests to Slack?')))) return;
   if (!slackInputs.every((name) => supplied.has(name))) {
     const manifest = encodeURIComponent(JSON.stringify(slackManifest(interactionsUrl)));
-    session.open('Create the Slack app and install it in your workspace', `https://api.slack.com/apps?new_app=1&manifest_json=${manifest}`);
+    session.open(
+      'Create the Slack app and install it in your workspace',
+      `https://api.slack.com/apps?new_app=1&manifest_json=${manifest}`,
+    );
   }
   const botToken = await readCredential(session, 'slack-bot-token', 'Bot User OAuth Token, under OAuth & Permissions');
-  const signingSecret = await readCredential(session, 'slack-signing-secret', 'Signing Secret, under Basic Information');
+  const signingSecret = await readCredential(
+    session,
+    'slack-signing-secret',
+    'Signing Secret, under Basic Information',
+  );
   const value = JSON.stringify({ botToken, signingSecret });
   try {
     slackSecretOf('slack', value);
@@ -34,12 +47,22 @@ export async function connectSlack(session: SetupSession, store: SecretStore, pr
   }
   const team = await probes.slackTeam(botToken);
   await store.update('slack', value);
-  reporter.note(`Connected Slack workspace ${team}. Invite @Lockkeeper to a channel and name that channel in lockkeeper.yaml.`);
+  reporter.note(
+    `Connected Slack workspace ${team}. Invite @Lockkeeper to a channel and name that channel in lockkeeper.yaml.`,
+  );
 }
 
-async function readCredential({ supplied, prompt, redactor }: SetupSession, name: (typeof slackInputs)[number], label: string): Promise<string> {
+async function readCredential(
+  { supplied, prompt, redactor }: SetupSession,
+  name: (typeof slackInputs)[number],
+  label: string,
+): Promise<string> {
   const value = supplied.get(name)?.trim() ?? (await prompt?.(`${label} (hidden): `, { hidden: true }));
-  if (!value) throw setupFailed(`Slack needs the app’s ${label}.`, `Run the command again with --secret-from ${name}=VARIABLE, or with --no-slack.`);
+  if (!value)
+    throw setupFailed(
+      `Slack needs the app’s ${label}.`,
+      `Run the command again with --secret-from ${name}=VARIABLE, or with --no-slack.`,
+    );
   redactor.register(value, name);
   return value;
 }

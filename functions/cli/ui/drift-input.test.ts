@@ -7,7 +7,8 @@ import { afterAll, expect, test } from 'vitest';
 import { openDriftInput } from './drift-input.ts';
 import { parseDriftFile } from './queries/drift-file.ts';
 
-const sample = (name: string): Buffer => readFileSync(join(import.meta.dirname, '../../../test/upgrade/drift/0.1.0', name));
+const sample = (name: string): Buffer =>
+  readFileSync(join(import.meta.dirname, '../../../test/upgrade/drift/0.1.0', name));
 const [stream, document] = [sample('stream.ndjson'), sample('every-status.json')];
 const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-drift-input-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -51,5 +52,7 @@ test.each([
   ['missing', 'ENOENT'],
   ['.', 'EISDIR'],
 ])('%s is refused in a terminal', async (argument, message) => {
-  await expect(openDriftInput(argument, { cwd, stdin: () => Object.assign(new PassThrough(), { isTTY: true }) })).rejects.toThrow(message);
+  await expect(
+    openDriftInput(argument, { cwd, stdin: () => Object.assign(new PassThrough(), { isTTY: true }) }),
+  ).rejects.toThrow(message);
 });

@@ -18,21 +18,33 @@ export interface DriftInput {
 }
 
 /** Opens a file, a named pipe, or stdin for `-`. A file is checked at once. @throws LockkeeperError USAGE, DRIFT_INPUT_INVALID */
-export async function openDriftInput(argument: string, { cwd, stdin }: Pick<Context, 'cwd' | 'stdin'>): Promise<DriftInput> {
+export async function openDriftInput(
+  argument: string,
+  { cwd, stdin }: Pick<Context, 'cwd' | 'stdin'>,
+): Promise<DriftInput> {
   if (argument === '-') return followPipe('Standard input', requirePipe(stdin?.()));
   const path = resolve(cwd, argument);
   const name = basename(path);
   const isPipe = (await stat(path).catch(throwUnreadable(path))).isFIFO();
   // A blocking read would keep the process from exiting.
-  if (isPipe) return followPipe(name, new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false }));
-  const read = async (): Promise<DriftView> => parseDriftFile(name, await readStreamUpTo(createReadStream(path), maxInputBytes).catch(throwUnreadable(path)));
+  if (isPipe)
+    return followPipe(
+      name,
+      new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false }),
+    );
+  const read = async (): Promise<DriftView> =>
+    parseDriftFile(name, await readStreamUpTo(createReadStream(path), maxInputBytes).catch(throwUnreadable(path)));
   await read();
   return { name, read };
 }
 
 function requirePipe(stream: (NodeJS.ReadableStream & { isTTY?: boolean }) | undefined): NodeJS.ReadableStream {
   if (stream && !stream.isTTY) return stream;
-  throw new LockkeeperError({ code: 'USAGE', message: 'Nothing is piped to stdin.', hint: 'Pipe a drift document or stream to this command, or name a file.' });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: 'Nothing is piped to stdin.',
+    hint: 'Pipe a drift document or stream to this command, or name a file.',
+  });
 }
 
 /** A pipe can be read only once, so its bytes are kept. Reading stops just past the size that the parser refuses. */
@@ -57,6 +69,10 @@ function followPipe(name: string, stream: NodeJS.ReadableStream): DriftInput {
 
 function throwUnreadable(path: string): (error: NodeJS.ErrnoException) => never {
   return ({ code }) => {
-    throw new LockkeeperError({ code: 'USAGE', message: `${quoted(path)} cannot be read: ${code}.`, hint: driftFileHint });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `${quoted(path)} cannot be read: ${code}.`,
+      hint: driftFileHint,
+    });
   };
 }

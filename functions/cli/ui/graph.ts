@@ -23,7 +23,9 @@ export function directEdges(lines: readonly GraphNode[]): [from: string, to: str
   return lines.flatMap(({ line, needs }) => {
     const implied = new Set(needs.flatMap((need) => needsOf.get(need) ?? []));
     for (const ancestor of implied) for (const next of needsOf.get(ancestor) ?? []) implied.add(next);
-    return needs.filter((need) => needsOf.has(need) && !implied.has(need)).map((need): [string, string] => [need, line]);
+    return needs
+      .filter((need) => needsOf.has(need) && !implied.has(need))
+      .map((need): [string, string] => [need, line]);
   });
 }
 

@@ -30,11 +30,15 @@ const digestOf = (run: Run): { digest: string } => ({ digest: approvalRequestOf(
 const preview = { plan: 'main', environment: 'preview', scope: 'pr-7' };
 const production = { plan: 'main', environment: 'production', scope: 'main' };
 const historyOf = async (line: string): Promise<string[] | undefined> =>
-  (await ui.get('receipts', preview)).resources.find((resource) => resource.line === line)?.events.map(({ badge }) => badge.text);
+  (await ui.get('receipts', preview)).resources
+    .find((resource) => resource.line === line)
+    ?.events.map(({ badge }) => badge.text);
 
 test('the overview lists a preview until it is destroyed', async () => {
   await harness.release(7, 'one', planOf('1'));
-  expect((await ui.get('overview')).scopes).toMatchObject([{ title: 'Pull request #7', isPreview: true, latest: { managed: 2 } }]);
+  expect((await ui.get('overview')).scopes).toMatchObject([
+    { title: 'Pull request #7', isPreview: true, latest: { managed: 2 } },
+  ]);
   const { id } = await harness.close(7, 'one');
   expect((await ui.get('run', { run: id })).lines.find(({ line }) => line === 'b')?.needs).toEqual(['a']);
   expect((await ui.get('overview')).scopes).toEqual([]);
@@ -47,7 +51,9 @@ test('a preview links only to web addresses, and keeps them after a failed run',
   await harness.release(7, 'one', lines);
   harness.provider.edit('t0', 'edited');
   await harness.release(7, 'two', lines);
-  expect((await ui.get('overview')).scopes).toMatchObject([{ badge: { text: 'failed' }, latest: { links: [values[0]] } }]);
+  expect((await ui.get('overview')).scopes).toMatchObject([
+    { badge: { text: 'failed' }, latest: { links: [values[0]] } },
+  ]);
 });
 
 test.each([
@@ -61,7 +67,11 @@ test.each([
 });
 
 test('a failed run shows its error, dependencies and rollback', async () => {
-  harness.provider.faults.fail(({ name }) => name === 'b', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'Quota reached.' }), 9);
+  harness.provider.faults.fail(
+    ({ name }) => name === 'b',
+    new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'Quota reached.' }),
+    9,
+  );
   const { id } = await harness.release(7, 'one', planOf('1'));
   expect((await ui.get('run', { run: id })).lines).toMatchObject([
     { badge: { text: 'rolled back' }, needs: [] },
@@ -136,8 +146,12 @@ describe('receipts', () => {
     stacks.breaksAfter = 2;
     await stacks.harness.release(7, 'two', [stackLine('net', { a: '2', b: '2', c: '2' })]);
     const bodies = stacks.harness.bucket.bodies(latestKey(scopePath({ ...preview, repository: repository.id })));
-    const resources = resourceHistories(bodies.map((body) => parseReceipt(body.replaceAll('thing.a', String.raw`thing.a[\"x, y\"]`))));
-    expect(Object.fromEntries(resources.map(({ label, events }) => [label, events.map(({ badge }) => badge.text)]))).toMatchObject({
+    const resources = resourceHistories(
+      bodies.map((body) => parseReceipt(body.replaceAll('thing.a', String.raw`thing.a[\"x, y\"]`))),
+    );
+    expect(
+      Object.fromEntries(resources.map(({ label, events }) => [label, events.map(({ badge }) => badge.text)])),
+    ).toMatchObject({
       'thing.a["x, y"]': ['changed in a failed run', 'create'],
       'thing.b': ['changed in a failed run', 'create'],
       'thing.c': ['create'],
@@ -199,14 +213,22 @@ describe('drift', () => {
 
   test.each(['utf8', 'utf16le'] as const)('rolls up a %s document by block', async (encoding) => {
     const text = JSON.stringify(readDocument(read, [recordOf(0, 'in-sync'), recordOf(1, 'missing')]));
-    expect((await open(Buffer.from(text, encoding))).blocks).toMatchObject([{ name: 'net/ip.pool', badge: { text: 'missing' }, records: { length: 2 } }]);
+    expect((await open(Buffer.from(text, encoding))).blocks).toMatchObject([
+      { name: 'net/ip.pool', badge: { text: 'missing' }, records: { length: 2 } },
+    ]);
   });
 
   test('does not pass off a truncated stream, a failed read or another file as clean', async () => {
     const [first, second] = [recordOf(0, 'in-sync'), recordOf(1, 'in-sync')];
     const stream = [driftStart(read, [first, second]), driftLine(first)].map(encodeDriftLine).join('');
-    expect(await open(stream)).toMatchObject({ warnings: [expect.stringContaining('ends before')], blocks: [{ badge: { text: 'not observed' } }] });
-    expect((await open(JSON.stringify(failedRead(read, 'command-failed', 'No backend.')))).warnings.join()).toContain('No backend.');
-    for (const text of ['', '[]', '{"format_version":"1.2"}']) await expect(open(text)).rejects.toMatchObject({ code: 'DRIFT_INPUT_INVALID' });
+    expect(await open(stream)).toMatchObject({
+      warnings: [expect.stringContaining('ends before')],
+      blocks: [{ badge: { text: 'not observed' } }],
+    });
+    expect((await open(JSON.stringify(failedRead(read, 'command-failed', 'No backend.')))).warnings.join()).toContain(
+      'No backend.',
+    );
+    for (const text of ['', '[]', '{"format_version":"1.2"}'])
+      await expect(open(text)).rejects.toMatchObject({ code: 'DRIFT_INPUT_INVALID' });
   });
 });

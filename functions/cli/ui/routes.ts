@@ -37,14 +37,17 @@ type Handlers<Responses> = { readonly [Name in keyof Responses]: Handler<Respons
 export type Routes = ReadonlyMap<string, Handler<unknown>>;
 
 export function createRoutes(source: UiSource): Routes {
-  const read = <T>(use: (view: View) => Promise<T>): Promise<T> => source.read(({ store, repository }) => use({ store, repository, flags: source.flags }));
+  const read = <T>(use: (view: View) => Promise<T>): Promise<T> =>
+    source.read(({ store, repository }) => use({ store, repository, flags: source.flags }));
   const cache = createSummaryCache();
   const queries: Handlers<Queries> = {
     session: () => sessionView(source),
     overview: () => read((view) => overview(view, source, cache)),
     run: (query) => read((view) => runView(view, required(query, 'run'), source.lacksWorkers)),
     'tool-output': (query) =>
-      read(async (view) => (await toolOutput({ ...view, run: required(query, 'run'), other: required(query, 'line') })).text(plainScreen)),
+      read(async (view) =>
+        (await toolOutput({ ...view, run: required(query, 'run'), other: required(query, 'line') })).text(plainScreen),
+      ),
     approval: (query) => read((view) => approvalView(view, required(query, 'digest'))),
     'tool-diff': (query) => read((view) => toolDiffs(view, required(query, 'digest'))),
     scans: () => read((view) => listScans(view, cache)),
@@ -52,7 +55,13 @@ export function createRoutes(source: UiSource): Routes {
     'drift-file': () => requireFile(source).read(),
     scopes: () => read(listScopes),
     receipts: (query) =>
-      read((view) => receiptsView(view, { plan: required(query, 'plan'), environment: required(query, 'environment'), scope: required(query, 'scope') })),
+      read((view) =>
+        receiptsView(view, {
+          plan: required(query, 'plan'),
+          environment: required(query, 'environment'),
+          scope: required(query, 'scope'),
+        }),
+      ),
   };
   const actions: Handlers<Actions> = {
     approve: (query) => decide(source, 'approve', required(query, 'digest')),
@@ -60,7 +69,9 @@ export function createRoutes(source: UiSource): Routes {
     'open-drift': (query, body) => parseDriftFile(required(query, 'name'), body),
   };
   const under = (method: string, handlers: Record<string, Handler<unknown>>) =>
-    Object.entries(handlers).map(([name, handler]) => [`${method} /api/${name}`, withHintFlags(handler, source.flags)] as const);
+    Object.entries(handlers).map(
+      ([name, handler]) => [`${method} /api/${name}`, withHintFlags(handler, source.flags)] as const,
+    );
   return new Map([...under('GET', queries), ...under('POST', actions)]);
 }
 
@@ -79,12 +90,20 @@ function withHintFlags(handler: Handler<unknown>, flags: HintFlags): Handler<unk
 function required(query: URLSearchParams, name: string): string {
   const value = query.get(name);
   if (value) return value;
-  throw new LockkeeperError({ code: 'USAGE', message: `The address has no ${name}.`, hint: 'Check that the link is complete.' });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: `The address has no ${name}.`,
+    hint: 'Check that the link is complete.',
+  });
 }
 
 function requireFile({ file }: UiSource): DriftInput {
   if (file) return file;
-  throw new LockkeeperError({ code: 'USAGE', message: 'The console was started without a drift file.', hint: driftFileHint });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: 'The console was started without a drift file.',
+    hint: driftFileHint,
+  });
 }
 
 function sessionView({ flags, file }: UiSource): SessionView {
@@ -99,9 +118,16 @@ function sessionView({ flags, file }: UiSource): SessionView {
 }
 
 async function decide(source: UiSource, verdict: VerdictCommand, digest: string): Promise<Badge> {
-  if (!/^[0-9a-f]{64}$/.test(digest)) throw new LockkeeperError({ code: 'USAGE', message: 'A decision needs the full plan digest.', hint: 'Reload the page.' });
+  if (!/^[0-9a-f]{64}$/.test(digest))
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: 'A decision needs the full plan digest.',
+      hint: 'Reload the page.',
+    });
   const report = await source.decide(verdict, digest);
   const isReplanned = report.status === 'awaiting' && report.question?.digest !== digest;
-  const text = isReplanned ? 'Lockkeeper had to plan again. Review the new plan.' : `Your decision was recorded. ${outcomeOf(report).title}.`;
+  const text = isReplanned
+    ? 'Lockkeeper had to plan again. Review the new plan.'
+    : `Your decision was recorded. ${outcomeOf(report).title}.`;
   return { text, tone: statusBadge(report.status).tone };
 }

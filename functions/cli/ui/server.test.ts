@@ -46,10 +46,19 @@ test('the page has a strict content security policy', async () => {
 test('no response holds a secret, ciphertext, fingerprint or task token [SEC-161]', async () => {
   const harness = createHarness('embedded');
   harness.secrets.set('PIN', 'CANARY-resolved');
-  const run = await runAwaitingApproval(harness, [{ id: 'a', things: { pin: { secret: 'env://PIN' }, pasted: shellSecret } }]);
-  const params = { run: run.id, digest: approvalRequestOf(run).digest, plan: 'main', environment: 'production', scope: 'main' };
+  const run = await runAwaitingApproval(harness, [
+    { id: 'a', things: { pin: { secret: 'env://PIN' }, pasted: shellSecret } },
+  ]);
+  const params = {
+    run: run.id,
+    digest: approvalRequestOf(run).digest,
+    plan: 'main',
+    environment: 'production',
+    scope: 'main',
+  };
   const ui = await serveUi(harness);
-  const readAll = () => Promise.allSettled((['overview', 'run', 'approval', 'receipts'] as const).map((name) => ui.get(name, params)));
+  const readAll = () =>
+    Promise.allSettled((['overview', 'run', 'approval', 'receipts'] as const).map((name) => ui.get(name, params)));
   const responses = JSON.stringify([
     await readAll(),
     await ui.post('approve', params),

@@ -44,7 +44,12 @@ const securityHeaders = {
   'cache-control': 'no-store',
 };
 
-const assetTypes = { 'index.html': 'text/html', 'app.js': 'text/javascript', 'app.css': 'text/css', 'icon.svg': 'image/svg+xml' };
+const assetTypes = {
+  'index.html': 'text/html',
+  'app.js': 'text/javascript',
+  'app.css': 'text/css',
+  'icon.svg': 'image/svg+xml',
+};
 const errorStatuses: Readonly<Record<string, number>> = { USAGE: 400, NOT_FOUND: 404, INTERNAL: 500 };
 
 /** Serves the console on loopback. @throws LockkeeperError USAGE if the port cannot be used. */
@@ -60,7 +65,12 @@ export async function startUiServer(options: ServerOptions): Promise<UiServer> {
     if (asset) return asset;
     if (!hasToken(request, token)) return refusal(401, 'The access token is missing, or belongs to an earlier launch.');
     const route = options.routes.get(`${request.method} ${url.pathname}`);
-    if (!route) throw new LockkeeperError({ code: 'NOT_FOUND', message: 'The console has no such route.', hint: 'Reload the page.' });
+    if (!route)
+      throw new LockkeeperError({
+        code: 'NOT_FOUND',
+        message: 'The console has no such route.',
+        hint: 'Reload the page.',
+      });
     return maskedJson(200, await route(url.searchParams, await readBody(request)), options.redactor);
   }
 
@@ -70,7 +80,9 @@ export async function startUiServer(options: ServerOptions): Promise<UiServer> {
         const problem = problemOf(error);
         return maskedJson(errorStatuses[problem.code] ?? 422, problemView(problem), options.redactor);
       })
-      .then(({ status, type, body }) => response.writeHead(status, { ...securityHeaders, 'content-type': `${type}; charset=utf-8` }).end(body))
+      .then(({ status, type, body }) =>
+        response.writeHead(status, { ...securityHeaders, 'content-type': `${type}; charset=utf-8` }).end(body),
+      )
       .finally(() => pending.delete(handled));
     pending.add(handled);
   });
@@ -85,7 +97,10 @@ export async function startUiServer(options: ServerOptions): Promise<UiServer> {
 
 const readAssets = (folder: string): ReadonlyMap<string, Reply> =>
   new Map(
-    Object.entries(assetTypes).map(([name, type]) => [name === 'index.html' ? '/' : `/${name}`, { status: 200, type, body: readFileSync(join(folder, name)) }]),
+    Object.entries(assetTypes).map(([name, type]) => [
+      name === 'index.html' ? '/' : `/${name}`,
+      { status: 200, type, body: readFileSync(join(folder, name)) },
+    ]),
   );
 
 async function listen(server: Server, port: number): Promise<number> {
@@ -94,13 +109,18 @@ async function listen(server: Server, port: number): Promise<number> {
     return (server.address() as AddressInfo).port;
   } catch (cause) {
     const message = `Cannot listen on port ${port}: ${(cause as NodeJS.ErrnoException).code}.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Pass a free port up to 65535, or omit --port.' }, { cause });
+    throw new LockkeeperError(
+      { code: 'USAGE', message, hint: 'Pass a free port up to 65535, or omit --port.' },
+      { cause },
+    );
   }
 }
 
 /** The Host check stops DNS rebinding. Browsers omit Origin only from GET requests. */
 function isSameOrigin({ headers: { host, origin }, method, socket }: IncomingMessage): boolean {
-  const isOwnHost = ['127.0.0.1', 'localhost'].some((name) => host === new URL(`http://${name}:${socket.localPort}`).host);
+  const isOwnHost = ['127.0.0.1', 'localhost'].some(
+    (name) => host === new URL(`http://${name}:${socket.localPort}`).host,
+  );
   return isOwnHost && (origin === undefined ? method === 'GET' : origin === `http://${host}`);
 }
 
@@ -127,11 +147,16 @@ async function readBody(request: AsyncIterable<Buffer>): Promise<Buffer> {
 }
 
 function refusal(status: number, message: string): Reply {
-  return { status, type: 'application/json', body: JSON.stringify({ code: 'USAGE', message, hint: 'Open the address that `lockkeeper ui` printed.' }) };
+  return {
+    status,
+    type: 'application/json',
+    body: JSON.stringify({ code: 'USAGE', message, hint: 'Open the address that `lockkeeper ui` printed.' }),
+  };
 }
 
 /** Masks secrets and escapes invisible characters in every string. Views never use user text as a key. */
 function maskedJson(status: number, view: unknown, redactor: Redactor): Reply {
-  const mask = (key: string, value: unknown): unknown => (typeof value === 'string' ? printable(exemptFields.has(key) ? value : redactor.mask(value)) : value);
+  const mask = (key: string, value: unknown): unknown =>
+    typeof value === 'string' ? printable(exemptFields.has(key) ? value : redactor.mask(value)) : value;
   return { status, type: 'application/json', body: JSON.stringify(view, mask) };
 }

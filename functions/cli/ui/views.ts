@@ -57,7 +57,13 @@ export interface ScopeSummary extends Place {
   readonly since: string | undefined;
   readonly badge: Badge;
   /** Absent if the scope has no readable receipt. */
-  readonly latest?: { readonly run: string; readonly commit: string; readonly at: string; readonly managed: number; readonly links: readonly string[] };
+  readonly latest?: {
+    readonly run: string;
+    readonly commit: string;
+    readonly at: string;
+    readonly managed: number;
+    readonly links: readonly string[];
+  };
 }
 
 export interface ScanSummary extends Place {
@@ -108,7 +114,12 @@ export interface RunView extends RunSummary {
   readonly lines: readonly LineView[];
   readonly problems: readonly ProblemView[];
   readonly notes: readonly string[];
-  readonly events: readonly { readonly at: string; readonly round: number; readonly badge: Badge; readonly detail: string }[];
+  readonly events: readonly {
+    readonly at: string;
+    readonly round: number;
+    readonly badge: Badge;
+    readonly detail: string;
+  }[];
 }
 
 export interface ApprovalView extends Place {

@@ -1,5 +1,14 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { sourceTree } from '../../../shared/iac/checkout/tree.ts';
@@ -11,9 +20,18 @@ import { type CacheStore, folderStore } from './store.ts';
 function setUp() {
   const { folder, source } = openJobFixture();
   const objects = new Map<string, string>();
-  const store: CacheStore = { get: async (name) => objects.get(name), put: async (name, body) => void objects.set(name, body) };
+  const store: CacheStore = {
+    get: async (name) => objects.get(name),
+    put: async (name, body) => void objects.set(name, body),
+  };
   const open = (key = 'production'): DownloadCache =>
-    openDownloadCache({ store, key: key.padEnd(44, '='), staging: folder, log: { append: () => undefined }, signal: new AbortController().signal });
+    openDownloadCache({
+      store,
+      key: key.padEnd(44, '='),
+      staging: folder,
+      log: { append: () => undefined },
+      signal: new AbortController().signal,
+    });
   function entry(content?: string | Buffer): CacheEntry {
     const parent = mkdtempSync(join(folder, 'entry-'));
     if (content) writeFileSync(join(parent, 'plugin'), content, { mode: 0o755 });
@@ -78,5 +96,9 @@ test('Pulumi gets its downloads back, without credentials, until a lock file cha
     });
     return found;
   }
-  expect([await restoredWith('1'), await restoredWith('1'), await restoredWith('2')]).toEqual([[], paths.slice(0, 2), []]);
+  expect([await restoredWith('1'), await restoredWith('1'), await restoredWith('2')]).toEqual([
+    [],
+    paths.slice(0, 2),
+    [],
+  ]);
 });

@@ -66,7 +66,9 @@ export function openDownloadCache({ store, key, staging, log, signal }: CacheOpt
     const { parts, metadata } = JSON.parse(decrypt(indexKey, body, name)) as Index;
     const unpacked = mkdtempSync(join(staging, 'cache-'));
     // Without --ignore-zeros, tar can exit at the end-of-archive marker before its input is closed, which fails the pipeline.
-    await withTar(['--ignore-zeros', '-xf', '-'], unpacked, ({ stdin }) => pipeline(readParts(store, parts), createGunzip({ chunkSize }), stdin, { signal }));
+    await withTar(['--ignore-zeros', '-xf', '-'], unpacked, ({ stdin }) =>
+      pipeline(readParts(store, parts), createGunzip({ chunkSize }), stdin, { signal }),
+    );
     mkdirSync(dirname(entry.folder), { recursive: true });
     renameSync(unpacked, entry.folder);
     log.append(`Restored ${entry.label} from the cache.`);
@@ -80,17 +82,26 @@ export function openDownloadCache({ store, key, staging, log, signal }: CacheOpt
     if (Number(await store.get(`${name}.upload`)) > Date.now()) return;
     await store.put(`${name}.upload`, String(Date.now() + uploadMs));
     const upload = (archive: AsyncIterable<Buffer>): Promise<EncryptedObjectRef[]> => writeParts(store, archive);
-    const parts = await withTar(['-cf', '-', '.'], entry.folder, ({ stdout }) => pipeline(stdout, createGzip({ level: 1, chunkSize }), upload, { signal }));
+    const parts = await withTar(['-cf', '-', '.'], entry.folder, ({ stdout }) =>
+      pipeline(stdout, createGzip({ level: 1, chunkSize }), upload, { signal }),
+    );
     await store.put(name, encrypt(indexKey, JSON.stringify({ parts, metadata } satisfies Index), name));
   }
 
   return {
-    restore: (entry) => restore(entry).catch(() => void log.append(`Ignored the cached ${entry.label}: it is unavailable or was altered.`)),
+    restore: (entry) =>
+      restore(entry).catch(
+        () => void log.append(`Ignored the cached ${entry.label}: it is unavailable or was altered.`),
+      ),
     save: (entry, metadata) => save(entry, metadata).catch(() => log.append(`Could not cache ${entry.label}.`)),
   };
 }
 
-async function withTar<T>(args: readonly string[], cwd: string, use: (tar: ChildProcessWithoutNullStreams) => Promise<T>): Promise<T> {
+async function withTar<T>(
+  args: readonly string[],
+  cwd: string,
+  use: (tar: ChildProcessWithoutNullStreams) => Promise<T>,
+): Promise<T> {
   const tar = spawn('tar', args, { cwd, env: { PATH: '/usr/bin:/bin' } });
   tar.stderr.resume();
   const [[exit], result] = await Promise.all([once(tar, 'close'), use(tar)]).finally(() => tar.kill());

@@ -22,7 +22,9 @@ export function provideGit(source: string, commit: string | undefined, { texts }
     const rest = flat.replace(supportedCommands, '');
     usesGit ||= rest !== flat;
     // Commands in other configuration run elsewhere, such as in user data; those after a clone are about another repository.
-    const runsHere = (!/\.(?:tf|tofu|tfvars|hcl|json|ya?ml)$/.test(path) || runsPrograms.test(text)) && !/\bgit (?:clone|init)\b/.test(rest);
+    const runsHere =
+      (!/\.(?:tf|tofu|tfvars|hcl|json|ya?ml)$/.test(path) || runsPrograms.test(text)) &&
+      !/\bgit (?:clone|init)\b/.test(rest);
     if (readsGitFolder.test(rest) || (runsHere && needsHistory.test(rest)))
       throw new ToolFailed({
         cause: 'source-unusable',

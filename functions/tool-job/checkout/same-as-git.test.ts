@@ -21,7 +21,11 @@ let expected: Record<string, string>;
 
 beforeAll(() => {
   commitFiles(join(host, 'other/inner'), { 'inner.tf': 'inner', '.gitattributes': 'inner.tf export-ignore' });
-  commitFiles(join(host, 'acme/lib'), { 'shared.tf': 'shared', 'lf.bat': 'a\n', nested: { submodule: '../../other/inner' } });
+  commitFiles(join(host, 'acme/lib'), {
+    'shared.tf': 'shared',
+    'lf.bat': 'a\n',
+    nested: { submodule: '../../other/inner' },
+  });
   commit = commitFiles(origin, {
     '.gitattributes':
       '.git* export-ignore\n/hidden export-ignore\n*.subst export-subst\n*.bat text eol=crlf\n*.auto text=auto eol=crlf\n*.id ident\n*.wide working-tree-encoding=UTF-16LE\n',
@@ -43,7 +47,12 @@ beforeAll(() => {
     'hidden/a.id': '$Id$\n',
     'hidden/text.auto': 'a\n',
     'hidden/binary.auto': 'a\0\n',
-    ...Object.fromEntries([long, 'back\\slash', 'new\nline', '-dash', '@at', 'c:colon', '...', 'e\u0301 "q"\t*'].map((name) => [name, name])),
+    ...Object.fromEntries(
+      [long, 'back\\slash', 'new\nline', '-dash', '@at', 'c:colon', '...', 'e\u0301 "q"\t*'].map((name) => [
+        name,
+        name,
+      ]),
+    ),
   });
   expected = contentsOf(cloneOf(origin, join(host, 'reference')));
 });
@@ -55,7 +64,10 @@ function contentsOf(folder: string, below = ''): Record<string, string> {
     const [path, at] = [join(below, name), join(folder, below, name)];
     const stats = lstatSync(at);
     if (stats.isDirectory()) Object.assign(found, contentsOf(folder, path));
-    else found[path] = stats.isSymbolicLink() ? `-> ${readlinkSync(at)}` : `${stats.mode & 0o100} ${readFileSync(at, 'latin1')}`;
+    else
+      found[path] = stats.isSymbolicLink()
+        ? `-> ${readlinkSync(at)}`
+        : `${stats.mode & 0o100} ${readFileSync(at, 'latin1')}`;
   }
   return found;
 }
@@ -66,15 +78,22 @@ function unpacked(packed: Uint8Array): Record<string, string> {
   return contentsOf(folder);
 }
 
-const gapsOf = (packed: Uint8Array): Record<string, string> => Object.fromEntries(openCheckout(packed).gaps.map(({ path, reason }) => [path, reason]));
+const gapsOf = (packed: Uint8Array): Record<string, string> =>
+  Object.fromEntries(openCheckout(packed).gaps.map(({ path, reason }) => [path, reason]));
 const local = (folder: string, sha = commit): Promise<Uint8Array> => gitCodeHost(folder).archive(repository, sha);
 const fromGithub = (name: string, sha: string, fetch = githubOver(host)): Promise<Uint8Array> =>
-  githubCodeHost({ baseUrl: 'https://api.github.test', clock: manualClock(0), credentials: { token: 't' }, fetch }).archive({ ...repository, name }, sha);
+  githubCodeHost({
+    baseUrl: 'https://api.github.test',
+    clock: manualClock(0),
+    credentials: { token: 't' },
+    fetch,
+  }).archive({ ...repository, name }, sha);
 
 describe("a job's files equal `git clone --recurse-submodules`", () => {
   it('from GitHub', async () => expect(unpacked(await fromGithub('shop', commit))).toEqual(expected));
 
-  it('from GitHub when it truncates the tree', async () => expect(unpacked(await fromGithub('shop', commit, githubOver(host, 30)))).toEqual(expected));
+  it('from GitHub when it truncates the tree', async () =>
+    expect(unpacked(await fromGithub('shop', commit, githubOver(host, 30)))).toEqual(expected));
 
   it('from a working tree, also a sparse one with deinitialised submodules', async () => {
     const clone = cloneOf(origin, scratchFolder());
@@ -110,7 +129,9 @@ describe('unavailable paths are recorded as gaps', () => {
     git(clone, 'submodule', 'update', '--init');
     expect(Object.keys(gapsOf(await local(clone)))).toEqual(['vendor/my lib/nested']);
     git(join(clone, 'vendor/my lib'), 'commit', '--allow-empty', '--message=moved');
-    expect(gapsOf(await local(clone))).toEqual({ 'vendor/my lib': expect.stringContaining('while the repository records') });
+    expect(gapsOf(await local(clone))).toEqual({
+      'vendor/my lib': expect.stringContaining('while the repository records'),
+    });
   });
 
   it('submodules that GitHub does not serve, without their URLs', async () => {
@@ -128,7 +149,12 @@ describe('unavailable paths are recorded as gaps', () => {
         .join(''),
     });
     const inner = git(join(host, 'other/inner'), 'rev-parse', 'HEAD');
-    git(folder, 'update-index', '--add', ...[...Object.keys(urls), 'undeclared'].flatMap((path) => ['--cacheinfo', `160000,${inner},${path}`]));
+    git(
+      folder,
+      'update-index',
+      '--add',
+      ...[...Object.keys(urls), 'undeclared'].flatMap((path) => ['--cacheinfo', `160000,${inner},${path}`]),
+    );
     git(folder, 'commit', '--message=submodules');
     const gaps = gapsOf(await fromGithub('urls', git(folder, 'rev-parse', 'HEAD')));
     expect(gaps).toEqual({
@@ -144,7 +170,11 @@ describe('unavailable paths are recorded as gaps', () => {
     const sha = commitFiles(folder, { '.gitattributes': 'a filter=broken\nb filter=upper\n', a: 'a', b: 'b', c: 'c' });
     expect(Object.keys(gapsOf(await fromGithub('filters', sha)))).toEqual(['a', 'b']);
     commitFiles(folder, {});
-    for (const [key, value] of Object.entries({ 'broken.smudge': 'false', 'broken.required': 'true', 'upper.smudge': 'tr a-z A-Z' }))
+    for (const [key, value] of Object.entries({
+      'broken.smudge': 'false',
+      'broken.required': 'true',
+      'upper.smudge': 'tr a-z A-Z',
+    }))
       git(folder, 'config', `filter.${key}`, value);
     const { files, gaps } = openCheckout(await local(folder, sha));
     expect(gaps).toEqual([{ path: 'a', reason: expect.stringContaining('filter broken') }]);
@@ -153,7 +183,12 @@ describe('unavailable paths are recorded as gaps', () => {
 
   it('export-ignored files beyond the request budget, unrelated ones first', async () => {
     const tests = Object.fromEntries(Array.from({ length: 51 }, (_, index) => [`tests/${10 + index}`, '']));
-    const sha = commitFiles(join(host, 'acme/many'), { '.gitattributes': 'tests export-ignore\nz export-ignore\n', ...tests, 'z/main.tf': '', 'z/data': '' });
+    const sha = commitFiles(join(host, 'acme/many'), {
+      '.gitattributes': 'tests export-ignore\nz export-ignore\n',
+      ...tests,
+      'z/main.tf': '',
+      'z/data': '',
+    });
     expect(gapsOf(await fromGithub('many', sha))).toEqual({ 'tests/60': expect.stringContaining('export-ignore') });
   });
 
@@ -167,7 +202,10 @@ describe('unavailable paths are recorded as gaps', () => {
   });
 
   it('the largest files of a repository above the size limit', () => {
-    const files = Object.entries({ 'main.tf': 100, 'video.mp4': 20_000 }).map(([path, size]) => ({ path, body: randomBytes(size) }));
+    const files = Object.entries({ 'main.tf': 100, 'video.mp4': 20_000 }).map(([path, size]) => ({
+      path,
+      body: randomBytes(size),
+    }));
     expect(Object.keys(gapsOf(packCheckout({ files, gaps: [] }, 10_000)))).toEqual(['video.mp4']);
   });
 

@@ -72,7 +72,8 @@ const install = (tool: 'terraform' | 'tofu' | 'pulumi', version?: string, ending
 function release(archive: Buffer, checksum = sha256(archive)): void {
   const name = 'terraform_1.9.8_linux_amd64.zip';
   site[`/terraform/1.9.8/${name}`] = archive;
-  site['/terraform/1.9.8/terraform_1.9.8_SHA256SUMS'] = `${'0'.repeat(64)}  terraform_1.9.8_darwin_arm64.zip\n${checksum}  ${name}\n`;
+  site['/terraform/1.9.8/terraform_1.9.8_SHA256SUMS'] =
+    `${'0'.repeat(64)}  terraform_1.9.8_darwin_arm64.zip\n${checksum}  ${name}\n`;
 }
 
 describe('installTool', () => {
@@ -84,11 +85,16 @@ describe('installTool', () => {
   });
 
   it('uses the release layouts of OpenTofu and Pulumi', async () => {
-    const [tofu, pulumi] = [zipOf({ tofu: 'tofu' }), packedFiles([{ path: 'pulumi', body: Buffer.from('pulumi'), executable: true }], 'pulumi')];
+    const [tofu, pulumi] = [
+      zipOf({ tofu: 'tofu' }),
+      packedFiles([{ path: 'pulumi', body: Buffer.from('pulumi'), executable: true }], 'pulumi'),
+    ];
     site['/opentofu/opentofu/releases/download/v1.9.0/tofu_1.9.0_linux_amd64.zip'] = tofu;
-    site['/opentofu/opentofu/releases/download/v1.9.0/tofu_1.9.0_SHA256SUMS'] = `${sha256(tofu)}  tofu_1.9.0_linux_amd64.zip\n`;
+    site['/opentofu/opentofu/releases/download/v1.9.0/tofu_1.9.0_SHA256SUMS'] =
+      `${sha256(tofu)}  tofu_1.9.0_linux_amd64.zip\n`;
     site['/pulumi/pulumi/releases/download/v3.240.0/pulumi-v3.240.0-linux-x64.tar.gz'] = pulumi;
-    site['/pulumi/pulumi/releases/download/v3.240.0/pulumi-3.240.0-checksums.txt'] = `${sha256(pulumi)}  pulumi-v3.240.0-linux-x64.tar.gz\n`;
+    site['/pulumi/pulumi/releases/download/v3.240.0/pulumi-3.240.0-checksums.txt'] =
+      `${sha256(pulumi)}  pulumi-v3.240.0-linux-x64.tar.gz\n`;
     expect(readFileSync(join(await install('tofu', '1.9.0'), 'tofu'), 'utf8')).toBe('tofu');
     expect(readFileSync(join(await install('pulumi', '3.240.0'), 'pulumi'), 'utf8')).toBe('pulumi');
   });
@@ -115,7 +121,11 @@ describe('installTool', () => {
     await install('terraform', '1.9.8');
     asked = [];
     await expect(install('terraform', '1.9.9')).rejects.toMatchObject({
-      failure: { message: expect.stringMatching(/^Cannot download terraform 1\.9\.9 from .*: the server returned HTTP 404\.$/) as string },
+      failure: {
+        message: expect.stringMatching(
+          /^Cannot download terraform 1\.9\.9 from .*: the server returned HTTP 404\.$/,
+        ) as string,
+      },
     });
     expect(asked).toHaveLength(1);
   });
@@ -135,7 +145,11 @@ describe('installTool', () => {
   it('defaults to HTTPS sites and supported versions', () => {
     for (const address of Object.values(releaseSites)) expect(address).toMatch(/^https:\/\//);
     for (const tool of ['terraform', 'tofu', 'pulumi'] as const)
-      expect([tool, minimumVersions[tool], versionFault(tool, defaultVersions[tool], undefined)]).toEqual([tool, minimumVersions[tool], undefined]);
+      expect([tool, minimumVersions[tool], versionFault(tool, defaultVersions[tool], undefined)]).toEqual([
+        tool,
+        minimumVersions[tool],
+        undefined,
+      ]);
   });
 });
 

@@ -32,18 +32,22 @@ export async function installTool(
   { folder, ending, sites = releaseSites, pauseMs = 2_000 }: InstallOptions,
 ): Promise<string> {
   const version = pinned ?? defaultVersions[tool];
-  if (!/^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$/.test(version)) throw installError(`${JSON.stringify(version)} is not a valid version of ${tool}.`);
+  if (!/^\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?$/.test(version))
+    throw installError(`${JSON.stringify(version)} is not a valid version of ${tool}.`);
   const release = releaseOf(tool, version, sites);
   const fetchBytes = (address: string): Promise<Buffer> => download(address, `${tool} ${version}`, ending, pauseMs);
   const expected = findChecksum((await fetchBytes(release.checksums)).toString('utf8'), release.name);
-  if (expected === undefined) throw installError(`The checksum list of ${tool} ${version} has no entry for ${release.name}.`);
+  if (expected === undefined)
+    throw installError(`The checksum list of ${tool} ${version} has no entry for ${release.name}.`);
   const archive = await fetchBytes(release.archive);
   if (createHash('sha256').update(archive).digest('hex') !== expected)
     throw installError(`The download of ${tool} ${version} does not match its checksum and was not run.`);
   try {
     return unpack(archive, release, tool, folder);
   } catch (error) {
-    throw installError(`${tool} ${version} cannot be unpacked: ${error instanceof Error ? error.message : 'unknown error'}.`);
+    throw installError(
+      `${tool} ${version} cannot be unpacked: ${error instanceof Error ? error.message : 'unknown error'}.`,
+    );
   }
 }
 
@@ -72,19 +76,28 @@ async function download(address: string, what: string, ending: AbortSignal, paus
   for (let attempt = 1; ; attempt += 1) {
     const response = await downloadOnce(address, ending);
     if (Buffer.isBuffer(response)) return response;
-    if (ending.aborted) throw new ToolFailed({ cause: ending.reason, message: `The job was stopped while downloading ${what}.` });
-    if (!response.again || attempt === attempts) throw installError(`Cannot download ${what} from ${new URL(address).host}: ${response.why}.`);
+    if (ending.aborted)
+      throw new ToolFailed({ cause: ending.reason, message: `The job was stopped while downloading ${what}.` });
+    if (!response.again || attempt === attempts)
+      throw installError(`Cannot download ${what} from ${new URL(address).host}: ${response.why}.`);
     await new Promise((resolve) => setTimeout(resolve, pauseMs * attempt));
   }
 }
 
 /** Follows redirects, but rejects one that ends at a plain HTTP URL. */
-async function downloadOnce(address: string, ending: AbortSignal): Promise<Buffer | { readonly why: string; readonly again: boolean }> {
+async function downloadOnce(
+  address: string,
+  ending: AbortSignal,
+): Promise<Buffer | { readonly why: string; readonly again: boolean }> {
   try {
     const response = await fetch(address, { signal: AbortSignal.any([ending, AbortSignal.timeout(requestTimeoutMs)]) });
     if (new URL(address).protocol === 'https:' && new URL(response.url).protocol !== 'https:')
       return { why: 'the server redirected to a URL without HTTPS', again: false };
-    if (!response.ok) return { why: `the server returned HTTP ${response.status}`, again: response.status >= 500 || response.status === 429 };
+    if (!response.ok)
+      return {
+        why: `the server returned HTTP ${response.status}`,
+        again: response.status >= 500 || response.status === 429,
+      };
     return await readLimitedBody(response);
   } catch {
     return { why: 'the connection failed or was interrupted', again: true };

@@ -20,7 +20,12 @@ export interface Release {
 export function releaseOf(tool: Tool, version: string, sites: ReleaseSites): Release {
   switch (tool) {
     case 'terraform':
-      return releaseAt(`${sites.hashicorp}/terraform/${version}`, `terraform_${version}_linux_amd64.zip`, `terraform_${version}_SHA256SUMS`, 'zip');
+      return releaseAt(
+        `${sites.hashicorp}/terraform/${version}`,
+        `terraform_${version}_linux_amd64.zip`,
+        `terraform_${version}_SHA256SUMS`,
+        'zip',
+      );
     case 'tofu':
       return releaseAt(
         `${sites.github}/opentofu/opentofu/releases/download/v${version}`,
@@ -29,7 +34,12 @@ export function releaseOf(tool: Tool, version: string, sites: ReleaseSites): Rel
         'zip',
       );
     case 'terragrunt':
-      return releaseAt(`${sites.github}/gruntwork-io/terragrunt/releases/download/v${version}`, 'terragrunt_linux_amd64', 'SHA256SUMS', 'binary');
+      return releaseAt(
+        `${sites.github}/gruntwork-io/terragrunt/releases/download/v${version}`,
+        'terragrunt_linux_amd64',
+        'SHA256SUMS',
+        'binary',
+      );
     case 'pulumi':
       return releaseAt(
         `${sites.github}/pulumi/pulumi/releases/download/v${version}`,

@@ -16,13 +16,28 @@ const usual = { terraform: defaultVersions.terraform };
 
 describe('the version that a job installs', () => {
   it.each<[string, SourceTree, Partial<ToolWork>, object]>([
-    ['the nearest file', treeOf({ '.terraform-version': '1.6.0', 'infra/.terraform-version': '\uFEFF# pinned\r\nv1.9.8\r\n' }), {}, { terraform: '1.9.8' }],
-    ["the tool's own file", treeOf({ '.terraform-version': '1.6.0', '.opentofu-version': '1.9.0-rc1' }), { tool: 'tofu' }, { tofu: '1.9.0-rc1' }],
+    [
+      'the nearest file',
+      treeOf({ '.terraform-version': '1.6.0', 'infra/.terraform-version': '\uFEFF# pinned\r\nv1.9.8\r\n' }),
+      {},
+      { terraform: '1.9.8' },
+    ],
+    [
+      "the tool's own file",
+      treeOf({ '.terraform-version': '1.6.0', '.opentofu-version': '1.9.0-rc1' }),
+      { tool: 'tofu' },
+      { tofu: '1.9.0-rc1' },
+    ],
     ['the line before a file', asking('nonsense'), { version: '1.7.0' }, { terraform: '1.7.0' }],
     ['the default without a file above the root', treeOf({ 'other/.terraform-version': '1.6.0' }), {}, usual],
     ['the default for a keyword', asking('latest-allowed'), {}, usual],
     ['the default to destroy a stack with an unusable file', asking('0.12.0'), { destroys: true }, usual],
-    ["the file for Terragrunt's engine", asking('1.9.8'), { tool: 'terragrunt', version: '1.0.1' }, { terraform: '1.9.8', terragrunt: '1.0.1' }],
+    [
+      "the file for Terragrunt's engine",
+      asking('1.9.8'),
+      { tool: 'terragrunt', version: '1.0.1' },
+      { terraform: '1.9.8', terragrunt: '1.0.1' },
+    ],
   ])('comes from %s', (_, tree, more, expected) => {
     expect(Object.fromEntries(versionsToInstall(tree, { ...work, ...more }))).toEqual(expected);
   });
@@ -40,6 +55,8 @@ describe('the version that a job installs', () => {
 
 it('warns only if another version runs than the file asks for', () => {
   expect(versionWarning(asking('1.9.8'), work, '1.9.8')).toBeUndefined();
-  expect(versionWarning(asking('1.9.8'), work, '1.11.4')).toContain('.terraform-version asks for 1.9.8, but terraform 1.11.4 is used');
+  expect(versionWarning(asking('1.9.8'), work, '1.11.4')).toContain(
+    '.terraform-version asks for 1.9.8, but terraform 1.11.4 is used',
+  );
   expect(versionWarning(asking('CANARY'), work, '1.11.4')).toMatch(/^(?!.*CANARY).*exact version/);
 });

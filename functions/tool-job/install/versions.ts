@@ -69,13 +69,19 @@ function versionFileError({ path, text, exact }: VersionFile, tool: Tool): ToolF
     });
   // These keywords leave the choice to `required_version`, which the tool enforces itself.
   if (exact !== undefined || /^(?:latest(?:-allowed|-stable)?|min-required)$/.test(text)) return undefined;
-  return new ToolFailed({ cause: 'wrong-version', message: `${path} does not name one exact version of ${tool}. ${fix}` });
+  return new ToolFailed({
+    cause: 'wrong-version',
+    message: `${path} does not name one exact version of ${tool}. ${fix}`,
+  });
 }
 
 /** A plain Terraform plan is a zip whose copy of the state names the version that wrote it. */
 function plannedWith(savedPlan: string | undefined): unknown {
   try {
-    return savedPlan && JSON.parse(fileInZip(readFileSync(savedPlan), 'tfstate', 128 * 1024 * 1024).toString('utf8')).terraform_version;
+    return (
+      savedPlan &&
+      JSON.parse(fileInZip(readFileSync(savedPlan), 'tfstate', 128 * 1024 * 1024).toString('utf8')).terraform_version
+    );
   } catch {
     return undefined;
   }
@@ -86,7 +92,11 @@ export function versionWarning(tree: SourceTree, work: Work, running: string): s
   const file = versionFile(tree, work, work.tool);
   if (file === undefined || file.exact === running) return undefined;
   const runs = `${work.tool} ${running} is used`;
-  if (file.exact === undefined) return `${file.path} does not name one exact version, and ${runs}. Write an exact version there.`;
-  const fix = work.version === undefined ? `Put ${work.tool} ${file.exact} first on the PATH.` : "The line's `version` wins: remove one of the two.";
+  if (file.exact === undefined)
+    return `${file.path} does not name one exact version, and ${runs}. Write an exact version there.`;
+  const fix =
+    work.version === undefined
+      ? `Put ${work.tool} ${file.exact} first on the PATH.`
+      : "The line's `version` wins: remove one of the two.";
   return `${file.path} asks for ${file.exact}, but ${runs}. ${fix}`;
 }

@@ -14,6 +14,7 @@ export function fileInZip(archive: Buffer, name: string, maxBytes: number): Buff
   } catch (cause) {
     throw new Error('the file is not a valid zip archive', { cause });
   }
-  if (body === undefined) throw new Error(size > maxBytes ? `${name} is too large` : `the archive does not contain ${name}`);
+  if (body === undefined)
+    throw new Error(size > maxBytes ? `${name} is too large` : `the archive does not contain ${name}`);
   return Buffer.from(body.buffer, body.byteOffset, body.length);
 }

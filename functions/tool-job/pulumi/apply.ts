@@ -34,7 +34,9 @@ export async function update(job: DriverContext, options: UpdateOptions): Promis
   const stack = stackOf(job);
   const destroys = job.work.destroys === true;
   const reader = createUpdateReader(logMessage(job));
-  const args = destroys ? destroyArgs(stack) : upArgs(stack, { ...(file === undefined ? {} : { plan: file }), refresh, skipPreview });
+  const args = destroys
+    ? destroyArgs(stack)
+    : upArgs(stack, { ...(file === undefined ? {} : { plan: file }), refresh, skipPreview });
   const end = await pulumi(job, args, { lines: reader.take });
   const output = reader.snapshot();
   for (const { op, urn } of output.done) job.log.append(`${op} ${urn}`);
@@ -44,7 +46,8 @@ export async function update(job: DriverContext, options: UpdateOptions): Promis
   const { done } = updateProgress(planned.steps, output.done, state);
   return {
     changes: planned.changes.filter(
-      ({ address, type, actions }) => done.includes(address) || type === 'output' || actions.every((action) => action === 'read'),
+      ({ address, type, actions }) =>
+        done.includes(address) || type === 'output' || actions.every((action) => action === 'read'),
     ),
     differs: findDeviations(planned.steps, output.done),
     outputs: destroys ? {} : await readOutputs(job),
@@ -53,12 +56,21 @@ export async function update(job: DriverContext, options: UpdateOptions): Promis
 }
 
 /** If Pulumi rejected the plan before writing anything, reports a stale plan instead of a partial apply. */
-async function updateFailed(job: DriverContext, { steps }: SavedPreview, end: ToolExit, output: UpdateOutput): Promise<ToolFailed> {
+async function updateFailed(
+  job: DriverContext,
+  { steps }: SavedPreview,
+  end: ToolExit,
+  output: UpdateOutput,
+): Promise<ToolFailed> {
   const what = job.work.destroys === true ? 'pulumi destroy' : 'pulumi up';
   const diagnostics = diagnosticsOf(output.messages);
   const refused = diagnostics.some(({ kind }) => kind === 'violates-plan' || kind === 'expected-change-not-seen');
   if (refused && !output.wrote)
-    return new ToolFailed({ cause: 'state-moved', message: 'Pulumi rejected the saved plan as out of date. Nothing was applied.', diagnostics });
+    return new ToolFailed({
+      cause: 'state-moved',
+      message: 'Pulumi rejected the saved plan as out of date. Nothing was applied.',
+      diagnostics,
+    });
   const more = updateProgress(steps, output.done, await exportState(job));
   if (end.end === 'exited' && end.exit === 0)
     return new ToolFailed({

@@ -19,8 +19,17 @@ export interface FailureOptions {
 }
 
 /** Runs Pulumi in the stack's folder and appends its stderr to the tool output. */
-export async function pulumi(job: DriverContext, args: readonly string[], more: Partial<ToolCall> = {}): Promise<ToolExit> {
-  const end = await job.run({ program: 'pulumi', args, ...more, environment: { ...pulumiEnvironment, ...more.environment } });
+export async function pulumi(
+  job: DriverContext,
+  args: readonly string[],
+  more: Partial<ToolCall> = {},
+): Promise<ToolExit> {
+  const end = await job.run({
+    program: 'pulumi',
+    args,
+    ...more,
+    environment: { ...pulumiEnvironment, ...more.environment },
+  });
   if (end.end === 'exited' && end.stderr !== '') job.log.append(end.stderr);
   return end;
 }
@@ -38,22 +47,48 @@ export function requireSuccess(job: DriverContext, end: ToolExit, options: Failu
 }
 
 /** Builds the error for a failed Pulumi command. */
-export function callFailed(job: DriverContext, end: ToolExit, { what, cause, messages = [], more = {} }: FailureOptions): ToolFailed {
+export function callFailed(
+  job: DriverContext,
+  end: ToolExit,
+  { what, cause, messages = [], more = {} }: FailureOptions,
+): ToolFailed {
   const fromEvents = diagnosticsOf(messages, (text) => sourcePosition(job, text));
-  if (end.end === 'missing') return new ToolFailed({ cause: 'tool-missing', message: 'pulumi was not found. Install it and add it to the PATH.' });
+  if (end.end === 'missing')
+    return new ToolFailed({
+      cause: 'tool-missing',
+      message: 'pulumi was not found. Install it and add it to the PATH.',
+    });
   if (end.end === 'too-large')
-    return new ToolFailed({ cause: 'output-too-large', message: `The output of ${what} is too large. Split the stack.`, diagnostics: fromEvents, ...more });
+    return new ToolFailed({
+      cause: 'output-too-large',
+      message: `The output of ${what} is too large. Split the stack.`,
+      diagnostics: fromEvents,
+      ...more,
+    });
   if (end.end === 'timed-out')
-    return new ToolFailed({ cause: 'timed-out', message: `${what} reached its time limit and was interrupted.`, diagnostics: fromEvents, ...more });
-  if (end.end !== 'exited') return new ToolFailed({ cause: 'stopped', message: `${what} was cancelled.`, diagnostics: fromEvents, ...more });
+    return new ToolFailed({
+      cause: 'timed-out',
+      message: `${what} reached its time limit and was interrupted.`,
+      diagnostics: fromEvents,
+      ...more,
+    });
+  if (end.end !== 'exited')
+    return new ToolFailed({ cause: 'stopped', message: `${what} was cancelled.`, diagnostics: fromEvents, ...more });
   const errors = fromEvents.some(({ severity }) => severity === 'error');
   const text = [end.stderr, ...messages.map(({ message }) => message)].join('\n');
   const reported = errors ? fromEvents : [...fromEvents, diagnosticOfExit(end.exit, end.stderr)];
   // Compilers and runtimes print the position as ordinary output, and the error then only says that the program failed.
-  const first = reported.some(({ file }) => file !== undefined) ? undefined : reported.find(({ severity }) => severity === 'error');
+  const first = reported.some(({ file }) => file !== undefined)
+    ? undefined
+    : reported.find(({ severity }) => severity === 'error');
   const diagnostics = reported.map((one) => (one === first ? { ...one, ...sourcePosition(job, text) } : one));
   if (causeOf(diagnostics, cause) === 'busy') {
-    return new ToolFailed({ cause: 'busy', message: 'The stack is locked by another operation.', diagnostics, lock: maskLock(job, parseLockHolder(text)) });
+    return new ToolFailed({
+      cause: 'busy',
+      message: 'The stack is locked by another operation.',
+      diagnostics,
+      lock: maskLock(job, parseLockHolder(text)),
+    });
   }
   const how = end.exit === null ? 'was killed' : 'failed';
   return new ToolFailed({ cause, message: `${what} ${how}.`, diagnostics, ...more });

@@ -36,9 +36,13 @@ export async function liveDrift(job: DriverContext): Promise<readonly DriftRecor
 }
 
 /** Only resources that the refresh did not reach are worth retrying. The others failed with their own error. */
-const isMissed = ({ status, unobserved }: DriftRecord): boolean => status === 'not-observed' && unobserved?.reason === 'not-reached';
+const isMissed = ({ status, unobserved }: DriftRecord): boolean =>
+  status === 'not-observed' && unobserved?.reason === 'not-reached';
 
-async function previewRefresh(job: DriverContext, args: readonly string[]): Promise<readonly DriftRecord[] | undefined> {
+async function previewRefresh(
+  job: DriverContext,
+  args: readonly string[],
+): Promise<readonly DriftRecord[] | undefined> {
   const end = await pulumi(job, args, { environment: streamingEnvironment });
   if (end.end !== 'exited') throw callFailed(job, end, { what: 'pulumi refresh --preview-only', cause: 'plan-failed' });
   try {
@@ -56,8 +60,15 @@ const contextOf = (job: DriverContext): ReaderContext => ({ ...readerContext(job
 export function recordedDrift(job: DriverContext, state: ExportedState): readonly DriftRecord[] {
   const findings = managedUrns(state).flatMap((urn): Finding[] => {
     const type = urnParts(urn)?.type;
-    return type === undefined ? [] : [{ address: urn, resourceType: type, status: 'recorded', fellBackFrom: 'refresh' }];
+    return type === undefined
+      ? []
+      : [{ address: urn, resourceType: type, status: 'recorded', fellBackFrom: 'refresh' }];
   });
-  const source = { engine: 'pulumi', read: 'state', evidence: { tool: 'pulumi', command: 'pulumi stack export' }, masking: createMasking() } as const;
+  const source = {
+    engine: 'pulumi',
+    read: 'state',
+    evidence: { tool: 'pulumi', command: 'pulumi stack export' },
+    masking: createMasking(),
+  } as const;
   return buildReading(findings, source, contextOf(job)).records;
 }

@@ -6,7 +6,12 @@ import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
 import type { StackPlan, ToolFailure, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { inThisProcess } from '../../../test/support/tools/pulumi/in-this-process.ts';
-import { type Backend, openBackend, type Properties, type PulumiFaults } from '../../../test/support/tools/pulumi/stack.ts';
+import {
+  type Backend,
+  openBackend,
+  type Properties,
+  type PulumiFaults,
+} from '../../../test/support/tools/pulumi/stack.ts';
 import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { createToolLog } from '../tool-log.ts';
@@ -68,7 +73,8 @@ export function openPulumiFixture(): PulumiFixture {
   const fixture: PulumiFixture = {
     calls,
     backend,
-    program: (written) => writeFileSync(join(source, 'Pulumi.yaml'), JSON.stringify({ name: 'shop', runtime: 'yaml', ...written })),
+    program: (written) =>
+      writeFileSync(join(source, 'Pulumi.yaml'), JSON.stringify({ name: 'shop', runtime: 'yaml', ...written })),
     mischief: (more) => writeFileSync(join(states, 'mischief.json'), JSON.stringify(more)),
     edit(name, outputs) {
       const { [name]: held, ...rest } = backend().world();
@@ -87,7 +93,10 @@ export function openPulumiFixture(): PulumiFixture {
       await driver.prepare();
       const file = join(folder, `approved-${jobs}`);
       if (plan.saved !== undefined) writeFileSync(file, Buffer.from(plan.saved.bytes, 'base64'));
-      const to: PlanToApply = { changes: JSON.parse(JSON.stringify(plan.changes)), ...(plan.saved === undefined ? {} : { file }) };
+      const to: PlanToApply = {
+        changes: JSON.parse(JSON.stringify(plan.changes)),
+        ...(plan.saved === undefined ? {} : { file }),
+      };
       return driver.apply(to);
     },
     async planAndApply(more) {
@@ -127,4 +136,5 @@ const usual: ToolWork = {
 };
 
 /** One of the recordings of Pulumi 3.259.0. */
-export const recording = (name: string): string => readFileSync(new URL(`../../../test/recordings/pulumi/${name}`, import.meta.url), 'utf8');
+export const recording = (name: string): string =>
+  readFileSync(new URL(`../../../test/recordings/pulumi/${name}`, import.meta.url), 'utf8');

@@ -29,18 +29,27 @@ describe('the Pulumi driver', () => {
     });
     expect(plan.outputs).not.toHaveProperty('url');
     const applied = await fixture.apply(plan);
-    expect(applied).toMatchObject({ differs: [], resources: [demo('a'), demo('b.v2'), demo('c')], outputs: { url: { value: 'a-1', sensitive: false } } });
+    expect(applied).toMatchObject({
+      differs: [],
+      resources: [demo('a'), demo('b.v2'), demo('c')],
+      outputs: { url: { value: 'a-1', sensitive: false } },
+    });
     expect(applied.changes).toEqual(plan.changes);
     expect(fixture.calls.at(-4)).toBe('up --yes --json --non-interactive --color never --stack dev --plan');
     const again = await fixture.plan();
     expect(again.changes).toEqual([]);
-    expect(again.outputs).toEqual({ said: { value: 'hello', sensitive: false }, url: { value: 'a-1', sensitive: false } });
+    expect(again.outputs).toEqual({
+      said: { value: 'hello', sensitive: false },
+      url: { value: 'a-1', sensitive: false },
+    });
   });
 
   it('refuses an output that the program does not export, and accepts one that is not known yet', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
-    expect(await fixture.failure(fixture.planAndApply({ outputs: { named: ['uri'], used: [] } }))).toMatchObject({ cause: 'output-missing' });
+    expect(await fixture.failure(fixture.planAndApply({ outputs: { named: ['uri'], used: [] } }))).toMatchObject({
+      cause: 'output-missing',
+    });
     expect(fixture.backend().world()).toEqual({});
     expect((await fixture.planAndApply({ outputs: { named: ['url'], used: ['url'] } })).outputs).toHaveProperty('url');
   });
@@ -53,7 +62,10 @@ describe('the Pulumi driver', () => {
     const plan = await fixture.plan();
     fixture.program({ ...three, resources: { ...three.resources, a: bucket({ key: 'a', size: 3 }) } });
     const failed = await fixture.failure(fixture.apply(plan));
-    expect(failed).toMatchObject({ cause: 'state-moved', planned: { changes: [{ address: demo('a'), actions: ['update'], paths: ['size'] }] } });
+    expect(failed).toMatchObject({
+      cause: 'state-moved',
+      planned: { changes: [{ address: demo('a'), actions: ['update'], paths: ['size'] }] },
+    });
     expect(fixture.calls.filter((call) => call.startsWith('up'))).toHaveLength(1);
     expect(fixture.backend().world()).toMatchObject({ a: { size: 1 } });
   });
@@ -66,14 +78,19 @@ describe('the Pulumi driver', () => {
     const plan = await fixture.plan();
     const state = fixture.backend().read('dev');
     if (state === undefined) throw new Error('there is no stack');
-    const resources = state.resources.map((one) => (one.urn === demo('a') ? { ...one, outputs: { ...one.outputs, extra: 'moved' } } : one));
+    const resources = state.resources.map((one) =>
+      one.urn === demo('a') ? { ...one, outputs: { ...one.outputs, extra: 'moved' } } : one,
+    );
     fixture.backend().write('dev', { ...state, resources });
     expect(await fixture.failure(fixture.apply(plan))).toMatchObject({ cause: 'state-moved' });
   });
 
   it('fails before writing if a secret was rotated, and reveals neither value (I1)', async () => {
     const fixture = openPulumiFixture();
-    const resources = { first: bucket({ key: 'first', size: 1 }), secretive: bucket({ key: 's', password: '${config.password}' }) };
+    const resources = {
+      first: bucket({ key: 'first', size: 1 }),
+      secretive: bucket({ key: 's', password: '${config.password}' }),
+    };
     fixture.program({ resources });
     const secrets = (password: string) => ({ variables: { password }, secretVariables: ['password'] });
     const plan = await fixture.plan(secrets('CANARY-rotated-1'));
@@ -104,7 +121,12 @@ describe('the Pulumi driver', () => {
       `in-sync ${demo('b.v2')}`,
       `missing ${demo('c')}`,
     ]);
-    expect(plan.drift[0]).toMatchObject({ engine: 'pulumi', read: 'refresh', member: 'infra#dev', observedAt: expect.any(String) });
+    expect(plan.drift[0]).toMatchObject({
+      engine: 'pulumi',
+      read: 'refresh',
+      member: 'infra#dev',
+      observedAt: expect.any(String),
+    });
     expect(JSON.stringify(plan.drift)).not.toContain('7,');
     expect(fixture.calls.slice(2, 4)).toEqual([
       'preview --json --non-interactive --color never --stack dev --save-plan',
@@ -122,10 +144,9 @@ describe('the Pulumi driver', () => {
     fixture.edit('a', { size: 7 });
     fixture.edit('c', undefined);
     const plan = await fixture.plan({ drift: true, refresh: true });
-    expect(plan.changes.map(({ address, actions, paths }) => `${actions.join('+')} ${address} ${paths.join()}`)).toEqual([
-      `update ${demo('a')} size`,
-      `create ${demo('c')} `,
-    ]);
+    expect(
+      plan.changes.map(({ address, actions, paths }) => `${actions.join('+')} ${address} ${paths.join()}`),
+    ).toEqual([`update ${demo('a')} size`, `create ${demo('c')} `]);
     fixture.calls.length = 0;
     expect(await fixture.apply(plan, { drift: true, refresh: true })).toMatchObject({ differs: [] });
     expect(fixture.calls.find((call) => call.startsWith('up'))).toContain('--plan --refresh');
@@ -153,7 +174,9 @@ describe('the Pulumi driver', () => {
     fixture.edit('c', { key: 'other' });
     fixture.mischief({ unreadable: ['a'], unreached: ['b.v2', 'c'] });
     const { drift } = await fixture.plan({ drift: true });
-    expect(Object.fromEntries(drift.map(({ address, status, unobserved }) => [address, unobserved?.reason ?? status]))).toEqual({
+    expect(
+      Object.fromEntries(drift.map(({ address, status, unobserved }) => [address, unobserved?.reason ?? status])),
+    ).toEqual({
       [demo('a')]: 'read-failed',
       [demo('b.v2')]: 'in-sync',
       [demo('c')]: 'drifted',
@@ -162,8 +185,14 @@ describe('the Pulumi driver', () => {
   });
 
   it.each([
-    ['a stream with missing events (R2.13)', { stdout: recording('refresh-drift.ndjson').replace(/^.*"sequence":13.*\n/m, ''), exit: 0 }],
-    ['a stream without a summary (R2.13)', { stdout: recording('refresh-clean.ndjson').replace(/^.*summaryEvent.*\n/m, ''), exit: 0 }],
+    [
+      'a stream with missing events (R2.13)',
+      { stdout: recording('refresh-drift.ndjson').replace(/^.*"sequence":13.*\n/m, ''), exit: 0 },
+    ],
+    [
+      'a stream without a summary (R2.13)',
+      { stdout: recording('refresh-clean.ndjson').replace(/^.*summaryEvent.*\n/m, ''), exit: 0 },
+    ],
     ['a stream of something else', { stdout: recording('preview-replace.ndjson'), exit: 0 }],
     ['a document', { stdout: recording('refresh-drift.json'), exit: 0 }],
   ])('fails the drift check on %s and reports the recorded state (R2.10, R2.22)', async (_, refresh) => {
@@ -178,7 +207,9 @@ describe('the Pulumi driver', () => {
         message: 'Cannot check for drift: Pulumi could not read the live resources.',
         planned: { changes: [] },
       });
-      expect(failed.drift?.map(({ status, read, fellBackFrom }) => [status, read, fellBackFrom])).toEqual(Array(3).fill(['recorded', 'state', 'refresh']));
+      expect(failed.drift?.map(({ status, read, fellBackFrom }) => [status, read, fellBackFrom])).toEqual(
+        Array(3).fill(['recorded', 'state', 'refresh']),
+      );
     }
   });
 
@@ -201,7 +232,9 @@ describe('the Pulumi driver', () => {
 
   it('preserves the order of a replacement', async () => {
     const fixture = openPulumiFixture();
-    const program = (key: string) => ({ resources: { a: bucket({ key }), b: bucket({ key }, { deleteBeforeReplace: true }) } });
+    const program = (key: string) => ({
+      resources: { a: bucket({ key }), b: bucket({ key }, { deleteBeforeReplace: true }) },
+    });
     fixture.program(program('1'));
     await fixture.planAndApply();
     fixture.program(program('2'));
@@ -229,7 +262,10 @@ describe('the Pulumi driver', () => {
 
   it('compares a destroy with a fresh preview, because Pulumi saves no destroy plan', async () => {
     const fixture = openPulumiFixture();
-    fixture.program({ ...three, resources: { ...three.resources, kept: bucket({ key: 'k' }, { retainOnDelete: true }) } });
+    fixture.program({
+      ...three,
+      resources: { ...three.resources, kept: bucket({ key: 'k' }, { retainOnDelete: true }) },
+    });
     await fixture.planAndApply();
     const plan = await fixture.plan({ destroys: true });
     expect(plan.saved).toBeUndefined();
@@ -266,18 +302,30 @@ describe('the Pulumi driver', () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     fixture.mischief({ hangs: 'create:c' });
-    expect(await fixture.failure(fixture.planAndApply())).toMatchObject({ cause: 'timed-out', done: [demo('a'), demo('b.v2')], notDone: [demo('c')] });
+    expect(await fixture.failure(fixture.planAndApply())).toMatchObject({
+      cause: 'timed-out',
+      done: [demo('a'), demo('b.v2')],
+      notDone: [demo('c')],
+    });
   });
 
   it('reports a plan violation after a write as a partial apply', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     const plan = await fixture.plan();
-    const begun = { resourcePreEvent: { metadata: { op: 'create', urn: demo('a'), old: null, new: { urn: demo('a') } } } };
-    const refusal = {
-      diagnosticEvent: { urn: demo('b.v2'), message: `resource ${demo('b.v2')} violates plan: properties changed: ~~of[{1}!={2}]`, severity: 'error' },
+    const begun = {
+      resourcePreEvent: { metadata: { op: 'create', urn: demo('a'), old: null, new: { urn: demo('a') } } },
     };
-    fixture.mischief({ plays: { up: { stdout: [begun, refusal].map((one) => `${JSON.stringify(one)}\n`).join(''), exit: 255 } } });
+    const refusal = {
+      diagnosticEvent: {
+        urn: demo('b.v2'),
+        message: `resource ${demo('b.v2')} violates plan: properties changed: ~~of[{1}!={2}]`,
+        severity: 'error',
+      },
+    };
+    fixture.mischief({
+      plays: { up: { stdout: [begun, refusal].map((one) => `${JSON.stringify(one)}\n`).join(''), exit: 255 } },
+    });
     expect(await fixture.failure(fixture.apply(plan))).toMatchObject({
       cause: 'apply-failed',
       diagnostics: [{ kind: 'violates-plan' }],
@@ -302,19 +350,28 @@ describe('the Pulumi driver', () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     fixture.mischief({ omits: 'b.v2' });
-    expect(await fixture.failure(fixture.planAndApply())).toMatchObject({ cause: 'not-understood', done: [demo('a'), demo('b.v2'), demo('c')], notDone: [] });
+    expect(await fixture.failure(fixture.planAndApply())).toMatchObject({
+      cause: 'not-understood',
+      done: [demo('a'), demo('b.v2'), demo('c')],
+      notDone: [],
+    });
   });
 
   it('reports a locked stack as busy, with the holder and time', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     const plan = await fixture.plan();
-    fixture.mischief({ locked: 'file:///x/.pulumi/locks/organization/shop/dev/1f0a.json: created by ada@laptop (pid 7) at 2026-11-30T20:00:00Z' });
+    fixture.mischief({
+      locked:
+        'file:///x/.pulumi/locks/organization/shop/dev/1f0a.json: created by ada@laptop (pid 7) at 2026-11-30T20:00:00Z',
+    });
     expect(await fixture.failure(fixture.apply(plan))).toMatchObject({
       cause: 'busy',
       lock: { who: 'ada@laptop', since: '2026-11-30T20:00:00.000Z', id: '1f0a' },
     });
-    fixture.mischief({ plays: { up: { stderr: 'error: [409] Conflict: Another update is currently in progress.\n', exit: 255 } } });
+    fixture.mischief({
+      plays: { up: { stderr: 'error: [409] Conflict: Another update is currently in progress.\n', exit: 255 } },
+    });
     expect(await fixture.failure(fixture.apply(plan))).toMatchObject({ cause: 'busy', lock: {} });
   });
 
@@ -344,9 +401,19 @@ describe('the Pulumi driver', () => {
 
   it.each([
     ['no project', {}, {}, { cause: 'source-unusable' }],
-    ['a missing stack', { root: { path: 'infra', stack: 'nope', varFiles: [] } }, {}, { cause: 'plan-failed', diagnostics: [{ kind: 'no-stack' }] }],
+    [
+      'a missing stack',
+      { root: { path: 'infra', stack: 'nope', varFiles: [] } },
+      {},
+      { cause: 'plan-failed', diagnostics: [{ kind: 'no-stack' }] },
+    ],
     ['a stack that no line names', { root: { path: 'infra', varFiles: [] } }, {}, { cause: 'source-unusable' }],
-    ['another passphrase', {}, { passphrase: 'x' }, { cause: 'plan-failed', diagnostics: [{ kind: 'wrong-passphrase' }] }],
+    [
+      'another passphrase',
+      {},
+      { passphrase: 'x' },
+      { cause: 'plan-failed', diagnostics: [{ kind: 'wrong-passphrase' }] },
+    ],
     ['no backend', { environment: {} }, {}, { cause: 'init-failed', diagnostics: [{ kind: 'not-logged-in' }] }],
     [
       'a version that is too old',
@@ -355,15 +422,37 @@ describe('the Pulumi driver', () => {
       { cause: 'tool-too-old', message: 'pulumi 3.229.0 or newer is required, but 3.228.9 is installed.' },
     ],
     ['another version than the line pins', { version: '3.259.1' }, {}, { cause: 'wrong-version' }],
-    ['a preview that is not JSON', {}, { plays: { preview: { stdout: 'Previewing update (dev)\n', exit: 0 } } }, { cause: 'not-understood' }],
-    ['a truncated preview', {}, { plays: { preview: { stdout: recording('preview-replace.ndjson').slice(0, 20_000), exit: 0 } } }, { cause: 'not-understood' }],
+    [
+      'a preview that is not JSON',
+      {},
+      { plays: { preview: { stdout: 'Previewing update (dev)\n', exit: 0 } } },
+      { cause: 'not-understood' },
+    ],
+    [
+      'a truncated preview',
+      {},
+      { plays: { preview: { stdout: recording('preview-replace.ndjson').slice(0, 20_000), exit: 0 } } },
+      { cause: 'not-understood' },
+    ],
     [
       'an operation that is not known',
       {},
-      { plays: { preview: { stdout: recording('preview-replace.ndjson').replaceAll('"op":"update"', '"op":"transmute"'), exit: 0 } } },
+      {
+        plays: {
+          preview: {
+            stdout: recording('preview-replace.ndjson').replaceAll('"op":"update"', '"op":"transmute"'),
+            exit: 0,
+          },
+        },
+      },
       { cause: 'not-understood' },
     ],
-    ['packages that cannot be installed', {}, { plays: { install: { stderr: 'error: no such package', exit: 255 } } }, { cause: 'init-failed' }],
+    [
+      'packages that cannot be installed',
+      {},
+      { plays: { install: { stderr: 'error: no such package', exit: 255 } } },
+      { cause: 'init-failed' },
+    ],
   ] as const)('reports the cause for %s', async (what, more, mischief, expected) => {
     const fixture = openPulumiFixture();
     if (what !== 'no project') fixture.program(three);
@@ -373,7 +462,8 @@ describe('the Pulumi driver', () => {
 
   it('masks an old secret that a plan violation prints (I1) [SEC-46]', async () => {
     const fixture = openPulumiFixture();
-    const program = (size: number) => fixture.program({ resources: { s: bucket({ size, password: '${config.password}' }) } });
+    const program = (size: number) =>
+      fixture.program({ resources: { s: bucket({ size, password: '${config.password}' }) } });
     const secrets = (password: string) => ({ variables: { password }, secretVariables: ['password'] });
     program(1);
     await fixture.planAndApply(secrets('CANARY-rotated-1'));
@@ -398,11 +488,17 @@ describe('the Pulumi driver', () => {
 
   it('masks environment, configuration and state secrets in a failure (I1)', async () => {
     const fixture = openPulumiFixture();
-    fixture.program({ resources: { a: bucket({ password: { 'fn::secret': 'CANARY-state' }, token: '${config.token}' }) } });
+    fixture.program({
+      resources: { a: bucket({ password: { 'fn::secret': 'CANARY-state' }, token: '${config.token}' }) },
+    });
     const given = { variables: { token: 'CANARY-config' }, secretVariables: ['token'], mask: ['CANARY-environment'] };
     await fixture.planAndApply(given);
-    fixture.program({ resources: { a: bucket({ password: { 'fn::secret': 'CANARY-state' }, token: '${config.token}', size: 1 }) } });
-    fixture.mischief({ fails: { 'update:a': 'PUT with CANARY-state, CANARY-config and CANARY-environment was refused' } });
+    fixture.program({
+      resources: { a: bucket({ password: { 'fn::secret': 'CANARY-state' }, token: '${config.token}', size: 1 }) },
+    });
+    fixture.mischief({
+      fails: { 'update:a': 'PUT with CANARY-state, CANARY-config and CANARY-environment was refused' },
+    });
     const failed = await fixture.failure(fixture.planAndApply(given));
     expect(fixture.log()).toContain('was refused');
     expect(`${fixture.log()} ${JSON.stringify(failed)}`).not.toContain('CANARY');
@@ -411,7 +507,9 @@ describe('the Pulumi driver', () => {
   it('passes configuration values unchanged, including newlines', async () => {
     const fixture = openPulumiFixture();
     fixture.program({ resources: {}, outputs: { text: '${config.text}' } });
-    expect((await fixture.plan({ variables: { text: 'two\nlines\n' } })).outputs).toEqual({ text: { value: 'two\nlines\n', sensitive: false } });
+    expect((await fixture.plan({ variables: { text: 'two\nlines\n' } })).outputs).toEqual({
+      text: { value: 'two\nlines\n', sensitive: false },
+    });
   });
 
   it('passes configuration on stdin and marks sensitive outputs (I1)', async () => {
@@ -426,7 +524,10 @@ describe('the Pulumi driver', () => {
       'config set --non-interactive --color never --stack dev --secret -- aws:password',
       'config set --non-interactive --color never --stack dev --plaintext -- size',
     ]);
-    expect(plan.outputs).toEqual({ list: { value: '[1,2]', structured: true, sensitive: false }, size: { value: '5', sensitive: false } });
+    expect(plan.outputs).toEqual({
+      list: { value: '[1,2]', structured: true, sensitive: false },
+      size: { value: '5', sensitive: false },
+    });
     const applied = await fixture.apply(plan, given);
     expect(applied.outputs).toEqual({
       password: { value: 'CANARY-config', sensitive: true },

@@ -21,7 +21,10 @@ interface PreviewWithDrift {
  * Marks changes that only revert drift: creates and updates of drifted or missing resources that appear only in a refreshing preview. Deletes
  * and replacements never qualify.
  */
-function markDriftRepairs(requested: readonly StackChange[], drift: readonly DriftRecord[]): (change: StackChange) => StackChange {
+function markDriftRepairs(
+  requested: readonly StackChange[],
+  drift: readonly DriftRecord[],
+): (change: StackChange) => StackChange {
   const pending = new Set(requested.map(({ address }) => address));
   const drifted = new Set(drift.filter(hasDrifted).map(({ address }) => address));
   return (change) => {
@@ -42,19 +45,40 @@ export function pulumiDriver(job: DriverContext): ToolDriver {
     ownPlan = { planned, refresh };
     const unchanged = planned.changes.every(({ actions }) => actions.every((action) => action === 'read'));
     const known = unchanged && work.destroys !== true ? await readOutputs(job) : knownOutputs(planned.outputs ?? {});
-    rejectMissingOutputs(job, unchanged ? { declared: Object.keys(known), nulls: [] } : outputNamesOfPreview(planned.outputs));
-    return { changes: planned.changes, ...(planned.diff ? { diff: planned.diff } : {}), drift, ...savedPlan(planned), outputs: known, version };
+    rejectMissingOutputs(
+      job,
+      unchanged ? { declared: Object.keys(known), nulls: [] } : outputNamesOfPreview(planned.outputs),
+    );
+    return {
+      changes: planned.changes,
+      ...(planned.diff ? { diff: planned.diff } : {}),
+      drift,
+      ...savedPlan(planned),
+      outputs: known,
+      version,
+    };
   }
 
   /** Runs the preview, then the drift check. Plans a repair only if this check finds drift. */
-  async function previewWithDrift({ drift: checksDrift, ...name }: { readonly drift: boolean; readonly save?: string }): Promise<PreviewWithDrift> {
+  async function previewWithDrift({
+    drift: checksDrift,
+    ...name
+  }: {
+    readonly drift: boolean;
+    readonly save?: string;
+  }): Promise<PreviewWithDrift> {
     const planned = await preview(job, { refresh: false, ...name }).catch(rethrowWithRecordedState);
-    if (work.destroys === true || (!checksDrift && work.refresh !== true)) return { planned, drift: [], refresh: false };
+    if (work.destroys === true || (!checksDrift && work.refresh !== true))
+      return { planned, drift: [], refresh: false };
     const drift = await requireLiveDrift(planned);
     const refresh = work.refresh === true && drift.some(hasDrifted);
     if (!refresh) return { planned, drift, refresh };
     const repairing = await preview(job, { refresh, ...name }).catch(rethrowWithDrift(drift));
-    return { planned: { ...repairing, changes: repairing.changes.map(markDriftRepairs(planned.changes, drift)) }, drift, refresh };
+    return {
+      planned: { ...repairing, changes: repairing.changes.map(markDriftRepairs(planned.changes, drift)) },
+      drift,
+      refresh,
+    };
   }
 
   /**
@@ -90,13 +114,22 @@ export function pulumiDriver(job: DriverContext): ToolDriver {
   async function apply({ file, changes }: PlanToApply): Promise<ApplyResult> {
     if (ownPlan !== undefined && ownPlan.planned.changes === changes) {
       const { planned, refresh } = ownPlan;
-      return update(job, { planned, refresh, skipPreview: true, ...(planned.file === undefined ? {} : { file: planned.file }) });
+      return update(job, {
+        planned,
+        refresh,
+        skipPreview: true,
+        ...(planned.file === undefined ? {} : { file: planned.file }),
+      });
     }
     const { planned, drift, refresh } = await previewWithDrift({ drift: false });
     const { actions, values } = compareChanges(changes, planned.changes);
     if (actions.length > 0 || values.length > 0) {
       const fresh = { changes: planned.changes, drift, outputs: {}, version: '' };
-      throw new ToolFailed({ cause: 'state-moved', message: 'The planned changes no longer match what was approved. Nothing was applied.', planned: fresh });
+      throw new ToolFailed({
+        cause: 'state-moved',
+        message: 'The planned changes no longer match what was approved. Nothing was applied.',
+        planned: fresh,
+      });
     }
     return update(job, { planned, refresh, skipPreview: false, ...(file === undefined ? {} : { file }) });
   }

@@ -43,14 +43,24 @@ describe('a Pulumi job', () => {
   it('applies the plan that another job saved, and rejects an altered one (R4.2)', async () => {
     const { fixture, job, world } = await openJobs();
     const planned = await job();
-    expect(planned, planned.words).toMatchObject({ did: 'planned', plan: { changes: [{ actions: ['create'] }, { actions: ['create'] }] } });
+    expect(planned, planned.words).toMatchObject({
+      did: 'planned',
+      plan: { changes: [{ actions: ['create'] }, { actions: ['create'] }] },
+    });
     if (planned.did !== 'planned') return;
     const plan = await fixture.saved(planned.plan);
     const { changes } = planned.plan;
     const altered = { ...plan, sha256: 'f'.repeat(64) };
-    expect(await job({ do: 'apply', approved: { plan: altered, changes } })).toMatchObject({ did: 'failed', cause: 'plan-altered' });
+    expect(await job({ do: 'apply', approved: { plan: altered, changes } })).toMatchObject({
+      did: 'failed',
+      cause: 'plan-altered',
+    });
     expect(world()).toEqual({});
-    expect(await job({ do: 'apply', approved: { plan, changes } })).toMatchObject({ did: 'applied', differs: [], resources: [demo('a'), demo('b')] });
+    expect(await job({ do: 'apply', approved: { plan, changes } })).toMatchObject({
+      did: 'applied',
+      differs: [],
+      resources: [demo('a'), demo('b')],
+    });
     expect(fixture.leftBehind()).toEqual([]);
   });
 
@@ -61,7 +71,13 @@ describe('a Pulumi job', () => {
       await hangs();
       await cancel();
     });
-    expect(outcome, outcome.words).toMatchObject({ did: 'failed', cause: 'stopped', done: [demo('a')], notDone: [demo('b')], planned: { changes: [{}, {}] } });
+    expect(outcome, outcome.words).toMatchObject({
+      did: 'failed',
+      cause: 'stopped',
+      done: [demo('a')],
+      notDone: [demo('b')],
+      planned: { changes: [{}, {}] },
+    });
     expect(Object.keys(world())).toEqual(['a']);
   });
 
@@ -84,6 +100,11 @@ describe('a Pulumi job', () => {
     mischief({ plays: { preview: { exit: 0, bytes } } });
     expect(await job()).toMatchObject({ did: 'failed', cause: 'output-too-large' });
     mischief({ plays: { up: { exit: 0, bytes } } });
-    expect(await job({ do: 'plan-and-apply' })).toMatchObject({ did: 'failed', cause: 'not-understood', done: [], notDone: [demo('a'), demo('b')] });
+    expect(await job({ do: 'plan-and-apply' })).toMatchObject({
+      did: 'failed',
+      cause: 'not-understood',
+      done: [],
+      notDone: [demo('a'), demo('b')],
+    });
   });
 });

@@ -25,7 +25,9 @@ export async function withCachedPackages(
 ): Promise<void> {
   const manifests = packageFiles(tree, work.root.path);
   // A YAML program takes any installed version of a plugin, so a plan and its apply could get different ones.
-  const isYaml = /\b(?:runtime|name)"?:\s*["']?yaml\b/m.test(new TextDecoder().decode(tree.files.get(join(work.root.path, 'Pulumi.yaml'))?.body));
+  const isYaml = /\b(?:runtime|name)"?:\s*["']?yaml\b/m.test(
+    new TextDecoder().decode(tree.files.get(join(work.root.path, 'Pulumi.yaml'))?.body),
+  );
   if (!cache || manifests.length === 0 || isYaml) return install();
   const id = digestFiles(tree, manifests);
   const entries = downloadFolders.map((folder) => ({ label: `~/${folder}`, id, folder: join(home, folder) }));

@@ -10,7 +10,12 @@ import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { valuesOfSteps } from '../../../shared/iac/pulumi/change.ts';
 import { destroyPreviewArgs, previewArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
 import { kindOf } from '../../../shared/iac/pulumi/diagnostics.ts';
-import { buildPreview, type Preview, type PreviewOutput, parsePreviewOutput } from '../../../shared/iac/pulumi/preview.ts';
+import {
+  buildPreview,
+  type Preview,
+  type PreviewOutput,
+  parsePreviewOutput,
+} from '../../../shared/iac/pulumi/preview.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ToolExit } from '../run-tool.ts';
@@ -33,11 +38,17 @@ export interface SavedPreview extends Preview {
  * @param refresh compare with live resources, so that the plan reverts drift.
  * @throws ToolFailed `plan-failed`, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped`
  */
-export async function preview(job: DriverContext, { refresh, save }: { readonly refresh: boolean; readonly save?: string }): Promise<SavedPreview> {
+export async function preview(
+  job: DriverContext,
+  { refresh, save }: { readonly refresh: boolean; readonly save?: string },
+): Promise<SavedPreview> {
   const stack = stackOf(job);
   const file = save === undefined || job.work.destroys === true ? undefined : join(job.folder, save);
   const call = (savePlan: string | undefined): Promise<ToolExit> => {
-    const args = job.work.destroys === true ? destroyPreviewArgs(stack) : previewArgs(stack, { refresh, ...(savePlan === undefined ? {} : { savePlan }) });
+    const args =
+      job.work.destroys === true
+        ? destroyPreviewArgs(stack)
+        : previewArgs(stack, { refresh, ...(savePlan === undefined ? {} : { savePlan }) });
     return pulumi(job, args, { environment: streamingEnvironment });
   };
   const first = await call(file);
@@ -46,7 +57,8 @@ export async function preview(job: DriverContext, { refresh, save }: { readonly 
   const end = file !== undefined && savesNone ? await call(undefined) : first;
   const what = job.work.destroys === true ? 'pulumi destroy --preview-only' : 'pulumi preview';
   const output = outputOf(job, end, what);
-  if (end.end !== 'exited' || end.exit !== 0) throw callFailed(job, end, { what, cause: 'plan-failed', messages: output?.messages ?? [] });
+  if (end.end !== 'exited' || end.exit !== 0)
+    throw callFailed(job, end, { what, cause: 'plan-failed', messages: output?.messages ?? [] });
   const printsValues = job.work.diff === true || job.work.show.length > 0;
   if (printsValues && output?.steps.some(({ op }) => op !== 'same')) await hideStateSecrets(job);
   return parseOrFail(what, () => {
@@ -65,7 +77,8 @@ export async function preview(job: DriverContext, { refresh, save }: { readonly 
   });
 }
 
-const isUnknownFlag = (end: ToolExit): boolean => end.end === 'exited' && end.exit !== 0 && kindOf(end.stderr) === 'unknown-flag';
+const isUnknownFlag = (end: ToolExit): boolean =>
+  end.end === 'exited' && end.exit !== 0 && kindOf(end.stderr) === 'unknown-flag';
 
 /** Parses the preview output. Parse errors are ignored for a failed preview, whose output may be truncated. */
 function outputOf(job: DriverContext, end: ToolExit, what: string): PreviewOutput | undefined {
@@ -93,7 +106,11 @@ function readPlanFile(file: string): Json {
 /** Encodes the saved plan for the job's outcome. @throws ToolFailed `output-too-large` */
 export function savedPlan({ file }: SavedPreview): Pick<StackPlan, 'saved'> {
   if (file === undefined) return {};
-  if (statSync(file).size > maxPlanBytes) throw new ToolFailed({ cause: 'output-too-large', message: 'The saved plan is larger than 16 MB: split the stack.' });
+  if (statSync(file).size > maxPlanBytes)
+    throw new ToolFailed({
+      cause: 'output-too-large',
+      message: 'The saved plan is larger than 16 MB: split the stack.',
+    });
   const bytes = readFileSync(file);
   return { saved: { bytes: bytes.toString('base64'), sha256: sha256Of(bytes) } };
 }

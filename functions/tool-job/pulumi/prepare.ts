@@ -17,7 +17,10 @@ export async function versionOf(job: DriverContext): Promise<string> {
 /** Returns the Pulumi stack name: `dev` or `organization/project/dev`. */
 export function stackOf({ work }: DriverContext): string {
   if (work.root.stack === undefined)
-    throw new ToolFailed({ cause: 'source-unusable', message: 'The line does not name a Pulumi stack. Set `stack` on the line.' });
+    throw new ToolFailed({
+      cause: 'source-unusable',
+      message: 'The line does not name a Pulumi stack. Set `stack` on the line.',
+    });
   return work.root.stack;
 }
 
@@ -36,8 +39,15 @@ export async function prepare(job: DriverContext): Promise<void> {
   if (installed.end === 'exited') job.log.append(installed.stdout.toString('utf8'));
   requireSuccess(job, installed, { what: 'pulumi install', cause: 'init-failed' });
   for (const [name, value] of Object.entries(work.variables)) {
-    const args = configSetArgs(stack, name, work.secretVariables.includes(name) || Boolean(work.structured?.[name]?.secrets?.length));
+    const args = configSetArgs(
+      stack,
+      name,
+      work.secretVariables.includes(name) || Boolean(work.structured?.[name]?.secrets?.length),
+    );
     // Pulumi strips one trailing newline.
-    requireSuccess(job, await pulumi(job, args, { input: `${value}\n` }), { what: 'pulumi config set', cause: 'init-failed' });
+    requireSuccess(job, await pulumi(job, args, { input: `${value}\n` }), {
+      what: 'pulumi config set',
+      cause: 'init-failed',
+    });
   }
 }

@@ -27,8 +27,14 @@ export async function exportState(job: DriverContext): Promise<ExportedState | u
 
 export async function readStateFacts(job: DriverContext): Promise<StateFacts | undefined> {
   const { work, root } = job;
-  const project = ['yaml', 'yml', 'json'].map((extension) => optionalText(join(root, `Pulumi.${extension}`))).join('\n');
-  return stateFactsOf(await exportDocument(job, false), stateLocation(project, stackOf(job), work.environment), holdsInputSecret(work));
+  const project = ['yaml', 'yml', 'json']
+    .map((extension) => optionalText(join(root, `Pulumi.${extension}`)))
+    .join('\n');
+  return stateFactsOf(
+    await exportDocument(job, false),
+    stateLocation(project, stackOf(job), work.environment),
+    holdsInputSecret(work),
+  );
 }
 
 async function exportDocument(job: DriverContext, secrets: boolean): Promise<Json | undefined> {
@@ -46,7 +52,8 @@ async function exportDocument(job: DriverContext, secrets: boolean): Promise<Jso
  * a rotated secret, which only the state still contains.
  */
 export async function withSecretsHidden(job: DriverContext, thrown: unknown): Promise<never> {
-  if (thrown instanceof ToolFailed && thrown.failure.diagnostics.length > 0 && job.work.root.stack !== undefined) await hideStateSecrets(job);
+  if (thrown instanceof ToolFailed && thrown.failure.diagnostics.length > 0 && job.work.root.stack !== undefined)
+    await hideStateSecrets(job);
   throw thrown;
 }
 

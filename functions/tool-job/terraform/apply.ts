@@ -19,7 +19,11 @@ import { applyVariableFiles } from './variable-files.ts';
  * @throws ToolFailed `state-moved`, `plan-altered` or `busy` if nothing was written; `apply-failed`, `timed-out` or `stopped` with the
  * completed and remaining changes.
  */
-export async function applyPlan(job: DriverContext, calls: Calls, { file, changes, state }: PlanToApply & { readonly file: string }): Promise<ApplyResult> {
+export async function applyPlan(
+  job: DriverContext,
+  calls: Calls,
+  { file, changes, state }: PlanToApply & { readonly file: string },
+): Promise<ApplyResult> {
   const { tool } = job.work;
   const before = await calls.pullState('apply-failed');
   if (!sameState(state, before)) throw staleStateError(before);
@@ -35,7 +39,9 @@ export async function applyPlan(job: DriverContext, calls: Calls, { file, change
   const done = applyProgress(changes, json, now?.json, result.finished);
   if (!isSuccess(result.end)) {
     const failed = callFailed(result.end, 'apply-failed', `${tool} apply`, result.diagnostics, job.log);
-    throw ['busy', 'state-moved'].includes(failed.failure.cause) ? failed : partialApplyError({ ...failed.failure, ...unsaved }, done, after);
+    throw ['busy', 'state-moved'].includes(failed.failure.cause)
+      ? failed
+      : partialApplyError({ ...failed.failure, ...unsaved }, done, after);
   }
   if (now === undefined) {
     const message = `${tool} apply succeeded, but the resulting state cannot be read.`;
@@ -44,7 +50,9 @@ export async function applyPlan(job: DriverContext, calls: Calls, { file, change
   // Approved changes carry names and fingerprints only; the saved plan also has the values to show.
   const detailed = new Map(described.map((change) => [change.address, change]));
   return {
-    changes: changes.filter((change) => done.done.includes(change.address) || isNoWrite(change)).map((change) => detailed.get(change.address) ?? change),
+    changes: changes
+      .filter((change) => done.done.includes(change.address) || isNoWrite(change))
+      .map((change) => detailed.get(change.address) ?? change),
     differs: [...done.notDone, ...unplannedAddresses(changes, result.finished)],
     outputs: outputsOfState(now.json),
     ...(after === undefined ? {} : { state: after }),
@@ -55,7 +63,9 @@ export async function applyPlan(job: DriverContext, calls: Calls, { file, change
 /** Older versions of OpenTofu reject `-var-file` next to a saved plan, before they do anything. */
 async function runApply({ stream }: Calls, file: string, varFiles: readonly string[]): Promise<StreamResult> {
   const result = await stream(withVarFiles(applyArgs(file), varFiles));
-  return result.diagnostics.some(({ summary }) => summary === "Can't set variables when applying a saved plan") ? stream(applyArgs(file)) : result;
+  return result.diagnostics.some(({ summary }) => summary === "Can't set variables when applying a saved plan")
+    ? stream(applyArgs(file))
+    : result;
 }
 
 /** Approvers saw the changes that the plan job reported, and that job ran untrusted code. The plan file itself must match those changes. */
@@ -73,7 +83,8 @@ const staleStateError = (now: StateVersion | undefined): ToolFailed =>
     ...(now === undefined ? {} : { state: now }),
   });
 
-const isNoWrite = ({ type, actions }: StackChange): boolean => type === 'output' || actions.every((action) => action === 'read');
+const isNoWrite = ({ type, actions }: StackChange): boolean =>
+  type === 'output' || actions.every((action) => action === 'read');
 
 /** Lists changes that the tool reported as finished but that are missing from the state, because they are recorded nowhere else. */
 function partialApplyError(

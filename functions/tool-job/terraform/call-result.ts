@@ -16,7 +16,10 @@ export interface StreamResult {
 const maxDiagnostics = 1000;
 
 /** Runs a command and processes its events as they arrive, to bound memory use. */
-export async function collectEvents(run: (take: (line: string) => void) => Promise<ToolExit>, log: ToolLog): Promise<StreamResult> {
+export async function collectEvents(
+  run: (take: (line: string) => void) => Promise<ToolExit>,
+  log: ToolLog,
+): Promise<StreamResult> {
   const diagnostics: ToolDiagnostic[] = [];
   const finished = new Map<string, StackAction[]>();
   const end = await run((line) => {
@@ -36,24 +39,55 @@ export async function collectEvents(run: (take: (line: string) => void) => Promi
 }
 
 /** Builds the error for a failed command. @param what the command, such as `terraform plan`. */
-export function callFailed(end: ToolExit, defaultCause: ToolFailureCause, what: string, events: readonly ToolDiagnostic[] = [], log?: ToolLog): ToolFailed {
+export function callFailed(
+  end: ToolExit,
+  defaultCause: ToolFailureCause,
+  what: string,
+  events: readonly ToolDiagnostic[] = [],
+  log?: ToolLog,
+): ToolFailed {
   const diagnostics = [...events, ...(end.end === 'exited' ? diagnosticsInText(end.stderr) : [])];
   const reported = summarizeDiagnostics(diagnostics);
   if (end.end !== 'exited') return endedEarly(end.end, what, reported);
   const lock = parseLockHolder(diagnostics);
   if (lock !== undefined) {
     const masked = Object.fromEntries(Object.entries(lock).map(([name, text]) => [name, log?.mask(text) ?? text]));
-    return new ToolFailed({ cause: 'busy', message: 'The state is locked by another operation.', diagnostics: reported, lock: masked });
+    return new ToolFailed({
+      cause: 'busy',
+      message: 'The state is locked by another operation.',
+      diagnostics: reported,
+      lock: masked,
+    });
   }
   if (isStale(diagnostics))
-    return new ToolFailed({ cause: 'state-moved', message: 'The saved plan is stale because the state has changed.', diagnostics: reported });
+    return new ToolFailed({
+      cause: 'state-moved',
+      message: 'The saved plan is stale because the state has changed.',
+      diagnostics: reported,
+    });
   const how = end.exit === null ? 'was killed' : 'failed';
   return new ToolFailed({ cause: defaultCause, message: `${what} ${how}.`, diagnostics: reported });
 }
 
-function endedEarly(end: Exclude<ToolExit['end'], 'exited'>, what: string, diagnostics: readonly Diagnostic[]): ToolFailed {
-  if (end === 'timed-out') return new ToolFailed({ cause: 'timed-out', message: `${what} reached its time limit and was interrupted.`, diagnostics });
+function endedEarly(
+  end: Exclude<ToolExit['end'], 'exited'>,
+  what: string,
+  diagnostics: readonly Diagnostic[],
+): ToolFailed {
+  if (end === 'timed-out')
+    return new ToolFailed({
+      cause: 'timed-out',
+      message: `${what} reached its time limit and was interrupted.`,
+      diagnostics,
+    });
   if (end === 'stopped') return new ToolFailed({ cause: 'stopped', message: `${what} was cancelled.`, diagnostics });
-  if (end === 'too-large') return new ToolFailed({ cause: 'output-too-large', message: `The output of ${what} is too large. Split the stack.` });
-  return new ToolFailed({ cause: 'tool-missing', message: `Cannot run ${what}: the program was not found on the PATH.` });
+  if (end === 'too-large')
+    return new ToolFailed({
+      cause: 'output-too-large',
+      message: `The output of ${what} is too large. Split the stack.`,
+    });
+  return new ToolFailed({
+    cause: 'tool-missing',
+    message: `Cannot run ${what}: the program was not found on the PATH.`,
+  });
 }

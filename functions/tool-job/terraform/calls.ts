@@ -41,7 +41,12 @@ export function terraformCalls(job: DriverContext, version: string, dataDir: str
   const environment = { ...terraformEnvironment(work.root), TF_DATA_DIR: dataDir };
   const varFiles = variableFiles(job);
   const call: Calls['call'] = (args, more = {}) =>
-    run({ program, args: withEarlyVariables(args, varFiles, program, version), ...more, environment: { ...environment, ...more.environment } });
+    run({
+      program,
+      args: withEarlyVariables(args, varFiles, program, version),
+      ...more,
+      environment: { ...environment, ...more.environment },
+    });
   let pulled: { readonly text: string | undefined; readonly isUnused?: true } | undefined;
   async function pull(defaultCause: ToolFailureCause): Promise<string> {
     const end = await call(statePullArgs);
@@ -78,4 +83,5 @@ export function terraformCalls(job: DriverContext, version: string, dataDir: str
   };
 }
 
-export const isSuccess = (end: ToolExit): end is Extract<ToolExit, { readonly end: 'exited' }> => end.end === 'exited' && end.exit === 0;
+export const isSuccess = (end: ToolExit): end is Extract<ToolExit, { readonly end: 'exited' }> =>
+  end.end === 'exited' && end.exit === 0;

@@ -10,7 +10,11 @@ export function warnOfFailedChecks({ work, log, warn }: DriverContext, diagnosti
   const failed = summarizeDiagnostics(diagnostics.filter(({ summary }) => summary === 'Check block assertion failed'));
   if (failed.length === 0) return;
   const places = [
-    ...new Set(failed.map((one) => publicDiagnostic(one, work.root.path, log)).map(({ file, line }) => (file ? `${file}:${line}` : work.root.path))),
+    ...new Set(
+      failed
+        .map((one) => publicDiagnostic(one, work.root.path, log))
+        .map(({ file, line }) => (file ? `${file}:${line}` : work.root.path)),
+    ),
   ];
   const more = places.length > maxListed ? ` and ${places.length - maxListed} more` : '';
   warn({

@@ -9,14 +9,23 @@ const kinds: readonly (readonly [RegExp, string])[] = [
     /^(?:Error|Failed to) (?:loading|load|refreshing|reading|get|getting|persist|save|saving) .*state|^Failed to (?:load|save|persist)|errored\.tfstate/i,
     'state',
   ],
-  [/^Inconsistent dependency lock file|^Failed to (?:query available provider packages|install provider)|^Missing required provider/, 'provider-missing'],
-  [/^Unreadable module|^Failed to download module|^Module not |^Error accessing remote module|^Unresolvable module/, 'module'],
+  [
+    /^Inconsistent dependency lock file|^Failed to (?:query available provider packages|install provider)|^Missing required provider/,
+    'provider-missing',
+  ],
+  [
+    /^Unreadable module|^Failed to download module|^Module not |^Error accessing remote module|^Unresolvable module/,
+    'module',
+  ],
   [/^Backend |^Failed to get existing workspaces/, 'backend'],
   [/^No valid credential sources|\b(?:ExpiredToken|InvalidClientTokenId)\b/, 'credentials'],
   [/\b(?:AccessDenied|UnauthorizedOperation|AuthorizationFailed)/, 'permission'],
   [/provisioner error$/, 'provisioner'],
   [/^Instance cannot be destroyed/, 'prevented-by-configuration'],
-  [/(?:precondition|postcondition|check block assertion|Check block assertion) failed$|^Invalid value for variable/, 'condition'],
+  [
+    /(?:precondition|postcondition|check block assertion|Check block assertion) failed$|^Invalid value for variable/,
+    'condition',
+  ],
   [/^Provider produced|^Plugin did not respond|^Request cancelled|^Failed to instantiate provider/, 'provider'],
   [
     /^No value for required variable|^Unsupported |^Missing |^Invalid |^Reference to undeclared|^Duplicate |^Argument or block|^Incorrect |^Unknown variable|^Error in function call|^Unclosed |^Unterminated |^Call to unknown|^Cycle:|^Variables not allowed|^Attribute redefined|^Insufficient |^Too many |^Not enough |^Conflicting |^Output refers to|^Self-referential|^Extra|^Inconsistent conditional/,
@@ -75,15 +84,21 @@ export const diagnosticText = ({ severity, summary, detail, address, file, line 
 const maxReported = 50;
 
 export const summarizeDiagnostics = (diagnostics: readonly ToolDiagnostic[]): Diagnostic[] =>
-  [...diagnostics.filter(({ severity }) => severity === 'error'), ...diagnostics.filter(({ severity }) => severity === 'warning')]
+  [
+    ...diagnostics.filter(({ severity }) => severity === 'error'),
+    ...diagnostics.filter(({ severity }) => severity === 'warning'),
+  ]
     .slice(0, maxReported)
     .map(diagnosticOf);
 
 /** Returns the holder of the state lock. A lock error without a "Lock Info" block means that the lock request itself failed, and yields undefined. */
 export function parseLockHolder(diagnostics: readonly ToolDiagnostic[]): ToolFailure['lock'] | undefined {
-  const text = diagnostics.find(({ summary, detail }) => summary.startsWith('Error acquiring the state lock') && /^Lock Info:/m.test(detail))?.detail;
+  const text = diagnostics.find(
+    ({ summary, detail }) => summary.startsWith('Error acquiring the state lock') && /^Lock Info:/m.test(detail),
+  )?.detail;
   if (text === undefined) return undefined;
-  const field = (name: string): string | undefined => new RegExp(`^[ \\t]*${name}:[ \\t]*(\\S.*)$`, 'm').exec(text)?.[1]?.trim().slice(0, 200);
+  const field = (name: string): string | undefined =>
+    new RegExp(`^[ \\t]*${name}:[ \\t]*(\\S.*)$`, 'm').exec(text)?.[1]?.trim().slice(0, 200);
   // Terraform's http backend prints the caller's own lock record. Only the id in its message is the holder's.
   const held = /HTTP remote state already locked:\s+ID=(\S{1,200})/.exec(text)?.[1];
   if (held !== undefined && held !== field('ID')) return { id: held };
@@ -109,4 +124,5 @@ function parseGoTime(created: string | undefined): string | undefined {
   return parts === null ? undefined : `${parts[1]}T${parts[2]}.${(parts[3] ?? '').padEnd(3, '0').slice(0, 3)}Z`;
 }
 
-export const isStale = (diagnostics: readonly ToolDiagnostic[]): boolean => diagnostics.some(({ summary }) => summary.startsWith('Saved plan is stale'));
+export const isStale = (diagnostics: readonly ToolDiagnostic[]): boolean =>
+  diagnostics.some(({ summary }) => summary.startsWith('Saved plan is stale'));

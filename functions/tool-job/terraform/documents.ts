@@ -33,13 +33,20 @@ export function readPlan(bytes: Uint8Array, job: DriverContext): PlanDocument {
     const { key, show } = readerContext(job);
     const engine = job.work.tool === 'tofu' ? 'tofu' : 'terraform';
     const changes = changesOfPlan(json, { key, show, mask: job.log.mask });
-    return { json, changes, drift: maskDrift(readTerraformPlan(json, readerContext(job), { engine }).records, job.log.mask) };
+    return {
+      json,
+      changes,
+      drift: maskDrift(readTerraformPlan(json, readerContext(job), { engine }).records, job.log.mask),
+    };
   });
 }
 
 /** The complete diff of a plan that `readPlan` has read, if the job was asked for it. */
-export const diffOf = ({ work, log }: DriverContext, json: Json, changes: readonly StackChange[]): Pick<StackPlan, 'diff'> =>
-  work.diff ? { diff: fullDiff(changes, valuesOfPlan(json), log.mask) } : {};
+export const diffOf = (
+  { work, log }: DriverContext,
+  json: Json,
+  changes: readonly StackChange[],
+): Pick<StackPlan, 'diff'> => (work.diff ? { diff: fullDiff(changes, valuesOfPlan(json), log.mask) } : {});
 
 /** Parsed `show -json` output for a state. */
 export interface StateDocument {
@@ -55,8 +62,12 @@ export function readState(bytes: Uint8Array, job: DriverContext, fellBackFrom?: 
     const json = parseJson(inputBytes(bytes));
     const values = optionalChild(rootNode(json), 'values');
     if (hasValue(values)) markState(values, { mark: job.log.addSecret });
-    const { records } = readTerraformState(json, readerContext(job), { engine: job.work.tool === 'tofu' ? 'tofu' : 'terraform' });
-    const drift = records.map((record): DriftFields => (fellBackFrom === undefined ? record : { ...record, fellBackFrom }));
+    const { records } = readTerraformState(json, readerContext(job), {
+      engine: job.work.tool === 'tofu' ? 'tofu' : 'terraform',
+    });
+    const drift = records.map(
+      (record): DriftFields => (fellBackFrom === undefined ? record : { ...record, fellBackFrom }),
+    );
     return { json, drift, resources: hasValue(values) ? objectsOfState(values).map(({ address }) => address) : [] };
   });
 }
@@ -67,10 +78,17 @@ function parseOrFail<T>(read: () => T): T {
     return read();
   } catch (error) {
     if (error instanceof UnsupportedPlanError) {
-      const diagnostics = error.address === undefined ? [] : [{ severity: 'error', kind: 'not-understood', address: error.address } as const];
+      const diagnostics =
+        error.address === undefined
+          ? []
+          : [{ severity: 'error', kind: 'not-understood', address: error.address } as const];
       throw new ToolFailed({ cause: 'not-understood', message: error.message, diagnostics });
     }
-    if (error instanceof UnreadableError) throw new ToolFailed({ cause: 'not-understood', message: `Cannot parse the tool's JSON output. ${error.message}` });
+    if (error instanceof UnreadableError)
+      throw new ToolFailed({
+        cause: 'not-understood',
+        message: `Cannot parse the tool's JSON output. ${error.message}`,
+      });
     throw error;
   }
 }

@@ -1,6 +1,17 @@
 /** The driver against a tool in this process. roots.full.test.ts and the differential test use real ones. */
 
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readlinkSync, realpathSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -14,7 +25,8 @@ import { type PlanFile, packBundle, unpackBundle } from './plan-bundle.ts';
 import { restoreFiles } from './plan-files.ts';
 import { terragruntDriver } from './terragrunt.ts';
 
-const recording = (name: string): Buffer => readFileSync(join(import.meta.dirname, '../../../test/recordings/terraform', name));
+const recording = (name: string): Buffer =>
+  readFileSync(join(import.meta.dirname, '../../../test/recordings/terraform', name));
 const commandOf = ({ args }: ToolCall): string => args.filter((one) => /^\w/.test(one)).join(' ');
 
 /** One job in a folder of its own. `effects` run inside a command, and `answers` replace its result. */
@@ -33,11 +45,15 @@ function openJob(more: Partial<ToolWork> = {}, answers: Readonly<Record<string, 
   async function run(call: ToolCall): Promise<ProcessOutput> {
     const command = commandOf(call);
     calls.push(call);
-    if (command === 'init') write(`${call.environment?.['TF_DATA_DIR']}/terraform.tfstate`, '{"backend":{"type":"s3"}}');
+    if (command === 'init')
+      write(`${call.environment?.['TF_DATA_DIR']}/terraform.tfstate`, '{"backend":{"type":"s3"}}');
     if (command === 'plan') write('../../own/saved.tfplan', 'plan');
     effects[command]?.();
     const shown = call.args.at(-1)?.startsWith('/') ? 'plan-create.json' : 'state.json';
-    const stdout = command === 'show' ? recording(shown) : Buffer.from(command === 'version' ? '{"terraform_version":"1.11.4"}' : '');
+    const stdout =
+      command === 'show'
+        ? recording(shown)
+        : Buffer.from(command === 'version' ? '{"terraform_version":"1.11.4"}' : '');
     return { end: 'exited', exit: 0, stdout, stderr: '', ...answers[command] };
   }
   const work = workOn({ object: '', key: '', sha256: '' }, more);
@@ -66,7 +82,8 @@ function openJob(more: Partial<ToolWork> = {}, answers: Readonly<Record<string, 
     await driver.prepare(approved);
     return driver.apply(approved);
   }
-  const writes = (): string[] => calls.map(commandOf).filter((command) => /^(?:apply|workspace (?:new|delete))/.test(command));
+  const writes = (): string[] =>
+    calls.map(commandOf).filter((command) => /^(?:apply|workspace (?:new|delete))/.test(command));
   return { place, at, write, effects, calls, warnings, plan, apply, writes };
 }
 
@@ -82,7 +99,11 @@ test('the apply finds the lock file and the files as the plan left them', async 
   second.effects['init'] = () => expect(readFileSync(second.at('.terraform.lock.hcl'), 'utf8')).toBe('hashes');
   await second.apply(await first.plan());
   expect(made.map((name) => readFileSync(second.at(name), 'utf8'))).toEqual(made);
-  expect([statSync(second.at('../build/run')).mode & 0o777, readlinkSync(second.at('link')), existsSync(second.at('old'))]).toEqual([0o700, 'edited', false]);
+  expect([
+    statSync(second.at('../build/run')).mode & 0o777,
+    readlinkSync(second.at('link')),
+    existsSync(second.at('old')),
+  ]).toEqual([0o700, 'edited', false]);
 });
 
 test('the hash of a saved plan covers the files made while planning', async () => {
@@ -99,8 +120,11 @@ test('a damaged bundle is refused, and so is a relative path that leaves the che
   const { place, at } = openJob();
   const file = (path: string): PlanFile => ({ path, kind: 'file', mode: 0o644, body: Buffer.from('x') });
   symlinkSync('../../own', at('link'));
-  for (const path of ['../../own/approved', 'link/approved']) expect(() => restoreFiles(place, [file(path)])).toThrow('outside the checkout');
-  expect(() => unpackBundle(packBundle({ plan: Buffer.of(1), files: [], modules: '', lockFile: '' }).subarray(0, -9))).toThrow('cannot be unpacked');
+  for (const path of ['../../own/approved', 'link/approved'])
+    expect(() => restoreFiles(place, [file(path)])).toThrow('outside the checkout');
+  expect(() =>
+    unpackBundle(packBundle({ plan: Buffer.of(1), files: [], modules: '', lockFile: '' }).subarray(0, -9)),
+  ).toThrow('cannot be unpacked');
 });
 
 test('a module that changed after the plan makes it stale', async () => {
@@ -112,14 +136,20 @@ test('a module that changed after the plan makes it stale', async () => {
 test('modules go to .terraform, except for a bare plan file of an earlier version', async () => {
   const [first, second] = [openJob(), openJob({ do: 'apply' })];
   await second.apply({ ...(await first.plan()), saved: { bytes: btoa('PK'), sha256: '' } });
-  expect([first, second].map(({ calls }) => calls.at(-1)?.environment?.['TF_DATA_DIR'])).toEqual(['.terraform', second.at('../../own/data')]);
+  expect([first, second].map(({ calls }) => calls.at(-1)?.environment?.['TF_DATA_DIR'])).toEqual([
+    '.terraform',
+    second.at('../../own/data'),
+  ]);
 });
 
 test('backend settings reach init in files, and a backend without locking gets a warning', async () => {
   const job = openJob({ backendConfig: ['../a.hcl', { password: 'CANARY' }] });
   job.write('../a.hcl', 'key = "a"');
   await job.plan();
-  expect(job.calls[1]?.args.slice(3).map((arg) => readFileSync(arg.replace('-backend-config=', ''), 'utf8'))).toEqual(['key = "a"', '{"password":"CANARY"}']);
+  expect(job.calls[1]?.args.slice(3).map((arg) => readFileSync(arg.replace('-backend-config=', ''), 'utf8'))).toEqual([
+    'key = "a"',
+    '{"password":"CANARY"}',
+  ]);
   expect(job.warnings).toMatchObject([{ code: 'STATE_NOT_LOCKED' }]);
   expect(JSON.stringify([job.calls, job.warnings])).not.toContain('CANARY');
 });
@@ -149,7 +179,9 @@ test('a workspace is created by the apply, not by the plan', async () => {
 test('a preview is not applied if the new workspace plans more, or has gained resources', async () => {
   const preview = await openJob({ root }).plan();
   const stale = { failure: { cause: 'state-moved' } };
-  await expect(openJob({ root, do: 'apply' }).apply({ ...preview, changes: preview.changes.slice(0, -1) })).rejects.toMatchObject(stale);
+  await expect(
+    openJob({ root, do: 'apply' }).apply({ ...preview, changes: preview.changes.slice(0, -1) }),
+  ).rejects.toMatchObject(stale);
   await expect(openJob({ root, do: 'apply' }, listed).apply(preview)).rejects.toMatchObject(stale);
 });
 
@@ -174,14 +206,20 @@ test('a destroy deletes the workspace, and only warns if it cannot', async () =>
 test('remote execution in HCP Terraform is refused by name', async () => {
   const cloud = openJob();
   cloud.effects['plan'] = () => cloud.write('../../own/saved.tfplan', '{"remote_plan_format":1,"run_id":"run-1"}');
-  const remote = openJob({}, { plan: { exit: 1, stderr: 'Error: Saving a generated plan is currently not supported' } });
+  const remote = openJob(
+    {},
+    { plan: { exit: 1, stderr: 'Error: Saving a generated plan is currently not supported' } },
+  );
   for (const job of [cloud, remote]) await expect(job.plan()).rejects.toThrow('execution mode to Local');
 });
 
 test('a plan refuses an undeclared output, and a null one that another line uses', async () => {
   const document = JSON.parse(recording('plan-create.json').toString());
   document.configuration.root_module.outputs = { opt: {}, vpc_id: {} };
-  document.output_changes = { opt: { actions: ['no-op'], before: null, after: null }, vpc_id: { actions: ['create'], before: null, after_unknown: true } };
+  document.output_changes = {
+    opt: { actions: ['no-op'], before: null, after: null },
+    vpc_id: { actions: ['create'], before: null, after_unknown: true },
+  };
   const plan = (named: string[], used: string[]): Promise<StackPlan> =>
     openJob({ outputs: { named, used } }, { show: { stdout: Buffer.from(JSON.stringify(document)) } }).plan();
   await expect(plan(['vpcid'], [])).rejects.toThrow(/`vpcid`.*`vpc_id`/);
@@ -191,18 +229,32 @@ test('a plan refuses an undeclared output, and a null one that another line uses
 
 test('a failed check block is a warning with its position and without its message', async () => {
   const job = openJob();
-  const diagnostic = { severity: 'warning', summary: 'Check block assertion failed', detail: 'CANARY', range: { filename: 'main.tf', start: { line: 3 } } };
+  const diagnostic = {
+    severity: 'warning',
+    summary: 'Check block assertion failed',
+    detail: 'CANARY',
+    range: { filename: 'main.tf', start: { line: 3 } },
+  };
   job.effects['plan'] = () => job.calls.at(-1)?.lines?.(JSON.stringify({ type: 'diagnostic', diagnostic }));
   await job.plan();
-  expect(job.warnings.at(-1)?.message).toBe('Check block assertion failed at stack/main.tf:3. Its message is in the tool output.');
+  expect(job.warnings.at(-1)?.message).toBe(
+    'Check block assertion failed at stack/main.tf:3. Its message is in the tool output.',
+  );
 });
 
 test.each([
   ['but detected no outputs', { message: expect.stringContaining('has no outputs yet') }],
-  ['Unsupported attribute', { diagnostics: [{ kind: 'configuration', title: 'Unsupported attribute', file: '/unit/terragrunt.hcl', line: 1 }] }],
+  [
+    'Unsupported attribute',
+    { diagnostics: [{ kind: 'configuration', title: 'Unsupported attribute', file: '/unit/terragrunt.hcl', line: 1 }] },
+  ],
 ])('a unit that Terragrunt cannot evaluate fails with the cause: %s', async (reason, failure) => {
   const stdout = Buffer.from(JSON.stringify({ terraform_binary: 'tofu', working_dir: '/unit' }, null, 2));
-  const log = ['ERROR  Error: Unsupported attribute', 'ERROR    on /unit/terragrunt.hcl line 1:', `DEBUG  Fetching info with error: ${reason}`];
+  const log = [
+    'ERROR  Error: Unsupported attribute',
+    'ERROR    on /unit/terragrunt.hcl line 1:',
+    `DEBUG  Fetching info with error: ${reason}`,
+  ];
   const job = openJob({}, { 'info print': { stdout, stderr: log.map((row) => `03:41:06.221 ${row}\n`).join('') } });
   for (const name of ['terragrunt.hcl', '../.git']) job.write(name, '');
   await expect(terragruntDriver(job.place).prepare()).rejects.toMatchObject({ failure });

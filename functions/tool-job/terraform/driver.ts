@@ -32,7 +32,11 @@ export function terraformDriver(job: DriverContext): ToolDriver {
     const file = approved?.file;
     bundle = file === undefined ? undefined : unpackBundle(readFileSync(file));
     // Bare plan files were made with the data folder outside the checkout, and name their modules by that path.
-    calls = terraformCalls(job, version, file !== undefined && bundle === undefined ? join(job.folder, 'data') : '.terraform');
+    calls = terraformCalls(
+      job,
+      version,
+      file !== undefined && bundle === undefined ? join(job.folder, 'data') : '.terraform',
+    );
     if (file !== undefined && bundle) writeFileSync(file, bundle.plan);
     if (bundle?.lockFile) writeFileSync(lockFileOf(job), bundle.lockFile);
     // The backend may be in such a file, so the root is checked before `init`, too.
@@ -45,7 +49,13 @@ export function terraformDriver(job: DriverContext): ToolDriver {
   async function plan(reported: string): Promise<StackPlan> {
     const save = work.do === 'plan' && !work.discardsPlan ? watchPlan(job, calls) : undefined;
     try {
-      return await createPlan(job, calls, planFile, reported, save && ((bytes, json) => save(prepared.workspace === 'simulated' ? Buffer.of() : bytes, json)));
+      return await createPlan(
+        job,
+        calls,
+        planFile,
+        reported,
+        save && ((bytes, json) => save(prepared.workspace === 'simulated' ? Buffer.of() : bytes, json)),
+      );
     } catch (error) {
       await discard();
       throw error;
@@ -67,8 +77,12 @@ export function terraformDriver(job: DriverContext): ToolDriver {
   async function replan({ changes }: PlanToApply): Promise<PlanToApply> {
     const isEmpty = prepared.workspace !== 'existing' || (await calls.showState())?.resources.length === 0;
     const fresh = await plan(version);
-    if (isEmpty && unapprovedAddresses(changes, fresh.changes).length === 0) return { changes: fresh.changes, ...(fresh.state ? { state: fresh.state } : {}) };
-    throw new ToolFailed({ cause: 'state-moved', message: 'The plan in the new workspace differs from the approved one. Nothing was applied.' });
+    if (isEmpty && unapprovedAddresses(changes, fresh.changes).length === 0)
+      return { changes: fresh.changes, ...(fresh.state ? { state: fresh.state } : {}) };
+    throw new ToolFailed({
+      cause: 'state-moved',
+      message: 'The plan in the new workspace differs from the approved one. Nothing was applied.',
+    });
   }
 
   async function apply(approved: PlanToApply): Promise<ApplyResult> {

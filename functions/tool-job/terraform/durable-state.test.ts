@@ -31,7 +31,11 @@ function rejection({ backend, machine = 'persistent', workspace, environment = {
   }
 }
 
-const local = (config: object = {}): object => ({ type: 'local', config: { path: null, workspace_dir: null, ...config }, hash: 1 });
+const local = (config: object = {}): object => ({
+  type: 'local',
+  config: { path: null, workspace_dir: null, ...config },
+  hash: 1,
+});
 const kept = { path: '/home/ada/queue.tfstate', workspace_dir: '/home/ada/queue' };
 
 test.each<[string, Root, string | undefined]>([
@@ -42,9 +46,21 @@ test.each<[string, Root, string | undefined]>([
   ['a relative file', { backend: local({ path: '../state.tfstate' }) }, 'without an absolute `path`'],
   ['a file in the private copy', { backend: local({ path: '/private/job/own/state' }) }, 'without an absolute `path`'],
   ['a file that stays', { backend: local(kept) }, undefined],
-  ['a file that stays, in a build', { backend: local(kept), machine: 'temporary' }, 'the job runs on a temporary machine'],
-  ['workspaces below the folder', { backend: local({ path: kept.path }), workspace: 'pr-7' }, 'without an absolute `workspace_dir`'],
-  ['a workspace of the environment', { backend: local({ path: kept.path }), environment: { TF_WORKSPACE: 'pr-7' } }, 'without an absolute `workspace_dir`'],
+  [
+    'a file that stays, in a build',
+    { backend: local(kept), machine: 'temporary' },
+    'the job runs on a temporary machine',
+  ],
+  [
+    'workspaces below the folder',
+    { backend: local({ path: kept.path }), workspace: 'pr-7' },
+    'without an absolute `workspace_dir`',
+  ],
+  [
+    'a workspace of the environment',
+    { backend: local({ path: kept.path }), environment: { TF_WORKSPACE: 'pr-7' } },
+    'without an absolute `workspace_dir`',
+  ],
   ['workspaces that stay', { backend: local(kept), workspace: 'pr-7' }, undefined],
 ])('%s', (_name, root, why) => {
   const message = rejection(root);

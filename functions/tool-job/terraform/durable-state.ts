@@ -13,7 +13,10 @@ import { workspaceOf } from './workspace.ts';
  */
 export function requireDurableState(job: Pick<DriverContext, 'work' | 'source' | 'machine'>, data: string): Backend {
   const refusal = (why: string): ToolFailed =>
-    new ToolFailed({ cause: 'no-backend', message: `The state of ${job.work.root.path} would be lost when the job ends: ${why}.` });
+    new ToolFailed({
+      cause: 'no-backend',
+      message: `The state of ${job.work.root.path} would be lost when the job ends: ${why}.`,
+    });
   const file = join(data, 'terraform.tfstate');
   if (!existsSync(file)) throw refusal('the root module declares no backend');
   const backend = recordedBackend(readFileSync(file, 'utf8'));
@@ -23,7 +26,10 @@ export function requireDurableState(job: Pick<DriverContext, 'work' | 'source' |
   return backend;
 }
 
-function stateLossReason({ work, source, machine }: Pick<DriverContext, 'work' | 'source' | 'machine'>, backend: Backend): string | undefined {
+function stateLossReason(
+  { work, source, machine }: Pick<DriverContext, 'work' | 'source' | 'machine'>,
+  backend: Backend,
+): string | undefined {
   if (backend.type !== 'local') return undefined;
   if (machine === 'temporary') return 'its backend is `local`, and the job runs on a temporary machine';
   const name = workspaceOf({ work }) === undefined ? 'path' : 'workspace_dir';

@@ -14,13 +14,17 @@ const erroredStateFile = 'errored.tfstate';
 const retryDelaysMs = [0, 5_000, 20_000];
 
 /** Removes a committed `errored.tfstate`, so that it is never pushed as the result of this apply. */
-export const removeErroredState = ({ root }: DriverContext): void => rmSync(join(root, erroredStateFile), { force: true, recursive: true });
+export const removeErroredState = ({ root }: DriverContext): void =>
+  rmSync(join(root, erroredStateFile), { force: true, recursive: true });
 
 /**
  * Uploads `errored.tfstate` with `state push`, which fails if the backend's state has changed.
  * @returns the state if the push fails, so that the outcome preserves it when the job's folder is deleted.
  */
-export async function pushErroredState({ root, log, sleep, work }: DriverContext, { call }: Pick<Calls, 'call'>): Promise<Pick<ToolFailure, 'unsavedState'>> {
+export async function pushErroredState(
+  { root, log, sleep, work }: DriverContext,
+  { call }: Pick<Calls, 'call'>,
+): Promise<Pick<ToolFailure, 'unsavedState'>> {
   const file = join(root, erroredStateFile);
   if (!existsSync(file)) return {};
   const unsavedState = gzipSync(readFileSync(file)).toString('base64');

@@ -27,10 +27,19 @@ export function parseEvent(line: string): ToolEvent | undefined {
   const type = textOf(value, 'type');
   if (type === 'diagnostic') return parseDiagnostic(value);
   const step = type === undefined ? undefined : steps[type];
-  return (step === undefined ? undefined : parseStep(step, value)) ?? { event: 'message', message: textOf(value, '@message') ?? '' };
+  return (
+    (step === undefined ? undefined : parseStep(step, value)) ?? {
+      event: 'message',
+      message: textOf(value, '@message') ?? '',
+    }
+  );
 }
 
-const steps: Readonly<Record<string, 'begun' | 'done' | 'broken'>> = { apply_start: 'begun', apply_complete: 'done', apply_errored: 'broken' };
+const steps: Readonly<Record<string, 'begun' | 'done' | 'broken'>> = {
+  apply_start: 'begun',
+  apply_complete: 'done',
+  apply_errored: 'broken',
+};
 
 const actions: Readonly<Record<string, StackAction>> = {
   create: 'create',
@@ -76,8 +85,16 @@ export function diagnosticsInText(text: string): ToolDiagnostic[] {
   return blocks.slice(1).map((block) => {
     const [summary = '', ...rest] = block.split('\n');
     const detail = rest.join('\n').split(/^Warning: /m)[0] ?? '';
-    const [, file, line] = /^ +on (\S.{0,500}?) line (\d{1,9})[,:]/m.exec(detail) ?? /[\s("]([\w./-]{1,500}\.(?:tf|tofu|hcl)):(\d{1,9})\b/.exec(detail) ?? [];
-    return { severity: 'error', summary: summary.trim(), detail, ...(file === undefined ? {} : { file, line: Number(line) }) };
+    const [, file, line] =
+      /^ +on (\S.{0,500}?) line (\d{1,9})[,:]/m.exec(detail) ??
+      /[\s("]([\w./-]{1,500}\.(?:tf|tofu|hcl)):(\d{1,9})\b/.exec(detail) ??
+      [];
+    return {
+      severity: 'error',
+      summary: summary.trim(),
+      detail,
+      ...(file === undefined ? {} : { file, line: Number(line) }),
+    };
   });
 }
 

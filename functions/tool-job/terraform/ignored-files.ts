@@ -17,15 +17,25 @@ const tofuSuffix = /\.tofu(\.json)?$/;
  * @param data the tool's data folder.
  * @throws ToolFailed `source-unusable`
  */
-export function rejectIgnoredFiles({ work, root }: Pick<DriverContext, 'work' | 'root'>, version: string, data: string): void {
+export function rejectIgnoredFiles(
+  { work, root }: Pick<DriverContext, 'work' | 'root'>,
+  version: string,
+  data: string,
+): void {
   if (work.tool === 'tofu' && isAtLeast(version, '1.8.0')) return;
   const fetched = join(data, 'modules');
-  const modules = manifest.safeParse(parseEmbeddedJson(optionalText(join(fetched, 'modules.json')))).data?.Modules ?? [];
+  const modules =
+    manifest.safeParse(parseEmbeddedJson(optionalText(join(fetched, 'modules.json')))).data?.Modules ?? [];
   const folders = new Set([root, ...modules.map(({ Dir }) => resolve(root, Dir))]);
-  const [first, ...others] = [...folders].filter(existsSync).flatMap((folder) => tofuFilesIn(folder, folder.startsWith(`${fetched}/`)));
+  const [first, ...others] = [...folders]
+    .filter(existsSync)
+    .flatMap((folder) => tofuFilesIn(folder, folder.startsWith(`${fetched}/`)));
   if (first === undefined) return;
   const named = `${join(work.root.path, relative(root, first)).slice(0, 500)}${others.length === 0 ? '' : ` and ${others.length} more`}`;
-  const remedy = work.tool === 'tofu' ? 'Use OpenTofu 1.8 or later' : 'Use OpenTofu (`tool: tofu`, or `TG_TF_PATH: tofu` under Terragrunt)';
+  const remedy =
+    work.tool === 'tofu'
+      ? 'Use OpenTofu 1.8 or later'
+      : 'Use OpenTofu (`tool: tofu`, or `TG_TF_PATH: tofu` under Terragrunt)';
   throw new ToolFailed({
     cause: 'source-unusable',
     message: `${work.tool} ${version} would ignore ${named}. ${remedy} or rename the file to .tf, and ${work.destroys ? 'apply that before you destroy' : 'run again'}.`,

@@ -39,12 +39,17 @@ export interface PlanBundle extends Omit<z.infer<typeof manifest>, 'plan' | 'fil
 export const filesTooLarge = (): ToolFailed =>
   new ToolFailed({
     cause: 'output-too-large',
-    message: 'The plan and the files made while planning exceed 20 MB compressed or 256 MB uncompressed. Build and upload large artifacts before the plan.',
+    message:
+      'The plan and the files made while planning exceed 20 MB compressed or 256 MB uncompressed. Build and upload large artifacts before the plan.',
   });
 
 /** @throws ToolFailed `output-too-large` */
 export function packBundle({ plan, files, ...rest }: PlanBundle): Buffer {
-  const head = JSON.stringify({ ...rest, plan: plan.length, files: files.map(({ body, ...file }) => ({ ...file, size: body.length })) });
+  const head = JSON.stringify({
+    ...rest,
+    plan: plan.length,
+    files: files.map(({ body, ...file }) => ({ ...file, size: body.length })),
+  });
   const content = Buffer.concat([Buffer.from(`${head}\n`), plan, ...files.map(({ body }) => body)]);
   const packed = gzipSync(content);
   if (content.length > largestUnpacked || packed.length > largestPacked) throw filesTooLarge();
@@ -63,7 +68,11 @@ export function unpackBundle(bytes: Buffer): PlanBundle | undefined {
       return content.subarray(at - length, at);
     };
     const head = manifest.parse(JSON.parse(take(content.indexOf('\n') + 1).toString('utf8')));
-    return { ...head, plan: take(head.plan), files: head.files.map(({ size: length, ...file }) => ({ ...file, body: take(length) })) };
+    return {
+      ...head,
+      plan: take(head.plan),
+      files: head.files.map(({ size: length, ...file }) => ({ ...file, body: take(length) })),
+    };
   } catch {
     throw new ToolFailed({ cause: 'plan-altered', message: 'The saved plan cannot be unpacked. Nothing was applied.' });
   }

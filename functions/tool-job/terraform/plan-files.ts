@@ -47,7 +47,8 @@ export function snapshotFiles(job: Folders): Snapshot {
 }
 
 const isUnchanged = (now: Stats, before: Stats | undefined): boolean =>
-  now.mode === before?.mode && (now.isDirectory() || (now.ctimeMs === before.ctimeMs && now.size === before.size && now.ino === before.ino));
+  now.mode === before?.mode &&
+  (now.isDirectory() || (now.ctimeMs === before.ctimeMs && now.size === before.size && now.ino === before.ino));
 
 function bodyOf(path: string, stats: Stats): Buffer {
   if (stats.isSymbolicLink()) return readlinkSync(path, 'buffer');
@@ -60,12 +61,19 @@ function bodyOf(path: string, stats: Stats): Buffer {
  */
 export function changedFiles(job: Folders, before: Snapshot, outputs: readonly string[]): PlanFile[] {
   const now = snapshotFiles(job);
-  const external = [...new Set(outputs)].filter((path) => isAbsolute(path) && !isInside(path, jobFolder(job)) && existsSync(path));
-  const changed = [...[...now].filter(([path, stats]) => !isUnchanged(stats, before.get(path))), ...external.map((path) => [path, lstatSync(path)] as const)];
+  const external = [...new Set(outputs)].filter(
+    (path) => isAbsolute(path) && !isInside(path, jobFolder(job)) && existsSync(path),
+  );
+  const changed = [
+    ...[...now].filter(([path, stats]) => !isUnchanged(stats, before.get(path))),
+    ...external.map((path) => [path, lstatSync(path)] as const),
+  ];
   if (changed.reduce((sum, [, { size }]) => sum + size, 0) > largestUnpacked) throw filesTooLarge();
   const nameOf = (path: string): string => (external.includes(path) ? path : relative(job.root, path));
   return [
-    ...[...before.keys()].filter((path) => !now.has(path)).map((path): PlanFile => ({ path: nameOf(path), kind: 'deleted', mode: 0, body: Buffer.of() })),
+    ...[...before.keys()]
+      .filter((path) => !now.has(path))
+      .map((path): PlanFile => ({ path: nameOf(path), kind: 'deleted', mode: 0, body: Buffer.of() })),
     ...changed.map(([path, stats]): PlanFile => {
       const kind = stats.isSymbolicLink() ? 'link' : stats.isFile() ? 'file' : 'folder';
       return { path: nameOf(path), kind, mode: stats.mode & 0o777, body: bodyOf(path, stats) };
@@ -77,7 +85,8 @@ export function changedFiles(job: Folders, before: Snapshot, outputs: readonly s
 export function restoreFiles(job: Folders, files: readonly PlanFile[]): void {
   for (const file of files) {
     const path = targetOf(job, file);
-    if (file.kind !== 'folder' || !lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) rmSync(path, { force: true, recursive: !isAbsolute(file.path) });
+    if (file.kind !== 'folder' || !lstatSync(path, { throwIfNoEntry: false })?.isDirectory())
+      rmSync(path, { force: true, recursive: !isAbsolute(file.path) });
     if (file.kind === 'deleted') continue;
     mkdirSync(file.kind === 'folder' ? path : dirname(path), { recursive: true });
     if (file.kind === 'file') writeFileSync(path, file.body, { flag: 'wx', mode: 0o600 });
@@ -88,9 +97,14 @@ export function restoreFiles(job: Folders, files: readonly PlanFile[]): void {
 
 function targetOf(job: Folders, file: PlanFile): string {
   const path = withRealParent(resolve(job.root, file.path));
-  const isValid = isAbsolute(file.path) ? file.kind === 'file' && !isInside(path, jobFolder(job)) : watched(job).some((folder) => isInside(path, folder));
+  const isValid = isAbsolute(file.path)
+    ? file.kind === 'file' && !isInside(path, jobFolder(job))
+    : watched(job).some((folder) => isInside(path, folder));
   if (isValid) return path;
-  throw new ToolFailed({ cause: 'plan-altered', message: 'The saved plan contains a file outside the checkout. Nothing was applied.' });
+  throw new ToolFailed({
+    cause: 'plan-altered',
+    message: 'The saved plan contains a file outside the checkout. Nothing was applied.',
+  });
 }
 
 function withRealParent(path: string): string {

@@ -21,14 +21,26 @@ import { variableFiles } from './variable-files.ts';
 const maxPlanBytes = 16 * 1024 * 1024;
 
 /** @throws ToolFailed `plan-failed` (with the state's resources attached), `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped` */
-export async function createPlan(job: DriverContext, calls: Calls, file: string, version: string, save?: SavePlan): Promise<StackPlan> {
+export async function createPlan(
+  job: DriverContext,
+  calls: Calls,
+  file: string,
+  version: string,
+  save?: SavePlan,
+): Promise<StackPlan> {
   const { work } = job;
   // Read the serial before planning. If the state changes during the plan, the plan then counts as stale.
   const state = await calls.pullState('plan-failed');
-  const result = await calls.stream(planArgs({ out: file, lock: work.lock, varFiles: variableFiles(job), destroys: work.destroys === true }));
+  const result = await calls.stream(
+    planArgs({ out: file, lock: work.lock, varFiles: variableFiles(job), destroys: work.destroys === true }),
+  );
   rejectRemoteExecution(job, result, file);
   if (!isSuccess(result.end)) throw await planFailed(job, calls, result);
-  if (statSync(file).size > maxPlanBytes) throw new ToolFailed({ cause: 'output-too-large', message: 'The saved plan is larger than 16 MB: split the stack.' });
+  if (statSync(file).size > maxPlanBytes)
+    throw new ToolFailed({
+      cause: 'output-too-large',
+      message: 'The saved plan is larger than 16 MB: split the stack.',
+    });
   const { changes, drift, json } = await showPlan(job, calls, file, 'plan-failed');
   if (work.destroys !== true) rejectUndeclaredVariables(work, json);
   rejectMissingOutputs(job, outputNamesOfPlan(json));
@@ -47,12 +59,21 @@ export async function createPlan(job: DriverContext, calls: Calls, file: string,
 }
 
 /** Parses a saved plan with `show -json`. @throws ToolFailed `not-understood`, `output-too-large`, or `defaultCause` */
-export async function showPlan(job: DriverContext, { call, shown }: Calls, file: string, defaultCause: 'plan-failed' | 'apply-failed'): Promise<PlanDocument> {
+export async function showPlan(
+  job: DriverContext,
+  { call, shown }: Calls,
+  file: string,
+  defaultCause: 'plan-failed' | 'apply-failed',
+): Promise<PlanDocument> {
   const digest = sha256Of(readFileSync(file));
   const known = shown.get(digest);
   if (known) return known;
   const end = await call(showArgs(file));
-  if (end.end === 'too-large') throw new ToolFailed({ cause: 'output-too-large', message: 'The JSON form of the plan is larger than 32 MB: split the stack.' });
+  if (end.end === 'too-large')
+    throw new ToolFailed({
+      cause: 'output-too-large',
+      message: 'The JSON form of the plan is larger than 32 MB: split the stack.',
+    });
   if (end.end === 'exited' && end.exit !== 0) job.log.append(end.stderr);
   if (!isSuccess(end)) throw callFailed(end, defaultCause, `${job.work.tool} show`);
   const document = readPlan(end.stdout, job);
@@ -64,14 +85,23 @@ export async function showPlan(job: DriverContext, { call, shown }: Calls, file:
 function rejectUndeclaredVariables({ variables, root }: DriverContext['work'], plan: PlanDocument['json']): void {
   const configured = optionalChild(rootNode(plan), 'configuration');
   if (!hasValue(configured)) return;
-  const declared = new Set(membersIn(optionalChild(optionalChild(configured, 'root_module'), 'variables')).map(([name]) => name));
+  const declared = new Set(
+    membersIn(optionalChild(optionalChild(configured, 'root_module'), 'variables')).map(([name]) => name),
+  );
   const undeclared = Object.keys(variables).filter((name) => !declared.has(name));
   if (undeclared.length === 0) return;
   const known = declared.size === 0 ? 'none' : [...declared].sort().join(', ');
-  throw new ToolFailed({ cause: 'plan-failed', message: `The root ${root.path} declares no variable ${undeclared.join(', ')}; it declares ${known}.` });
+  throw new ToolFailed({
+    cause: 'plan-failed',
+    message: `The root ${root.path} declares no variable ${undeclared.join(', ')}; it declares ${known}.`,
+  });
 }
 
-async function planFailed({ work: { tool }, log }: DriverContext, calls: Calls, result: StreamResult): Promise<ToolFailed> {
+async function planFailed(
+  { work: { tool }, log }: DriverContext,
+  calls: Calls,
+  result: StreamResult,
+): Promise<ToolFailed> {
   const failed = callFailed(result.end, 'plan-failed', `${tool} plan`, result.diagnostics, log);
   if (result.end.end !== 'exited') return failed;
   // The state can be read without providers. Reading it also masks its secrets, which an error may have quoted.

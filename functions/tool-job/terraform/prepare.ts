@@ -21,7 +21,11 @@ import { noWorkspace, openWorkspace, workspaceOf } from './workspace.ts';
 export async function detectVersion(job: DriverContext): Promise<string> {
   const { tool } = job.work;
   const end = await job.run({ program: tool, args: versionArgs, environment: terraformEnvironment({}) });
-  if (end.end === 'missing') throw new ToolFailed({ cause: 'tool-missing', message: `${tool} was not found. Install it and add it to the PATH.` });
+  if (end.end === 'missing')
+    throw new ToolFailed({
+      cause: 'tool-missing',
+      message: `${tool} was not found. Install it and add it to the PATH.`,
+    });
   if (end.end !== 'exited') throw callFailed(end, 'plan-failed', `${tool} version`);
   return validateVersion(job, versionIn(end.stdout.toString('utf8')));
 }
@@ -34,7 +38,8 @@ export interface PreparedRoot {
 /** Runs `init` in the job's checkout and selects the workspace. @throws ToolFailed `source-unusable`, `init-failed`, `no-backend` */
 export async function prepareRoot(job: DriverContext, calls: Calls): Promise<PreparedRoot> {
   const { root, environment } = job.work;
-  if (!readdirSync(job.root).some(isConfigurationFile)) throw new ToolFailed({ cause: 'source-unusable', message: `There is no root module in ${root.path}.` });
+  if (!readdirSync(job.root).some(isConfigurationFile))
+    throw new ToolFailed({ cause: 'source-unusable', message: `There is no root module in ${root.path}.` });
   dropCommittedSelection(job, calls);
   const name = workspaceOf(job);
   // `init` fails on a workspace that does not exist yet, so it starts in the default one. HCP has none, and a role may be denied its state.
@@ -43,7 +48,10 @@ export async function prepareRoot(job: DriverContext, calls: Calls): Promise<Pre
   const backend = requireDurableState(job, calls.data);
   const setting = missingLockSetting(backend, environment);
   if (setting !== undefined)
-    job.warn({ code: 'STATE_NOT_LOCKED', message: `The ${backend.type} backend of ${root.path} does not lock its state. Set ${setting}.` });
+    job.warn({
+      code: 'STATE_NOT_LOCKED',
+      message: `The ${backend.type} backend of ${root.path} does not lock its state. Set ${setting}.`,
+    });
   const isOpen = name === undefined || !isSuccess(first) || isHcp(backend);
   return { backend, workspace: isOpen ? 'existing' : await openWorkspace(job, calls, name) };
 }
@@ -73,8 +81,14 @@ async function init(job: DriverContext, { call }: Calls, options: CallOptions): 
 function initFailed({ work: { tool }, log }: DriverContext, end: ToolExit): ToolFailed {
   const { failure } = callFailed(end, 'init-failed', `${tool} init`, [], log);
   const remedies: readonly (readonly [RegExp, string])[] = [
-    [/checksums previously recorded/, `The lock file has no matching checksum: run \`${tool} providers lock -platform=linux_amd64\` and commit it.`],
-    [/Failed to download module|Error accessing remote module registry/, 'If the module is private, add its credentials to `stacks.secrets` in the policy.'],
+    [
+      /checksums previously recorded/,
+      `The lock file has no matching checksum: run \`${tool} providers lock -platform=linux_amd64\` and commit it.`,
+    ],
+    [
+      /Failed to download module|Error accessing remote module registry/,
+      'If the module is private, add its credentials to `stacks.secrets` in the policy.',
+    ],
   ];
   const stderr = end.end === 'exited' ? end.stderr.replace(/\s+/g, ' ') : '';
   const found = remedies.filter(([pattern]) => pattern.test(stderr)).map(([, remedy]) => remedy);

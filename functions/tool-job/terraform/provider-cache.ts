@@ -37,7 +37,11 @@ export async function withCachedProviders<T>(job: DriverContext, { data }: Calls
       const hashes = await cache.restore(provider);
       if (hashes === undefined) missing.set(label, provider);
       // A lock file from another platform can verify only the zip. Add the checksum that `init` derived from that zip.
-      else if (hashes !== id) writeFileSync(lockFileOf(job), readLock().replace(block, block.replace(/hashes\s*=\s*\[[^\]]*\]/, `hashes = [${hashes}]`)));
+      else if (hashes !== id)
+        writeFileSync(
+          lockFileOf(job),
+          readLock().replace(block, block.replace(/hashes\s*=\s*\[[^\]]*\]/, `hashes = [${hashes}]`)),
+        );
     }),
   );
   const result = await init();

@@ -26,10 +26,18 @@ function stackOf(tool: Tool, options: Parameters<typeof openJobFixture>[0] = {})
   const state = join(fixture.folder, 'terraform.tfstate');
   const backend = `terraform {\n  backend "local" {\n    path = "${state}"\n    workspace_dir = "${join(fixture.folder, 'workspaces')}"\n  }\n}\n`;
 
-  const work = async (main: string, more: Partial<ToolWork> = {}, files: Readonly<Record<string, string>> = {}): Promise<ToolWork> =>
+  const work = async (
+    main: string,
+    more: Partial<ToolWork> = {},
+    files: Readonly<Record<string, string>> = {},
+  ): Promise<ToolWork> =>
     workOn(await fixture.source({ 'stack/main.tf': backend + main, ...files }), { tool, ...more });
 
-  async function plan(main: string, more: Partial<ToolWork> = {}, files: Readonly<Record<string, string>> = {}): Promise<StackPlan> {
+  async function plan(
+    main: string,
+    more: Partial<ToolWork> = {},
+    files: Readonly<Record<string, string>> = {},
+  ): Promise<StackPlan> {
     const outcome = await fixture.job(await work(main, more, files));
     expect(outcome, outcome.words).toMatchObject({ did: 'planned' });
     return (outcome as Extract<ToolOutcome, { did: 'planned' }>).plan;
@@ -42,7 +50,10 @@ function stackOf(tool: Tool, options: Parameters<typeof openJobFixture>[0] = {})
     return fixture.job(await work(main, { do: 'apply', approved, ...more }));
   }
 
-  async function applied(main: string, more: Partial<ToolWork> = {}): Promise<Extract<ToolOutcome, { did: 'applied' }>> {
+  async function applied(
+    main: string,
+    more: Partial<ToolWork> = {},
+  ): Promise<Extract<ToolOutcome, { did: 'applied' }>> {
     const outcome = await fixture.job(await work(main, { do: 'plan-and-apply', ...more }));
     expect(outcome, outcome.words).toMatchObject({ did: 'applied' });
     return outcome as Extract<ToolOutcome, { did: 'applied' }>;
@@ -56,14 +67,18 @@ const failed = (outcome: ToolOutcome): ToolFailure & { readonly words: string } 
   return outcome as ToolFailure & { readonly words: string };
 };
 
-const actionsOf = ({ changes }: StackPlan): string[] => changes.map(({ address, actions }) => `${actions.join('+')} ${address}`);
+const actionsOf = ({ changes }: StackPlan): string[] =>
+  changes.map(({ address, actions }) => `${actions.join('+')} ${address}`);
 
 /** Starts a tool that holds the state lock until released. */
 async function lockHolder(tool: Tool, fixture: JobFixture, backend: string): Promise<{ release(): Promise<void> }> {
   const [folder, held, go] = [join(fixture.folder, 'holder'), join(fixture.folder, 'held'), join(fixture.folder, 'go')];
   mkdirSync(folder);
   const wait = `touch ${held}; until [ -e ${go} ]; do sleep 0.05; done`;
-  writeFileSync(join(folder, 'main.tf'), `${backend}resource "terraform_data" "held" {\n  provisioner "local-exec" { command = "${wait}" }\n}\n`);
+  writeFileSync(
+    join(folder, 'main.tf'),
+    `${backend}resource "terraform_data" "held" {\n  provisioner "local-exec" { command = "${wait}" }\n}\n`,
+  );
   execFileSync(tool, ['init', '-input=false'], { cwd: folder, stdio: 'ignore' });
   const holder = spawn(tool, ['apply', '-auto-approve', '-input=false'], { cwd: folder, stdio: 'ignore' });
   const ended = new Promise<void>((resolve) => holder.on('close', () => resolve()));
@@ -81,32 +96,57 @@ const until = (is: () => boolean): Promise<void> => expect.poll(is).toBe(true);
 describe.each(there)('a job with the real %s', (tool) => {
   it('plans, applies the saved plan, and then finds no changes (R4.1, R4.2)', async () => {
     const { fixture, plan, apply } = stackOf(tool);
-    const main = 'resource "terraform_data" "a" { input = "one" }\noutput "made" { value = terraform_data.a.id }\noutput "said" { value = "one" }';
+    const main =
+      'resource "terraform_data" "a" { input = "one" }\noutput "made" { value = terraform_data.a.id }\noutput "said" { value = "one" }';
     const first = await plan(main);
     expect(actionsOf(first)).toEqual(['create output.made', 'create output.said', 'create terraform_data.a']);
     expect(first.outputs).toEqual({ said: { value: 'one', sensitive: false } });
     const applied = await apply(main, first);
-    expect(applied, applied.words).toMatchObject({ did: 'applied', differs: [], resources: ['terraform_data.a'], outputs: { said: { value: 'one' } } });
-    expect(applied).toMatchObject({ state: { serial: expect.any(Number), lineage: expect.any(String) }, changes: first.changes });
+    expect(applied, applied.words).toMatchObject({
+      did: 'applied',
+      differs: [],
+      resources: ['terraform_data.a'],
+      outputs: { said: { value: 'one' } },
+    });
+    expect(applied).toMatchObject({
+      state: { serial: expect.any(Number), lineage: expect.any(String) },
+      changes: first.changes,
+    });
     expect((await plan(main)).changes).toEqual([]);
     expect(fixture.leftBehind()).toEqual([]);
   });
 
   it('plans and applies in one job, idempotently', async () => {
     const { applied } = stackOf(tool);
-    const main = 'resource "terraform_data" "a" { input = "one" }\noutput "list" { value = ["a", 1] }\noutput "none" { value = null }';
+    const main =
+      'resource "terraform_data" "a" { input = "one" }\noutput "list" { value = ["a", 1] }\noutput "none" { value = null }';
     const first = await applied(main);
-    expect(first).toMatchObject({ changes: [{ address: 'output.list' }, { address: 'terraform_data.a' }], resources: ['terraform_data.a'] });
+    expect(first).toMatchObject({
+      changes: [{ address: 'output.list' }, { address: 'terraform_data.a' }],
+      resources: ['terraform_data.a'],
+    });
     expect(first.outputs).toEqual({ list: { value: '["a",1]', structured: true, sensitive: false } });
     const second = await applied(main);
-    expect(second).toMatchObject({ changes: [], differs: [], resources: ['terraform_data.a'], state: first.state, outputs: first.outputs });
+    expect(second).toMatchObject({
+      changes: [],
+      differs: [],
+      resources: ['terraform_data.a'],
+      state: first.state,
+      outputs: first.outputs,
+    });
   });
 
   it('reports both replacement orders, moves, forgets and imports (R4.9)', async () => {
     const { plan, apply, applied } = stackOf(tool);
     const block = (name: string, body = '') => `resource "terraform_data" "${name}" {\n${body}\n}\n`;
     const first = 'lifecycle {\n create_before_destroy = true\n }';
-    await applied(block('down', 'triggers_replace = [1]') + block('up', `triggers_replace = [1]\n${first}`) + block('old') + block('left') + block('gone'));
+    await applied(
+      block('down', 'triggers_replace = [1]') +
+        block('up', `triggers_replace = [1]\n${first}`) +
+        block('old') +
+        block('left') +
+        block('gone'),
+    );
     const next = [
       block('down', 'triggers_replace = [2]'),
       block('up', `triggers_replace = [2]\n${first}`),
@@ -125,10 +165,14 @@ describe.each(there)('a job with the real %s', (tool) => {
       'import terraform_data.taken',
       'create+delete terraform_data.up',
     ]);
-    expect(saved.changes.find(({ address }) => address === 'terraform_data.new')).toMatchObject({ previousAddress: 'terraform_data.old' });
+    expect(saved.changes.find(({ address }) => address === 'terraform_data.new')).toMatchObject({
+      previousAddress: 'terraform_data.old',
+    });
     const outcome = await apply(next, saved);
     expect(outcome, outcome.words).toMatchObject({ did: 'applied', differs: [], changes: saved.changes });
-    expect(outcome).toMatchObject({ resources: ['terraform_data.down', 'terraform_data.new', 'terraform_data.taken', 'terraform_data.up'] });
+    expect(outcome).toMatchObject({
+      resources: ['terraform_data.down', 'terraform_data.new', 'terraform_data.taken', 'terraform_data.up'],
+    });
   });
 
   it('prefers the line’s variables to variable files and masks their secrets (I1)', async () => {
@@ -157,7 +201,8 @@ describe.each(there)('a job with the real %s', (tool) => {
 
   it('uses a named workspace, which a plan does not create', async () => {
     const { fixture, plan, applied } = stackOf(tool);
-    const main = 'resource "terraform_data" "a" { input = terraform.workspace }\noutput "in" { value = terraform.workspace }';
+    const main =
+      'resource "terraform_data" "a" { input = terraform.workspace }\noutput "in" { value = terraform.workspace }';
     const root = { path: 'stack', stack: 'feature', varFiles: [] };
     expect((await plan(main, { root })).outputs).toMatchObject({ in: { value: 'feature' } });
     const state = join(fixture.folder, 'workspaces', 'feature', 'terraform.tfstate');
@@ -173,7 +218,12 @@ describe.each(there)('a job with the real %s', (tool) => {
     await applied(main);
     const removal = await plan(main, { destroys: true });
     expect(actionsOf(removal)).toEqual(['delete output.o', 'delete terraform_data.a']);
-    expect(await apply(main, removal, { destroys: true })).toMatchObject({ did: 'applied', differs: [], resources: [], outputs: {} });
+    expect(await apply(main, removal, { destroys: true })).toMatchObject({
+      did: 'applied',
+      differs: [],
+      resources: [],
+      outputs: {},
+    });
   });
 
   it('skips the apply if the state changed after the plan (R4.3, R4.11)', async () => {
@@ -210,7 +260,9 @@ describe.each(there)('a job with the real %s', (tool) => {
       { ...mine, object: theirs.object },
       { ...mine, object: 'plans/gone' },
     ]) {
-      const outcome = failed(await fixture.job(await work(main, { do: 'apply', approved: { plan: swapped, changes: saved.changes } })));
+      const outcome = failed(
+        await fixture.job(await work(main, { do: 'apply', approved: { plan: swapped, changes: saved.changes } })),
+      );
       expect(outcome).toMatchObject({ cause: 'plan-altered', words: '' });
     }
   });
@@ -221,8 +273,17 @@ describe.each(there)('a job with the real %s', (tool) => {
     const saved = await plan(main);
     const holder = await lockHolder(tool, fixture, backend);
     try {
-      const lock = { who: expect.stringContaining('@'), since: expect.stringMatching(/^20\d\d-.*Z$/), id: expect.any(String), operation: 'apply' };
-      expect(failed(await fixture.job(await work(main)))).toMatchObject({ cause: 'busy', lock, diagnostics: [{ kind: 'locked' }] });
+      const lock = {
+        who: expect.stringContaining('@'),
+        since: expect.stringMatching(/^20\d\d-.*Z$/),
+        id: expect.any(String),
+        operation: 'apply',
+      };
+      expect(failed(await fixture.job(await work(main)))).toMatchObject({
+        cause: 'busy',
+        lock,
+        diagnostics: [{ kind: 'locked' }],
+      });
       expect(failed(await apply(main, saved))).toMatchObject({ cause: 'busy', lock });
       expect(await fixture.job(await work(main, { lock: false }))).toMatchObject({ did: 'planned' });
     } finally {
@@ -243,7 +304,9 @@ describe.each(there)('a job with the real %s', (tool) => {
       notDone: ['terraform_data.after', 'terraform_data.bad'],
       state: { serial: expect.any(Number) },
     });
-    expect(outcome.diagnostics).toEqual([{ severity: 'error', kind: 'provisioner', address: 'terraform_data.bad', file: 'stack/main.tf', line: 10 }]);
+    expect(outcome.diagnostics).toEqual([
+      { severity: 'error', kind: 'provisioner', address: 'terraform_data.bad', file: 'stack/main.tf', line: 10 },
+    ]);
     expect(JSON.stringify({ ...outcome, words: '' })).not.toContain('CANARY');
     expect(actionsOf(await plan(main))).toEqual(['create terraform_data.after', 'delete+create terraform_data.bad']);
   });
@@ -286,21 +349,30 @@ describe.each(there)('a job with the real %s', (tool) => {
     const { fixture, work, applied } = stackOf(tool);
     await applied('resource "terraform_data" "a" {}');
     const outcome = failed(await fixture.job(await work('resource "terraform_data" "a" { input = missing.thing }')));
-    expect(outcome).toMatchObject({ cause: 'plan-failed', diagnostics: [{ severity: 'error', kind: 'configuration' }] });
-    expect(outcome.drift).toMatchObject([{ address: 'terraform_data.a', status: 'recorded', read: 'state', fellBackFrom: 'plan' }]);
+    expect(outcome).toMatchObject({
+      cause: 'plan-failed',
+      diagnostics: [{ severity: 'error', kind: 'configuration' }],
+    });
+    expect(outcome.drift).toMatchObject([
+      { address: 'terraform_data.a', status: 'recorded', read: 'state', fellBackFrom: 'plan' },
+    ]);
   });
 
   it('produces the same change set from two plans', async () => {
     const { plan } = stackOf(tool);
-    const main = 'resource "terraform_data" "a" { input = abspath(path.root) }\nresource "terraform_data" "b" { input = timestamp() }';
+    const main =
+      'resource "terraform_data" "a" { input = abspath(path.root) }\nresource "terraform_data" "b" { input = timestamp() }';
     const [one, other] = [await plan(main), await plan(main)];
     expect(compareChanges(one.changes, other.changes)).toEqual({ actions: [], values: [] });
   });
 
   it('exposes only the policy’s environment to the tool', async () => {
     const { fixture, work } = stackOf(tool);
-    const main = 'resource "terraform_data" "a" {\n provisioner "local-exec" { command = "env | cut -d= -f1 | sort | tr \'\\\\n\' \' \'" }\n}';
-    const outcome = await fixture.job(await work(main, { do: 'plan-and-apply', environment: { GIVEN: 'yes', PATH: '/nowhere' } }));
+    const main =
+      'resource "terraform_data" "a" {\n provisioner "local-exec" { command = "env | cut -d= -f1 | sort | tr \'\\\\n\' \' \'" }\n}';
+    const outcome = await fixture.job(
+      await work(main, { do: 'plan-and-apply', environment: { GIVEN: 'yes', PATH: '/nowhere' } }),
+    );
     expect(outcome).toMatchObject({ did: 'applied' });
     const seen = /\(local-exec\): (CHECKPOINT.*)/.exec(outcome.words)?.[1]?.split(' ') ?? [];
     const ours = ['CHECKPOINT_DISABLE', 'GIVEN', 'HOME', 'PATH', 'TMPDIR'];
@@ -311,8 +383,14 @@ describe.each(there)('a job with the real %s', (tool) => {
     const { fixture } = stackOf(tool);
     const made = join(fixture.folder, 'made');
     const main = `resource "terraform_data" "a" {\n provisioner "local-exec" { command = "touch ${made}" }\n}`;
-    for (const backend of ['', 'terraform {\n backend "local" {}\n}\n', 'terraform {\n backend "local" {\n path = "state"\n }\n}\n']) {
-      const outcome = await fixture.job(workOn(await fixture.source({ 'stack/main.tf': backend + main }), { tool, do: 'plan-and-apply' }));
+    for (const backend of [
+      '',
+      'terraform {\n backend "local" {}\n}\n',
+      'terraform {\n backend "local" {\n path = "state"\n }\n}\n',
+    ]) {
+      const outcome = await fixture.job(
+        workOn(await fixture.source({ 'stack/main.tf': backend + main }), { tool, do: 'plan-and-apply' }),
+      );
       expect(failed(outcome)).toMatchObject({ cause: 'no-backend' });
     }
     expect(existsSync(made)).toBe(false);
@@ -328,8 +406,12 @@ describe.each(there)('a job with the real %s', (tool) => {
   it('rejects a version mismatch and a missing root module', async () => {
     const { fixture, work } = stackOf(tool);
     expect(failed(await fixture.job(await work('', { version: '1.5.7' })))).toMatchObject({ cause: 'wrong-version' });
-    expect(failed(await fixture.job(await work('', { root: { path: 'nowhere', varFiles: [] } })))).toMatchObject({ cause: 'source-unusable' });
-    expect(failed(await fixture.job(await work('', { root: { path: 'docs', varFiles: [] } }, { 'docs/a.md': 'x' })))).toMatchObject({
+    expect(failed(await fixture.job(await work('', { root: { path: 'nowhere', varFiles: [] } })))).toMatchObject({
+      cause: 'source-unusable',
+    });
+    expect(
+      failed(await fixture.job(await work('', { root: { path: 'docs', varFiles: [] } }, { 'docs/a.md': 'x' }))),
+    ).toMatchObject({
       cause: 'source-unusable',
     });
   });

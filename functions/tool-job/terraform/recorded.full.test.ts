@@ -9,7 +9,12 @@ import { type JobFixture, openJobFixture, workOn } from '../job.fixture.ts';
 const recording = (name: string) => readFileSync(join(import.meta.dirname, '../../../test/recordings', name), 'utf8');
 
 /** A stack with a scripted tool. */
-async function played(play: Play, more: Partial<ToolWork> = {}, files: Readonly<Record<string, string>> = {}, times: object = {}) {
+async function played(
+  play: Play,
+  more: Partial<ToolWork> = {},
+  files: Readonly<Record<string, string>> = {},
+  times: object = {},
+) {
   const fixture = openJobFixture({ times });
   const tool = recordedTool(fixture.folder, play);
   const source = await fixture.source({ 'stack/main.tf': '# played', ...files });
@@ -24,7 +29,8 @@ const failed = (outcome: ToolOutcome): ToolFailure & { readonly words: string } 
   return outcome as ToolFailure & { readonly words: string };
 };
 
-const argumentsOf = (calls: readonly Called[]): string[] => calls.map(({ call, args }) => (call === 'plan' ? 'plan' : args.join(' ')));
+const argumentsOf = (calls: readonly Called[]): string[] =>
+  calls.map(({ call, args }) => (call === 'plan' ? 'plan' : args.join(' ')));
 
 /** Returns an approved plan and the work that applies it. */
 async function approved(play: Play, more: Partial<ToolWork> = {}) {
@@ -34,7 +40,10 @@ async function approved(play: Play, more: Partial<ToolWork> = {}) {
   const { changes, state } = planned.plan;
   const plan = await set.fixture.saved(planned.plan);
   const apply = (also: Partial<ToolWork> = {}, meanwhile?: Parameters<JobFixture['job']>[1]) =>
-    set.job({ do: 'apply', approved: { plan, changes, ...(state === undefined ? {} : { state }) }, ...also }, meanwhile);
+    set.job(
+      { do: 'apply', approved: { plan, changes, ...(state === undefined ? {} : { state }) }, ...also },
+      meanwhile,
+    );
   return { ...set, planned: planned.plan, plan, apply };
 }
 
@@ -73,7 +82,9 @@ describe('a plan', () => {
         .find(({ call }) => call === 'plan')
         ?.varFiles.map((text) => JSON.parse(text)),
     ).toEqual([{ rev: 2, db_password: 'CANARY-variable' }]);
-    expect(new Set(calls().map(({ cwd }) => cwd))).toEqual(new Set([expect.stringMatching(/\/jobs\/lockkeeper-tool\/source\/stack$/)]));
+    expect(new Set(calls().map(({ cwd }) => cwd))).toEqual(
+      new Set([expect.stringMatching(/\/jobs\/lockkeeper-tool\/source\/stack$/)]),
+    );
     expect(calls()[0]?.environment).toMatchObject({ GIVEN: 'yes', TF_IN_AUTOMATION: '1' });
     expect(fixture.leftBehind()).toEqual([]);
   });
@@ -87,11 +98,16 @@ describe('a plan', () => {
   it('can run without a lock, and can be a destroy plan (R2.11)', async () => {
     const { job, calls } = await played(mixed, { lock: false, destroys: true });
     await job();
-    expect(calls().find(({ call }) => call === 'plan')?.args).toEqual(expect.arrayContaining(['-lock=false', '-destroy']));
+    expect(calls().find(({ call }) => call === 'plan')?.args).toEqual(
+      expect.arrayContaining(['-lock=false', '-destroy']),
+    );
   });
 
   it('reports drift with the changes that would revert it (R2.14)', async () => {
-    const { job } = await played({ ...mixed, 'show plan': { recording: 'opentofu-drift/plan-drift.json' } }, { tool: 'tofu' });
+    const { job } = await played(
+      { ...mixed, 'show plan': { recording: 'opentofu-drift/plan-drift.json' } },
+      { tool: 'tofu' },
+    );
     const outcome = await job();
     if (outcome.did !== 'planned') return expect.fail(outcome.words);
     const drift = outcome.plan.drift
@@ -105,7 +121,11 @@ describe('a plan', () => {
 describe('a tool', () => {
   it('is reported if missing', async () => {
     const fixture = openJobFixture();
-    const outcome = await fixture.job(workOn(await fixture.source({ 'stack/main.tf': '' }), { tool: 'tofu' }), undefined, { path: fixture.folder });
+    const outcome = await fixture.job(
+      workOn(await fixture.source({ 'stack/main.tf': '' }), { tool: 'tofu' }),
+      undefined,
+      { path: fixture.folder },
+    );
     expect(failed(outcome)).toMatchObject({ cause: 'tool-missing' });
   });
 
@@ -115,7 +135,10 @@ describe('a tool', () => {
     ['terraform', 'a version', undefined, 'tool-too-old'],
     ['terraform', '1.12.0', '1.11.4', 'wrong-version'],
   ] as const)('%s %s is rejected when %s is pinned: %s', async (tool, found, pinned, cause) => {
-    const { job, calls } = await played({ ...mixed, version: version(found) }, { tool, ...(pinned === undefined ? {} : { version: pinned }) });
+    const { job, calls } = await played(
+      { ...mixed, version: version(found) },
+      { tool, ...(pinned === undefined ? {} : { version: pinned }) },
+    );
     expect(failed(await job())).toMatchObject({ cause });
     expect(calls()).toHaveLength(1);
   });
@@ -153,17 +176,25 @@ describe('a tool', () => {
   it('fails with the address if it plans an unknown action', async () => {
     const odd = recording('terraform/plan-mixed.json').replace(/"forget"/, '"teleport"');
     const { job } = await played({ ...mixed, 'show plan': { stdout: odd } });
-    expect(failed(await job())).toMatchObject({ cause: 'not-understood', diagnostics: [{ kind: 'not-understood', address: 'terraform_data.abandoned' }] });
+    expect(failed(await job())).toMatchObject({
+      cause: 'not-understood',
+      diagnostics: [{ kind: 'not-understood', address: 'terraform_data.abandoned' }],
+    });
   });
 });
 
 describe('a plan that fails', () => {
   it('reports the kind and position of the error, and the recorded state (R3.23)', async () => {
-    const { job } = await played({ ...mixed, plan: { recording: 'terraform-drift/plan-provider-down.ndjson', exit: 1 } });
+    const { job } = await played({
+      ...mixed,
+      plan: { recording: 'terraform-drift/plan-provider-down.ndjson', exit: 1 },
+    });
     const outcome = failed(await job());
     expect(outcome).toMatchObject({ cause: 'plan-failed' });
     expect(outcome.diagnostics[0]).toMatchObject({ severity: 'error', kind: expect.any(String) });
-    expect(new Set(outcome.drift?.map(({ status, fellBackFrom }) => `${status} ${fellBackFrom}`))).toEqual(new Set(['recorded plan']));
+    expect(new Set(outcome.drift?.map(({ status, fellBackFrom }) => `${status} ${fellBackFrom}`))).toEqual(
+      new Set(['recorded plan']),
+    );
   });
 
   it('is busy if the lock is held, but not if the lock request failed', async () => {
@@ -188,7 +219,10 @@ describe('an apply', () => {
     await apply();
     const applied = calls().filter(({ call }) => call === 'apply');
     expect(applied).toMatchObject([
-      { plan: 'the saved plan', args: ['apply', '-input=false', '-no-color', '-json', expect.stringContaining('approved.plan')] },
+      {
+        plan: 'the saved plan',
+        args: ['apply', '-input=false', '-no-color', '-json', expect.stringContaining('approved.plan')],
+      },
     ]);
     expect(calls().filter(({ call }) => call === 'plan')).toHaveLength(1);
   });
@@ -205,7 +239,11 @@ describe('an apply', () => {
   });
 
   it('is refused if a destroy exceeds its allowed addresses (R1.69)', async () => {
-    const { job, calls } = await played(mixed, { do: 'plan-and-apply', destroys: true, only: ['terraform_data.made_here'] });
+    const { job, calls } = await played(mixed, {
+      do: 'plan-and-apply',
+      destroys: true,
+      only: ['terraform_data.made_here'],
+    });
     const outcome = failed(await job());
     expect(outcome.cause).toBe('not-approved');
     expect(outcome.planned?.changes.length).toBeGreaterThan(0);
@@ -214,15 +252,21 @@ describe('an apply', () => {
 
   it('is refused if the state has changed (R4.3, R4.6)', async () => {
     const moved = { stdout: JSON.stringify({ serial: 15, lineage: '8911af03-bd83-b3f7-c16f-bc6ba0a7316d' }) };
-    const { apply, calls } = await approved({ ...mixed, 'state pull': [{ recording: 'terraform/state-pull.json' }, moved] });
+    const { apply, calls } = await approved({
+      ...mixed,
+      'state pull': [{ recording: 'terraform/state-pull.json' }, moved],
+    });
     expect(failed(await apply())).toMatchObject({ cause: 'state-moved', state: { serial: 15 } });
     expect(calls().some(({ call }) => call === 'apply')).toBe(false);
   });
 
-  it.each(['terraform/stale.ndjson', 'opentofu-drift/apply-stale.ndjson'])('writes nothing if the tool rejects the plan as stale: %s (R4.3)', async (name) => {
-    const { apply } = await approved({ ...mixed, apply: { recording: name, exit: 1 } });
-    expect(failed(await apply())).toMatchObject({ cause: 'state-moved', diagnostics: [{ kind: 'stale-plan' }] });
-  });
+  it.each(['terraform/stale.ndjson', 'opentofu-drift/apply-stale.ndjson'])(
+    'writes nothing if the tool rejects the plan as stale: %s (R4.3)',
+    async (name) => {
+      const { apply } = await approved({ ...mixed, apply: { recording: name, exit: 1 } });
+      expect(failed(await apply())).toMatchObject({ cause: 'state-moved', diagnostics: [{ kind: 'stale-plan' }] });
+    },
+  );
 
   it('reports changes missing from the state even if the tool succeeded', async () => {
     const outcome = await (await approved(mixed)).apply();
@@ -235,22 +279,39 @@ describe('an apply', () => {
   it('lists finished changes missing from the state after the tool is killed', async () => {
     const { apply } = await approved({
       ...mixed,
-      apply: { stdout: recording('terraform/apply-create.ndjson').replaceAll('terraform_data.legacy', 'terraform_data.after_read'), dies: true },
+      apply: {
+        stdout: recording('terraform/apply-create.ndjson').replaceAll(
+          'terraform_data.legacy',
+          'terraform_data.after_read',
+        ),
+        dies: true,
+      },
     });
     const outcome = failed(await apply());
     expect(outcome).toMatchObject({ cause: 'apply-failed', message: expect.stringContaining('was killed') });
-    expect(outcome.diagnostics).toContainEqual({ severity: 'error', kind: 'not-recorded', address: 'terraform_data.after_read' });
+    expect(outcome.diagnostics).toContainEqual({
+      severity: 'error',
+      kind: 'not-recorded',
+      address: 'terraform_data.after_read',
+    });
     expect(outcome.notDone).toContain('terraform_data.after_read');
     expect(outcome.done).toEqual([]);
   });
 
   it('relies on the tool’s events if the state is unreadable', async () => {
-    const reported = recording('terraform/apply-create.ndjson').replaceAll('terraform_data.legacy', 'terraform_data.after_read');
+    const reported = recording('terraform/apply-create.ndjson').replaceAll(
+      'terraform_data.legacy',
+      'terraform_data.after_read',
+    );
     const { apply } = await approved({
       ...mixed,
       apply: { stdout: reported, exit: 1 },
       'show state': { exit: 1 },
-      'state pull': [{ recording: 'terraform/state-pull.json' }, { recording: 'terraform/state-pull.json' }, { exit: 1 }],
+      'state pull': [
+        { recording: 'terraform/state-pull.json' },
+        { recording: 'terraform/state-pull.json' },
+        { exit: 1 },
+      ],
     });
     const outcome = failed(await apply());
     expect(outcome.done).toContain('terraform_data.after_read');
@@ -260,15 +321,24 @@ describe('an apply', () => {
 });
 
 it('an approved apply reports the values that policy lists', async () => {
-  const { apply, plan, planned } = await approved({ ...mixed, 'state pull': {}, 'show plan': { recording: 'terraform/plan-create.json' } }, { show: ['*'] });
+  const { apply, plan, planned } = await approved(
+    { ...mixed, 'state pull': {}, 'show plan': { recording: 'terraform/plan-create.json' } },
+    { show: ['*'] },
+  );
   const changes = planned.changes.map(({ shown: _shown, withheld: _withheld, ...change }) => change);
   const outcome = await apply({ approved: { plan, changes } });
-  expect(outcome.did === 'applied' && outcome.changes.flatMap(({ shown = [] }) => shown)).toContainEqual({ path: 'input', after: 'ip-1-1' });
+  expect(outcome.did === 'applied' && outcome.changes.flatMap(({ shown = [] }) => shown)).toContainEqual({
+    path: 'input',
+    after: 'ip-1-1',
+  });
 });
 
 describe('a state that the tool could not save', () => {
   const left = { writes: { 'errored.tfstate': '{}' }, exit: 1 };
-  const reported = recording('terraform/apply-create.ndjson').replaceAll('terraform_data.legacy', 'terraform_data.after_read');
+  const reported = recording('terraform/apply-create.ndjson').replaceAll(
+    'terraform_data.legacy',
+    'terraform_data.after_read',
+  );
 
   it('is pushed before the job folder is removed', async () => {
     const { apply, calls } = await approved({ ...mixed, apply: left, 'state push': [{ exit: 1 }, {}] });
@@ -281,33 +351,57 @@ describe('a state that the tool could not save', () => {
   });
 
   it('falls back to the tool’s events if the push fails too', async () => {
-    const { apply, calls } = await approved({ ...mixed, apply: { ...left, stdout: reported }, 'state push': { exit: 1 } });
+    const { apply, calls } = await approved({
+      ...mixed,
+      apply: { ...left, stdout: reported },
+      'state push': { exit: 1 },
+    });
     const outcome = failed(await apply());
     expect(calls().filter(({ call }) => call === 'state push')).toHaveLength(3);
     expect(gunzipSync(Buffer.from(outcome.unsavedState ?? '', 'base64')).toString()).toBe('{}');
-    expect(outcome.diagnostics).toContainEqual({ severity: 'error', kind: 'not-recorded', address: 'terraform_data.after_read' });
+    expect(outcome.diagnostics).toContainEqual({
+      severity: 'error',
+      kind: 'not-recorded',
+      address: 'terraform_data.after_read',
+    });
   });
 });
 
 describe('an unavailable backend', () => {
   it('fails the job before the apply, without calling the plan stale', async () => {
-    const { apply, calls } = await approved({ ...mixed, 'state pull': [{ recording: 'terraform/state-pull.json' }, { exit: 1 }] });
-    expect(failed(await apply())).toMatchObject({ cause: 'apply-failed', message: expect.stringContaining('state pull') });
+    const { apply, calls } = await approved({
+      ...mixed,
+      'state pull': [{ recording: 'terraform/state-pull.json' }, { exit: 1 }],
+    });
+    expect(failed(await apply())).toMatchObject({
+      cause: 'apply-failed',
+      message: expect.stringContaining('state pull'),
+    });
     expect(calls().some(({ call }) => call === 'apply')).toBe(false);
   });
 });
 
 describe('a state that cannot be read after an apply', () => {
   it('fails the job and keeps the reported progress', async () => {
-    const reported = recording('terraform/apply-create.ndjson').replaceAll('terraform_data.legacy', 'terraform_data.after_read');
+    const reported = recording('terraform/apply-create.ndjson').replaceAll(
+      'terraform_data.legacy',
+      'terraform_data.after_read',
+    );
     const { apply } = await approved({ ...mixed, apply: { stdout: reported }, 'show state': { stdout: '{' } });
     const outcome = failed(await apply());
-    expect(outcome).toMatchObject({ cause: 'apply-failed', message: expect.stringContaining('the resulting state cannot be read') });
+    expect(outcome).toMatchObject({
+      cause: 'apply-failed',
+      message: expect.stringContaining('the resulting state cannot be read'),
+    });
     expect(outcome.done).toContain('terraform_data.after_read');
   });
 
   it('does not replace the cause of a failed plan', async () => {
-    const { job } = await played({ ...mixed, plan: { recording: 'terraform-drift/plan-provider-down.ndjson', exit: 1 }, 'show state': { stdout: '{' } });
+    const { job } = await played({
+      ...mixed,
+      plan: { recording: 'terraform-drift/plan-provider-down.ndjson', exit: 1 },
+      'show state': { stdout: '{' },
+    });
     expect(failed(await job())).toMatchObject({ cause: 'plan-failed' });
   });
 });
@@ -322,7 +416,11 @@ describe('a cancelled tool', () => {
       await until(() => calls().some(({ call }) => call === 'apply'));
       await cancel();
     });
-    expect(failed(outcome)).toMatchObject({ cause: 'stopped', done: [], notDone: expect.arrayContaining(['terraform_data.legacy']) });
+    expect(failed(outcome)).toMatchObject({
+      cause: 'stopped',
+      done: [],
+      notDone: expect.arrayContaining(['terraform_data.legacy']),
+    });
     expect(
       calls()
         .slice(-2)
@@ -344,7 +442,12 @@ describe('a cancelled tool', () => {
   });
 
   it('is killed with its children if it ignores interrupts', async () => {
-    const { job, calls, fixture } = await played({ ...mixed, plan: { hangs: true, deaf: true } }, { timeoutMs: hour }, {}, { graceMs: hour });
+    const { job, calls, fixture } = await played(
+      { ...mixed, plan: { hangs: true, deaf: true } },
+      { timeoutMs: hour },
+      {},
+      { graceMs: hour },
+    );
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const outcome = await job({}, async () => {
       await until(() => calls().some(({ call }) => call === 'plan'));
@@ -362,7 +465,10 @@ describe('a planted secret (I1)', () => {
   it('in a resource address blocks a plan-and-apply job', async () => {
     const { job, calls } = await played(mixed, { mask: ['terraform_data.pool'] });
     const outcome = failed(await job({ do: 'plan-and-apply' }));
-    expect(outcome).toMatchObject({ cause: 'plan-failed', diagnostics: [0, 1].map((at) => ({ kind: 'secret-in-address', address: `[REDACTED][${at}]` })) });
+    expect(outcome).toMatchObject({
+      cause: 'plan-failed',
+      diagnostics: [0, 1].map((at) => ({ kind: 'secret-in-address', address: `[REDACTED][${at}]` })),
+    });
     expect(argumentsOf(calls()).filter((args) => args.startsWith('apply'))).toEqual([]);
   });
 

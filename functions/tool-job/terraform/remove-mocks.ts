@@ -9,7 +9,8 @@ export function removeMockOutputs(source: string): boolean {
   let hasRemoved = false;
   for (const file of configurations) {
     const text = readFileSync(file, 'utf8');
-    for (const name of includedNames(text)) for (const other of files) if (basename(other) === name) configurations.add(other);
+    for (const name of includedNames(text))
+      for (const other of files) if (basename(other) === name) configurations.add(other);
     const next = text.includes('mock_outputs') ? withoutMockOutputs(file, text) : text;
     if (next !== text) writeFileSync(file, next);
     hasRemoved ||= next !== text;
@@ -25,4 +26,6 @@ const filesIn = (folder: string): string[] =>
 
 /** Included files whose names do not end in `.hcl`. */
 const includedNames = (text: string): string[] =>
-  [...text.matchAll(/(?:\bpath\s*=|read_terragrunt_config\().*?["/]([\w.-]+)"/g)].map(([, name = '']) => name).filter((name) => !name.endsWith('.hcl'));
+  [...text.matchAll(/(?:\bpath\s*=|read_terragrunt_config\().*?["/]([\w.-]+)"/g)]
+    .map(([, name = '']) => name)
+    .filter((name) => !name.endsWith('.hcl'));

@@ -15,14 +15,19 @@ import { openJobFixture, workOn } from '../job.fixture.ts';
 
 const quiet = { PATH: process.env['PATH'] ?? '', CHECKPOINT_DISABLE: '1' };
 const mirror = process.env['PROVIDER_MIRROR'];
-const missing = ['terraform', 'tofu', 'terragrunt'].filter((tool) => spawnSync(tool, ['--version'], { env: quiet }).status !== 0);
+const missing = ['terraform', 'tofu', 'terragrunt'].filter(
+  (tool) => spawnSync(tool, ['--version'], { env: quiet }).status !== 0,
+);
 if (mirror === undefined) missing.push('PROVIDER_MIRROR');
 if (missing.length > 0) console.log(`Skipping the tests of real roots that need ${missing.join(', ')}.`);
 
 function openRoot(tool: Tool) {
   const fixture = openJobFixture();
-  const files: Record<string, string> = { 'stack/backend.tf': `terraform {\n backend "local" { path = "${fixture.folder}/state" }\n}` };
-  const job = async (more: Partial<ToolWork> = {}): Promise<ToolOutcome> => fixture.job(workOn(await fixture.source(files), { tool, ...more }));
+  const files: Record<string, string> = {
+    'stack/backend.tf': `terraform {\n backend "local" { path = "${fixture.folder}/state" }\n}`,
+  };
+  const job = async (more: Partial<ToolWork> = {}): Promise<ToolOutcome> =>
+    fixture.job(workOn(await fixture.source(files), { tool, ...more }));
   async function plan(more: Partial<ToolWork> = {}): Promise<StackPlan> {
     const outcome = await job(more);
     return outcome.did === 'planned' ? outcome.plan : expect.fail(JSON.stringify(outcome));
@@ -31,7 +36,11 @@ function openRoot(tool: Tool) {
     job({
       ...more,
       do: 'apply',
-      approved: { plan: await fixture.saved(planned), changes: planned.changes, ...(planned.state ? { state: planned.state } : {}) },
+      approved: {
+        plan: await fixture.saved(planned),
+        changes: planned.changes,
+        ...(planned.state ? { state: planned.state } : {}),
+      },
     });
   function providersFrom(path: string): Record<string, string> {
     writeFileSync(join(fixture.folder, 'rc'), `provider_installation {\n filesystem_mirror { path = "${path}" }\n}`);
@@ -54,7 +63,11 @@ const macLockFile = (provider: string, zh: string): string =>
   `provider "${provider}" {\n version = "2.0.0"\n hashes = ["h1:${createHash('sha256').update('darwin').digest('base64')}", "zh:${zh}"]\n}\n`;
 
 const expectApplied = (outcome: ToolOutcome, more: object = {}): void =>
-  expect(outcome, outcome.did === 'failed' ? `${outcome.message}\n${outcome.words}` : '').toMatchObject({ did: 'applied', differs: [], ...more });
+  expect(outcome, outcome.did === 'failed' ? `${outcome.message}\n${outcome.words}` : '').toMatchObject({
+    did: 'applied',
+    differs: [],
+    ...more,
+  });
 
 async function serve(listener: RequestListener): Promise<string> {
   const server = createServer(listener).listen(0, '127.0.0.1');
@@ -67,12 +80,17 @@ async function serve(listener: RequestListener): Promise<string> {
 const serveBucket = (objects: Map<string, string>): Promise<string> =>
   serve(async (request, response) => {
     const key = decodeURIComponent(request.url?.split('?')[0] ?? '').replace(/^\/states\/?/, '');
-    const refuse = (status: number, code: string) => response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`);
+    const refuse = (status: number, code: string) =>
+      response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`);
     if (key === '')
-      return response.end(`<ListBucketResult>${[...objects.keys()].map((one) => `<Contents><Key>${one}</Key></Contents>`).join('')}</ListBucketResult>`);
+      return response.end(
+        `<ListBucketResult>${[...objects.keys()].map((one) => `<Contents><Key>${one}</Key></Contents>`).join('')}</ListBucketResult>`,
+      );
     if (request.method === 'GET' || request.method === 'HEAD') {
       const body = objects.get(key);
-      return body === undefined ? refuse(404, 'NoSuchKey') : response.setHeader('content-length', Buffer.byteLength(body)).end(body);
+      return body === undefined
+        ? refuse(404, 'NoSuchKey')
+        : response.setHeader('content-length', Buffer.byteLength(body)).end(body);
     }
     if (!request.headers.authorization?.includes('=writer/')) return refuse(403, 'AccessDenied');
     if (request.method === 'PUT') objects.set(key, await text(request));
@@ -83,9 +101,17 @@ const serveBucket = (objects: Map<string, string>): Promise<string> =>
 /** Commits a module whose provisioner runs a script from `path.module`. */
 function publishModule(folder: string, script: string): void {
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'main.tf'), 'resource "terraform_data" "a" {\n provisioner "local-exec" { command = "sh ${path.module}/run.sh" }\n}');
+  writeFileSync(
+    join(folder, 'main.tf'),
+    'resource "terraform_data" "a" {\n provisioner "local-exec" { command = "sh ${path.module}/run.sh" }\n}',
+  );
   writeFileSync(join(folder, 'run.sh'), script);
-  for (const command of ['init -q', 'add .', '-c user.name=test -c user.email=test@example.invalid commit -qm module', 'update-server-info'])
+  for (const command of [
+    'init -q',
+    'add .',
+    '-c user.name=test -c user.email=test@example.invalid commit -qm module',
+    'update-server-info',
+  ])
     execFileSync('git', command.split(' '), { cwd: folder, env: quiet });
 }
 
@@ -94,10 +120,23 @@ for (const tool of ['terraform', 'tofu'] as const) {
     it('plans a second S3 workspace with a read-only role, creates it on apply and deletes it on destroy', async () => {
       const { files, job, plan, apply } = openRoot(tool);
       const objects = new Map([['env:/pr-1/app', '{}']]);
-      files['stack/backend.tf'] = 'terraform {\n backend "s3" {}\n}\nresource "terraform_data" "a" { input = terraform.workspace }';
-      const offline = { skip_credentials_validation: true, skip_requesting_account_id: true, skip_metadata_api_check: true, skip_s3_checksum: true };
+      files['stack/backend.tf'] =
+        'terraform {\n backend "s3" {}\n}\nresource "terraform_data" "a" { input = terraform.workspace }';
+      const offline = {
+        skip_credentials_validation: true,
+        skip_requesting_account_id: true,
+        skip_metadata_api_check: true,
+        skip_s3_checksum: true,
+      };
       const backendConfig = [
-        { bucket: 'states', key: 'app', region: 'us-east-1', use_path_style: true, endpoints: { s3: await serveBucket(objects) }, ...offline },
+        {
+          bucket: 'states',
+          key: 'app',
+          region: 'us-east-1',
+          use_path_style: true,
+          endpoints: { s3: await serveBucket(objects) },
+          ...offline,
+        },
       ];
       const as = (role: string): Partial<ToolWork> => ({
         root: { path: 'stack', stack: 'pr-2', varFiles: [] },
@@ -151,16 +190,22 @@ for (const tool of ['terraform', 'tofu'] as const) {
         variable "d" { default = "d" }
         output "all" { value = [var.a, var.b, var.c, var.d] }`;
       files['stack/terraform.tfvars'] = 'a = "file"';
-      const outcome = await job({ do: 'plan-and-apply', variables: { a: 'line', b: '{"x":0.1}' }, environment: { TF_VAR_b: '{}', TF_VAR_c: '3' } });
+      const outcome = await job({
+        do: 'plan-and-apply',
+        variables: { a: 'line', b: '{"x":0.1}' },
+        environment: { TF_VAR_b: '{}', TF_VAR_c: '3' },
+      });
       expectApplied(outcome, { outputs: { all: { value: '["line",{"x":0.1},3,"d"]' } } });
     });
 
-    it.skipIf(mirror === undefined)('accepts a lock file made on a Mac, and restores an archive written outside the checkout', async () => {
-      const { folder, files, job, plan, apply, providersFrom } = openRoot(tool);
-      const provider = `registry.${tool === 'tofu' ? 'opentofu.org' : 'terraform.io'}/hashicorp/archive`;
-      const zip = publishProvider(folder, provider);
-      const environment = providersFrom(join(folder, 'packed'));
-      files['stack/main.tf'] = `data "archive_file" "z" {
+    it.skipIf(mirror === undefined)(
+      'accepts a lock file made on a Mac, and restores an archive written outside the checkout',
+      async () => {
+        const { folder, files, job, plan, apply, providersFrom } = openRoot(tool);
+        const provider = `registry.${tool === 'tofu' ? 'opentofu.org' : 'terraform.io'}/hashicorp/archive`;
+        const zip = publishProvider(folder, provider);
+        const environment = providersFrom(join(folder, 'packed'));
+        files['stack/main.tf'] = `data "archive_file" "z" {
           type = "zip"
           source_file = "main.tf"
           output_path = "${folder}/fn.zip"
@@ -168,14 +213,18 @@ for (const tool of ['terraform', 'tofu'] as const) {
         resource "terraform_data" "a" {
           provisioner "local-exec" { command = "test -s \${data.archive_file.z.output_path}" }
         }`;
-      files['stack/.terraform.lock.hcl'] = macLockFile(provider, '0'.repeat(64));
-      const refused = await job({ environment });
-      expect(refused, refused.words).toMatchObject({ cause: 'init-failed', message: expect.stringContaining('providers lock -platform') });
-      files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256Of(zip));
-      const planned = await plan({ environment });
-      rmSync(join(folder, 'fn.zip'));
-      expectApplied(await apply(planned, { environment }));
-    });
+        files['stack/.terraform.lock.hcl'] = macLockFile(provider, '0'.repeat(64));
+        const refused = await job({ environment });
+        expect(refused, refused.words).toMatchObject({
+          cause: 'init-failed',
+          message: expect.stringContaining('providers lock -platform'),
+        });
+        files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256Of(zip));
+        const planned = await plan({ environment });
+        rmSync(join(folder, 'fn.zip'));
+        expectApplied(await apply(planned, { environment }));
+      },
+    );
   });
 }
 
@@ -214,7 +263,10 @@ describe.skipIf(missing.includes('terraform'))('a fetched module', () => {
     mkdirSync(join(job, 'source/stack'), { recursive: true });
     for (const [name, body] of Object.entries(files)) writeFileSync(join(job, 'source', name), body);
     for (const args of [['init'], ['plan', `-out=${folder}/bare`]])
-      execFileSync('terraform', args, { cwd: join(job, 'source/stack'), env: { ...quiet, TF_DATA_DIR: join(job, 'own/data') } });
+      execFileSync('terraform', args, {
+        cwd: join(job, 'source/stack'),
+        env: { ...quiet, TF_DATA_DIR: join(job, 'own/data') },
+      });
     rmSync(job, { recursive: true });
     const bare = readFileSync(join(folder, 'bare'));
     expectApplied(await apply({ ...planned, saved: { bytes: bare.toString('base64'), sha256: sha256Of(bare) } }));
@@ -224,7 +276,8 @@ describe.skipIf(missing.includes('terraform'))('a fetched module', () => {
 describe.skipIf(missing.includes('terragrunt') || missing.includes('tofu'))('terragrunt', () => {
   it('keeps the files of plan hooks, ignores their output and honours prevent_destroy', async () => {
     const { files, job, plan, apply } = openRoot('terragrunt');
-    files['stack/main.tf'] = 'resource "terraform_data" "a" {\n provisioner "local-exec" { command = "test -e built" }\n}';
+    files['stack/main.tf'] =
+      'resource "terraform_data" "a" {\n provisioner "local-exec" { command = "test -e built" }\n}';
     files['stack/terragrunt.hcl'] = `prevent_destroy = true
       locals { noise = run_cmd("echo", "{}") }
       terraform {
@@ -234,33 +287,46 @@ describe.skipIf(missing.includes('terragrunt') || missing.includes('tofu'))('ter
         }
       }`;
     expectApplied(await apply(await plan()), { state: { serial: 1 } });
-    expect(await job({ do: 'plan-and-apply', destroys: true })).toMatchObject({ cause: 'plan-failed', words: expect.stringContaining('prevent_destroy') });
+    expect(await job({ do: 'plan-and-apply', destroys: true })).toMatchObject({
+      cause: 'plan-failed',
+      words: expect.stringContaining('prevent_destroy'),
+    });
   });
 
   it('refuses a plan that uses mock outputs', async () => {
     const { files, job } = openRoot('terragrunt');
     files['network/main.tf'] = 'output "id" { value = "real" }';
     files['network/terragrunt.hcl'] = '';
-    files['stack/terragrunt.hcl'] = 'dependency "n" {\n config_path = "../network"\n mock_outputs = { id = "mock" }\n}\ninputs = dependency.n.outputs';
+    files['stack/terragrunt.hcl'] =
+      'dependency "n" {\n config_path = "../network"\n mock_outputs = { id = "mock" }\n}\ninputs = dependency.n.outputs';
     const outcome = await job();
-    expect(outcome, outcome.words).toMatchObject({ cause: 'plan-failed', message: expect.stringContaining('mock_outputs') });
+    expect(outcome, outcome.words).toMatchObject({
+      cause: 'plan-failed',
+      message: expect.stringContaining('mock_outputs'),
+    });
   });
 });
 
 for (const tool of ['terraform', 'tofu', 'terragrunt'] as const) {
-  it.skipIf(missing.length > 0)(`${tool} takes a provider from the cache, even with a lock file from another platform`, async () => {
-    const { folder, files, job, providersFrom } = openRoot(tool);
-    const provider = `registry.${tool === 'terraform' ? 'terraform.io' : 'opentofu.org'}/hashicorp/archive`;
-    const zip = publishProvider(folder, provider);
-    const work = { environment: providersFrom(join(folder, 'packed')), cacheKey: 'a'.repeat(44) };
-    files['stack/terragrunt.hcl'] = '';
-    files['stack/main.tf'] = 'provider "archive" {}';
-    files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256Of(zip));
-    expect(await job(work)).toMatchObject({ did: 'planned' });
-    // From here on, a download fails its checksum.
-    publishProvider(folder, provider, '# another build');
-    const cached = await job(work);
-    expect(cached, cached.words).toMatchObject({ did: 'planned', words: expect.stringContaining('Using previously-installed hashicorp/archive') });
-    expect(await job({ ...work, cacheKey: 'b'.repeat(44) })).toMatchObject({ cause: 'init-failed' });
-  });
+  it.skipIf(missing.length > 0)(
+    `${tool} takes a provider from the cache, even with a lock file from another platform`,
+    async () => {
+      const { folder, files, job, providersFrom } = openRoot(tool);
+      const provider = `registry.${tool === 'terraform' ? 'terraform.io' : 'opentofu.org'}/hashicorp/archive`;
+      const zip = publishProvider(folder, provider);
+      const work = { environment: providersFrom(join(folder, 'packed')), cacheKey: 'a'.repeat(44) };
+      files['stack/terragrunt.hcl'] = '';
+      files['stack/main.tf'] = 'provider "archive" {}';
+      files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256Of(zip));
+      expect(await job(work)).toMatchObject({ did: 'planned' });
+      // From here on, a download fails its checksum.
+      publishProvider(folder, provider, '# another build');
+      const cached = await job(work);
+      expect(cached, cached.words).toMatchObject({
+        did: 'planned',
+        words: expect.stringContaining('Using previously-installed hashicorp/archive'),
+      });
+      expect(await job({ ...work, cacheKey: 'b'.repeat(44) })).toMatchObject({ cause: 'init-failed' });
+    },
+  );
 }

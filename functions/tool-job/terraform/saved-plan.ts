@@ -23,12 +23,20 @@ export function watchPlan(job: DriverContext, { data }: Calls): SavePlan {
     const archives = archivesIn(prior_state?.values?.root_module ?? {});
     const files = changedFiles(job, before, archives);
     const isBound = files.length > 0 && JSON.stringify([archives, resource_changes]).includes(`${jobFolder(job)}/`);
-    return packBundle({ plan, files, modules, lockFile: optionalText(lockFileOf(job)), ...(isBound ? { boundTo: jobFolder(job) } : {}) });
+    return packBundle({
+      plan,
+      files,
+      modules,
+      lockFile: optionalText(lockFileOf(job)),
+      ...(isBound ? { boundTo: jobFolder(job) } : {}),
+    });
   };
 }
 
 const stateModule = z.object({
-  resources: z.array(z.object({ mode: z.string(), type: z.string(), values: z.record(z.string(), z.unknown()).nullish() })).optional(),
+  resources: z
+    .array(z.object({ mode: z.string(), type: z.string(), values: z.record(z.string(), z.unknown()).nullish() }))
+    .optional(),
   get child_modules() {
     return z.array(stateModule).optional();
   },
@@ -41,17 +49,23 @@ const document = z.object({
 });
 
 const archivesIn = ({ resources = [], child_modules = [] }: z.infer<typeof stateModule>): string[] => [
-  ...resources.filter(({ mode, type }) => mode === 'data' && type === 'archive_file').map(({ values }) => String(values?.['output_path'])),
+  ...resources
+    .filter(({ mode, type }) => mode === 'data' && type === 'archive_file')
+    .map(({ values }) => String(values?.['output_path'])),
   ...child_modules.flatMap(archivesIn),
 ];
 
 /** Call after `init`. @throws ToolFailed `state-moved`, which leads to a new plan and a new approval; `source-unusable` */
 export function rejectChangedInputs(job: DriverContext, { data }: Calls, { modules, boundTo }: PlanBundle): void {
   if (modules !== modulesDigest(data))
-    throw new ToolFailed({ cause: 'state-moved', message: 'A fetched module has changed since the plan was made. Nothing was applied.' });
+    throw new ToolFailed({
+      cause: 'state-moved',
+      message: 'A fetched module has changed since the plan was made. Nothing was applied.',
+    });
   if (boundTo === undefined || boundTo === jobFolder(job)) return;
   throw new ToolFailed({
     cause: 'source-unusable',
-    message: 'The plan names generated files by absolute path, and this job runs in another folder. Use `path.module` instead of `abspath` or `path.cwd`.',
+    message:
+      'The plan names generated files by absolute path, and this job runs in another folder. Use `path.module` instead of `abspath` or `path.cwd`.',
   });
 }

@@ -1,6 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { engineOutput, terragruntArgs, terragruntEnvironment, terragruntVersionIn, unitIn } from '../../../shared/iac/terraform/terragrunt.ts';
+import {
+  engineOutput,
+  terragruntArgs,
+  terragruntEnvironment,
+  terragruntVersionIn,
+  unitIn,
+} from '../../../shared/iac/terraform/terragrunt.ts';
 import type { DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
 import type { RunTool, ToolExit } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';
@@ -39,7 +45,9 @@ export function terragruntDriver(job: DriverContext): ToolDriver {
 
 /** Terragrunt's error for a removed mock value is that of any missing output. */
 function withMocksNamed(error: unknown, { work, log }: DriverContext): unknown {
-  const isMissing = /Unsupported attribute|Invalid index|No value for required variable|mock outputs provided/.test(log.text());
+  const isMissing = /Unsupported attribute|Invalid index|No value for required variable|mock outputs provided/.test(
+    log.text(),
+  );
   if (!(error instanceof ToolFailed) || !isMissing || error.message.includes('mock_outputs')) return error;
   const why = `Lockkeeper never applies mock_outputs, so each output that ${work.root.path} reads must be in the state of its dependency.`;
   return new ToolFailed({ ...error.failure, message: `${error.message} ${why} ${applyFirst}` });
@@ -49,7 +57,10 @@ async function engineContext(job: DriverContext): Promise<DriverContext> {
   const { run, root, source, log } = job;
   const { version: _ofTerragrunt, ...work } = job.work;
   if (!['terragrunt.hcl', 'terragrunt.hcl.json'].some((name) => existsSync(join(root, name))))
-    throw new ToolFailed({ cause: 'source-unusable', message: `There is no terragrunt.hcl in ${work.root.path}. Set \`path\` to a single Terragrunt unit.` });
+    throw new ToolFailed({
+      cause: 'source-unusable',
+      message: `There is no terragrunt.hcl in ${work.root.path}. Set \`path\` to a single Terragrunt unit.`,
+    });
   // get_repo_root() and its relatives ask git for the top folder.
   if (!existsSync(join(source, '.git'))) await run({ program: 'git', args: ['init', '--quiet', source] });
   const end = await run({ program: 'terragrunt', args: ['info', 'print'], environment: terragruntEnvironment });
@@ -62,11 +73,16 @@ async function engineContext(job: DriverContext): Promise<DriverContext> {
 
 /** If it cannot evaluate the unit, `info print` exits 0 with the unit's own folder, and gives the reason only in its debug log. */
 async function rejectUnevaluatedUnit({ run, work, log }: DriverContext, printed: ToolExit): Promise<void> {
-  const end = await run({ program: 'terragrunt', args: ['info', 'print'], environment: { ...terragruntEnvironment, TG_LOG_LEVEL: 'debug' } });
+  const end = await run({
+    program: 'terragrunt',
+    args: ['info', 'print'],
+    environment: { ...terragruntEnvironment, TG_LOG_LEVEL: 'debug' },
+  });
   const reason = end.end === 'exited' ? end.stderr.split('Fetching info with error:')[1] : undefined;
   if (reason === undefined) return;
   log.append(reason);
-  if (!reason.includes('detected no outputs')) throw callFailed(printed, 'init-failed', `Reading the Terragrunt configuration of ${work.root.path}`);
+  if (!reason.includes('detected no outputs'))
+    throw callFailed(printed, 'init-failed', `Reading the Terragrunt configuration of ${work.root.path}`);
   throw new ToolFailed({
     cause: 'plan-failed',
     message: `A dependency of ${work.root.path} has no outputs yet, and mock_outputs are never applied. ${applyFirst}`,
@@ -77,7 +93,12 @@ const applyFirst = 'Apply the dependency first, or name its line in `depends_on`
 
 function throughTerragrunt({ run, work, log }: DriverContext): RunTool {
   return async (call) => {
-    const end = await run({ ...call, program: 'terragrunt', args: terragruntArgs(call.args), environment: { ...call.environment, ...terragruntEnvironment } });
+    const end = await run({
+      ...call,
+      program: 'terragrunt',
+      args: terragruntArgs(call.args),
+      environment: { ...call.environment, ...terragruntEnvironment },
+    });
     if (end.end !== 'exited') return end;
     if (call.args[0] === 'version' && end.exit !== 0) {
       log.append(end.stderr);
@@ -85,7 +106,10 @@ function throughTerragrunt({ run, work, log }: DriverContext): RunTool {
     }
     // With its mocks removed, a dependency without outputs would leave inputs at their defaults.
     if (call.args[0] === 'plan' && !work.destroys && end.stderr.includes('mock outputs provided'))
-      throw new ToolFailed({ cause: 'plan-failed', message: `The plan of ${work.root.path} uses mock_outputs of a dependency. ${applyFirst}` });
+      throw new ToolFailed({
+        cause: 'plan-failed',
+        message: `The plan of ${work.root.path} uses mock_outputs of a dependency. ${applyFirst}`,
+      });
     return { ...end, stdout: engineOutput(call.args, end.stdout) };
   };
 }

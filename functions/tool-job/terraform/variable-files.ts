@@ -26,7 +26,9 @@ export function variableFiles(job: DriverContext): string[] {
   return [...work.root.varFiles.map((file) => lineFile(job, file)), privateJson(job, 'line.tfvars.json', values)];
 }
 
-const plannedVariables = z.object({ variables: z.record(z.string(), z.object({ value: z.custom<Json>().optional() })) });
+const plannedVariables = z.object({
+  variables: z.record(z.string(), z.object({ value: z.custom<Json>().optional() })),
+});
 
 /**
  * Terraform needs variables next to a saved plan only if some are ephemeral. OpenTofu also needs them to decrypt the plan, and fails if
@@ -37,7 +39,10 @@ export function applyVariableFiles(job: DriverContext, plan: Json): string[] {
   const { variables } = readDeclarations(root, work.tool);
   if (work.tool !== 'tofu' && ![...variables.values()].some(({ ephemeral }) => ephemeral)) return [];
   const planned = Object.entries(plannedVariables.safeParse(plan).data?.variables ?? {})
-    .filter(([name, { value }]) => (Object.hasOwn(work.variables, name) || typeof value === 'string') && !variables.get(name)?.ephemeral)
+    .filter(
+      ([name, { value }]) =>
+        (Object.hasOwn(work.variables, name) || typeof value === 'string') && !variables.get(name)?.ephemeral,
+    )
     .map(([name, { value = null }]) => [name, toPlainJson(value)]);
   return [...variableFiles(job), privateJson(job, 'planned.tfvars.json', Object.fromEntries(planned))];
 }

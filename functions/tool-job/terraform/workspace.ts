@@ -34,7 +34,10 @@ export async function openWorkspace(job: DriverContext, calls: Calls, name: stri
   }
   // Remote backends write an empty state as soon as any command opens a missing workspace.
   const local = { path: join(job.folder, 'empty.tfstate'), workspace_dir: join(job.folder, 'workspaces') };
-  writeFileSync(join(job.root, 'zz_lockkeeper_override.tf.json'), JSON.stringify({ terraform: { backend: { local } } }));
+  writeFileSync(
+    join(job.root, 'zz_lockkeeper_override.tf.json'),
+    JSON.stringify({ terraform: { backend: { local } } }),
+  );
   const { rest } = splitInitArgs(work.environment['TF_CLI_ARGS_init'] ?? '');
   await run('init', [...initArgs, '-reconfigure'], { environment: { TF_CLI_ARGS_init: rest } });
   return 'simulated';
@@ -44,8 +47,14 @@ export async function openWorkspace(job: DriverContext, calls: Calls, name: stri
 export async function deleteWorkspace({ work, log, warn }: DriverContext, { call }: Calls): Promise<void> {
   const name = work.root.stack;
   if (name === undefined) return;
-  const end = await call(['workspace', 'delete', '-no-color', name], { environment: { TF_WORKSPACE: 'default' }, readsBack: true });
+  const end = await call(['workspace', 'delete', '-no-color', name], {
+    environment: { TF_WORKSPACE: 'default' },
+    readsBack: true,
+  });
   if (end.end === 'exited') log.append(end.stderr);
   if (isSuccess(end)) return;
-  warn({ code: 'WORKSPACE_KEPT', message: `Workspace ${name} could not be deleted. Run \`${work.tool} workspace delete ${name}\` in ${work.root.path}.` });
+  warn({
+    code: 'WORKSPACE_KEPT',
+    message: `Workspace ${name} could not be deleted. Run \`${work.tool} workspace delete ${name}\` in ${work.root.path}.`,
+  });
 }

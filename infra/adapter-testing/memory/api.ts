@@ -17,24 +17,34 @@ export interface MemoryApi extends ProviderHttp {
 }
 
 /** @param unique a field that must be unique within a collection. Duplicates are rejected. */
-export function memoryApi({ unique, pageSize = 2 }: { readonly unique?: string; readonly pageSize?: number } = {}): MemoryApi {
+export function memoryApi({
+  unique,
+  pageSize = 2,
+}: {
+  readonly unique?: string;
+  readonly pageSize?: number;
+} = {}): MemoryApi {
   const objects = new Map<string, Json>();
   const asked: string[] = [];
   let made = 0;
 
-  const inList = (list: string) => [...objects].filter(([path]) => path.slice(0, path.lastIndexOf('/')) === list).map(([, object]) => object);
+  const inList = (list: string) =>
+    [...objects].filter(([path]) => path.slice(0, path.lastIndexOf('/')) === list).map(([, object]) => object);
 
   function perform({ method, path, query, body }: ProviderRequest<unknown>): unknown {
     const object = objects.get(path);
-    if (/s$/.test(path)) return method === 'POST' ? create(path, body as Json) : page(path, Number(query?.['cursor'] ?? 0));
+    if (/s$/.test(path))
+      return method === 'POST' ? create(path, body as Json) : page(path, Number(query?.['cursor'] ?? 0));
     if (!object) throw refused('PROVIDER_NOT_FOUND', `${path} was not found`);
     if (method === 'DELETE') objects.delete(path);
-    if (method === 'PATCH' || method === 'PUT') objects.set(path, { ...(method === 'PATCH' ? object : {}), ...(body as Json), id: object['id'] });
+    if (method === 'PATCH' || method === 'PUT')
+      objects.set(path, { ...(method === 'PATCH' ? object : {}), ...(body as Json), id: object['id'] });
     return objects.get(path) ?? {};
   }
 
   function create(list: string, body: Json): Json {
-    if (unique !== undefined && inList(list).some((one) => one[unique] === body[unique])) throw refused('PROVIDER_CONFLICT', `that ${unique} is taken`);
+    if (unique !== undefined && inList(list).some((one) => one[unique] === body[unique]))
+      throw refused('PROVIDER_CONFLICT', `that ${unique} is taken`);
     made += 1;
     const object = { ...body, id: `id-${made}` };
     objects.set(`${list}/${object.id}`, object);
@@ -57,15 +67,21 @@ export function memoryApi({ unique, pageSize = 2 }: { readonly unique?: string; 
       const { fault } = api;
       if (request.method !== 'GET' && fault !== undefined) {
         api.fault = undefined;
-        throw refused(fault === 'lost' ? 'PROVIDER_TRANSIENT' : 'PROVIDER_RESPONSE', `simulated response fault: ${fault}`);
+        throw refused(
+          fault === 'lost' ? 'PROVIDER_TRANSIENT' : 'PROVIDER_RESPONSE',
+          `simulated response fault: ${fault}`,
+        );
       }
       const judged = request.answer.safeParse(answer);
-      if (!judged.success) throw refused('PROVIDER_RESPONSE', `${request.method} ${request.path}: ${judged.error.message}`);
+      if (!judged.success)
+        throw refused('PROVIDER_RESPONSE', `${request.method} ${request.path}: ${judged.error.message}`);
       return judged.data;
     },
   };
   return api;
 }
 
-const refused = (code: 'PROVIDER_NOT_FOUND' | 'PROVIDER_CONFLICT' | 'PROVIDER_TRANSIENT' | 'PROVIDER_RESPONSE', message: string): LockkeeperError =>
-  new LockkeeperError({ code, message });
+const refused = (
+  code: 'PROVIDER_NOT_FOUND' | 'PROVIDER_CONFLICT' | 'PROVIDER_TRANSIENT' | 'PROVIDER_RESPONSE',
+  message: string,
+): LockkeeperError => new LockkeeperError({ code, message });

@@ -10,7 +10,8 @@ describeOpContract({
   secondCreate: 'refused',
   world: async () => {
     const api = memoryApi({ unique: 'title' });
-    for (const title of ['one', 'two', 'three']) api.objects.set(`/notebooks/n1/notes/${title}`, { id: title, title, text: 'theirs' });
+    for (const title of ['one', 'two', 'three'])
+      api.objects.set(`/notebooks/n1/notes/${title}`, { id: title, title, text: 'theirs' });
     return memoryWorld(api, { notebook: 'n1' });
   },
 });

@@ -53,7 +53,9 @@ export const note: Op<Live> = {
   apply,
   // Look up by id, or by key if an interrupted create recorded no id. A deleted notebook has no notes.
   lookup: async ({ id, key }, call) => {
-    const found = (await orAbsent(notesOf(call)))?.find((one) => (id === undefined ? keyOf(one.title) === key : one.id === id));
+    const found = (await orAbsent(notesOf(call)))?.find((one) =>
+      id === undefined ? keyOf(one.title) === key : one.id === id,
+    );
     return found && { ...resourceOf(found), key };
   },
   destroy: async ({ id }, call) => {
@@ -67,12 +69,19 @@ export const note: Op<Live> = {
 const keyOf = (title: string): string => `note:${title}`;
 const labelOf = (title: string): string => `Note ${title}`;
 const hashOf = (title: string, text: string): string => stateDigest({ title, text });
-const resourceOf = ({ id, title, text }: NoteRecord): LiveResource => ({ key: keyOf(title), id, hash: hashOf(title, text), label: labelOf(title) });
+const resourceOf = ({ id, title, text }: NoteRecord): LiveResource => ({
+  key: keyOf(title),
+  id,
+  hash: hashOf(title, text),
+  label: labelOf(title),
+});
 
 async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
   const title = keyText(params, 'title');
   const found = (await notesOf(call)).find((one) => one.title === title);
-  return found ? { resources: [resourceOf(found)], outputs: { id: found.id }, live: { found } } : { resources: [], outputs: {}, live: {} };
+  return found
+    ? { resources: [resourceOf(found)], outputs: { id: found.id }, live: { found } }
+    : { resources: [], outputs: {}, live: {} };
 }
 
 function diff(params: ResolvedParams, { live: { found } }: Reading<Live>): readonly ResourceChange[] {
@@ -81,21 +90,41 @@ function diff(params: ResolvedParams, { live: { found } }: Reading<Live>): reado
   // The hash is unknown while the text is waiting for another line's output.
   const hash = text.kind === 'known' ? { hash: hashOf(title, known(text, 'text')) } : {};
   const change = { key: keyOf(title), label: labelOf(title), ...hash };
-  if (found && text.kind === 'known' && found.text === known(text, 'text')) return [{ ...change, kind: 'unchanged', fields: [] }];
+  if (found && text.kind === 'known' && found.text === known(text, 'text'))
+    return [{ ...change, kind: 'unchanged', fields: [] }];
   // The live text could be secret, so it is never shown.
-  const field = { path: 'text', before: found ? ({ state: 'sensitive' } as const) : ({ state: 'absent' } as const), after: sideOf(text) };
+  const field = {
+    path: 'text',
+    before: found ? ({ state: 'sensitive' } as const) : ({ state: 'absent' } as const),
+    after: sideOf(text),
+  };
   return [{ ...change, kind: found ? 'update' : 'create', fields: [{ ...field, ...fieldHashes(found?.text, text) }] }];
 }
 
-async function apply(params: ResolvedParams, reading: Reading<Live>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied> {
+async function apply(
+  params: ResolvedParams,
+  reading: Reading<Live>,
+  changes: readonly ResourceChange[],
+  call: OpCall,
+): Promise<Applied> {
   const { live, resources, outputs } = reading;
   const [change] = changes;
   if (!change || change.kind === 'unchanged') return { done: true, resources, created: [], outputs };
   const body = { title: keyText(params, 'title'), text: known(textOf(params), 'text') };
   const written = live.found
-    ? await call.http.send({ method: 'PATCH', path: `${placeOf(call)}${path`/${live.found.id}`}`, body, answer: noteRecord })
+    ? await call.http.send({
+        method: 'PATCH',
+        path: `${placeOf(call)}${path`/${live.found.id}`}`,
+        body,
+        answer: noteRecord,
+      })
     : await refusedAsExisting(call.http.send({ method: 'POST', path: placeOf(call), body, answer: noteRecord }));
-  return { done: true, resources: [resourceOf(written)], created: change.kind === 'create' ? [change.key] : [], outputs: { id: written.id } };
+  return {
+    done: true,
+    resources: [resourceOf(written)],
+    created: change.kind === 'create' ? [change.key] : [],
+    outputs: { id: written.id },
+  };
 }
 
 function textOf(params: ResolvedParams): Value {
@@ -109,7 +138,12 @@ const placeOf = (call: Pick<OpCall, 'identity'>): string => path`/notebooks/${ca
 async function notesOf(call: Pick<OpCall, 'http' | 'identity'>): Promise<readonly NoteRecord[]> {
   const notes: NoteRecord[] = [];
   for (let cursor: string | undefined; ; ) {
-    const { items, next } = await call.http.send({ method: 'GET', path: placeOf(call), query: { cursor }, answer: noteList });
+    const { items, next } = await call.http.send({
+      method: 'GET',
+      path: placeOf(call),
+      query: { cursor },
+      answer: noteList,
+    });
     notes.push(...items);
     if (!next) return notes;
     cursor = next;

@@ -3,7 +3,11 @@ import { context, type TrialWorld } from '../op-contract.ts';
 import type { MemoryApi } from './api.ts';
 
 /** Adapts an in-memory provider for the contract suite. */
-export function memoryWorld(api: MemoryApi, provider: ProviderBlock, release: Partial<ReleaseContext> = {}): TrialWorld {
+export function memoryWorld(
+  api: MemoryApi,
+  provider: ProviderBlock,
+  release: Partial<ReleaseContext> = {},
+): TrialWorld {
   return {
     call: { http: api, provider, context: { ...context, ...release }, now: () => 1_767_225_600_000 },
     writes: () => api.asked.filter((request) => !request.startsWith('GET ')).length,

@@ -3,7 +3,11 @@ import type { Build, Builds } from '../builds/builds.ts';
 import { arn } from '../template/endpoints.ts';
 import { type Operation, ServiceError } from './json-service.ts';
 
-const variable = z.strictObject({ name: z.string(), value: z.string(), type: z.literal('PLAINTEXT').default('PLAINTEXT') });
+const variable = z.strictObject({
+  name: z.string(),
+  value: z.string(),
+  type: z.literal('PLAINTEXT').default('PLAINTEXT'),
+});
 // Strict, so that an unsupported override is rejected rather than ignored.
 const startBuild = z.strictObject({
   projectName: z.string(),
@@ -19,17 +23,23 @@ const idPattern = /^[\w-]+:[\w-]+$/;
 export function buildOperations(builds: Builds): Record<string, Operation> {
   const operations: Record<string, Operation> = {
     StartBuild(given) {
-      const { projectName, idempotencyToken, environmentVariablesOverride, timeoutInMinutesOverride } = startBuild.parse(given);
+      const { projectName, idempotencyToken, environmentVariablesOverride, timeoutInMinutesOverride } =
+        startBuild.parse(given);
       const started = builds.start({
         project: projectName,
         variables: Object.fromEntries(environmentVariablesOverride.map(({ name, value }) => [name, value])),
         ...(idempotencyToken === undefined ? {} : { token: idempotencyToken }),
         ...(timeoutInMinutesOverride === undefined ? {} : { timeoutMinutes: timeoutInMinutesOverride }),
       });
-      if (started === 'no project') throw new ServiceError('ResourceNotFoundException', `Project cannot be found: ${projectName}`);
-      if (started === 'mismatch') throw new ServiceError('InvalidInputException', 'The token was used for a build with other parameters');
+      if (started === 'no project')
+        throw new ServiceError('ResourceNotFoundException', `Project cannot be found: ${projectName}`);
+      if (started === 'mismatch')
+        throw new ServiceError('InvalidInputException', 'The token was used for a build with other parameters');
       if (started === 'over quota')
-        throw new ServiceError('AccountLimitExceededException', `Cannot have more than ${builds.limits.concurrent} builds in queue for the account`);
+        throw new ServiceError(
+          'AccountLimitExceededException',
+          `Cannot have more than ${builds.limits.concurrent} builds in queue for the account`,
+        );
       return { build: shapeOf(started) };
     },
     BatchGetBuilds(given) {
@@ -46,12 +56,18 @@ export function buildOperations(builds: Builds): Record<string, Operation> {
       return { build: shapeOf(found) };
     },
   };
-  return Object.fromEntries(Object.entries(operations).map(([name, operation]) => [`CodeBuild_20161006.${name}`, operation]));
+  return Object.fromEntries(
+    Object.entries(operations).map(([name, operation]) => [`CodeBuild_20161006.${name}`, operation]),
+  );
 }
 
 function contextOf(status: Build['status'], exitCode: Build['exitCode']): { statusCode: string; message: string } {
   if (status === 'TIMED_OUT') return { statusCode: 'BUILD_TIMED_OUT', message: 'Build has timed out.' };
-  if (status === 'FAILED') return { statusCode: 'COMMAND_EXECUTION_ERROR', message: `Error while executing command. Reason: exit status ${exitCode ?? 137}` };
+  if (status === 'FAILED')
+    return {
+      statusCode: 'COMMAND_EXECUTION_ERROR',
+      message: `Error while executing command. Reason: exit status ${exitCode ?? 137}`,
+    };
   return { statusCode: '', message: '' };
 }
 
@@ -64,7 +80,10 @@ const shapeOf = ({ id, project, status, startedAt, endedAt, timeoutMinutes, exit
   timeoutInMinutes: timeoutMinutes,
   phases: [
     { phaseType: 'QUEUED', phaseStatus: 'SUCCEEDED', endTime: startedAt / 1000 },
-    { phaseType: 'BUILD', ...(status === 'IN_PROGRESS' ? {} : { phaseStatus: status, contexts: [contextOf(status, exitCode)] }) },
+    {
+      phaseType: 'BUILD',
+      ...(status === 'IN_PROGRESS' ? {} : { phaseStatus: status, contexts: [contextOf(status, exitCode)] }),
+    },
   ],
   currentPhase: status === 'IN_PROGRESS' ? 'BUILD' : 'COMPLETED',
   buildComplete: status !== 'IN_PROGRESS',

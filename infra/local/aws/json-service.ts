@@ -24,12 +24,20 @@ export function jsonService(operations: Readonly<Record<string, Operation>>, oth
   return createServer((request, response) => void (other(request, response) || answer(operations, request, response)));
 }
 
-async function answer(operations: Readonly<Record<string, Operation>>, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function answer(
+  operations: Readonly<Record<string, Operation>>,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   try {
     const target = String(request.headers['x-amz-target'] ?? '');
     const body = (await readAll(request)).toString();
     const operation = Object.hasOwn(operations, target) ? operations[target] : undefined;
-    if (!operation) throw new ServiceError('UnknownOperationException', `${target || 'a request without a target'} is not supported by the local emulator`);
+    if (!operation)
+      throw new ServiceError(
+        'UnknownOperationException',
+        `${target || 'a request without a target'} is not supported by the local emulator`,
+      );
     send(response, 200, operation(body === '' ? {} : JSON.parse(body)));
   } catch (thrown) {
     const code = thrown instanceof ServiceError ? thrown.code : 'ValidationException';
@@ -38,5 +46,7 @@ async function answer(operations: Readonly<Record<string, Operation>>, request: 
 }
 
 function send(response: ServerResponse, status: number, body: unknown): void {
-  response.writeHead(status, { 'content-type': 'application/x-amz-json-1.1', 'x-amzn-requestid': randomUUID() }).end(JSON.stringify(body ?? {}));
+  response
+    .writeHead(status, { 'content-type': 'application/x-amz-json-1.1', 'x-amzn-requestid': randomUUID() })
+    .end(JSON.stringify(body ?? {}));
 }

@@ -33,17 +33,20 @@ export function secretOperations(vault: Vault): Record<string, Operation> {
     'secretsmanager.GetSecretValue': (input) => {
       const name = secretName(getSecret.parse(input).SecretId);
       const value = vault.read('secret', name);
-      if (value === undefined) throw new ServiceError('ResourceNotFoundException', "Secrets Manager can't find the specified secret.");
+      if (value === undefined)
+        throw new ServiceError('ResourceNotFoundException', "Secrets Manager can't find the specified secret.");
       return { ARN: secretPrefix + name, Name: name, SecretString: value, VersionStages: ['AWSCURRENT'] };
     },
     'secretsmanager.PutSecretValue': (input) => {
       const { SecretId, SecretString } = putSecret.parse(input);
-      if (vault.read('secret', secretName(SecretId)) === undefined) throw new ServiceError('ResourceNotFoundException', 'There is no such secret.');
+      if (vault.read('secret', secretName(SecretId)) === undefined)
+        throw new ServiceError('ResourceNotFoundException', 'There is no such secret.');
       return store(secretName(SecretId), SecretString);
     },
     'secretsmanager.CreateSecret': (input) => {
       const { Name, SecretString } = createSecret.parse(input);
-      if (vault.read('secret', Name) !== undefined) throw new ServiceError('ResourceExistsException', 'The secret exists already.');
+      if (vault.read('secret', Name) !== undefined)
+        throw new ServiceError('ResourceExistsException', 'The secret exists already.');
       return store(Name, SecretString);
     },
   };
@@ -55,7 +58,15 @@ export function parameterOperations(vault: Vault): Record<string, Operation> {
       const { Name } = getParameter.parse(input);
       const value = vault.read('parameter', Name);
       if (value === undefined) throw new ServiceError('ParameterNotFound', `There is no parameter ${Name}.`);
-      return { Parameter: { Name, Value: value, Type: 'String', Version: 1, ARN: arn('ssm', `parameter/${Name.replace(/^\//, '')}`) } };
+      return {
+        Parameter: {
+          Name,
+          Value: value,
+          Type: 'String',
+          Version: 1,
+          ARN: arn('ssm', `parameter/${Name.replace(/^\//, '')}`),
+        },
+      };
     },
   };
 }
@@ -65,7 +76,10 @@ export function eventOperations(bus: Bus): Record<string, Operation> {
     'AWSEvents.PutEvents': (input) => ({
       FailedEntryCount: 0,
       Entries: putEvents.parse(input).Entries.map(({ Source, DetailType, Detail, EventBusName, Resources }) => ({
-        EventId: bus.put(EventBusName, bus.stamped({ source: Source, detailType: DetailType, detail: JSON.parse(Detail), resources: Resources })),
+        EventId: bus.put(
+          EventBusName,
+          bus.stamped({ source: Source, detailType: DetailType, detail: JSON.parse(Detail), resources: Resources }),
+        ),
       })),
     }),
   };

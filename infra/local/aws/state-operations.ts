@@ -4,10 +4,22 @@ import type { Machines } from '../states/machines.ts';
 import { isTaskToken, type TaskResult } from '../states/task-tokens.ts';
 import { type Operation, ServiceError } from './json-service.ts';
 
-const startExecution = z.looseObject({ stateMachineArn: z.string(), name: z.string().optional(), input: z.string().default('{}') });
-const oneExecution = z.looseObject({ executionArn: z.string(), error: z.string().optional(), cause: z.string().optional() });
+const startExecution = z.looseObject({
+  stateMachineArn: z.string(),
+  name: z.string().optional(),
+  input: z.string().default('{}'),
+});
+const oneExecution = z.looseObject({
+  executionArn: z.string(),
+  error: z.string().optional(),
+  cause: z.string().optional(),
+});
 const taskSuccess = z.looseObject({ taskToken: z.string(), output: z.string() });
-const taskFailure = z.looseObject({ taskToken: z.string(), error: z.string().default('States.TaskFailed'), cause: z.string().default('') });
+const taskFailure = z.looseObject({
+  taskToken: z.string(),
+  error: z.string().default('States.TaskFailed'),
+  cause: z.string().default(''),
+});
 
 /** The subset of valid execution names that Lockkeeper uses. */
 const namePattern = /^[A-Za-z0-9_-]{1,80}$/;
@@ -18,7 +30,8 @@ export function stateOperations(machines: Machines): Record<string, Operation> {
       const { stateMachineArn, name = randomUUID(), input } = startExecution.parse(given);
       if (!namePattern.test(name)) throw new ServiceError('InvalidName', `${name} is not a valid execution name`);
       const started = machines.start(stateMachineArn, name, parsed(input, 'InvalidExecutionInput'));
-      if (started === 'no machine') throw new ServiceError('StateMachineDoesNotExist', `There is no state machine ${stateMachineArn}`);
+      if (started === 'no machine')
+        throw new ServiceError('StateMachineDoesNotExist', `There is no state machine ${stateMachineArn}`);
       if (started === 'exists') throw new ServiceError('ExecutionAlreadyExists', `Execution ${name} already exists`);
       return { executionArn: started.arn, startDate: seconds(started.startedAt) };
     },
@@ -55,13 +68,17 @@ export function stateOperations(machines: Machines): Record<string, Operation> {
 
   function complete(token: string, answer: TaskResult): object {
     if (!isTaskToken(token)) throw new ServiceError('InvalidToken', 'Invalid task token');
-    if (!machines.tokens.complete(token, answer)) throw new ServiceError('TaskDoesNotExist', 'No task is waiting for this token');
+    if (!machines.tokens.complete(token, answer))
+      throw new ServiceError('TaskDoesNotExist', 'No task is waiting for this token');
     return {};
   }
-  return Object.fromEntries(Object.entries(operations).map(([name, operation]) => [`AWSStepFunctions.${name}`, operation]));
+  return Object.fromEntries(
+    Object.entries(operations).map(([name, operation]) => [`AWSStepFunctions.${name}`, operation]),
+  );
 }
 
-const noExecution = (arn: string): ServiceError => new ServiceError('ExecutionDoesNotExist', `There is no execution ${arn}`);
+const noExecution = (arn: string): ServiceError =>
+  new ServiceError('ExecutionDoesNotExist', `There is no execution ${arn}`);
 
 const seconds = (epochMs: number): number => epochMs / 1000;
 

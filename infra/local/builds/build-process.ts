@@ -59,7 +59,11 @@ const script = 'read -r line && exit 0; kill -KILL "-$1" 2>/dev/null';
 
 function startWatchdog({ pid }: ChildProcess): { release(): void } {
   if (pid === undefined) return { release: () => undefined };
-  const guard = spawn('/bin/sh', ['-c', script, 'guard', String(pid)], { detached: true, env: {}, stdio: ['pipe', 'ignore', 'ignore'] });
+  const guard = spawn('/bin/sh', ['-c', script, 'guard', String(pid)], {
+    detached: true,
+    env: {},
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
   guard.on('error', () => undefined);
   guard.stdin.on('error', () => undefined);
   guard.unref();

@@ -42,7 +42,10 @@ beforeEach(async () => {
     },
   });
   const rule = {
-    EventPattern: { source: ['aws.codebuild'], detail: { 'build-status': ['SUCCEEDED', 'FAILED', 'STOPPED'], 'project-name': [{ Ref: 'Plan' }] } },
+    EventPattern: {
+      source: ['aws.codebuild'],
+      detail: { 'build-status': ['SUCCEEDED', 'FAILED', 'STOPPED'], 'project-name': [{ Ref: 'Plan' }] },
+    },
     Targets: [
       {
         Id: 'one',
@@ -167,7 +170,9 @@ describe('emulated STS roles', () => {
       message: 'The role arn:aws:iam::123456789012:role/lockkeeper-stack-preview cannot be assumed: AccessDenied.',
     });
     await expect(
-      sts(stack.environment).send(new AssumeRoleCommand({ RoleArn: 'arn:aws:iam::000000000000:role/x', RoleSessionName: 'ok' })),
+      sts(stack.environment).send(
+        new AssumeRoleCommand({ RoleArn: 'arn:aws:iam::000000000000:role/x', RoleSessionName: 'ok' }),
+      ),
     ).resolves.toBeDefined();
   });
 });

@@ -68,7 +68,12 @@ interface Running {
 /** How long CodeBuild remembers an idempotency token. */
 const TOKEN_MS = 5 * 60_000;
 
-export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stamped'> | undefined, log: LocalLog, now: () => number = Date.now): Builds {
+export function createBuilds(
+  program: BuildProgram,
+  bus: Pick<Bus, 'put' | 'stamped'> | undefined,
+  log: LocalLog,
+  now: () => number = Date.now,
+): Builds {
   const projects = new Map<string, BuildProject>();
   const builds = new Map<string, Running>();
   const tokens = new Map<string, { readonly said: string; readonly id: string; readonly at: number }>();
@@ -76,7 +81,10 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
   const inProgress = (): number => [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS').length;
   let stopping = false;
 
-  function begin(project: BuildProject, { variables, timeoutMinutes: requested = project.timeoutMinutes }: BuildStart): Build | 'over quota' {
+  function begin(
+    project: BuildProject,
+    { variables, timeoutMinutes: requested = project.timeoutMinutes }: BuildStart,
+  ): Build | 'over quota' {
     if (inProgress() >= limits.concurrent) return 'over quota';
     const timeoutMinutes = Math.min(requested, limits.timeoutMinutes);
     const id = `${project.name}:${randomUUID()}`;
@@ -96,7 +104,8 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
       clearTimeout(late);
       const status = running.ending ?? (code === 0 ? 'SUCCEEDED' : 'FAILED');
       running.build = { ...running.build, status, endedAt: now(), exitCode: code };
-      if (status === 'FAILED') log(`${project.name}: the build ${id} ended with ${code ?? 'a signal'}`, new Error('a tool job failed'));
+      if (status === 'FAILED')
+        log(`${project.name}: the build ${id} ended with ${code ?? 'a signal'}`, new Error('a tool job failed'));
       if (!stopping) bus?.put('default', bus.stamped(completionEvent(running)));
     });
     return build;
@@ -118,7 +127,12 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
       'additional-information': { environment: { 'environment-variables': own } },
       version: '1',
     };
-    return { source: 'aws.codebuild', detailType: 'CodeBuild Build State Change', resources: [detail['build-id']], detail };
+    return {
+      source: 'aws.codebuild',
+      detailType: 'CodeBuild Build State Change',
+      resources: [detail['build-id']],
+      detail,
+    };
   }
 
   return {
@@ -130,7 +144,8 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
       if (request.token === undefined) return begin(project, request);
       const signature = JSON.stringify([request.project, request.variables, request.timeoutMinutes]);
       const known = tokens.get(request.token);
-      if (known && now() - known.at < TOKEN_MS) return known.said === signature ? (builds.get(known.id) as Running).build : 'mismatch';
+      if (known && now() - known.at < TOKEN_MS)
+        return known.said === signature ? (builds.get(known.id) as Running).build : 'mismatch';
       const build = begin(project, request);
       if (build !== 'over quota') tokens.set(request.token, { said: signature, id: build.id, at: now() });
       return build;
@@ -142,7 +157,10 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
       return found?.build;
     },
     running: inProgress,
-    pids: () => [...builds.values()].flatMap(({ build, process }) => (build.status === 'IN_PROGRESS' && process.pid !== undefined ? [process.pid] : [])),
+    pids: () =>
+      [...builds.values()].flatMap(({ build, process }) =>
+        build.status === 'IN_PROGRESS' && process.pid !== undefined ? [process.pid] : [],
+      ),
     async stop(withinMs) {
       stopping = true;
       const left = [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS');

@@ -18,7 +18,9 @@ test('a build is killed when the emulator process dies (P9)', async () => {
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const file = join(folder, 'job.mjs');
   writeFileSync(file, 'setInterval(() => {}, 1000);');
-  const stack = spawn(process.execPath, [join(import.meta.dirname, 'killed.fixture.ts'), file], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const stack = spawn(process.execPath, [join(import.meta.dirname, 'killed.fixture.ts'), file], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const [said] = (await once(stack.stdout, 'data')) as [Buffer];
   const build = Number(said.toString());
   expect(isThere(build)).toBe(true);

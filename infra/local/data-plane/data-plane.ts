@@ -15,7 +15,17 @@ export interface DataPlaneSettings {
 
 export interface Request {
   readonly id: number;
-  readonly call: 'addSession' | 'createTable' | 'createQueue' | 'send' | 'depths' | 'nextDue' | 'endPolls' | 'counts' | 'resetCounts' | 'stop';
+  readonly call:
+    | 'addSession'
+    | 'createTable'
+    | 'createQueue'
+    | 'send'
+    | 'depths'
+    | 'nextDue'
+    | 'endPolls'
+    | 'counts'
+    | 'resetCounts'
+    | 'stop';
   readonly args: readonly unknown[];
 }
 
@@ -43,7 +53,10 @@ export interface DataPlane {
 }
 
 /** Starts the thread; resolves when both endpoints listen. A thread that dies rejects this and every later call. */
-export async function startDataPlane(settings: DataPlaneSettings, report: (call: JudgedCall) => void = () => undefined): Promise<DataPlane> {
+export async function startDataPlane(
+  settings: DataPlaneSettings,
+  report: (call: JudgedCall) => void = () => undefined,
+): Promise<DataPlane> {
   const worker = new Worker(siblingScript(import.meta.url, 'thread.ts', 'data-plane-thread.mjs'), {
     workerData: { ...settings, clockOffset },
     env: {},

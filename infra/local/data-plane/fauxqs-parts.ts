@@ -7,7 +7,11 @@ export interface EmulatedQueue {
   enqueue(message: unknown): void;
   processTimers(): void;
   cancelWaiters(): void;
-  inspectMessages(): { ready: unknown[]; delayed: { delayUntil: number }[]; inflight: { receiptHandle: string; visibilityDeadline: number }[] };
+  inspectMessages(): {
+    ready: unknown[];
+    delayed: { delayUntil: number }[];
+    inflight: { receiptHandle: string; visibilityDeadline: number }[];
+  };
 }
 
 export interface QueueStore {
@@ -64,4 +68,5 @@ export async function loadEmulator(): Promise<EmulatorParts> {
   };
 }
 
-const construct = (made: unknown, ...args: unknown[]): unknown => new (made as new (...args: unknown[]) => unknown)(...args);
+const construct = (made: unknown, ...args: unknown[]): unknown =>
+  new (made as new (...args: unknown[]) => unknown)(...args);

@@ -28,7 +28,12 @@ export interface Queues {
 }
 
 /** SQS on fauxqs, in memory or in a folder. */
-export async function startQueues(folder: string | undefined, port: number | undefined, counter: RequestCounter, enforcer: Enforcer): Promise<Queues> {
+export async function startQueues(
+  folder: string | undefined,
+  port: number | undefined,
+  counter: RequestCounter,
+  enforcer: Enforcer,
+): Promise<Queues> {
   const emulator = await loadEmulator();
   const persistence = folder === undefined ? undefined : restore(emulator, folder);
   const { app, store } = emulator;
@@ -50,8 +55,13 @@ export async function startQueues(folder: string | undefined, port: number | und
       for (const queue of names.flatMap((name) => store.getQueueByName(name) ?? [])) {
         queue.processTimers();
         const { ready, inflight, delayed } = queue.inspectMessages();
-        if (ready.length > 0 || inflight.some(({ receiptHandle }) => !failedReceipts.has(receiptHandle))) return undefined;
-        due = Math.min(due, ...inflight.map((message) => message.visibilityDeadline), ...delayed.map((message) => message.delayUntil));
+        if (ready.length > 0 || inflight.some(({ receiptHandle }) => !failedReceipts.has(receiptHandle)))
+          return undefined;
+        due = Math.min(
+          due,
+          ...inflight.map((message) => message.visibilityDeadline),
+          ...delayed.map((message) => message.delayUntil),
+        );
       }
       return due;
     },
@@ -66,7 +76,10 @@ export async function startQueues(folder: string | undefined, port: number | und
   };
 }
 
-function depthOf(queue: { processTimers(): void; inspectMessages(): { ready: unknown[]; delayed: unknown[]; inflight: unknown[] } }): QueueDepth {
+function depthOf(queue: {
+  processTimers(): void;
+  inspectMessages(): { ready: unknown[]; delayed: unknown[]; inflight: unknown[] };
+}): QueueDepth {
   queue.processTimers(); // fauxqs otherwise updates visibility only on receive
   const { ready, inflight, delayed } = queue.inspectMessages();
   return { visible: ready.length, inFlight: inflight.length, delayed: delayed.length };

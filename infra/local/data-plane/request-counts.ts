@@ -26,7 +26,9 @@ export function createRequestCounter(): RequestCounter {
         .split('.')
         .at(-1),
     ) {
-      const caller: Caller = String(request.headers['user-agent'] ?? '').includes(pollerAgent) ? 'pollers' : 'functions';
+      const caller: Caller = String(request.headers['user-agent'] ?? '').includes(pollerAgent)
+        ? 'pollers'
+        : 'functions';
       const name = `${service}.${operation || 'Unknown'}`;
       counts[caller][name] = (counts[caller][name] ?? 0) + 1;
     },

@@ -21,8 +21,18 @@ export interface Tables {
 }
 
 /** DynamoDB on dynalite, in memory or in a folder (which no second process may open). */
-export async function startTables(folder: string | undefined, port: number | undefined, counter: RequestCounter, enforcer: Enforcer): Promise<Tables> {
-  const server = dynalite({ ...(folder === undefined ? {} : { path: folder }), createTableMs: 0, updateTableMs: 0, deleteTableMs: 0 });
+export async function startTables(
+  folder: string | undefined,
+  port: number | undefined,
+  counter: RequestCounter,
+  enforcer: Enforcer,
+): Promise<Tables> {
+  const server = dynalite({
+    ...(folder === undefined ? {} : { path: folder }),
+    createTableMs: 0,
+    updateTableMs: 0,
+    deleteTableMs: 0,
+  });
   throttleWrites(
     server,
     partitionLimit(() => Date.now()),
@@ -39,9 +49,11 @@ export async function startTables(folder: string | undefined, port: number | und
 
 async function createTable({ url }: Listening, spec: TableSpec): Promise<void> {
   const created = await call(url, 'CreateTable', spec);
-  if (created.status !== 200 && !created.text.includes('ResourceInUseException')) throw new Error(`table ${spec.TableName}: ${created.text}`);
+  if (created.status !== 200 && !created.text.includes('ResourceInUseException'))
+    throw new Error(`table ${spec.TableName}: ${created.text}`);
   // A new table is briefly CREATING even with `createTableMs: 0`.
-  while (!(await call(url, 'DescribeTable', { TableName: spec.TableName })).text.includes('"TableStatus":"ACTIVE"')) await setImmediate();
+  while (!(await call(url, 'DescribeTable', { TableName: spec.TableName })).text.includes('"TableStatus":"ACTIVE"'))
+    await setImmediate();
 }
 
 /** dynalite requires a well-formed signature header but does not verify it. */

@@ -43,7 +43,8 @@ export function createBus(targets: Targets): Bus {
       events.push(event);
       if (events.length > remembered) events.shift();
       const bare = busName.split('/').at(-1);
-      for (const rule of rules) if (rule.busName === bare && matches(rule.pattern, event)) targets.deliverAll(rule.targets, event);
+      for (const rule of rules)
+        if (rule.busName === bare && matches(rule.pattern, event)) targets.deliverAll(rule.targets, event);
       return event.id;
     },
     stamped: ({ source, detailType, detail, resources = [] }) => ({

@@ -3,7 +3,10 @@
  * @throws SyntaxError if the result is not JSON.
  */
 export function transformInput(
-  { InputPathsMap, InputTemplate }: { readonly InputPathsMap: Readonly<Record<string, string>>; readonly InputTemplate: string },
+  {
+    InputPathsMap,
+    InputTemplate,
+  }: { readonly InputPathsMap: Readonly<Record<string, string>>; readonly InputTemplate: string },
   event: unknown,
 ): unknown {
   const text = InputTemplate.replaceAll(/<([\w.-]+)>/g, (all, name: string) => {
@@ -17,4 +20,8 @@ const at = (path: string, event: unknown): unknown =>
   path
     .split('.')
     .slice(1)
-    .reduce((found: unknown, name) => (typeof found === 'object' && found !== null ? (found as Record<string, unknown>)[name] : undefined), event);
+    .reduce(
+      (found: unknown, name) =>
+        typeof found === 'object' && found !== null ? (found as Record<string, unknown>)[name] : undefined,
+      event,
+    );

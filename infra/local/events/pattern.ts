@@ -17,4 +17,5 @@ export function matches(pattern: Pattern, event: unknown): boolean {
   });
 }
 
-const isValues = (wanted: Pattern[string]): wanted is readonly (string | number | boolean | null)[] => Array.isArray(wanted);
+const isValues = (wanted: Pattern[string]): wanted is readonly (string | number | boolean | null)[] =>
+  Array.isArray(wanted);

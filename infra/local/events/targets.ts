@@ -9,7 +9,9 @@ import { transformInput } from './input-transformer.ts';
 export const targetSchema = z.looseObject({
   Arn: z.string(),
   Input: z.string().optional(),
-  InputTransformer: z.strictObject({ InputPathsMap: z.record(z.string(), z.string()).default({}), InputTemplate: z.string() }).optional(),
+  InputTransformer: z
+    .strictObject({ InputPathsMap: z.record(z.string(), z.string()).default({}), InputTemplate: z.string() })
+    .optional(),
 });
 export type Target = z.infer<typeof targetSchema>;
 

@@ -10,15 +10,25 @@ beforeAll(async () => {
   stack = await startLocalStack({
     template: {
       ...templateOf(functionNamed('Hook'), {
-        Url: { Type: 'AWS::Lambda::Url', Properties: { AuthType: 'NONE', TargetFunctionArn: { 'Fn::GetAtt': ['Hook', 'Arn'] } } },
+        Url: {
+          Type: 'AWS::Lambda::Url',
+          Properties: { AuthType: 'NONE', TargetFunctionArn: { 'Fn::GetAtt': ['Hook', 'Arn'] } },
+        },
         Api: { Type: 'AWS::ApiGatewayV2::Api' },
         Integration: {
           Type: 'AWS::ApiGatewayV2::Integration',
-          Properties: { IntegrationType: 'AWS_PROXY', IntegrationUri: { 'Fn::GetAtt': ['Hook', 'Arn'] }, PayloadFormatVersion: '2.0' },
+          Properties: {
+            IntegrationType: 'AWS_PROXY',
+            IntegrationUri: { 'Fn::GetAtt': ['Hook', 'Arn'] },
+            PayloadFormatVersion: '2.0',
+          },
         },
         Route: {
           Type: 'AWS::ApiGatewayV2::Route',
-          Properties: { RouteKey: 'POST /hook/{id}', Target: { 'Fn::Join': ['', ['integrations/', { Ref: 'Integration' }]] } },
+          Properties: {
+            RouteKey: 'POST /hook/{id}',
+            Target: { 'Fn::Join': ['', ['integrations/', { Ref: 'Integration' }]] },
+          },
         },
       }),
       Outputs: { Url: { Value: { 'Fn::GetAtt': ['Url', 'FunctionUrl'] } } },
@@ -29,7 +39,10 @@ beforeAll(async () => {
 afterAll(() => stack.stop());
 
 /** Posts, and returns the event the function got. */
-async function eventFor(body: string | Uint8Array<ArrayBuffer>, headers: Record<string, string> = {}): Promise<APIGatewayProxyEventV2> {
+async function eventFor(
+  body: string | Uint8Array<ArrayBuffer>,
+  headers: Record<string, string> = {},
+): Promise<APIGatewayProxyEventV2> {
   const got = Promise.withResolvers<APIGatewayProxyEventV2>();
   respond = (event) => {
     got.resolve(event);
@@ -73,7 +86,13 @@ describe("a function's response", () => {
   };
 
   test('has its status, headers, cookies and binary body', async () => {
-    const response = await answered({ statusCode: 418, headers: { 'X-Pot': 'tea' }, cookies: ['a=1', 'b=2'], body: 'AP8=', isBase64Encoded: true });
+    const response = await answered({
+      statusCode: 418,
+      headers: { 'X-Pot': 'tea' },
+      cookies: ['a=1', 'b=2'],
+      body: 'AP8=',
+      isBase64Encoded: true,
+    });
     expect(response.status).toBe(418);
     expect(response.headers.get('x-pot')).toBe('tea');
     expect(response.headers.getSetCookie()).toEqual(['a=1', 'b=2']);

@@ -16,7 +16,13 @@ export function createGateway(routes: Routes, functions: FunctionHost, log: Loca
   });
 }
 
-async function serve(routes: Routes, functions: FunctionHost, log: LocalLog, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function serve(
+  routes: Routes,
+  functions: FunctionHost,
+  log: LocalLog,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const url = new URL(request.url ?? '/', 'http://127.0.0.1');
   const match = routes.match(request.method ?? 'GET', url.pathname);
   if (!match) return send(response, 404, 'Not Found');

@@ -17,9 +17,18 @@ export interface RouteMatch {
 }
 
 /** An event of payload format 2.0. Text bodies go as they are, anything else as base64: the bytes are never changed. */
-export function eventOf(request: IncomingMessage, url: URL, body: Buffer, match: RouteMatch, now: Date, userArn?: string): Record<string, unknown> {
+export function eventOf(
+  request: IncomingMessage,
+  url: URL,
+  body: Buffer,
+  match: RouteMatch,
+  now: Date,
+  userArn?: string,
+): Record<string, unknown> {
   const { cookie, ...rest } = request.headers;
-  const headers = Object.fromEntries(Object.entries(rest).map(([name, value]) => [name, Array.isArray(value) ? value.join(',') : (value ?? '')]));
+  const headers = Object.fromEntries(
+    Object.entries(rest).map(([name, value]) => [name, Array.isArray(value) ? value.join(',') : (value ?? '')]),
+  );
   const query = queryOf(url);
   const base64 = body.length > 0 && !(isText(headers['content-type']) && isUtf8(body));
   return {
@@ -37,7 +46,13 @@ export function eventOf(request: IncomingMessage, url: URL, body: Buffer, match:
       ...(userArn === undefined ? {} : { authorizer: { iam: { accountId: account, userArn } } }),
       domainName: '127.0.0.1',
       domainPrefix: '127',
-      http: { method: request.method, path: match.path, protocol: 'HTTP/1.1', sourceIp: '127.0.0.1', userAgent: headers['user-agent'] ?? '' },
+      http: {
+        method: request.method,
+        path: match.path,
+        protocol: 'HTTP/1.1',
+        sourceIp: '127.0.0.1',
+        userAgent: headers['user-agent'] ?? '',
+      },
       requestId: randomUUID(),
       routeKey: match.routeKey,
       stage: '$default',
@@ -50,11 +65,14 @@ export function eventOf(request: IncomingMessage, url: URL, body: Buffer, match:
 }
 
 /** A missing content type counts as text, as in AWS. */
-const isText = (type = 'text/plain'): boolean => /^(text\/|application\/(json|xml|javascript|x-www-form-urlencoded|[\w.-]+\+(json|xml)))/i.test(type);
+const isText = (type = 'text/plain'): boolean =>
+  /^(text\/|application\/(json|xml|javascript|x-www-form-urlencoded|[\w.-]+\+(json|xml)))/i.test(type);
 
 function queryOf(url: URL): Record<string, string> | undefined {
   const names = [...new Set(url.searchParams.keys())];
-  return names.length === 0 ? undefined : Object.fromEntries(names.map((name) => [name, url.searchParams.getAll(name).join(',')]));
+  return names.length === 0
+    ? undefined
+    : Object.fromEntries(names.map((name) => [name, url.searchParams.getAll(name).join(',')]));
 }
 
 const shaped = z.looseObject({
@@ -79,7 +97,9 @@ export function toHttpResponse(result: unknown): HttpResponse {
     return { status: 200, headers: { 'content-type': 'application/json' }, body: Buffer.from(text) };
   }
   const { statusCode, headers, cookies, body, isBase64Encoded } = parsed.data;
-  const lowercase = Object.fromEntries(Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]));
+  const lowercase = Object.fromEntries(
+    Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]),
+  );
   return {
     status: statusCode,
     headers: { 'content-type': 'text/plain', ...lowercase, ...(cookies?.length ? { 'set-cookie': cookies } : {}) },

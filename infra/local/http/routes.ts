@@ -30,7 +30,13 @@ export function createRoutes(): Routes {
     addUrl: (prefix, functionId) => void urls.push({ prefix, functionId }),
     match(method, path) {
       const url = urls.find(({ prefix }) => path === prefix || path.startsWith(`${prefix}/`));
-      if (url) return { functionId: url.functionId, routeKey: '$default', path: path.slice(url.prefix.length) || '/', failureStatus: 502 };
+      if (url)
+        return {
+          functionId: url.functionId,
+          routeKey: '$default',
+          path: path.slice(url.prefix.length) || '/',
+          failureStatus: 502,
+        };
       for (const route of routes) {
         const found = route.method === 'ANY' || route.method === method ? route.pattern.exec(path) : null;
         if (found) return matchOf(route, path, found);
@@ -46,15 +52,20 @@ function parse(key: string): Omit<Route, 'functionId'> {
   const names = [...path.matchAll(/\{([\w-]+)\+?\}/g)].map(([, name]) => name ?? '');
   const pattern = path
     .split(/(\{[\w-]+\+?\})/)
-    .map((part) => (part.startsWith('{') ? (part.endsWith('+}') ? '(.+)' : '([^/]+)') : part.replace(/[.*+?^$()|[\]\\]/g, '\\$&')))
+    .map((part) =>
+      part.startsWith('{') ? (part.endsWith('+}') ? '(.+)' : '([^/]+)') : part.replace(/[.*+?^$()|[\]\\]/g, '\\$&'),
+    )
     .join('');
   return { key, method, pattern: new RegExp(`^${pattern}$`), names };
 }
 
-const weight = (route: Route): number => (route.key === '$default' ? 1000 : route.names.length + (route.key.includes('+}') ? 100 : 0));
+const weight = (route: Route): number =>
+  route.key === '$default' ? 1000 : route.names.length + (route.key.includes('+}') ? 100 : 0);
 
 function matchOf(route: Route, path: string, found: RegExpExecArray): RouteMatch {
-  const parameters = Object.fromEntries(route.names.map((name, index) => [name, decodeURIComponent(found[index + 1] ?? '')]));
+  const parameters = Object.fromEntries(
+    route.names.map((name, index) => [name, decodeURIComponent(found[index + 1] ?? '')]),
+  );
   return {
     functionId: route.functionId,
     routeKey: route.key,

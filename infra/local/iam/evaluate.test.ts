@@ -52,7 +52,9 @@ describe('a call', () => {
   });
 
   it('throws for an unsupported condition operator', () => {
-    expect(() => judge([grant({ condition: { Bool: { 'aws:SecureTransport': ['true'] } } })], put())).toThrow('condition operator Bool');
+    expect(() => judge([grant({ condition: { Bool: { 'aws:SecureTransport': ['true'] } } })], put())).toThrow(
+      'condition operator Bool',
+    );
   });
 });
 
@@ -67,13 +69,20 @@ describe('required permissions', () => {
       ExpressionAttributeValues: { ':a': { S: 'open' }, ':b': { S: 'x' } },
     });
     expect(callsOf(request({ headers: target('Query'), body }))).toEqual([
-      { caller: 'worker', action: 'dynamodb:Query', resource: `${table}/index/due`, keys: { 'dynamodb:LeadingKeys': ['open'] } },
+      {
+        caller: 'worker',
+        action: 'dynamodb:Query',
+        resource: `${table}/index/due`,
+        keys: { 'dynamodb:LeadingKeys': ['open'] },
+      },
     ]);
   });
 
   it('a message batch needs the single operation', () => {
     const body = JSON.stringify({ QueueUrl: 'http://127.0.0.1:1/000000000000/lines' });
-    const [call] = callsOf(request({ service: 'sqs', headers: { 'x-amz-target': 'AmazonSQS.SendMessageBatch' }, body }));
+    const [call] = callsOf(
+      request({ service: 'sqs', headers: { 'x-amz-target': 'AmazonSQS.SendMessageBatch' }, body }),
+    );
     expect(call).toMatchObject({ action: 'sqs:SendMessage', resource: 'arn:aws:sqs:us-east-1:000000000000:lines' });
   });
 
@@ -89,12 +98,20 @@ describe('required permissions', () => {
   });
 
   it('a secret name maps to an ARN with a six-character suffix', () => {
-    const [call] = callsOf(request({ service: 'secretsmanager', headers: { 'x-amz-target': 'secretsmanager.GetSecretValue' }, body: '{"SecretId":"a/b/C"}' }));
+    const [call] = callsOf(
+      request({
+        service: 'secretsmanager',
+        headers: { 'x-amz-target': 'secretsmanager.GetSecretValue' },
+        body: '{"SecretId":"a/b/C"}',
+      }),
+    );
     expect(call?.resource).toMatch(/:secret:a\/b\/C-\w{6}$/);
   });
 
   it('an unknown service or key throws', () => {
     expect(() => callsOf(request({ service: 'kms' }))).toThrow('calls kms');
-    expect(() => callsOf(request({ headers: target('BatchWriteItem'), body: '{"RequestItems":{}}' }))).toThrow('BatchWriteItem names no key');
+    expect(() => callsOf(request({ headers: target('BatchWriteItem'), body: '{"RequestItems":{}}' }))).toThrow(
+      'BatchWriteItem names no key',
+    );
   });
 });

@@ -21,7 +21,9 @@ const statement = z.strictObject({
   Condition: z.record(z.string(), z.record(z.string(), strings)).default({}),
 });
 
-const role = z.looseObject({ Policies: z.array(z.object({ PolicyDocument: z.object({ Statement: z.array(statement) }) })).default([]) });
+const role = z.looseObject({
+  Policies: z.array(z.object({ PolicyDocument: z.object({ Statement: z.array(statement) }) })).default([]),
+});
 
 /** Flattens the inline policies of a role, given its resolved properties. */
 export const grantsOf = (entry: string, properties: unknown): Grant[] =>
@@ -29,5 +31,7 @@ export const grantsOf = (entry: string, properties: unknown): Grant[] =>
     .parse(properties)
     .Policies.flatMap(({ PolicyDocument }) => PolicyDocument.Statement)
     .flatMap(({ Effect, Action, Resource, Condition }) =>
-      Action.flatMap((action) => Resource.map((resource) => ({ entry, effect: Effect, action, resource, condition: Condition }))),
+      Action.flatMap((action) =>
+        Resource.map((resource) => ({ entry, effect: Effect, action, resource, condition: Condition })),
+      ),
     );

@@ -10,7 +10,8 @@ export type IsMissing = (request: IncomingMessage) => boolean;
 export function enforceRoles(server: Server, enforcer: Enforcer, isMissing: IsMissing = () => false): Server {
   const [serve] = server.listeners('request') as [RequestListener];
   return server.off('request', serve).prependListener('request', (request, response) => {
-    const [, key = '', service = ''] = /Credential=([^/]+)\/\d+\/[^/]+\/([^/]+)\/aws4_request/.exec(request.headers.authorization ?? '') ?? [];
+    const [, key = '', service = ''] =
+      /Credential=([^/]+)\/\d+\/[^/]+\/([^/]+)\/aws4_request/.exec(request.headers.authorization ?? '') ?? [];
     const session = enforcer.sessionOf(key);
     if (!session) return serve(request, response);
     const decide = (body: string): void => {
@@ -28,7 +29,8 @@ export function enforceRoles(server: Server, enforcer: Enforcer, isMissing: IsMi
 }
 
 /** Without this permission, S3 answers 403 for a missing key. Tool jobs expect that, so it is not reported as a denied call. */
-const mayList = ({ grants }: Session): boolean => grants.some(({ effect, action }) => effect === 'Allow' && action === 's3:ListBucket');
+const mayList = ({ grants }: Session): boolean =>
+  grants.some(({ effect, action }) => effect === 'Allow' && action === 's3:ListBucket');
 
 /** An operation that `callsOf` does not know is denied, so that it cannot pass unchecked. */
 function requiredBy(request: SignedRequest, { stateMachines }: Enforcer): AwsCall[] {
@@ -55,9 +57,17 @@ function peekBody(request: IncomingMessage, then: (body: string) => void): void 
 function refuse(response: ServerResponse, service: string, message: string): void {
   const fields = tag('Code', 'AccessDenied') + tag('Message', message);
   if (service === 's3') response.writeHead(403, { 'content-type': 'application/xml' }).end(document('Error', fields));
-  else if (service === 'sts') response.writeHead(403, { 'content-type': 'text/xml' }).end(`<ErrorResponse><Error>${fields}</Error></ErrorResponse>`);
+  else if (service === 'sts')
+    response
+      .writeHead(403, { 'content-type': 'text/xml' })
+      .end(`<ErrorResponse><Error>${fields}</Error></ErrorResponse>`);
   else {
-    const headers = { 'content-type': 'application/x-amz-json-1.0', ...(service === 'sqs' && { 'x-amzn-query-error': 'AccessDenied;Sender' }) };
-    response.writeHead(service === 'sqs' ? 403 : 400, headers).end(JSON.stringify({ __type: 'com.amazon.coral.service#AccessDeniedException', message }));
+    const headers = {
+      'content-type': 'application/x-amz-json-1.0',
+      ...(service === 'sqs' && { 'x-amzn-query-error': 'AccessDenied;Sender' }),
+    };
+    response
+      .writeHead(service === 'sqs' ? 403 : 400, headers)
+      .end(JSON.stringify({ __type: 'com.amazon.coral.service#AccessDeniedException', message }));
   }
 }

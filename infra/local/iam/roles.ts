@@ -22,14 +22,24 @@ export interface Roles {
   grants(): Grant[];
 }
 
-export function createRoles(enforcer: Enforcer, dataPlane: DataPlane, find: (reference: string) => Resource | undefined): Roles {
+export function createRoles(
+  enforcer: Enforcer,
+  dataPlane: DataPlane,
+  find: (reference: string) => Resource | undefined,
+): Roles {
   const sessions = new Map<string, Session>();
 
   function sessionFor(caller: string, roleArn: string): Session {
     const role = find(roleArn);
-    if (role?.type !== 'AWS::IAM::Role') throw unsupported(caller, `its role ${roleArn} is not a role in this template`);
+    if (role?.type !== 'AWS::IAM::Role')
+      throw unsupported(caller, `its role ${roleArn} is not a role in this template`);
     const accessKeyId = `ASIA${createHash('sha256').update(caller).digest('hex').slice(0, 16).toUpperCase()}`;
-    return { caller, accessKeyId, arn: `arn:aws:sts::${account}:assumed-role/${role.id}/${caller}`, grants: grantsOf(caller, role.properties) };
+    return {
+      caller,
+      accessKeyId,
+      arn: `arn:aws:sts::${account}:assumed-role/${role.id}/${caller}`,
+      grants: grantsOf(caller, role.properties),
+    };
   }
 
   return {
@@ -52,10 +62,14 @@ export function createRoles(enforcer: Enforcer, dataPlane: DataPlane, find: (ref
   };
 }
 
-const describeCall = ({ caller, action, resource, keys }: AwsCall): string => [caller, action, resource, ...Object.values(keys).flat()].join(' ');
+const describeCall = ({ caller, action, resource, keys }: AwsCall): string =>
+  [caller, action, resource, ...Object.values(keys).flat()].join(' ');
 
 /** @throws Error listing the denied calls, if there are any. */
 export function assertNoneDenied(calls: readonly JudgedCall[]): void {
   const denied = calls.filter(({ allowed }) => !allowed).map(describeCall);
-  if (denied.length > 0) throw new Error(`The roles deny these calls. Grant them in infra/constructs/functions.ts:\n${denied.slice(0, 10).join('\n')}`);
+  if (denied.length > 0)
+    throw new Error(
+      `The roles deny these calls. Grant them in infra/constructs/functions.ts:\n${denied.slice(0, 10).join('\n')}`,
+    );
 }

@@ -29,7 +29,13 @@ export interface InvocationFacts {
 }
 
 export function factsOf(spec: FunctionSpec, now: number): InvocationFacts {
-  return { requestId: randomUUID(), deadline: now + spec.timeoutMs, name: spec.name, arn: spec.arn, memoryMb: spec.memoryMb };
+  return {
+    requestId: randomUUID(),
+    deadline: now + spec.timeoutMs,
+    name: spec.name,
+    arn: spec.arn,
+    memoryMb: spec.memoryMb,
+  };
 }
 
 /** The second argument of a handler. */

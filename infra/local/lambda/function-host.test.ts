@@ -14,7 +14,15 @@ function hostOf(load: HandlerLoader): FunctionHost {
     {},
     () => undefined,
   );
-  host.declare({ id: 'Worker', entry: 'worker', name: 'worker', arn: 'arn', timeoutMs: 2000, memoryMb: 128, variables: {} });
+  host.declare({
+    id: 'Worker',
+    entry: 'worker',
+    name: 'worker',
+    arn: 'arn',
+    timeoutMs: 2000,
+    memoryMb: 128,
+    variables: {},
+  });
   return host;
 }
 

@@ -55,7 +55,12 @@ export function createFunctionHost(
     if (!found) throw unsupported(name, 'the template has no function of this logical id or entry');
     return found;
   };
-  const variables = (spec: FunctionSpec) => ({ ...shared(spec), ...spec.variables, AWS_LAMBDA_FUNCTION_NAME: spec.name, ...extra });
+  const variables = (spec: FunctionSpec) => ({
+    ...shared(spec),
+    ...spec.variables,
+    AWS_LAMBDA_FUNCTION_NAME: spec.name,
+    ...extra,
+  });
 
   async function before<T>(deadline: number, work: Promise<T>, error: () => Error): Promise<T> {
     const late = Promise.withResolvers<never>();
@@ -147,4 +152,5 @@ export function createFunctionHost(
   };
 }
 
-const throughJson = (value: unknown): unknown => (value === undefined ? null : JSON.parse(JSON.stringify(value) ?? 'null'));
+const throughJson = (value: unknown): unknown =>
+  value === undefined ? null : JSON.parse(JSON.stringify(value) ?? 'null');

@@ -25,7 +25,10 @@ const timeoutSeconds = 300;
 
 async function start(module = 'isolated.fixture.ts'): Promise<void> {
   stack = await startLocalStack({
-    template: templateOf(functionNamed('Worker', { timeoutSeconds, variables: { PROVIDER: provider.url } }), jobsFor('Worker')),
+    template: templateOf(
+      functionNamed('Worker', { timeoutSeconds, variables: { PROVIDER: provider.url } }),
+      jobsFor('Worker'),
+    ),
     handlers: {},
     isolated: [{ entry: 'worker', module: join(import.meta.dirname, module) }],
     skipWaits: true,

@@ -14,9 +14,13 @@ export interface IsolatedFunction {
 }
 
 /** What the parent sends: the module to load, then invocations. */
-export type ChildRequest = { readonly module: string } | { readonly event: unknown; readonly facts: InvocationFacts; readonly clockOffsetMs: number };
+export type ChildRequest =
+  | { readonly module: string }
+  | { readonly event: unknown; readonly facts: InvocationFacts; readonly clockOffsetMs: number };
 
-export type ChildResponse = { readonly answer: unknown } | { readonly error: { readonly name: string; readonly message: string; readonly stack?: string } };
+export type ChildResponse =
+  | { readonly answer: unknown }
+  | { readonly error: { readonly name: string; readonly message: string; readonly stack?: string } };
 
 interface Child {
   readonly process: ChildProcess;
@@ -25,7 +29,11 @@ interface Child {
 }
 
 /** Runs a function in a pool of child processes, each handling one invocation at a time. */
-export function isolated(spec: FunctionSpec, isolation: IsolatedFunction, environment: Readonly<Record<string, string>>): Runner {
+export function isolated(
+  spec: FunctionSpec,
+  isolation: IsolatedFunction,
+  environment: Readonly<Record<string, string>>,
+): Runner {
   const children = new Set<Child>();
 
   function startChild(): Child {
@@ -33,7 +41,11 @@ export function isolated(spec: FunctionSpec, isolation: IsolatedFunction, enviro
       env: { ...process.env, ...environment },
       execArgv: [...(isolation.execArgv ?? [])],
     });
-    const child: Child = { process: forked, initialized: callChild(forked, { module: isolation.module }, spec), reserved: false };
+    const child: Child = {
+      process: forked,
+      initialized: callChild(forked, { module: isolation.module }, spec),
+      reserved: false,
+    };
     forked.on('exit', () => children.delete(child));
     children.add(child);
     return child;

@@ -38,7 +38,9 @@ export function inProcess(load: HandlerLoader, environment: Readonly<Record<stri
         initialized,
         async run(event, facts) {
           const handler = await initialized;
-          return withVariables(variables, () => currentTraceHeader.run(facts.traceHeader, async () => handler(event as never, contextOf(facts) as never)));
+          return withVariables(variables, () =>
+            currentTraceHeader.run(facts.traceHeader, async () => handler(event as never, contextOf(facts) as never)),
+          );
         },
         release: () => undefined,
         // In-process code cannot be stopped, so a late result is ignored.

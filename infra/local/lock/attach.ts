@@ -26,7 +26,11 @@ export async function attach({ port, token }: LockRecord): Promise<Attachment | 
   }
   const line = await firstLine(response);
   if (line === undefined) return undefined;
-  return { environment: z.record(z.string(), z.string()).parse(JSON.parse(line)), closed, detach: () => request.destroy() };
+  return {
+    environment: z.record(z.string(), z.string()).parse(JSON.parse(line)),
+    closed,
+    detach: () => request.destroy(),
+  };
 }
 
 /** Keeps the connection open after the first line. */

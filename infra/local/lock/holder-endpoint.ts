@@ -30,8 +30,10 @@ export async function openHolderEndpoint(token: string): Promise<HolderEndpoint>
   };
 
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (request.headers[tokenHeader] !== token) return refuse(response, 403, 'the token is not the one in the lock file');
-    if (request.url === '/environment') return void response.writeHead(200, { 'content-type': 'application/json' }).end(await shared.promise);
+    if (request.headers[tokenHeader] !== token)
+      return refuse(response, 403, 'the token is not the one in the lock file');
+    if (request.url === '/environment')
+      return void response.writeHead(200, { 'content-type': 'application/json' }).end(await shared.promise);
     if (request.url !== '/attach') return refuse(response, 404, 'use /environment or /attach');
     if (leaving && attached.size === 0) return refuse(response, 503, 'the holder is shutting down');
     attached.add(response);

@@ -9,7 +9,12 @@ export const bucket: ResourceKind = {
   identity(declared, place) {
     const name = physicalName(declared, 'BucketName').toLowerCase();
     const host = `${name}.s3.amazonaws.com`;
-    return identityOf(name, name, { Arn: `arn:aws:s3:::${name}`, DomainName: host, RegionalDomainName: host, WebsiteURL: `${place.s3}/${name}` });
+    return identityOf(name, name, {
+      Arn: `arn:aws:s3:::${name}`,
+      DomainName: host,
+      RegionalDomainName: host,
+      WebsiteURL: `${place.s3}/${name}`,
+    });
   },
   create(resource, { objects }) {
     const { VersioningConfiguration } = properties.parse(resource.properties);

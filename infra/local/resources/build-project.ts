@@ -22,11 +22,18 @@ export const buildProject: ResourceKind = {
   async create(resource, { builds, roles }) {
     const { Environment, TimeoutInMinutes, ServiceRole } = properties.parse(resource.properties);
     const entry = resource.metadata['lockkeeper:program'];
-    if (typeof entry !== 'string') throw unsupported(resource.id, 'the local emulator requires `lockkeeper:program` in the project metadata');
+    if (typeof entry !== 'string')
+      throw unsupported(resource.id, 'the local emulator requires `lockkeeper:program` in the project metadata');
     const secret = Environment.EnvironmentVariables.find(({ Type }) => Type !== 'PLAINTEXT');
     if (secret) throw unsupported(resource.id, `variable ${secret.Name} is not PLAINTEXT, the only supported type`);
     const variables = Object.fromEntries(Environment.EnvironmentVariables.map(({ Name, Value }) => [Name, Value]));
     const role = await roles.assume(`${variables[purposeVariable] ?? resource.id}-job`, ServiceRole);
-    builds.add({ name: resource.identity.name, entry, variables, credentials: role.variables, timeoutMinutes: TimeoutInMinutes });
+    builds.add({
+      name: resource.identity.name,
+      entry,
+      variables,
+      credentials: role.variables,
+      timeoutMinutes: TimeoutInMinutes,
+    });
   },
 };

@@ -11,6 +11,7 @@ export const eventInvokeConfig: ResourceKind = {
   identity: ({ id }) => identityOf(id, id, {}),
   create(resource, parts) {
     const { FunctionName, MaximumRetryAttempts } = properties.parse(resource.properties);
-    if (MaximumRetryAttempts !== undefined) parts.functions.retry(targetFunctionId(resource, FunctionName, parts), MaximumRetryAttempts);
+    if (MaximumRetryAttempts !== undefined)
+      parts.functions.retry(targetFunctionId(resource, FunctionName, parts), MaximumRetryAttempts);
   },
 };

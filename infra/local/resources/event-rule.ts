@@ -24,12 +24,17 @@ export const eventRule: ResourceKind = {
     const rule = properties.parse(resource.properties);
     if (rule.State === 'DISABLED') return;
     for (const target of rule.Targets) targets.check(resource.id, target);
-    if (rule.EventPattern) bus.addRule({ busName: rule.EventBusName, pattern: rule.EventPattern, targets: rule.Targets });
+    if (rule.EventPattern)
+      bus.addRule({ busName: rule.EventBusName, pattern: rule.EventPattern, targets: rule.Targets });
     if (rule.ScheduleExpression) {
       schedules.add({
         id: resource.id,
         expression: rule.ScheduleExpression,
-        fire: () => targets.deliverAll(rule.Targets, bus.stamped({ source: 'aws.events', detailType: 'Scheduled Event', detail: {} })),
+        fire: () =>
+          targets.deliverAll(
+            rule.Targets,
+            bus.stamped({ source: 'aws.events', detailType: 'Scheduled Event', detail: {} }),
+          ),
       });
     }
   },

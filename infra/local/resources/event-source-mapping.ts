@@ -24,10 +24,14 @@ export const eventSourceMapping: ResourceKind = {
   async create(resource, parts) {
     const mapping = properties.parse(resource.properties);
     const source = parts.find(mapping.EventSourceArn);
-    if (source?.type !== 'AWS::SQS::Queue') throw unsupported(resource.id, `its source ${mapping.EventSourceArn} is not a queue in this template`);
+    if (source?.type !== 'AWS::SQS::Queue')
+      throw unsupported(resource.id, `its source ${mapping.EventSourceArn} is not a queue in this template`);
     const functionId = targetFunctionId(resource, mapping.FunctionName, parts);
     const reader = parts.find(mapping.FunctionName);
-    const role = await parts.roles.assume(String(reader?.metadata[entryKey]), reader?.properties['Role'] as string | undefined);
+    const role = await parts.roles.assume(
+      String(reader?.metadata[entryKey]),
+      reader?.properties['Role'] as string | undefined,
+    );
     // Lambda refuses to create a mapping whose function cannot poll the queue.
     for (const action of ['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes']) {
       const refusal = role.refusal(action, mapping.EventSourceArn);

@@ -26,8 +26,11 @@ export const lambdaFunction: ResourceKind = {
   },
   async create(resource, { functions, roles, find }) {
     const entry = resource.metadata[entryKey];
-    if (typeof entry !== 'string') throw unsupported(resource.id, `the function has no ${entryKey} in its metadata, so there is no handler to run`);
-    const { Timeout, MemorySize, RecursiveLoop, Environment, Role, LoggingConfig } = properties.parse(resource.properties);
+    if (typeof entry !== 'string')
+      throw unsupported(resource.id, `the function has no ${entryKey} in its metadata, so there is no handler to run`);
+    const { Timeout, MemorySize, RecursiveLoop, Environment, Role, LoggingConfig } = properties.parse(
+      resource.properties,
+    );
     const role = await roles.assume(entry, Role);
     const logGroup = find(LoggingConfig?.LogGroup ?? '')?.identity.attribute('Arn');
     // Lambda drops the log silently if these are denied.

@@ -4,8 +4,16 @@ import { identityOf } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 import { targetFunctionId } from './target-function.ts';
 
-const route = z.looseObject({ RouteKey: z.string(), Target: z.string(), AuthorizationType: z.string().default('NONE') });
-const integration = z.looseObject({ IntegrationType: z.literal('AWS_PROXY'), IntegrationUri: z.string(), PayloadFormatVersion: z.literal('2.0') });
+const route = z.looseObject({
+  RouteKey: z.string(),
+  Target: z.string(),
+  AuthorizationType: z.string().default('NONE'),
+});
+const integration = z.looseObject({
+  IntegrationType: z.literal('AWS_PROXY'),
+  IntegrationUri: z.string(),
+  PayloadFormatVersion: z.literal('2.0'),
+});
 
 /** The API itself is the local port. */
 export const httpApi: ResourceKind = {
@@ -19,7 +27,8 @@ export const httpStage: ResourceKind = {
   types: ['AWS::ApiGatewayV2::Stage'],
   identity: (declared) => identityOf(declared.id, String(declared.property('StageName') ?? '$default'), {}),
   create(resource) {
-    if (resource.properties['StageName'] !== '$default') throw unsupported(resource.id, 'only the $default stage is supported');
+    if (resource.properties['StageName'] !== '$default')
+      throw unsupported(resource.id, 'only the $default stage is supported');
   },
 };
 
@@ -38,9 +47,15 @@ export const httpRoute: ResourceKind = {
   identity: ({ id }) => identityOf(id, id, { RouteId: id }),
   create(resource, parts) {
     const { RouteKey, Target, AuthorizationType } = route.parse(resource.properties);
-    if (AuthorizationType !== 'NONE' && AuthorizationType !== 'AWS_IAM') throw unsupported(resource.id, `authorization ${AuthorizationType} is not supported`);
+    if (AuthorizationType !== 'NONE' && AuthorizationType !== 'AWS_IAM')
+      throw unsupported(resource.id, `authorization ${AuthorizationType} is not supported`);
     const behind = parts.find(Target.replace(/^integrations\//, ''));
-    if (behind?.type !== 'AWS::ApiGatewayV2::Integration') throw unsupported(resource.id, `its target ${Target} is not an integration in this template`);
-    parts.routes.addRoute(RouteKey, targetFunctionId(behind, integration.parse(behind.properties).IntegrationUri, parts), AuthorizationType);
+    if (behind?.type !== 'AWS::ApiGatewayV2::Integration')
+      throw unsupported(resource.id, `its target ${Target} is not an integration in this template`);
+    parts.routes.addRoute(
+      RouteKey,
+      targetFunctionId(behind, integration.parse(behind.properties).IntegrationUri, parts),
+      AuthorizationType,
+    );
   },
 };

@@ -41,4 +41,6 @@ export const kinds: readonly ResourceKind[] = [
   inert,
 ];
 
-export const kindsByType: ReadonlyMap<string, ResourceKind> = new Map(kinds.flatMap((kind) => kind.types.map((type) => [type, kind] as const)));
+export const kindsByType: ReadonlyMap<string, ResourceKind> = new Map(
+  kinds.flatMap((kind) => kind.types.map((type) => [type, kind] as const)),
+);

@@ -10,7 +10,10 @@ export const parameter: ResourceKind = {
   types: ['AWS::SSM::Parameter'],
   identity(declared) {
     const name = physicalName(declared, 'Name');
-    return identityOf(name, name, { Arn: arn('ssm', `parameter/${name.replace(/^\//, '')}`), Value: String(declared.property('Value')) });
+    return identityOf(name, name, {
+      Arn: arn('ssm', `parameter/${name.replace(/^\//, '')}`),
+      Value: String(declared.property('Value')),
+    });
   },
   create(resource, { vault }) {
     vault.write('parameter', resource.identity.name, properties.parse(resource.properties).Value);

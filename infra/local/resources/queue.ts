@@ -17,13 +17,18 @@ const attributes = [
 export const queue: ResourceKind = {
   types: ['AWS::SQS::Queue'],
   identity(declared, place) {
-    const name = physicalName(declared, 'QueueName') + (declared.property('FifoQueue') === true && !declared.property('QueueName') ? '.fifo' : '');
+    const name =
+      physicalName(declared, 'QueueName') +
+      (declared.property('FifoQueue') === true && !declared.property('QueueName') ? '.fifo' : '');
     const url = `${place.sqs}/${account}/${name}`;
     return identityOf(name, url, { Arn: arn('sqs', name), QueueName: name, QueueUrl: url });
   },
   create(resource, { dataPlane }) {
     const given = attributes.filter((name) => resource.properties[name] !== undefined);
-    return dataPlane.createQueue(resource.identity.name, Object.fromEntries(given.map((name) => [name, attributeText(resource.properties[name])])));
+    return dataPlane.createQueue(
+      resource.identity.name,
+      Object.fromEntries(given.map((name) => [name, attributeText(resource.properties[name])])),
+    );
   },
 };
 

@@ -6,7 +6,11 @@ import { unsupported } from '../template/unsupported.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { Parts, ResourceKind } from './kind.ts';
 
-const properties = z.looseObject({ RoleArn: z.string().optional(), DefinitionString: z.string().optional(), Definition: z.looseObject({}).optional() });
+const properties = z.looseObject({
+  RoleArn: z.string().optional(),
+  DefinitionString: z.string().optional(),
+  Definition: z.looseObject({}).optional(),
+});
 
 /** A state machine of either kind, run as a Standard one. Its tasks send to queues of the same template. */
 export const stateMachine: ResourceKind = {

@@ -12,7 +12,10 @@ const properties = z.looseObject({
       z.looseObject({
         IndexName: z.string(),
         KeySchema: keySchema,
-        Projection: z.object({ ProjectionType: z.enum(['ALL', 'KEYS_ONLY', 'INCLUDE']), NonKeyAttributes: z.array(z.string()).optional() }),
+        Projection: z.object({
+          ProjectionType: z.enum(['ALL', 'KEYS_ONLY', 'INCLUDE']),
+          NonKeyAttributes: z.array(z.string()).optional(),
+        }),
       }),
     )
     .optional(),
@@ -28,7 +31,11 @@ export const table: ResourceKind = {
   },
   create(resource, { dataPlane }) {
     const { AttributeDefinitions, KeySchema, GlobalSecondaryIndexes } = properties.parse(resource.properties);
-    const indexes = GlobalSecondaryIndexes?.map(({ IndexName, KeySchema: keys, Projection }) => ({ IndexName, KeySchema: keys, Projection }));
+    const indexes = GlobalSecondaryIndexes?.map(({ IndexName, KeySchema: keys, Projection }) => ({
+      IndexName,
+      KeySchema: keys,
+      Projection,
+    }));
     return dataPlane.createTable({
       TableName: resource.identity.name,
       BillingMode: 'PAY_PER_REQUEST',

@@ -19,7 +19,8 @@ export function decodeAwsChunked(raw: Buffer): Decoded {
     const lineEnd = raw.indexOf('\r\n', position);
     const size = lineEnd < 0 ? Number.NaN : Number.parseInt(raw.toString('latin1', position, lineEnd), 16);
     const start = lineEnd + 2;
-    if (Number.isNaN(size) || start + size > raw.length) throw new S3Error(400, 'IncompleteBody', 'The chunked body ends early.');
+    if (Number.isNaN(size) || start + size > raw.length)
+      throw new S3Error(400, 'IncompleteBody', 'The chunked body ends early.');
     if (size === 0) return { body: Buffer.concat(chunks), trailers: trailersIn(raw.toString('latin1', start)) };
     chunks.push(raw.subarray(start, start + size));
     position = start + size + 2;
@@ -28,5 +29,10 @@ export function decodeAwsChunked(raw: Buffer): Decoded {
 
 function trailersIn(text: string): Record<string, string> {
   const lines = text.split('\r\n').filter((line) => line.includes(':'));
-  return Object.fromEntries(lines.map((line) => [line.slice(0, line.indexOf(':')).trim().toLowerCase(), line.slice(line.indexOf(':') + 1).trim()]));
+  return Object.fromEntries(
+    lines.map((line) => [
+      line.slice(0, line.indexOf(':')).trim().toLowerCase(),
+      line.slice(line.indexOf(':') + 1).trim(),
+    ]),
+  );
 }

@@ -55,7 +55,9 @@ const contents = (version: ObjectVersion, page: Page): string =>
 /** ListObjectVersions: every version and delete marker, by key, newest first, with key and version markers. */
 export function listVersions(store: ObjectStore, bucket: string, query: URLSearchParams): string {
   const page = pageOf(query);
-  const all = store.list(bucket, page.prefix).flatMap(([, versions]) => versions.map((version, index) => ({ version, latest: index === 0 })));
+  const all = store
+    .list(bucket, page.prefix)
+    .flatMap(([, versions]) => versions.map((version, index) => ({ version, latest: index === 0 })));
   const keyMarker = query.get('key-marker');
   const versionMarker = query.get('version-id-marker');
   const start = all.findIndex(({ version }) => keyMarker === null || version.key > keyMarker);
@@ -64,7 +66,8 @@ export function listVersions(store: ObjectStore, bucket: string, query: URLSearc
   const shown = all.slice(from, from + page.limit);
   const truncated = from + shown.length < all.length;
   const last = shown.at(-1)?.version;
-  const next = truncated && last ? `${tag('NextKeyMarker', page.key(last.key))}${tag('NextVersionIdMarker', last.id)}` : '';
+  const next =
+    truncated && last ? `${tag('NextKeyMarker', page.key(last.key))}${tag('NextVersionIdMarker', last.id)}` : '';
   const head = `${tag('Name', bucket)}${tag('Prefix', page.key(page.prefix))}${tag('MaxKeys', page.limit)}${tag('IsTruncated', truncated)}`;
   const body = shown.map(({ version, latest }) => versionEntry(version, latest, page)).join('');
   return document('ListVersionsResult', `${head}${next}${page.encoding}${body}`);

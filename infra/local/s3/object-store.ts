@@ -28,7 +28,13 @@ interface Bucket {
 export type Change =
   | { readonly change: 'bucket'; readonly bucket: string; readonly versioned: boolean }
   | { readonly change: 'version'; readonly bucket: string; readonly version: ObjectVersion }
-  | { readonly change: 'remove'; readonly bucket: string; readonly key: string; readonly id: string; readonly blob: string };
+  | {
+      readonly change: 'remove';
+      readonly bucket: string;
+      readonly key: string;
+      readonly id: string;
+      readonly blob: string;
+    };
 
 export interface Precondition {
   /** Requires that the key is missing or deleted. */
@@ -41,7 +47,13 @@ export interface Precondition {
 export interface ObjectStore {
   createBucket(name: string, versioned: boolean): void;
   isVersioned(bucket: string): boolean;
-  put(bucket: string, key: string, body: Buffer, headers: Readonly<Record<string, string>>, when?: Precondition): ObjectVersion;
+  put(
+    bucket: string,
+    key: string,
+    body: Buffer,
+    headers: Readonly<Record<string, string>>,
+    when?: Precondition,
+  ): ObjectVersion;
   /** The newest version, or the one named. @throws S3Error NoSuchKey, NoSuchVersion, MethodNotAllowed for a delete marker. */
   find(bucket: string, key: string, id?: string): ObjectVersion;
   body(version: ObjectVersion): Buffer;
@@ -68,7 +80,12 @@ export function openObjectStore(journal: Journal = memoryJournal()): ObjectStore
   const versionsOf = (bucket: string, key: string) => bucketOf(bucket).objects.get(key) ?? [];
   const add = (bucket: string, version: Omit<ObjectVersion, 'id' | 'blob' | 'at'>, body: Buffer): ObjectVersion => {
     const blob = randomBytes(16).toString('hex');
-    const whole = { ...version, blob, id: bucketOf(bucket).versioned ? randomBytes(24).toString('base64url') : 'null', at: Date.now() };
+    const whole = {
+      ...version,
+      blob,
+      id: bucketOf(bucket).versioned ? randomBytes(24).toString('base64url') : 'null',
+      at: Date.now(),
+    };
     if (!version.deleteMarker) journal.keep(blob, body);
     const replaced = whole.id === 'null' ? versionsOf(bucket, version.key).find(({ id }) => id === 'null') : undefined;
     commit({ change: 'version', bucket, version: whole });
@@ -90,9 +107,13 @@ export function openObjectStore(journal: Journal = memoryJournal()): ObjectStore
     body: (version) => journal.read(version.blob),
     remove(bucket, key, id) {
       const versions = versionsOf(bucket, key);
-      const target = id === undefined && !bucketOf(bucket).versioned ? versions[0] : versions.find((version) => version.id === id);
+      const target =
+        id === undefined && !bucketOf(bucket).versioned ? versions[0] : versions.find((version) => version.id === id);
       if (id === undefined && bucketOf(bucket).versioned) {
-        return { deleteMarker: true, id: add(bucket, { key, etag: '', size: 0, deleteMarker: true, headers: {} }, Buffer.alloc(0)).id };
+        return {
+          deleteMarker: true,
+          id: add(bucket, { key, etag: '', size: 0, deleteMarker: true, headers: {} }, Buffer.alloc(0)).id,
+        };
       }
       if (target) {
         commit({ change: 'remove', bucket, key, id: target.id, blob: target.blob });
@@ -117,10 +138,13 @@ function check(newest: ObjectVersion | undefined, { ifAbsent, ifMatch }: Precond
 
 function pick(versions: readonly ObjectVersion[], id: string | undefined): ObjectVersion {
   const version = id === undefined ? versions[0] : versions.find((one) => one.id === id);
-  if (!version) throw id === undefined ? noSuchKey() : new S3Error(404, 'NoSuchVersion', 'The specified version does not exist.');
+  if (!version)
+    throw id === undefined ? noSuchKey() : new S3Error(404, 'NoSuchVersion', 'The specified version does not exist.');
   if (!version.deleteMarker) return version;
   const marker = { 'x-amz-delete-marker': 'true', 'x-amz-version-id': version.id };
-  throw id === undefined ? noSuchKey(marker) : new S3Error(405, 'MethodNotAllowed', 'The specified method is not allowed against this resource.', marker);
+  throw id === undefined
+    ? noSuchKey(marker)
+    : new S3Error(405, 'MethodNotAllowed', 'The specified method is not allowed against this resource.', marker);
 }
 
 function apply(buckets: Map<string, Bucket>, change: Change): void {

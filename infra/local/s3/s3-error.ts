@@ -14,4 +14,5 @@ export class S3Error extends Error {
 
 export const noSuchKey = (headers: Readonly<Record<string, string>> = {}): S3Error =>
   new S3Error(404, 'NoSuchKey', 'The specified key does not exist.', headers);
-export const preconditionFailed = (): S3Error => new S3Error(412, 'PreconditionFailed', 'At least one of the pre-conditions you specified did not hold');
+export const preconditionFailed = (): S3Error =>
+  new S3Error(412, 'PreconditionFailed', 'At least one of the pre-conditions you specified did not hold');

@@ -32,7 +32,9 @@ async function open(): Promise<void> {
   encodings = [];
   const store = openObjectStore(folderJournal(folder));
   store.createBucket(Bucket, true);
-  const server = s3Server(store, createRequestCounter()).on('request', ({ headers }) => encodings.push(headers['content-encoding']));
+  const server = s3Server(store, createRequestCounter()).on('request', ({ headers }) =>
+    encodings.push(headers['content-encoding']),
+  );
   listening = await listenOnLoopback(server);
   const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
   client = new S3Client({ endpoint: listening.url, region: 'us-east-1', credentials, maxAttempts: 1 });
@@ -51,18 +53,25 @@ afterEach(async () => {
 
 const put = (Key: string, Body: string | Readable, extra: Partial<PutObjectCommandInput> = {}) =>
   client.send(new PutObjectCommand({ Bucket, Key, Body, ...extra }));
-const textOf = async (Key: string, VersionId?: string) => (await client.send(new GetObjectCommand({ Bucket, Key, VersionId }))).Body?.transformToString();
-const versionsOf = async (Prefix: string) => (await client.send(new ListObjectVersionsCommand({ Bucket, Prefix }))).Versions ?? [];
+const textOf = async (Key: string, VersionId?: string) =>
+  (await client.send(new GetObjectCommand({ Bucket, Key, VersionId }))).Body?.transformToString();
+const versionsOf = async (Prefix: string) =>
+  (await client.send(new ListObjectVersionsCommand({ Bucket, Prefix }))).Versions ?? [];
 
 describe('preconditions', () => {
   test('create only: the second put is refused with 412 and changes nothing', async () => {
     await put('a', 'first', { IfNoneMatch: '*' });
-    await expect(put('a', 'second', { IfNoneMatch: '*' })).rejects.toMatchObject({ name: 'PreconditionFailed', $metadata: { httpStatusCode: 412 } });
+    await expect(put('a', 'second', { IfNoneMatch: '*' })).rejects.toMatchObject({
+      name: 'PreconditionFailed',
+      $metadata: { httpStatusCode: 412 },
+    });
     expect(await textOf('a')).toBe('first');
   });
 
   test('one of 50 concurrent create-only puts wins', async () => {
-    const puts = await Promise.allSettled(Array.from({ length: 50 }, (_, index) => put('race', `${index}`, { IfNoneMatch: '*' })));
+    const puts = await Promise.allSettled(
+      Array.from({ length: 50 }, (_, index) => put('race', `${index}`, { IfNoneMatch: '*' })),
+    );
     expect(puts.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
     expect(await versionsOf('race')).toHaveLength(1);
   });
@@ -103,7 +112,9 @@ describe('versions', () => {
     expect(deleted.DeleteMarker).toBe(true);
     await expect(textOf('a')).rejects.toMatchObject({ name: 'NoSuchKey' });
     expect(await textOf('a', VersionId)).toBe('one');
-    expect((await client.send(new ListObjectVersionsCommand({ Bucket }))).DeleteMarkers).toMatchObject([{ Key: 'a', IsLatest: true }]);
+    expect((await client.send(new ListObjectVersionsCommand({ Bucket }))).DeleteMarkers).toMatchObject([
+      { Key: 'a', IsLatest: true },
+    ]);
   });
 
   test('deleting the marker brings the object back; deleting a version removes it for good', async () => {
@@ -119,7 +130,9 @@ describe('versions', () => {
     let markers: Pick<ListObjectVersionsCommandOutput, 'NextKeyMarker' | 'NextVersionIdMarker'> | undefined = {};
     while (markers) {
       const { NextKeyMarker: KeyMarker, NextVersionIdMarker: VersionIdMarker } = markers;
-      const page: ListObjectVersionsCommandOutput = await client.send(new ListObjectVersionsCommand({ Bucket, MaxKeys: 2, KeyMarker, VersionIdMarker }));
+      const page: ListObjectVersionsCommandOutput = await client.send(
+        new ListObjectVersionsCommand({ Bucket, MaxKeys: 2, KeyMarker, VersionIdMarker }),
+      );
       yield (page.Versions ?? []).map(({ VersionId }) => VersionId ?? '');
       markers = page.IsTruncated ? page : undefined;
     }
@@ -143,7 +156,9 @@ describe('bodies', () => {
 
   test('a chunked stream with a trailing checksum is stored intact', async () => {
     const bytes = Buffer.alloc(300_000, 'lock');
-    await put('stream', Readable.from([bytes.subarray(0, 70_000), bytes.subarray(70_000)]), { ContentLength: bytes.length });
+    await put('stream', Readable.from([bytes.subarray(0, 70_000), bytes.subarray(70_000)]), {
+      ContentLength: bytes.length,
+    });
     const got = await client.send(new GetObjectCommand({ Bucket, Key: 'stream' }));
     expect(Buffer.from((await got.Body?.transformToByteArray()) ?? []).equals(bytes)).toBe(true);
     expect(got.ContentEncoding).toBeUndefined();
@@ -168,7 +183,9 @@ test('a list is sorted, paginated and grouped by delimiter', async () => {
   await client.send(new DeleteObjectCommand({ Bucket, Key: 'r/2' }));
   const first = await client.send(new ListObjectsV2Command({ Bucket, Prefix: 'r/', Delimiter: '/', MaxKeys: 1 }));
   expect(first.Contents?.map(({ Key }) => Key)).toEqual(['r/1']);
-  const next = await client.send(new ListObjectsV2Command({ Bucket, Prefix: 'r/', Delimiter: '/', ContinuationToken: first.NextContinuationToken }));
+  const next = await client.send(
+    new ListObjectsV2Command({ Bucket, Prefix: 'r/', Delimiter: '/', ContinuationToken: first.NextContinuationToken }),
+  );
   expect(next.CommonPrefixes).toEqual([{ Prefix: 'r/deep/' }]);
   expect(next.IsTruncated).toBe(false);
 });
@@ -187,5 +204,7 @@ test('acknowledged writes survive a restart, including versions and delete marke
 });
 
 test('an unsupported operation returns an error', async () => {
-  await expect(fetch(`${listening.url}/${Bucket}/a?tagging`, { method: 'PUT', body: '' })).resolves.toMatchObject({ status: 501 });
+  await expect(fetch(`${listening.url}/${Bucket}/a?tagging`, { method: 'PUT', body: '' })).resolves.toMatchObject({
+    status: 501,
+  });
 });

@@ -32,12 +32,25 @@ const onObject = ({ key }: ObjectRequest): boolean => key !== '';
 const versionId = ({ query }: ObjectRequest): string | undefined => query.get('versionId') ?? undefined;
 
 /** False if the query selects a subresource, such as tagging, uploads or acl. */
-const plain = ({ query }: ObjectRequest): boolean => [...query.keys()].every((name) => name === 'x-id' || name === 'versionId' || name.startsWith('response-'));
+const plain = ({ query }: ObjectRequest): boolean =>
+  [...query.keys()].every((name) => name === 'x-id' || name === 'versionId' || name.startsWith('response-'));
 
 const operations: readonly S3Operation[] = [
-  { name: 'PutObject', is: (r) => onObject(r) && method(r, 'PUT') && plain(r) && !r.request.headers['x-amz-copy-source'], run: putObject },
-  { name: 'GetObject', is: (r) => onObject(r) && method(r, 'GET') && plain(r), run: (store, r) => getObject(store, r, true) },
-  { name: 'HeadObject', is: (r) => onObject(r) && method(r, 'HEAD') && plain(r), run: (store, r) => getObject(store, r, false) },
+  {
+    name: 'PutObject',
+    is: (r) => onObject(r) && method(r, 'PUT') && plain(r) && !r.request.headers['x-amz-copy-source'],
+    run: putObject,
+  },
+  {
+    name: 'GetObject',
+    is: (r) => onObject(r) && method(r, 'GET') && plain(r),
+    run: (store, r) => getObject(store, r, true),
+  },
+  {
+    name: 'HeadObject',
+    is: (r) => onObject(r) && method(r, 'HEAD') && plain(r),
+    run: (store, r) => getObject(store, r, false),
+  },
   { name: 'DeleteObject', is: (r) => onObject(r) && method(r, 'DELETE') && plain(r), run: deleteObject },
   {
     name: 'ListObjectVersions',
@@ -77,7 +90,8 @@ function objectRequestOf(request: IncomingMessage): ObjectRequest {
 export function readsMissingObject(store: ObjectStore, request: IncomingMessage): boolean {
   try {
     const asked = objectRequestOf(request);
-    if (onObject(asked) && (method(asked, 'GET') || method(asked, 'HEAD'))) store.find(asked.bucket, asked.key, versionId(asked));
+    if (onObject(asked) && (method(asked, 'GET') || method(asked, 'HEAD')))
+      store.find(asked.bucket, asked.key, versionId(asked));
     return false;
   } catch (error) {
     return error instanceof S3Error && error.status === 404;
@@ -88,7 +102,8 @@ async function answer(store: ObjectStore, counter: RequestCounter, request: Inco
   const objectRequest = objectRequestOf(request);
   const operation = operations.find(({ is }) => is(objectRequest));
   counter.count('s3', request, operation?.name);
-  if (!operation) throw new S3Error(501, 'NotImplemented', `${request.method} ${request.url} is not supported by the local emulator`);
+  if (!operation)
+    throw new S3Error(501, 'NotImplemented', `${request.method} ${request.url} is not supported by the local emulator`);
   return operation.run(store, objectRequest);
 }
 
@@ -122,7 +137,10 @@ function deleteObject(store: ObjectStore, request: ObjectRequest): S3Response {
   const { deleteMarker, id } = store.remove(request.bucket, request.key, versionId(request));
   return {
     status: 204,
-    headers: { ...(id === undefined ? {} : { 'x-amz-version-id': id }), ...(deleteMarker ? { 'x-amz-delete-marker': 'true' } : {}) },
+    headers: {
+      ...(id === undefined ? {} : { 'x-amz-version-id': id }),
+      ...(deleteMarker ? { 'x-amz-delete-marker': 'true' } : {}),
+    },
   };
 }
 
@@ -135,10 +153,17 @@ const versionHeader = (store: ObjectStore, bucket: string, version: ObjectVersio
   store.isVersioned(bucket) ? { 'x-amz-version-id': version.id } : {};
 
 function errorResponse(thrown: unknown, method: string | undefined): S3Response {
-  const error = thrown instanceof S3Error ? thrown : new S3Error(500, 'InternalError', thrown instanceof Error ? thrown.message : String(thrown));
+  const error =
+    thrown instanceof S3Error
+      ? thrown
+      : new S3Error(500, 'InternalError', thrown instanceof Error ? thrown.message : String(thrown));
   const headers = { 'content-type': 'application/xml', ...error.headers };
   if (method === 'HEAD') return { status: error.status, headers };
-  return { status: error.status, headers, body: document('Error', tag('Code', error.code) + tag('Message', error.message)) };
+  return {
+    status: error.status,
+    headers,
+    body: document('Error', tag('Code', error.code) + tag('Message', error.message)),
+  };
 }
 
 function send(response: ServerResponse, { status, headers = {}, body }: S3Response): void {

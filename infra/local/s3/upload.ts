@@ -10,7 +10,8 @@ export interface Upload {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-const kept = /^(content-type|content-disposition|content-language|cache-control|expires|x-amz-meta-.+|x-amz-storage-class)$/;
+const kept =
+  /^(content-type|content-disposition|content-language|cache-control|expires|x-amz-meta-.+|x-amz-storage-class)$/;
 const checksums: Readonly<Record<string, (body: Buffer) => string>> = {
   'x-amz-checksum-crc32': (body) => {
     const sum = Buffer.alloc(4);
@@ -27,14 +28,18 @@ const checksums: Readonly<Record<string, (body: Buffer) => string>> = {
  * @throws S3Error BadDigest or IncompleteBody; the object is then not stored.
  */
 export function uploadOf(raw: Buffer, sent: IncomingHttpHeaders): Upload {
-  const chunked = String(sent['x-amz-content-sha256']).startsWith('STREAMING-') || String(sent['content-encoding']).includes('aws-chunked');
+  const chunked =
+    String(sent['x-amz-content-sha256']).startsWith('STREAMING-') ||
+    String(sent['content-encoding']).includes('aws-chunked');
   const { body, trailers } = chunked ? decodeAwsChunked(raw) : { body: raw, trailers: {} };
   const length = sent['x-amz-decoded-content-length'];
-  if (typeof length === 'string' && Number(length) !== body.length) throw new S3Error(400, 'IncompleteBody', 'The body is not as long as announced.');
+  if (typeof length === 'string' && Number(length) !== body.length)
+    throw new S3Error(400, 'IncompleteBody', 'The body is not as long as announced.');
 
   const all = { ...sent, ...trailers };
   const headers: Record<string, string> = {};
-  for (const [name, value] of Object.entries(all)) if (kept.test(name) && typeof value === 'string') headers[name] = value;
+  for (const [name, value] of Object.entries(all))
+    if (kept.test(name) && typeof value === 'string') headers[name] = value;
   const encoding = String(sent['content-encoding'] ?? '')
     .split(',')
     .map((part) => part.trim())
@@ -44,7 +49,8 @@ export function uploadOf(raw: Buffer, sent: IncomingHttpHeaders): Upload {
   for (const [name, sum] of Object.entries(checksums)) {
     const claimed = all[name];
     if (typeof claimed !== 'string') continue;
-    if (sum(body) !== claimed) throw new S3Error(400, 'BadDigest', `The ${name} you specified did not match the calculated checksum.`);
+    if (sum(body) !== claimed)
+      throw new S3Error(400, 'BadDigest', `The ${name} you specified did not match the calculated checksum.`);
     headers[name] = claimed;
   }
   return { body, headers };

@@ -4,7 +4,14 @@ import { generateSecret, generation } from './generate.ts';
 const made = (rules: Record<string, unknown>) => generateSecret(generation.parse(rules));
 
 test('a generated secret respects the length and excluded characters', () => {
-  expect(made({ PasswordLength: 500, ExcludePunctuation: true, ExcludeUppercase: true, ExcludeCharacters: 'ghijklmnopqrstuvwxyz' })).toMatch(/^[0-9a-f]{500}$/);
+  expect(
+    made({
+      PasswordLength: 500,
+      ExcludePunctuation: true,
+      ExcludeUppercase: true,
+      ExcludeCharacters: 'ghijklmnopqrstuvwxyz',
+    }),
+  ).toMatch(/^[0-9a-f]{500}$/);
 });
 
 test('a generated secret is inserted into the JSON template', () => {

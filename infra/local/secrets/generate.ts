@@ -31,5 +31,8 @@ export function generateSecret(rules: Generation): string {
   const allowed = [...alphabet].filter((character) => !rules.ExcludeCharacters.includes(character));
   const value = Array.from({ length: rules.PasswordLength }, () => allowed[randomInt(allowed.length)]).join('');
   if (rules.SecretStringTemplate === undefined || rules.GenerateStringKey === undefined) return value;
-  return JSON.stringify({ ...z.record(z.string(), z.unknown()).parse(JSON.parse(rules.SecretStringTemplate)), [rules.GenerateStringKey]: value });
+  return JSON.stringify({
+    ...z.record(z.string(), z.unknown()).parse(JSON.parse(rules.SecretStringTemplate)),
+    [rules.GenerateStringKey]: value,
+  });
 }

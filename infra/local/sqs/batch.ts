@@ -20,10 +20,18 @@ export function recordsOf(messages: readonly Message[], queueArn: string): unkno
 
 function attributeOf(value: MessageAttributeValue): unknown {
   const binary = value.BinaryValue && Buffer.from(value.BinaryValue).toString('base64');
-  return { stringValue: value.StringValue, binaryValue: binary, stringListValues: [], binaryListValues: [], dataType: value.DataType };
+  return {
+    stringValue: value.StringValue,
+    binaryValue: binary,
+    stringListValues: [],
+    binaryListValues: [],
+    dataType: value.DataType,
+  };
 }
 
-const answerSchema = z.looseObject({ batchItemFailures: z.array(z.looseObject({ itemIdentifier: z.string().min(1) })).nullish() }).nullish();
+const answerSchema = z
+  .looseObject({ batchItemFailures: z.array(z.looseObject({ itemIdentifier: z.string().min(1) })).nullish() })
+  .nullish();
 
 /**
  * Reads failed ids from a partial batch response. A malformed response or unknown id fails the whole batch. In a FIFO batch, messages after

@@ -9,19 +9,30 @@ afterEach(() => stack.stop());
 test.each([
   { properties: {}, invocations: 16, dead: 1 },
   { properties: { RecursiveLoop: 'Allow' }, invocations: 20, dead: 0 },
-])('a chain of 20 messages makes $invocations invocations with $properties', async ({ properties, invocations, dead }) => {
-  const declared = functionNamed('Worker')['Worker'];
-  const Worker = { ...declared, Type: 'AWS::Lambda::Function', Properties: { ...declared?.Properties, ...properties } };
-  let count = 0;
-  const worker = async (): Promise<void> => {
-    if (++count < 20) await sendTo(stack, 'Jobs', 'next');
-  };
-  stack = await startLocalStack({ template: templateOf({ Worker }, jobsFor('Worker')), handlers: { worker: async () => worker }, skipWaits: true });
-  await sendTo(stack, 'Jobs', 'first');
-  await stack.idle();
-  expect(count).toBe(invocations);
-  expect((await stack.queueDepths())['JobsDead']?.visible).toBe(dead);
-});
+])(
+  'a chain of 20 messages makes $invocations invocations with $properties',
+  async ({ properties, invocations, dead }) => {
+    const declared = functionNamed('Worker')['Worker'];
+    const Worker = {
+      ...declared,
+      Type: 'AWS::Lambda::Function',
+      Properties: { ...declared?.Properties, ...properties },
+    };
+    let count = 0;
+    const worker = async (): Promise<void> => {
+      if (++count < 20) await sendTo(stack, 'Jobs', 'next');
+    };
+    stack = await startLocalStack({
+      template: templateOf({ Worker }, jobsFor('Worker')),
+      handlers: { worker: async () => worker },
+      skipWaits: true,
+    });
+    await sendTo(stack, 'Jobs', 'first');
+    await stack.idle();
+    expect(count).toBe(invocations);
+    expect((await stack.queueDepths())['JobsDead']?.visible).toBe(dead);
+  },
+);
 
 test('an invocation above the account’s concurrency is throttled and costs its message a receive', async () => {
   const throttled = Promise.withResolvers<unknown>();

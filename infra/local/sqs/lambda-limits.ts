@@ -22,9 +22,11 @@ const MAX_HOPS = 16;
  */
 export function nextTraceHeader({ id, allowsRecursion }: FunctionSpec, event: unknown): string {
   const received = (event as Partial<SQSEvent> | null | undefined)?.Records?.[0]?.attributes?.AWSTraceHeader ?? '';
-  const root = /Root=([^;]+)/.exec(received)?.[1] ?? `1-${randomBytes(4).toString('hex')}-${randomBytes(12).toString('hex')}`;
+  const root =
+    /Root=([^;]+)/.exec(received)?.[1] ?? `1-${randomBytes(4).toString('hex')}-${randomBytes(12).toString('hex')}`;
   const lineage = new Map([...received.matchAll(/(\w+):(\d+)/g)].map(([, name, count]) => [name, Number(count)]));
   const earlier = (lineage.get(id) ?? -1) + 1;
-  if (earlier >= MAX_HOPS && !allowsRecursion) throw new RecursiveInvocationException(`${id} was invoked ${MAX_HOPS} times in one chain of messages`);
+  if (earlier >= MAX_HOPS && !allowsRecursion)
+    throw new RecursiveInvocationException(`${id} was invoked ${MAX_HOPS} times in one chain of messages`);
   return `Root=${root};Sampled=0;Lineage=${[...lineage.set(id, earlier)].map((entry) => entry.join(':')).join('|')}`;
 }

@@ -44,9 +44,16 @@ export function createMappings(functions: FunctionHost, log: LocalLog): Mappings
     fed: () => mappings.map((mapping) => mapping.queueName),
     start(sqsUrl) {
       const credentials = { accessKeyId: 'local', secretAccessKey: 'local' };
-      const own = new SQSClient({ endpoint: sqsUrl, region, credentials, customUserAgent: pollerAgent, maxAttempts: 1 });
+      const own = new SQSClient({
+        endpoint: sqsUrl,
+        region,
+        credentials,
+        customUserAgent: pollerAgent,
+        maxAttempts: 1,
+      });
       client = own;
-      for (const mapping of mappings) loops.push(poll(mapping, createReceiver(own, mapping.queueUrl), functions, () => closed, log));
+      for (const mapping of mappings)
+        loops.push(poll(mapping, createReceiver(own, mapping.queueUrl), functions, () => closed, log));
     },
     close: () => {
       closed = true;
@@ -65,12 +72,19 @@ const recovery = 0.02;
  * Receives only as many messages as free invocations can handle. Throttling lowers concurrency, as in Lambda. A throttled batch gets the worst
  * case: it uses up a receive and waits for its visibility timeout.
  */
-async function poll(mapping: Mapping, receiver: Receiver, functions: FunctionHost, closed: () => boolean, log: LocalLog): Promise<void> {
+async function poll(
+  mapping: Mapping,
+  receiver: Receiver,
+  functions: FunctionHost,
+  closed: () => boolean,
+  log: LocalLog,
+): Promise<void> {
   const busy = new Set<Promise<void>>();
   const maximum = mapping.fifo ? 1 : mapping.maximumConcurrency;
   let allowed = maximum;
   const adjust = (outcome: Outcome): void => {
-    allowed = outcome === 'throttled' ? Math.max(1, Math.min(allowed, busy.size) - 1) : Math.min(maximum, allowed + recovery);
+    allowed =
+      outcome === 'throttled' ? Math.max(1, Math.min(allowed, busy.size) - 1) : Math.min(maximum, allowed + recovery);
   };
   while (!closed()) {
     const concurrency = Math.floor(allowed);
@@ -96,7 +110,13 @@ async function poll(mapping: Mapping, receiver: Receiver, functions: FunctionHos
 type Outcome = 'invoked' | 'throttled';
 
 /** Invokes the function and deletes successful messages. Failed ones are redelivered after the visibility timeout. */
-async function runBatch(mapping: Mapping, messages: readonly Message[], receiver: Receiver, functions: FunctionHost, log: LocalLog): Promise<Outcome> {
+async function runBatch(
+  mapping: Mapping,
+  messages: readonly Message[],
+  receiver: Receiver,
+  functions: FunctionHost,
+  log: LocalLog,
+): Promise<Outcome> {
   let failed: ReadonlySet<string>;
   try {
     const answer = await functions.invoke(mapping.functionId, { Records: recordsOf(messages, mapping.queueArn) });

@@ -1,5 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
-import { ChangeMessageVisibilityBatchCommand, DeleteMessageBatchCommand, type Message, ReceiveMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
+import {
+  ChangeMessageVisibilityBatchCommand,
+  DeleteMessageBatchCommand,
+  type Message,
+  ReceiveMessageCommand,
+  type SQSClient,
+} from '@aws-sdk/client-sqs';
 
 /** A poller's queue operations. An unreachable queue, as during shutdown, counts as empty. */
 export interface Receiver {
@@ -13,7 +19,8 @@ export interface Receiver {
 const pauseAfterErrorMs = 50;
 
 export function createReceiver(client: SQSClient, QueueUrl: string): Receiver {
-  const entries = (messages: readonly Message[]) => messages.map((message, index) => ({ Id: String(index), ReceiptHandle: message.ReceiptHandle }));
+  const entries = (messages: readonly Message[]) =>
+    messages.map((message, index) => ({ Id: String(index), ReceiptHandle: message.ReceiptHandle }));
   return {
     async receive(atMost) {
       // Polls are short and never aborted, because fauxqs would deliver the next message to the closed connection.

@@ -18,5 +18,8 @@ export async function storeTraceHeader({ headers, body }: SqsRequest): Promise<v
   const trace = headers['x-amzn-trace-id'];
   if (!trace || !String(headers['x-amz-target']).startsWith('AmazonSQS.SendMessage')) return;
   for (const sent of body.Entries ?? [body])
-    sent.MessageAttributes = { ...sent.MessageAttributes, [traceAttribute]: { DataType: 'String', StringValue: trace } };
+    sent.MessageAttributes = {
+      ...sent.MessageAttributes,
+      [traceAttribute]: { DataType: 'String', StringValue: trace },
+    };
 }

@@ -42,8 +42,10 @@ export function readDefinition(owner: string, text: string): Definition {
   const languages = [definition.QueryLanguage, ...Object.values(definition.States).map((one) => one.QueryLanguage)];
   if (languages.includes('JSONata')) throw unsupported(owner, 'the local emulator supports JSONPath, not JSONata');
   for (const [name, one] of Object.entries(definition.States)) {
-    if (!knownTypes.has(one.Type)) throw unsupported(owner, `its state ${name} is a ${one.Type}, which the local emulator does not support`);
-    if (one.HeartbeatSeconds !== undefined) throw unsupported(owner, `its state ${name} has a heartbeat, which the local emulator does not support`);
+    if (!knownTypes.has(one.Type))
+      throw unsupported(owner, `its state ${name} is a ${one.Type}, which the local emulator does not support`);
+    if (one.HeartbeatSeconds !== undefined)
+      throw unsupported(owner, `its state ${name} has a heartbeat, which the local emulator does not support`);
   }
   return definition;
 }
@@ -57,11 +59,22 @@ export const tasksOf = ({ States }: Definition): Task[] =>
 export function runnable(definition: Definition): Definition {
   const { TimeoutSeconds } = definition;
   const bounded = TimeoutSeconds === undefined ? {} : { TimeoutSeconds: Math.min(TimeoutSeconds, maxTimerSeconds) };
-  const states = Object.entries(definition.States).map(([name, one]) => [name, one.Type === 'Task' ? withTimeoutParameter(one) : one]);
+  const states = Object.entries(definition.States).map(([name, one]) => [
+    name,
+    one.Type === 'Task' ? withTimeoutParameter(one) : one,
+  ]);
   return { ...definition, ...bounded, States: Object.fromEntries(states) };
 }
 
-function withTimeoutParameter({ TimeoutSecondsPath, TimeoutSeconds = maxTimerSeconds, Parameters = {}, ...task }: State): State {
-  const own = TimeoutSecondsPath === undefined ? { [timeoutField]: TimeoutSeconds } : { [`${timeoutField}.$`]: TimeoutSecondsPath };
+function withTimeoutParameter({
+  TimeoutSecondsPath,
+  TimeoutSeconds = maxTimerSeconds,
+  Parameters = {},
+  ...task
+}: State): State {
+  const own =
+    TimeoutSecondsPath === undefined
+      ? { [timeoutField]: TimeoutSeconds }
+      : { [`${timeoutField}.$`]: TimeoutSecondsPath };
   return { ...task, TimeoutSeconds: maxTimerSeconds, Parameters: { ...Parameters, ...own } };
 }

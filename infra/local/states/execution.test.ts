@@ -6,7 +6,10 @@ import type { Message } from './integrations.ts';
 import { createTaskTokens, type TaskTokens } from './task-tokens.ts';
 
 const day = 86_400;
-const definition = readDefinition('Approvals', JSON.stringify(approvalStates({ controlQueueUrl: 'http://queue', partition: 'aws' })));
+const definition = readDefinition(
+  'Approvals',
+  JSON.stringify(approvalStates({ controlQueueUrl: 'http://queue', partition: 'aws' })),
+);
 
 interface Sent {
   readonly step: string;
@@ -77,7 +80,8 @@ describe('an execution of the approval flow', () => {
   test('replans a stale plan and completes after a second approval', async () => {
     const execution = start(asked);
     await settled();
-    for (const next of ['guard', 'replan', 'ask', 'guard']) expect(await answer({ next, expiresSeconds: day })).toBe(true);
+    for (const next of ['guard', 'replan', 'ask', 'guard'])
+      expect(await answer({ next, expiresSeconds: day })).toBe(true);
     expect(execution.state().status).toBe('RUNNING');
     await answer({ next: 'done' });
     expect(sent.map(({ step }) => step)).toEqual(['ask', 'guard', 'replan', 'ask', 'guard']);
@@ -109,7 +113,8 @@ describe('an execution of the approval flow', () => {
   });
 
   test('accepts a result that arrives during the send', async () => {
-    queue = async () => void (sent.length === 1 && tokens.complete(String(sent[0]?.token), { output: { next: 'guard' } }));
+    queue = async () =>
+      void (sent.length === 1 && tokens.complete(String(sent[0]?.token), { output: { next: 'guard' } }));
     start(asked);
     await settled();
     expect(sent.map(({ step }) => step)).toEqual(['ask', 'guard']);
@@ -216,7 +221,12 @@ describe('an execution that is stopped', () => {
     execution.stop('Cancelled', 'by a person');
     await execution.ended;
     await settled();
-    expect(execution.state()).toMatchObject({ status: 'ABORTED', error: 'Cancelled', cause: 'by a person', endedAt: Date.now() });
+    expect(execution.state()).toMatchObject({
+      status: 'ABORTED',
+      error: 'Cancelled',
+      cause: 'by a person',
+      endedAt: Date.now(),
+    });
     expect(tokens.complete(String(sent[0]?.token), { output: { next: 'guard' } })).toBe(false);
     expect(sent).toHaveLength(1);
   });
@@ -251,8 +261,15 @@ test('an execution that is stopped before it has begun sends nothing', async () 
 
 test('a task that waits for a token it does not send fails at once', async () => {
   const { Parameters, ...rest } = definition.States['Guard'] as { Parameters: Record<string, unknown>; Type: string };
-  const silent = { ...definition, States: { ...definition.States, Guard: { ...rest, Parameters: { ...Parameters, MessageBody: 'no token' } } } };
+  const silent = {
+    ...definition,
+    States: { ...definition.States, Guard: { ...rest, Parameters: { ...Parameters, MessageBody: 'no token' } } },
+  };
   const execution = start({ ...asked, enter: 'guard' }, silent);
   await settled();
-  expect(execution.state()).toMatchObject({ status: 'FAILED', error: 'States.Runtime', cause: expect.stringContaining('no task token') });
+  expect(execution.state()).toMatchObject({
+    status: 'FAILED',
+    error: 'States.Runtime',
+    cause: expect.stringContaining('no task token'),
+  });
 });

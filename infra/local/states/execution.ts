@@ -40,7 +40,11 @@ type RunningMachine = ReturnType<Machine['run']>;
 const named = (name: string, message: string): Error => Object.assign(new Error(message), { name });
 
 /** Runs a definition over an input. It lives in this process: nothing is stored. */
-export function startExecution({ definition, tokens, send, now }: ExecutionParts, name: string, input: unknown): RunningExecution {
+export function startExecution(
+  { definition, tokens, send, now }: ExecutionParts,
+  name: string,
+  input: unknown,
+): RunningExecution {
   const entered: string[] = [];
   let execution: Execution = { status: 'RUNNING', startedAt: now(), entered };
   let wait: { parked: boolean; end(answer: TaskResult): void } | undefined;
@@ -72,7 +76,8 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
     const mine = token;
     token = undefined;
     if (execution.status !== 'RUNNING') throw named('States.Runtime', 'the execution has ended');
-    if (!Number.isInteger(seconds) || Number(seconds) < 1) throw named('States.Runtime', `${seconds} is not a valid timeout in seconds`);
+    if (!Number.isInteger(seconds) || Number(seconds) < 1)
+      throw named('States.Runtime', `${seconds} is not a valid timeout in seconds`);
     if (!waitsForToken(resource)) return send(messageOf(parameters)).then(() => ({}));
     if (mine === undefined) throw named('States.Runtime', 'the parameters of the state hold no task token');
     return waitFor(mine, Number(seconds), () => send(messageOf(parameters)));
@@ -83,7 +88,10 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
     const { promise, resolve } = Promise.withResolvers<TaskResult>();
     const mine = { parked: false, end: resolve };
     wait = mine;
-    const timer = setTimeout(() => resolve({ error: 'States.Timeout', cause: '' }), Math.min(seconds, maxTimerSeconds) * 1000);
+    const timer = setTimeout(
+      () => resolve({ error: 'States.Timeout', cause: '' }),
+      Math.min(seconds, maxTimerSeconds) * 1000,
+    );
     tokens.wait(awaited, (answer) => {
       wait = undefined;
       resolve(answer);
@@ -102,7 +110,10 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
   }
 
   const handlers = Object.fromEntries(
-    tasksOf(definition).map(({ state, resource }) => [state, (given: unknown) => attempt(resource, given) as Promise<never>]),
+    tasksOf(definition).map(({ state, resource }) => [
+      state,
+      (given: unknown) => attempt(resource, given) as Promise<never>,
+    ]),
   );
   async function follow(events: RunningMachine['eventLogs']): Promise<void> {
     for await (const event of events) if (event.type === 'StateEntered') entered.push(event.state.name);
@@ -114,8 +125,14 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
     const { StateMachine } = await import('aws-local-stepfunctions');
     if (execution.status !== 'RUNNING') return undefined;
     // The definition was validated when the state machine was created.
-    const machine = new StateMachine(runnable(definition) as StateMachineDefinition, { validationOptions: { noValidate: true } });
-    const running = machine.run(input as never, { context, noThrowOnAbort: true, overrides: { taskResourceLocalHandlers: handlers } });
+    const machine = new StateMachine(runnable(definition) as StateMachineDefinition, {
+      validationOptions: { noValidate: true },
+    });
+    const running = machine.run(input as never, {
+      context,
+      noThrowOnAbort: true,
+      overrides: { taskResourceLocalHandlers: handlers },
+    });
     abort = running.abort;
     void follow(running.eventLogs);
     return running.result;

@@ -25,8 +25,13 @@ export const waitsForToken = (resource: string): boolean => resource.endsWith(wa
 /** @throws LockkeeperError TEMPLATE_UNSUPPORTED if a task uses an unsupported integration or unknown queue. */
 export function checkTasks(owner: string, definition: Definition, hasQueue: (url: string) => boolean): void {
   for (const { state, resource, parameters } of tasksOf(definition)) {
-    if (!known.has(resource)) throw unsupported(owner, `its state ${state} calls ${resource || 'nothing'}, which the local emulator does not support`);
+    if (!known.has(resource))
+      throw unsupported(
+        owner,
+        `its state ${state} calls ${resource || 'nothing'}, which the local emulator does not support`,
+      );
     const url = parameters['QueueUrl'];
-    if (typeof url !== 'string' || !hasQueue(url)) throw unsupported(owner, `its state ${state} sends to ${url}, which is not a queue in this template`);
+    if (typeof url !== 'string' || !hasQueue(url))
+      throw unsupported(owner, `its state ${state} sends to ${url}, which is not a queue in this template`);
   }
 }

@@ -21,7 +21,12 @@ function machineOver(queueId: string): Declaration {
   return { Type: 'AWS::StepFunctions::StateMachine', Properties: { DefinitionString: { 'Fn::Join': ['', joined] } } };
 }
 
-const template = (): Template => templateOf({ Control: { Type: 'AWS::SQS::Queue' }, Audit: { Type: 'AWS::SQS::Queue' }, Approvals: machineOver('Control') });
+const template = (): Template =>
+  templateOf({
+    Control: { Type: 'AWS::SQS::Queue' },
+    Audit: { Type: 'AWS::SQS::Queue' },
+    Approvals: machineOver('Control'),
+  });
 const input = { enter: 'ask', run: 'run-1', group: '4711', expiresSeconds: 86_400 };
 
 let stack: LocalStack | undefined;
@@ -29,8 +34,17 @@ let client: SFNClient;
 const logged: string[] = [];
 
 async function start(from: Template = template()): Promise<LocalStack> {
-  stack = await startLocalStack({ template: from, handlers: {}, log: (message, error) => void logged.push(`${message}: ${error}`) });
-  client = new SFNClient({ endpoint: stack.environment['AWS_ENDPOINT_URL_SFN'] ?? '', region: 'us-east-1', maxAttempts: 1, credentials });
+  stack = await startLocalStack({
+    template: from,
+    handlers: {},
+    log: (message, error) => void logged.push(`${message}: ${error}`),
+  });
+  client = new SFNClient({
+    endpoint: stack.environment['AWS_ENDPOINT_URL_SFN'] ?? '',
+    region: 'us-east-1',
+    maxAttempts: 1,
+    credentials,
+  });
   return stack;
 }
 const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
@@ -43,7 +57,9 @@ afterEach(async () => {
 
 async function startExecution(name: string, more: object = {}, machine = 'Approvals'): Promise<string> {
   const stateMachineArn = stack?.physical(machine);
-  const { executionArn = '' } = await client.send(new StartExecutionCommand({ stateMachineArn, name, input: JSON.stringify({ ...input, ...more }) }));
+  const { executionArn = '' } = await client.send(
+    new StartExecutionCommand({ stateMachineArn, name, input: JSON.stringify({ ...input, ...more }) }),
+  );
   return executionArn;
 }
 
@@ -51,12 +67,15 @@ async function startExecution(name: string, more: object = {}, machine = 'Approv
 async function next(queueId = 'Control'): Promise<{ step: string; token: string }> {
   await stack?.idle();
   const queue = sqsOf(stack as LocalStack);
-  const { Messages = [] } = await queue.send(new ReceiveMessageCommand({ QueueUrl: stack?.physical(queueId), VisibilityTimeout: 600 }));
+  const { Messages = [] } = await queue.send(
+    new ReceiveMessageCommand({ QueueUrl: stack?.physical(queueId), VisibilityTimeout: 600 }),
+  );
   queue.destroy();
   return JSON.parse(Messages[0]?.Body ?? '{}');
 }
 
-const succeed = (taskToken: string, output: unknown) => client.send(new SendTaskSuccessCommand({ taskToken, output: JSON.stringify(output) }));
+const succeed = (taskToken: string, output: unknown) =>
+  client.send(new SendTaskSuccessCommand({ taskToken, output: JSON.stringify(output) }));
 const describeExecution = (executionArn: string) => client.send(new DescribeExecutionCommand({ executionArn }));
 
 describe('a state machine of the template', () => {
@@ -76,7 +95,12 @@ describe('a state machine of the template', () => {
     }
     await running.idle();
     const described = await describeExecution(execution);
-    expect(described).toMatchObject({ status: 'SUCCEEDED', name: 'run-1-1', stateMachineArn: running.physical('Approvals'), output: expect.any(String) });
+    expect(described).toMatchObject({
+      status: 'SUCCEEDED',
+      name: 'run-1-1',
+      stateMachineArn: running.physical('Approvals'),
+      output: expect.any(String),
+    });
     expect(JSON.parse(described.input ?? '')).toEqual(input);
     expect(described.stopDate?.getTime()).toBeGreaterThanOrEqual(described.startDate?.getTime() ?? Number.NaN);
   });
@@ -84,7 +108,8 @@ describe('a state machine of the template', () => {
   test('rejects a reused execution name, regardless of input', async () => {
     await start();
     await startExecution('run-1-1');
-    for (const more of [{}, { group: 'other' }]) await expect(startExecution('run-1-1', more)).rejects.toMatchObject({ name: 'ExecutionAlreadyExists' });
+    for (const more of [{}, { group: 'other' }])
+      await expect(startExecution('run-1-1', more)).rejects.toMatchObject({ name: 'ExecutionAlreadyExists' });
     expect((await stack?.queueDepths())?.['Control']).toMatchObject({ visible: 1 });
   });
 
@@ -99,11 +124,14 @@ describe('a state machine of the template', () => {
 
   test('rejects invalid names, invalid JSON and unknown ARNs', async () => {
     await start();
-    const send = (more: object) => client.send(new StartExecutionCommand({ stateMachineArn: stack?.physical('Approvals'), ...more }));
+    const send = (more: object) =>
+      client.send(new StartExecutionCommand({ stateMachineArn: stack?.physical('Approvals'), ...more }));
     await expect(send({ name: 'a b' })).rejects.toMatchObject({ name: 'InvalidName' });
     await expect(send({ name: 'a'.repeat(81) })).rejects.toMatchObject({ name: 'InvalidName' });
     await expect(send({ input: '{' })).rejects.toMatchObject({ name: 'InvalidExecutionInput' });
-    await expect(send({ stateMachineArn: 'arn:aws:states:us-east-1:000000000000:stateMachine:none' })).rejects.toMatchObject({
+    await expect(
+      send({ stateMachineArn: 'arn:aws:states:us-east-1:000000000000:stateMachine:none' }),
+    ).rejects.toMatchObject({
       name: 'StateMachineDoesNotExist',
     });
   });
@@ -118,8 +146,14 @@ describe('a state machine of the template', () => {
 
   test('fails startup if it uses an unsupported feature', async () => {
     const foreign = template();
-    const definition = { StartAt: 'Call', States: { Call: { Type: 'Task', Resource: 'arn:aws:states:::lambda:invoke', End: true } } };
-    foreign.Resources['Foreign'] = { Type: 'AWS::StepFunctions::StateMachine', Properties: { DefinitionString: JSON.stringify(definition) } };
+    const definition = {
+      StartAt: 'Call',
+      States: { Call: { Type: 'Task', Resource: 'arn:aws:states:::lambda:invoke', End: true } },
+    };
+    foreign.Resources['Foreign'] = {
+      Type: 'AWS::StepFunctions::StateMachine',
+      Properties: { DefinitionString: JSON.stringify(definition) },
+    };
     await expect(startLocalStack({ template: foreign, handlers: {} })).rejects.toMatchObject({
       code: 'TEMPLATE_UNSUPPORTED',
       message: expect.stringMatching(/^Foreign: .*Call.*lambda:invoke/),
@@ -164,7 +198,9 @@ describe('a task token', () => {
     await start();
     await startExecution('run-1-1');
     const { token: taskToken } = await next();
-    await expect(client.send(new SendTaskSuccessCommand({ taskToken, output: '{' }))).rejects.toMatchObject({ name: 'InvalidOutput' });
+    await expect(client.send(new SendTaskSuccessCommand({ taskToken, output: '{' }))).rejects.toMatchObject({
+      name: 'InvalidOutput',
+    });
     await succeed(taskToken, { next: 'done' });
   });
 });

@@ -23,7 +23,11 @@ export interface Machines {
   readonly tokens: TaskTokens;
   add(arn: string, machine: Machine): void;
   /** The ARN of the new execution; `exists` when the name is taken, `no machine` when nothing has that ARN. */
-  start(machineArn: string, name: string, input: unknown): { readonly arn: string; readonly startedAt: number } | 'exists' | 'no machine';
+  start(
+    machineArn: string,
+    name: string,
+    input: unknown,
+  ): { readonly arn: string; readonly startedAt: number } | 'exists' | 'no machine';
   describe(executionArn: string): StartedExecution | undefined;
   /** Returns false for an unknown execution. */
   stopExecution(executionArn: string, error?: string, cause?: string): boolean;
@@ -36,7 +40,10 @@ export interface Machines {
 
 export function createMachines(log: LocalLog, now: () => number = Date.now): Machines {
   const machines = new Map<string, Machine>();
-  const executions = new Map<string, { readonly machineArn: string; readonly name: string; readonly input: unknown; readonly running: RunningExecution }>();
+  const executions = new Map<
+    string,
+    { readonly machineArn: string; readonly name: string; readonly input: unknown; readonly running: RunningExecution }
+  >();
   const tokens = createTaskTokens();
   const running = (): RunningExecution[] => [...executions.values()].map((one) => one.running);
 

@@ -31,7 +31,10 @@ describe('resolving intrinsic functions', () => {
 });
 
 test('AWS::NoValue is omitted from objects and lists', () => {
-  expect(resolve({ kept: 1, gone: { Ref: 'AWS::NoValue' }, list: [1, { Ref: 'AWS::NoValue' }] }, lookup)).toEqual({ kept: 1, list: [1] });
+  expect(resolve({ kept: 1, gone: { Ref: 'AWS::NoValue' }, list: [1, { Ref: 'AWS::NoValue' }] }, lookup)).toEqual({
+    kept: 1,
+    list: [1],
+  });
 });
 
 test('an IAM Condition block is not treated as a template condition', () => {

@@ -60,7 +60,8 @@ const intrinsics: Readonly<Record<string, Intrinsic>> = {
  * @throws LockkeeperError TEMPLATE_UNSUPPORTED for an `Fn::` function that is not among those above.
  */
 export function resolve(value: unknown, lookup: Lookup): unknown {
-  if (Array.isArray(value)) return value.map((member) => resolve(member, lookup)).filter((member) => member !== noValue);
+  if (Array.isArray(value))
+    return value.map((member) => resolve(member, lookup)).filter((member) => member !== noValue);
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value);
   const [only] = entries;
@@ -69,14 +70,17 @@ export function resolve(value: unknown, lookup: Lookup): unknown {
     const intrinsic = intrinsicNamed(name, argument);
     if (intrinsic) return intrinsic(argument, lookup);
   }
-  return Object.fromEntries(entries.map(([key, member]) => [key, resolve(member, lookup)]).filter(([, member]) => member !== noValue));
+  return Object.fromEntries(
+    entries.map(([key, member]) => [key, resolve(member, lookup)]).filter(([, member]) => member !== noValue),
+  );
 }
 
 /** `Condition` is an intrinsic only with a string argument. IAM statements use the same key for an object. */
 function intrinsicNamed(name: string, argument: unknown): Intrinsic | undefined {
   if (name === 'Condition' && typeof argument !== 'string') return undefined;
   const intrinsic = Object.hasOwn(intrinsics, name) ? intrinsics[name] : undefined;
-  if (!intrinsic && name.startsWith('Fn::')) throw unsupported(name, 'the local emulator does not support this function');
+  if (!intrinsic && name.startsWith('Fn::'))
+    throw unsupported(name, 'the local emulator does not support this function');
   return intrinsic;
 }
 

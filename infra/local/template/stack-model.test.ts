@@ -29,18 +29,28 @@ describe('a template the runner cannot run stops with the logical id', () => {
   });
 
   test('for an unsupported attribute', () => {
-    const parts = templateOf(functionNamed('F', { variables: { X: { 'Fn::GetAtt': ['Jobs', 'Colour'] } } }), jobsFor('F'));
+    const parts = templateOf(
+      functionNamed('F', { variables: { X: { 'Fn::GetAtt': ['Jobs', 'Colour'] } } }),
+      jobsFor('F'),
+    );
     expect(stopOf(parts).message).toMatch(/^Jobs: .*Colour/);
   });
 
   test('for a parameter without a value', () => {
-    const template = { ...templateOf(functionNamed('F', { variables: { X: { Ref: 'Stage' } } })), Parameters: { Stage: { Type: 'String' } } };
+    const template = {
+      ...templateOf(functionNamed('F', { variables: { X: { Ref: 'Stage' } } })),
+      Parameters: { Stage: { Type: 'String' } },
+    };
     expect(stopOf(template).message).toMatch(/^Stage: /);
   });
 });
 
 test('a parameter has the value given, else its default', () => {
-  const template = { ...templateOf(), Parameters: { A: { Default: 'a' }, B: { Default: 'b' } }, Outputs: { O: { Value: { 'Fn::Sub': '${A}${B}' } } } };
+  const template = {
+    ...templateOf(),
+    Parameters: { A: { Default: 'a' }, B: { Default: 'b' } },
+    Outputs: { O: { Value: { 'Fn::Sub': '${A}${B}' } } },
+  };
   expect(model(template, { B: 'given' }).outputs).toEqual({ O: 'agiven' });
 });
 
@@ -57,13 +67,22 @@ test('resources and outputs under a false condition do not exist', () => {
 test('a queue is found by ARN, name or loopback URL', () => {
   const { find, identity } = model(templateOf(functionNamed('F'), jobsFor('F')));
   expect(identity('Jobs').ref).toBe('http://q/000000000000/lockkeeper-Jobs');
-  for (const reference of [identity('Jobs').ref, 'lockkeeper-Jobs', 'arn:aws:sqs:us-east-1:000000000000:lockkeeper-Jobs']) {
+  for (const reference of [
+    identity('Jobs').ref,
+    'lockkeeper-Jobs',
+    'arn:aws:sqs:us-east-1:000000000000:lockkeeper-Jobs',
+  ]) {
     expect(find(reference)?.id).toBe('Jobs');
   }
 });
 
 test('the URL of an HTTP API is the local port', () => {
-  const url = { 'Fn::Join': ['', ['https://', { Ref: 'Api' }, '.execute-api.', { Ref: 'AWS::Region' }, '.', { Ref: 'AWS::URLSuffix' }, '/hook']] };
+  const url = {
+    'Fn::Join': [
+      '',
+      ['https://', { Ref: 'Api' }, '.execute-api.', { Ref: 'AWS::Region' }, '.', { Ref: 'AWS::URLSuffix' }, '/hook'],
+    ],
+  };
   const template = { ...templateOf({ Api: { Type: 'AWS::ApiGatewayV2::Api' } }), Outputs: { Url: { Value: url } } };
   expect(model(template).outputs).toEqual({ Url: 'http://h/hook' });
 });

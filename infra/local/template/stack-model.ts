@@ -27,26 +27,40 @@ export function modelOf(
 ): StackModel {
   const identities = new Map<string, Identity>();
   const lookup = lookupIn(template, parameters, identity, place);
-  const present = Object.entries(template.Resources).filter(([, declaration]) => !declaration.Condition || lookup.condition(declaration.Condition));
+  const present = Object.entries(template.Resources).filter(
+    ([, declaration]) => !declaration.Condition || lookup.condition(declaration.Condition),
+  );
 
   function identity(id: string): Identity {
     const known = identities.get(id);
     if (known) return known;
     const declaration = template.Resources[id];
     if (!declaration) throw unsupported(id, 'referenced but not declared in the template');
-    const property = (name: string) => (declaration.Properties && name in declaration.Properties ? resolve(declaration.Properties[name], lookup) : undefined);
+    const property = (name: string) =>
+      declaration.Properties && name in declaration.Properties
+        ? resolve(declaration.Properties[name], lookup)
+        : undefined;
     const made = kindOf(id, declaration, kinds).identity({ id, type: declaration.Type, property }, place);
     identities.set(id, made);
     return made;
   }
 
-  const resources = present.map(([id, declaration]) => resourceOf(id, declaration, kindOf(id, declaration, kinds), identity(id), lookup));
+  const resources = present.map(([id, declaration]) =>
+    resourceOf(id, declaration, kindOf(id, declaration, kinds), identity(id), lookup),
+  );
   const find = (reference: string) => {
     const bare = reference.replace(/:\$LATEST$/, '');
     return resources.find((one) => [one.identity.attribute('Arn'), one.identity.name, one.identity.ref].includes(bare));
   };
-  const outputs = Object.entries(template.Outputs ?? {}).filter(([, output]) => !output.Condition || lookup.condition(output.Condition));
-  return { resources, identity, find, outputs: Object.fromEntries(outputs.map(([name, output]) => [name, String(resolve(output.Value, lookup))])) };
+  const outputs = Object.entries(template.Outputs ?? {}).filter(
+    ([, output]) => !output.Condition || lookup.condition(output.Condition),
+  );
+  return {
+    resources,
+    identity,
+    find,
+    outputs: Object.fromEntries(outputs.map(([name, output]) => [name, String(resolve(output.Value, lookup))])),
+  };
 }
 
 function kindOf(id: string, declaration: Declaration, kinds: ReadonlyMap<string, ResourceKind>): ResourceKind {
@@ -55,7 +69,13 @@ function kindOf(id: string, declaration: Declaration, kinds: ReadonlyMap<string,
   return kind;
 }
 
-function resourceOf(id: string, declaration: Declaration, kind: ResourceKind, identity: Identity, lookup: Lookup): Resource {
+function resourceOf(
+  id: string,
+  declaration: Declaration,
+  kind: ResourceKind,
+  identity: Identity,
+  lookup: Lookup,
+): Resource {
   return {
     id,
     kind,
@@ -67,7 +87,12 @@ function resourceOf(id: string, declaration: Declaration, kind: ResourceKind, id
   };
 }
 
-function lookupIn(template: Template, parameters: Readonly<Record<string, string>>, identity: (id: string) => Identity, place: Endpoints): Lookup {
+function lookupIn(
+  template: Template,
+  parameters: Readonly<Record<string, string>>,
+  identity: (id: string) => Identity,
+  place: Endpoints,
+): Lookup {
   const pseudo: Readonly<Record<string, unknown>> = {
     'AWS::Region': region,
     'AWS::AccountId': account,

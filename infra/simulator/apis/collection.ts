@@ -20,7 +20,8 @@ export interface FakeApi {
 export const ok = (body: unknown): SimResponse => ({ status: 200, body });
 export const created = (body: unknown): SimResponse => ({ status: 201, body });
 export const notFound = (): SimResponse => restError(404, 'not found', 'not_found');
-export const omit = (object: Json, ...names: string[]): Json => Object.fromEntries(Object.entries(object).filter(([name]) => !names.includes(name)));
+export const omit = (object: Json, ...names: string[]): Json =>
+  Object.fromEntries(Object.entries(object).filter(([name]) => !names.includes(name)));
 
 export const bodyOf = ({ headers, text, body }: SimRequest): Json =>
   headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? formBody(text) : (objectOf(body) ?? {});
@@ -73,7 +74,10 @@ export function collection(pattern: string, spec: Collection): Routes<SimContext
   const objectPattern = pattern.endsWith('/') ? `${pattern}:object/` : `${pattern}/:object`;
   return {
     ...(spec.build && { [`POST ${pattern}`]: create }),
-    ...(list && { [`GET ${pattern}`]: (request: SimRequest, context: SimContext) => list(bodiesIn(context, pathOf(request)), request) }),
+    ...(list && {
+      [`GET ${pattern}`]: (request: SimRequest, context: SimContext) =>
+        list(bodiesIn(context, pathOf(request)), request),
+    }),
     ...Object.fromEntries(spec.methods.map((method) => [`${method} ${objectPattern}`, onObject])),
   };
 }
@@ -81,7 +85,8 @@ export function collection(pattern: string, spec: Collection): Routes<SimContext
 export const bodiesIn = (context: SimContext, path: string): Json[] => objectsIn(context, path).map(({ body }) => body);
 
 /** An object that plans edit but do not create, such as an application. It appears when first requested. */
-export const existing = (context: SimContext, path: string, initial: Json): RestObject => objectAt(context, path) ?? put(context, path, initial);
+export const existing = (context: SimContext, path: string, initial: Json): RestObject =>
+  objectAt(context, path) ?? put(context, path, initial);
 
 /** Pages are tiny, so that three objects exercise paging. */
 export const pageSize = 2;
@@ -94,7 +99,12 @@ export function pageAfter(objects: Json[], cursor: string | null, key = 'id'): {
 }
 
 /** A `Link` header to the same list with one query parameter changed. The request's path starts with the real host. */
-export function nextLink({ path, query }: SimRequest, name: string, value: string, attributes = ''): Record<string, string> {
+export function nextLink(
+  { path, query }: SimRequest,
+  name: string,
+  value: string,
+  attributes = '',
+): Record<string, string> {
   const next = new URLSearchParams(query);
   next.set(name, value);
   return { link: `<https:/${path}?${next}>; rel="next"${attributes}` };

@@ -6,7 +6,12 @@ export const turso: FakeApi = {
   routes: collection('/v1/organizations/:organization/databases', {
     key: 'Name',
     methods: ['GET', 'DELETE'],
-    build: ({ name, group }, serial) => ({ Name: name, DbId: `db-${serial}`, Hostname: `${name}.turso.example`, group }),
+    build: ({ name, group }, serial) => ({
+      Name: name,
+      DbId: `db-${serial}`,
+      Hostname: `${name}.turso.example`,
+      group,
+    }),
     show: (database) => ({ database }),
     created: (database) => ok({ database: omit(database, 'group') }),
     deleted: ({ Name }) => ok({ database: Name }),

@@ -6,20 +6,29 @@ import { bodiesIn, bodyOf, collection, existing, type FakeApi, nextSerial, notFo
 /** An update replaces `filters` whole, including the payloads. */
 function posthogFlag(request: SimRequest, context: SimContext): SimResponse {
   const filters = { groups: [{ properties: [], rollout_percentage: 5 }], payloads: { true: '"blue"' } };
-  const flag = existing(context, request.path, { id: Number(request.params['id']), key: 'wishlist', active: true, filters });
+  const flag = existing(context, request.path, {
+    id: Number(request.params['id']),
+    key: 'wishlist',
+    active: true,
+    filters,
+  });
   return ok(Object.assign(flag.body, bodyOf(request)));
 }
 
 export const posthog: FakeApi = {
   host: /./,
-  routes: { 'GET /api/projects/:project/feature_flags/:id/': posthogFlag, 'PATCH /api/projects/:project/feature_flags/:id/': posthogFlag },
+  routes: {
+    'GET /api/projects/:project/feature_flags/:id/': posthogFlag,
+    'PATCH /api/projects/:project/feature_flags/:id/': posthogFlag,
+  },
 };
 
 /** Hosted instances have their name before `/api`. */
 function unleashRoutes(prefix: string): FakeApi['routes'] {
   const environment = `${prefix}/api/admin/projects/:project/features/:feature/environments/:name`;
   return {
-    [`GET ${environment}`]: ({ path, params }, context) => ok({ name: params['name'], enabled: true, strategies: bodiesIn(context, `${path}/strategies`) }),
+    [`GET ${environment}`]: ({ path, params }, context) =>
+      ok({ name: params['name'], enabled: true, strategies: bodiesIn(context, `${path}/strategies`) }),
     ...collection(`${environment}/strategies`, {
       methods: ['GET', 'PUT', 'DELETE'],
       build: (body, serial) => ({ ...body, id: `strategy-${serial}`, variants: [] }),
@@ -29,7 +38,11 @@ function unleashRoutes(prefix: string): FakeApi['routes'] {
   };
 }
 
-export const unleash: FakeApi = { host: /./, headers: { authorization: /./ }, routes: { ...unleashRoutes(''), ...unleashRoutes('/:instance') } };
+export const unleash: FakeApi = {
+  host: /./,
+  headers: { authorization: /./ },
+  routes: { ...unleashRoutes(''), ...unleashRoutes('/:instance') },
+};
 
 /** Every rule request returns the whole gate. */
 function statsigGate(request: SimRequest, context: SimContext): SimResponse {
@@ -43,7 +56,10 @@ function statsigGate(request: SimRequest, context: SimContext): SimResponse {
     Object.assign(rule.body, bodyOf(request));
     rule.deleted = method === 'DELETE';
   }
-  return ok({ message: 'Done.', data: { id: params['gate'], isEnabled: true, rules: bodiesIn(context, `${gatePath}/rules`) } });
+  return ok({
+    message: 'Done.',
+    data: { id: params['gate'], isEnabled: true, rules: bodiesIn(context, `${gatePath}/rules`) },
+  });
 }
 
 export const statsig: FakeApi = {

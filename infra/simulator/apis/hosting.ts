@@ -8,13 +8,22 @@ const envelope = (result: unknown): Json => ({ success: true, errors: [], messag
 
 export const cloudflare: FakeApi = {
   host: /^api\.cloudflare\.com$/,
-  parentGone: { status: 400, body: { ...envelope(null), success: false, errors: [{ code: 1001, message: 'Invalid zone identifier' }] } },
+  parentGone: {
+    status: 400,
+    body: { ...envelope(null), success: false, errors: [{ code: 1001, message: 'Invalid zone identifier' }] },
+  },
   routes: collection('/client/v4/zones/:zone/dns_records', {
     methods: ['GET', 'PATCH', 'DELETE'],
     build: (body, serial) => ({ ...body, id: String(serial).padStart(32, '0') }),
     show: (record) => envelope({ ...record, ...(record['proxied'] === true && { ttl: 1 }) }),
     list: (records, { query }) =>
-      ok(envelope(records.filter((record) => ['type', 'name'].every((name) => !query.has(name) || query.get(name) === record[name])))),
+      ok(
+        envelope(
+          records.filter((record) =>
+            ['type', 'name'].every((name) => !query.has(name) || query.get(name) === record[name]),
+          ),
+        ),
+      ),
     deleted: ({ id }) => ok({ result: { id } }),
   }),
 };
@@ -57,7 +66,13 @@ export const fly: FakeApi = {
     ...collection('/v1/apps', {
       key: 'name',
       methods: ['DELETE'],
-      build: ({ name, org_slug: slug }, serial) => ({ id: `app${serial}`, name, status: 'pending', organization: { slug }, unseen: true }),
+      build: ({ name, org_slug: slug }, serial) => ({
+        id: `app${serial}`,
+        name,
+        status: 'pending',
+        organization: { slug },
+        unseen: true,
+      }),
       created: () => ({ status: 201 }),
       deleted: () => ({ status: 202 }),
     }),
@@ -72,12 +87,20 @@ export const fly: FakeApi = {
 function railwayGraphql(request: SimRequest, context: SimContext): SimResponse {
   const { query, variables } = bodyOf(request);
   const field = /\{\s*(variables|variableUpsert|variableDelete)\b/.exec(String(query))?.[1];
-  const { projectId, environmentId, serviceId = 'shared', name, value = null } = objectOf(objectOf(variables)?.['input'] ?? variables) ?? {};
-  if (field === undefined || !projectId || !environmentId) return ok({ data: null, errors: [{ message: 'Problem processing request' }] });
+  const {
+    projectId,
+    environmentId,
+    serviceId = 'shared',
+    name,
+    value = null,
+  } = objectOf(objectOf(variables)?.['input'] ?? variables) ?? {};
+  if (field === undefined || !projectId || !environmentId)
+    return ok({ data: null, errors: [{ message: 'Problem processing request' }] });
   const stored = existing(context, `${request.path}/${projectId}/${environmentId}/${serviceId}`, { PORT: '8080' });
   if (field === 'variables') return ok({ data: { variables: stored.body } });
   // A sealed variable is listed as null, and stays sealed when it is written.
-  if (field === 'variableDelete' || stored.body[String(name)] !== null) stored.body = mergePatch(stored.body, { [String(name)]: value }) as Json;
+  if (field === 'variableDelete' || stored.body[String(name)] !== null)
+    stored.body = mergePatch(stored.body, { [String(name)]: value }) as Json;
   return ok({ data: { [field]: true } });
 }
 

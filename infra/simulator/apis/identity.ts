@@ -3,17 +3,31 @@ import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { bodyOf, collection, created, existing, type FakeApi, nextLink, ok, pageAfter } from './collection.ts';
 
 function auth0Client(request: SimRequest, context: SimContext): SimResponse {
-  const client = existing(context, request.path, { client_id: request.params['id'], callbacks: ['https://www.example.com/callback'] });
+  const client = existing(context, request.path, {
+    client_id: request.params['id'],
+    callbacks: ['https://www.example.com/callback'],
+  });
   Object.assign(client.body, bodyOf(request));
   const fields = request.query.get('fields')?.split(',');
   return ok(Object.fromEntries(Object.entries(client.body).filter(([name]) => fields?.includes(name) ?? true)));
 }
 
-export const auth0: FakeApi = { host: /\.auth0\.com$/, routes: { 'GET /api/v2/clients/:id': auth0Client, 'PATCH /api/v2/clients/:id': auth0Client } };
+export const auth0: FakeApi = {
+  host: /\.auth0\.com$/,
+  routes: { 'GET /api/v2/clients/:id': auth0Client, 'PATCH /api/v2/clients/:id': auth0Client },
+};
 
 function oktaApp(request: SimRequest, context: SimContext): SimResponse {
-  const settings = { oauthClient: { grant_types: ['authorization_code'], redirect_uris: ['https://www.example.com/callback'] } };
-  const app = existing(context, request.path, { name: 'oidc_client', label: 'Shop', signOnMode: 'OPENID_CONNECT', credentials: {}, settings });
+  const settings = {
+    oauthClient: { grant_types: ['authorization_code'], redirect_uris: ['https://www.example.com/callback'] },
+  };
+  const app = existing(context, request.path, {
+    name: 'oidc_client',
+    label: 'Shop',
+    signOnMode: 'OPENID_CONNECT',
+    credentials: {},
+    settings,
+  });
   if (request.method === 'PUT') app.body = bodyOf(request);
   return ok(app.body);
 }

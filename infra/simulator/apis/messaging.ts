@@ -24,7 +24,11 @@ export const github: FakeApi = {
 
 function resendList(objects: Json[], { query }: SimRequest): SimResponse {
   const { data, next } = pageAfter(objects, query.get('after'));
-  return ok({ object: 'list', has_more: next !== null, data: data.map((object) => omit(object, 'object', 'token', 'signing_secret')) });
+  return ok({
+    object: 'list',
+    has_more: next !== null,
+    data: data.map((object) => omit(object, 'object', 'token', 'signing_secret')),
+  });
 }
 
 export const resend: FakeApi = {
@@ -39,7 +43,13 @@ export const resend: FakeApi = {
     }),
     ...collection('/webhooks', {
       methods: ['GET', 'PATCH', 'DELETE'],
-      build: (body, serial) => ({ ...body, object: 'webhook', id: `hook-${serial}`, status: 'enabled', signing_secret: `whsec_simulated_${serial}` }),
+      build: (body, serial) => ({
+        ...body,
+        object: 'webhook',
+        id: `hook-${serial}`,
+        status: 'enabled',
+        signing_secret: `whsec_simulated_${serial}`,
+      }),
       created: ({ object, id, signing_secret }) => created({ object, id, signing_secret }),
       updated: ({ object, id }) => ok({ object, id }),
       list: resendList,

@@ -1,5 +1,16 @@
 import { objectAt } from '../rest/objects.ts';
-import { bodiesIn, bodyOf, collection, created, type FakeApi, nextLink, notFound, ok, pageAfter, pageSize } from './collection.ts';
+import {
+  bodiesIn,
+  bodyOf,
+  collection,
+  created,
+  type FakeApi,
+  nextLink,
+  notFound,
+  ok,
+  pageAfter,
+  pageSize,
+} from './collection.ts';
 
 const releases = '/api/0/organizations/:organization/releases/';
 
@@ -9,7 +20,13 @@ export const sentry: FakeApi = {
     ...collection(releases, {
       key: 'version',
       methods: ['GET', 'PUT', 'DELETE'],
-      build: (body, id) => ({ id, ref: null, url: null, ...body, projects: [body['projects']].flat().map((slug) => ({ slug })) }),
+      build: (body, id) => ({
+        id,
+        ref: null,
+        url: null,
+        ...body,
+        projects: [body['projects']].flat().map((slug) => ({ slug })),
+      }),
       created,
     }),
     ...collection(`${releases}:version/deploys/`, {
@@ -18,7 +35,10 @@ export const sentry: FakeApi = {
       created,
       // Sentry lists only the last deploy of each environment, and links to a next page even after the last one.
       list(deploys, request) {
-        const { data, next } = pageAfter([...new Map(deploys.map((deploy) => [deploy['environment'], deploy])).values()], request.query.get('cursor'));
+        const { data, next } = pageAfter(
+          [...new Map(deploys.map((deploy) => [deploy['environment'], deploy])).values()],
+          request.query.get('cursor'),
+        );
         return { ...ok(data), headers: nextLink(request, 'cursor', next ?? 'end', `; results="${next !== null}"`) };
       },
     }),
@@ -40,9 +60,13 @@ export const datadog: FakeApi = {
       return ok({ tests: bodiesIn(context, `${path}/api`).slice(start, start + pageSize) });
     },
     'POST /api/v1/synthetics/tests/delete': (request, context) => {
-      const tests = [bodyOf(request)['public_ids']].flat().flatMap((id) => objectAt(context, request.path.replace(/delete$/, `api/${id}`)) ?? []);
+      const tests = [bodyOf(request)['public_ids']]
+        .flat()
+        .flatMap((id) => objectAt(context, request.path.replace(/delete$/, `api/${id}`)) ?? []);
       for (const test of tests) test.deleted = true;
-      return tests.length === 0 ? notFound() : ok({ deleted_tests: tests.map(({ body: { public_id } }) => ({ public_id })) });
+      return tests.length === 0
+        ? notFound()
+        : ok({ deleted_tests: tests.map(({ body: { public_id } }) => ({ public_id })) });
     },
   },
 };

@@ -24,9 +24,13 @@ const objects = (object: string, defaults: (serial: number) => Json): Collection
   show: (stored) => omit(stored, 'secret'),
   deleted: ({ id }) => ok({ id, object, deleted: true }),
   list(all, { query }) {
-    const matching = all.filter((stored) => ['active', 'product'].every((name) => !query.has(name) || query.get(name) === String(stored[name])));
+    const matching = all.filter((stored) =>
+      ['active', 'product'].every((name) => !query.has(name) || query.get(name) === String(stored[name])),
+    );
     const keys = query.getAll('lookup_keys[]');
-    const newestFirst = matching.filter((stored) => keys.length === 0 || keys.includes(String(stored['lookup_key']))).reverse();
+    const newestFirst = matching
+      .filter((stored) => keys.length === 0 || keys.includes(String(stored['lookup_key'])))
+      .reverse();
     const { data, next } = pageAfter(newestFirst, query.get('starting_after'));
     return ok({ object: 'list', data: data.map((stored) => omit(stored, 'secret')), has_more: next !== null });
   },
@@ -37,13 +41,19 @@ const withUniqueKey =
   (handler: Handler<SimContext>): Handler<SimContext> =>
   (request, context) => {
     const { lookup_key: key, transfer_lookup_key: transfers } = bodyOf(request);
-    const holder = objectsIn(context, '/api.stripe.com/v1/prices').find(({ path, body }) => key && body['lookup_key'] === key && path !== request.path);
-    if (holder && transfers !== 'true') return restError(400, `A price (${holder.body['id']}) already uses that lookup key.`);
+    const holder = objectsIn(context, '/api.stripe.com/v1/prices').find(
+      ({ path, body }) => key && body['lookup_key'] === key && path !== request.path,
+    );
+    if (holder && transfers !== 'true')
+      return restError(400, `A price (${holder.body['id']}) already uses that lookup key.`);
     if (holder) holder.body['lookup_key'] = null;
     return handler(request, context);
   };
 
-const prices = collection('/v1/prices', { ...objects('price', () => ({ active: true, recurring: null })), methods: ['GET', 'POST'] });
+const prices = collection('/v1/prices', {
+  ...objects('price', () => ({ active: true, recurring: null })),
+  methods: ['GET', 'POST'],
+});
 
 export const stripe: FakeApi = {
   host: /^api\.stripe\.com$/,

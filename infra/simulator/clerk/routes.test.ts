@@ -29,7 +29,8 @@ describe('Clerk’s redirect URLs', () => {
       const answer = await sendRequest(method, url);
       answers.push([operation, answer.status, answer.json]);
     }
-    for (const [operation, status, json] of answers) expect([operation, responseViolations(published, operation, status, json)]).toEqual([operation, []]);
+    for (const [operation, status, json] of answers)
+      expect([operation, responseViolations(published, operation, status, json)]).toEqual([operation, []]);
   });
 
   it('include a pre-existing URL', async () => {
@@ -37,14 +38,26 @@ describe('Clerk’s redirect URLs', () => {
   });
 
   it('return 422 for duplicates and invalid URLs', async () => {
-    expect(await sendRequest('POST', list, { url: demo.clerkRedirect })).toMatchObject({ status: 422, json: { errors: [{ code: 'duplicate_record' }] } });
-    expect(await sendRequest('POST', list, { url: 'somewhere' })).toMatchObject({ status: 422, json: { errors: [{ code: 'form_param_format_invalid' }] } });
-    expect(await sendRequest('POST', list, {})).toMatchObject({ status: 422, json: { errors: [{ code: 'form_param_missing' }] } });
+    expect(await sendRequest('POST', list, { url: demo.clerkRedirect })).toMatchObject({
+      status: 422,
+      json: { errors: [{ code: 'duplicate_record' }] },
+    });
+    expect(await sendRequest('POST', list, { url: 'somewhere' })).toMatchObject({
+      status: 422,
+      json: { errors: [{ code: 'form_param_format_invalid' }] },
+    });
+    expect(await sendRequest('POST', list, {})).toMatchObject({
+      status: 422,
+      json: { errors: [{ code: 'form_param_missing' }] },
+    });
   });
 
   it('are paginated newest first, ten by default', async () => {
     for (let index = 0; index < 11; index += 1) await sendRequest('POST', list, { url: `https://pr-${index}.example` });
-    expect(urlsOf((await sendRequest('GET', `${list}?limit=2&offset=1`)).json)).toEqual(['https://pr-9.example', 'https://pr-8.example']);
+    expect(urlsOf((await sendRequest('GET', `${list}?limit=2&offset=1`)).json)).toEqual([
+      'https://pr-9.example',
+      'https://pr-8.example',
+    ]);
     expect(urlsOf((await sendRequest('GET', list)).json)).toHaveLength(10);
     sim.control.set({ clerk: { pageSize: 3 } });
     expect(urlsOf((await sendRequest('GET', `${list}?limit=100`)).json)).toHaveLength(3);
@@ -52,7 +65,10 @@ describe('Clerk’s redirect URLs', () => {
 
   it('use an envelope if enabled and requested', async () => {
     sim.control.set({ clerk: { envelope: true } });
-    expect((await sendRequest('GET', `${list}?paginated=true`)).json).toMatchObject({ data: [{ url: demo.clerkRedirect }], total_count: 1 });
+    expect((await sendRequest('GET', `${list}?paginated=true`)).json).toMatchObject({
+      data: [{ url: demo.clerkRedirect }],
+      total_count: 1,
+    });
     expect(Array.isArray((await sendRequest('GET', list)).json)).toBe(true);
   });
 

@@ -23,7 +23,8 @@ import type { ClerkRedirect } from './state.ts';
 export const clerkRoutes: Routes<SimContext> = {
   'GET /redirect_urls': list,
   'POST /redirect_urls': create,
-  'GET /redirect_urls/:id': (request, scene) => onRedirect(request, scene, (redirect) => ({ status: 200, body: redirectShape(redirect) })),
+  'GET /redirect_urls/:id': (request, scene) =>
+    onRedirect(request, scene, (redirect) => ({ status: 200, body: redirectShape(redirect) })),
   'DELETE /redirect_urls/:id': (request, scene) =>
     onRedirect(request, scene, (redirect) => {
       const { redirects } = scene.world.clerk;
@@ -43,14 +44,22 @@ export const clerkRoutes: Routes<SimContext> = {
 };
 
 function redirectShape(redirect: ClerkRedirect): unknown {
-  return { object: 'redirect_url', id: redirect.id, url: redirect.url, created_at: redirect.createdAt, updated_at: redirect.updatedAt };
+  return {
+    object: 'redirect_url',
+    id: redirect.id,
+    url: redirect.url,
+    created_at: redirect.createdAt,
+    updated_at: redirect.updatedAt,
+  };
 }
 
 function list(request: SimRequest, scene: SimContext): SimResponse {
   const limit = numberOf(request.query, 'limit', 10, 1, 500);
   const offset = numberOf(request.query, 'offset', 0, 0, Number.MAX_SAFE_INTEGER);
   const newestFirst = scene.world.clerk.redirects.toReversed();
-  const page = newestFirst.slice(offset, offset + Math.min(limit, scene.world.clerk.settings.pageSize)).map(redirectShape);
+  const page = newestFirst
+    .slice(offset, offset + Math.min(limit, scene.world.clerk.settings.pageSize))
+    .map(redirectShape);
   const wrapped = scene.world.clerk.settings.envelope && request.query.get('paginated') === 'true';
   return { status: 200, body: wrapped ? { data: page, total_count: newestFirst.length } : page };
 }
@@ -59,11 +68,16 @@ function create(request: SimRequest, scene: SimContext): SimResponse {
   const url = stringOf(request.body, 'url');
   if (url === undefined || url === '') return clerkError(422, 'form_param_missing', 'url must be included.');
   if (!URL.canParse(url)) return clerkError(422, 'form_param_format_invalid', 'url must be a valid url.');
-  if (scene.world.clerk.redirects.some((each) => each.url === url)) return clerkError(422, 'duplicate_record', 'That redirect url is on the list already.');
+  if (scene.world.clerk.redirects.some((each) => each.url === url))
+    return clerkError(422, 'duplicate_record', 'That redirect url is on the list already.');
   return { status: 200, body: redirectShape(addRedirect(scene, url)) };
 }
 
-function onRedirect(request: SimRequest, scene: SimContext, then: (redirect: ClerkRedirect) => SimResponse): SimResponse {
+function onRedirect(
+  request: SimRequest,
+  scene: SimContext,
+  then: (redirect: ClerkRedirect) => SimResponse,
+): SimResponse {
   const found = scene.world.clerk.redirects.find((each) => each.id === request.params['id']);
   return found === undefined ? clerkError(404, 'resource_not_found', 'Resource not found.') : then(found);
 }

@@ -20,15 +20,26 @@ export const cloudflareError = (status: number, message: string, code = 8_000_00
 });
 
 const variable = z.object({ type: z.enum(['plain_text', 'secret_text']).default('plain_text'), value: z.string() });
-const configPatch = z.object({ env_vars: z.record(z.string(), variable.nullable()).default({}), wrangler_config_hash: z.string().optional() });
-const projectPatch = z.object({ deployment_configs: z.strictObject({ preview: configPatch.optional(), production: configPatch.optional() }) });
+const configPatch = z.object({
+  env_vars: z.record(z.string(), variable.nullable()).default({}),
+  wrangler_config_hash: z.string().optional(),
+});
+const projectPatch = z.object({
+  deployment_configs: z.strictObject({ preview: configPatch.optional(), production: configPatch.optional() }),
+});
 
 export const cloudflareRoutes = rateLimited<SimContext>(
-  { 'GET /accounts/:account/pages/projects/:name': onProject(show), 'PATCH /accounts/:account/pages/projects/:name': onProject(patch) },
+  {
+    'GET /accounts/:account/pages/projects/:name': onProject(show),
+    'PATCH /accounts/:account/pages/projects/:name': onProject(patch),
+  },
   {
     requests: 1_200,
     windowMs: 300_000,
-    refuse: (resetAt, now) => ({ ...cloudflareError(429, 'Too many requests', 971), headers: { 'retry-after': String(Math.ceil((resetAt - now) / 1000)) } }),
+    refuse: (resetAt, now) => ({
+      ...cloudflareError(429, 'Too many requests', 971),
+      headers: { 'retry-after': String(Math.ceil((resetAt - now) / 1000)) },
+    }),
   },
 );
 
@@ -46,12 +57,20 @@ function show({ name, configs }: PagesProject): SimResponse {
   const deployment_configs = { preview: configShape(configs.preview), production: configShape(configs.production) };
   return {
     status: 200,
-    body: { success: true, errors: [], messages: [], result: { name, subdomain: `${name}.pages.dev`, production_branch: 'main', deployment_configs } },
+    body: {
+      success: true,
+      errors: [],
+      messages: [],
+      result: { name, subdomain: `${name}.pages.dev`, production_branch: 'main', deployment_configs },
+    },
   };
 }
 
 function configShape(config: PagesConfig): unknown {
-  const shown = Object.entries(config.env_vars).map(([name, { type, value }]) => [name, { type, value: type === 'secret_text' ? '' : value }]);
+  const shown = Object.entries(config.env_vars).map(([name, { type, value }]) => [
+    name,
+    { type, value: type === 'secret_text' ? '' : value },
+  ]);
   return { ...config, env_vars: shown.length === 0 ? null : Object.fromEntries(shown), fail_open: true };
 }
 
@@ -62,7 +81,10 @@ function patch(project: PagesProject, request: SimRequest): SimResponse {
     const given = data.deployment_configs[target];
     if (!given) continue;
     const merged = Object.entries({ ...project.configs[target].env_vars, ...given.env_vars });
-    project.configs[target] = { ...given, env_vars: Object.fromEntries(merged.flatMap(([name, stored]) => (stored ? [[name, stored]] : []))) };
+    project.configs[target] = {
+      ...given,
+      env_vars: Object.fromEntries(merged.flatMap(([name, stored]) => (stored ? [[name, stored]] : []))),
+    };
   }
   return show(project);
 }

@@ -16,7 +16,8 @@ afterEach(() => sim.stop());
 
 const branches = (): string => `${sim.urls.neon}/projects/${demo.neonProject}/branches`;
 const createBranch = (name: string) => sendRequest('POST', branches(), { branch: { name } });
-const names = (): string[] => sim.state().neon.projects.flatMap((project) => project.branches.map((branch) => branch.name));
+const names = (): string[] =>
+  sim.state().neon.projects.flatMap((project) => project.branches.map((branch) => branch.name));
 const rule = (body: unknown) => sendRequest('POST', `${sim.controlUrl}/rules`, body);
 
 describe('fault injection', () => {
@@ -147,13 +148,24 @@ describe('the control endpoint', () => {
     ]);
     expect(answers.map((answer) => answer.status)).toEqual([400, 400, 400, 400, 400, 400]);
     const errors = answers.map((answer) => String(at(answer.json, 'error')));
-    for (const [index, word] of ['latncyMs', 'pagesize', 'neon.rename', 'two', 'nowhere', 'POST /_control/explode'].entries())
+    for (const [index, word] of [
+      'latncyMs',
+      'pagesize',
+      'neon.rename',
+      'two',
+      'nowhere',
+      'POST /_control/explode',
+    ].entries())
       expect(errors[index]).toContain(word);
     expect(at(answers[0]?.json, 'commands', 'POST /_control/rules')).toContain('latencyMs');
   });
 
   it('says what an edit could not find', async () => {
-    const answer = await sendRequest('POST', `${sim.controlUrl}/edit`, { edit: 'neon.rename', branch: 'nothing', to: 'b' });
+    const answer = await sendRequest('POST', `${sim.controlUrl}/edit`, {
+      edit: 'neon.rename',
+      branch: 'nothing',
+      to: 'b',
+    });
     expect(answer).toMatchObject({ status: 400, json: { error: `there is no branch nothing in ${demo.neonProject}` } });
   });
 
@@ -163,7 +175,14 @@ describe('the control endpoint', () => {
     await sendRequest('GET', branches());
     const all = (await sendRequest('GET', `${sim.controlUrl}/writes`)).json;
     expect(all).toMatchObject([
-      { at: 1, provider: 'neon', method: 'POST', path: `/projects/${demo.neonProject}/branches`, status: 201, performed: true },
+      {
+        at: 1,
+        provider: 'neon',
+        method: 'POST',
+        path: `/projects/${demo.neonProject}/branches`,
+        status: 201,
+        performed: true,
+      },
       { at: 2, provider: 'clerk', path: '/redirect_urls' },
     ]);
     expect(at(all, 0, 'bodyHash')).toMatch(/^[0-9a-f]{64}$/);
@@ -194,8 +213,17 @@ describe('the control endpoint', () => {
   it('answers 401 in each provider’s own shape when there is no token', async () => {
     const bare = (url: string) => fetch(url).then(async (answer) => [answer.status, await answer.json()] as const);
     expect(await bare(branches())).toMatchObject([401, { message: expect.any(String), code: '' }]);
-    expect(await bare(`${sim.urls.vercel}/v9/projects/storefront`)).toMatchObject([401, { error: { code: 'forbidden' } }]);
-    expect(await bare(`${sim.urls.clerk}/redirect_urls`)).toMatchObject([401, { errors: [{ code: 'authentication_invalid' }] }]);
-    expect(await bare(`${sim.urls.github}/repos/acme/storefront`)).toMatchObject([401, { message: 'Requires authentication', status: '401' }]);
+    expect(await bare(`${sim.urls.vercel}/v9/projects/storefront`)).toMatchObject([
+      401,
+      { error: { code: 'forbidden' } },
+    ]);
+    expect(await bare(`${sim.urls.clerk}/redirect_urls`)).toMatchObject([
+      401,
+      { errors: [{ code: 'authentication_invalid' }] },
+    ]);
+    expect(await bare(`${sim.urls.github}/repos/acme/storefront`)).toMatchObject([
+      401,
+      { message: 'Requires authentication', status: '401' },
+    ]);
   });
 });

@@ -7,6 +7,9 @@ export interface Edit<Schema extends z.ZodType, Output> {
   apply(input: z.output<Schema>, scene: SimContext): Output;
 }
 
-export function edit<Schema extends z.ZodType, Output>(input: Schema, apply: (input: z.output<Schema>, scene: SimContext) => Output): Edit<Schema, Output> {
+export function edit<Schema extends z.ZodType, Output>(
+  input: Schema,
+  apply: (input: z.output<Schema>, scene: SimContext) => Output,
+): Edit<Schema, Output> {
   return { input, apply };
 }

@@ -22,12 +22,14 @@ const commands = {
   'GET /_control/writes?provider=&since=': 'write requests',
   'GET /_control/requests?provider=&since=': 'all requests with their bodies',
   'GET /_control/rules': 'active fault rules',
-  'POST /_control/rules': 'adds a rule: {provider, on, times, skip} and one of latencyMs, hold, hang, kill, drop, reset, nonsense, fail',
+  'POST /_control/rules':
+    'adds a rule: {provider, on, times, skip} and one of latencyMs, hold, hang, kill, drop, reset, nonsense, fail',
   'DELETE /_control/rules': 'removes all rules',
   'POST /_control/release': 'resumes held requests',
   'POST /_control/settings': 'sets {neon, vercel, clerk, github}: pageSize, operationMs, builds, outcome, …',
   'POST /_control/edit': `simulates a user action: {edit, …}, where edit is one of ${Object.keys(edits).join(', ')}`,
-  'POST /_control/webhook': 'sends a signed webhook, which an edit does not: {kind, …}, such as {kind: issue_comment.created, number, sender, body}',
+  'POST /_control/webhook':
+    'sends a signed webhook, which an edit does not: {kind, …}, such as {kind: issue_comment.created, number, sender, body}',
   'POST /_control/redeliver': 'sends a webhook once more: {id}, or the last one',
   'POST /_control/reset': 'replaces the state with {state}, or with the demo seed',
 } as const;
@@ -41,16 +43,36 @@ export function controlServer(sim: Controlled, rules: () => readonly ActiveRule[
   });
 }
 
-async function answerTo(sim: Controlled, rules: () => readonly ActiveRule[], message: IncomingMessage, text: string): Promise<SimResponse> {
+async function answerTo(
+  sim: Controlled,
+  rules: () => readonly ActiveRule[],
+  message: IncomingMessage,
+  text: string,
+): Promise<SimResponse> {
   const url = new URL(message.url ?? '/', 'http://sim');
   try {
-    return { status: 200, body: await command(sim, rules, `${message.method} ${url.pathname}`, url.searchParams, text === '' ? {} : JSON.parse(text)) };
+    return {
+      status: 200,
+      body: await command(
+        sim,
+        rules,
+        `${message.method} ${url.pathname}`,
+        url.searchParams,
+        text === '' ? {} : JSON.parse(text),
+      ),
+    };
   } catch (error) {
     return { status: 400, body: { error: explain(error), commands } };
   }
 }
 
-function command(sim: Controlled, rules: () => readonly ActiveRule[], name: string, query: URLSearchParams, body: unknown): unknown {
+function command(
+  sim: Controlled,
+  rules: () => readonly ActiveRule[],
+  name: string,
+  query: URLSearchParams,
+  body: unknown,
+): unknown {
   const { control } = sim;
   switch (name) {
     case 'GET /_control':
@@ -99,7 +121,8 @@ async function sendWebhook({ control }: Controlled, body: unknown): Promise<unkn
 async function redeliver({ control }: Controlled, body: unknown): Promise<unknown> {
   const { id } = z.strictObject({ id: z.string().optional() }).parse(body);
   const delivery = await control.redeliver(id);
-  if (delivery === undefined) throw new NotFoundError(id === undefined ? 'no webhook was delivered yet' : `no webhook was delivered under ${id}`);
+  if (delivery === undefined)
+    throw new NotFoundError(id === undefined ? 'no webhook was delivered yet' : `no webhook was delivered under ${id}`);
   return delivery;
 }
 
@@ -115,7 +138,10 @@ function logQuery(query: URLSearchParams): LogQuery {
   const since = query.get('since');
   if (provider !== null && !providers.includes(provider as Provider))
     throw new NotFoundError(`there is no provider ${provider}; there is: ${providers.join(', ')}`);
-  return { provider: provider === null ? undefined : (provider as Provider), since: since === null ? undefined : Number(since) };
+  return {
+    provider: provider === null ? undefined : (provider as Provider),
+    since: since === null ? undefined : Number(since),
+  };
 }
 
 function explain(error: unknown): string {

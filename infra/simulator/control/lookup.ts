@@ -9,11 +9,21 @@ export class NotFoundError extends Error {
 }
 
 /** Finds an item by id or name. The name is optional if there is only one item. */
-function pick<T>(what: string, all: readonly T[], wanted: string | undefined, names: (item: T) => readonly string[]): T {
-  const found = wanted === undefined ? (all.length === 1 ? all[0] : undefined) : all.find((item) => names(item).includes(wanted));
+function pick<T>(
+  what: string,
+  all: readonly T[],
+  wanted: string | undefined,
+  names: (item: T) => readonly string[],
+): T {
+  const found =
+    wanted === undefined ? (all.length === 1 ? all[0] : undefined) : all.find((item) => names(item).includes(wanted));
   if (found !== undefined) return found;
   const known = all.map((item) => names(item).at(-1)).join(', ');
-  throw new NotFoundError(wanted === undefined ? `say which ${what}: ${known}` : `there is no ${what} ${wanted}; there is: ${known === '' ? 'none' : known}`);
+  throw new NotFoundError(
+    wanted === undefined
+      ? `say which ${what}: ${known}`
+      : `there is no ${what} ${wanted}; there is: ${known === '' ? 'none' : known}`,
+  );
 }
 
 export function neonProject(scene: SimContext, wanted: string | undefined): NeonProject {
@@ -25,7 +35,10 @@ export function vercelProject(scene: SimContext, wanted: string | undefined): Ve
 }
 
 export function repositoryOf(scene: SimContext, wanted: string | undefined): Repository {
-  return pick('repository', scene.world.github.repositories, wanted, (each) => [String(each.id), `${each.owner}/${each.name}`]);
+  return pick('repository', scene.world.github.repositories, wanted, (each) => [
+    String(each.id),
+    `${each.owner}/${each.name}`,
+  ]);
 }
 
 export function findOrThrow<T>(what: string, all: readonly T[], matches: (item: T) => boolean): T {

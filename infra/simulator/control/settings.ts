@@ -38,7 +38,13 @@ export const settingsSchema = z.strictObject({
     })
     .optional(),
   cloudflare: z.strictObject({ unknownProjects }).optional(),
-  launchdarkly: z.strictObject({ unknownProjects, critical: z.array(z.string()).optional(), requireApproval: z.array(z.string()).optional() }).optional(),
+  launchdarkly: z
+    .strictObject({
+      unknownProjects,
+      critical: z.array(z.string()).optional(),
+      requireApproval: z.array(z.string()).optional(),
+    })
+    .optional(),
   supabase: z
     .strictObject({
       unknownProjects,
@@ -49,7 +55,9 @@ export const settingsSchema = z.strictObject({
     })
     .optional(),
   planetscale: z.strictObject({ unknownProjects, provisionMs, pageSize }).optional(),
-  github: z.strictObject({ pageSize, unlimited: z.boolean().optional(), tokenLagMs: z.number().min(0).optional() }).optional(),
+  github: z
+    .strictObject({ pageSize, unlimited: z.boolean().optional(), tokenLagMs: z.number().min(0).optional() })
+    .optional(),
   rest: z
     .strictObject({
       pageSize,

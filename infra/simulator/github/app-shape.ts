@@ -14,7 +14,16 @@ export const permissions = {
   metadata: 'read',
   pull_requests: 'write',
 };
-export const events = ['check_run', 'check_suite', 'deployment_status', 'issue_comment', 'issues', 'merge_group', 'pull_request', 'push'];
+export const events = [
+  'check_run',
+  'check_suite',
+  'deployment_status',
+  'issue_comment',
+  'issues',
+  'merge_group',
+  'pull_request',
+  'push',
+];
 
 /** Creation time of the App and its installation. */
 const founded = Date.UTC(2026, 0, 5, 9);

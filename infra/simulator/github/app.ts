@@ -40,7 +40,10 @@ export function createToken(request: SimRequest, scene: SimContext): SimResponse
   const ids = Array.isArray(wanted['repository_ids']) ? wanted['repository_ids'] : [];
   const chosen = narrowed ? installed.filter((each) => names.includes(each.name) || ids.includes(each.id)) : installed;
   if (chosen.length < names.length + ids.length)
-    return githubError(422, 'There is at least one repository that does not exist or is not accessible to the parent installation.');
+    return githubError(
+      422,
+      'There is at least one repository that does not exist or is not accessible to the parent installation.',
+    );
   const token = `ghs_${alphanumeric(source, 36)}`;
   const expires = scene.now + lifetime;
   github.tokens[token] = expires;

@@ -11,16 +11,24 @@ const maxJwtSeconds = 660;
 
 /** Returns an authentication error, if any. App routes require a JWT. Others accept any token except an expired installation token. */
 export function refuseGitHub(request: SimRequest, scene: SimContext): SimResponse | undefined {
-  if (request.path.startsWith(codeloadPath) || route(registrationRoutes, request.method, request.path)) return undefined;
+  if (request.path.startsWith(codeloadPath) || route(registrationRoutes, request.method, request.path))
+    return undefined;
   const [, token] = /^(?:bearer|token) (\S+)$/i.exec(request.headers['authorization'] ?? '') ?? [];
   if (token === undefined) return githubError(401, 'Requires authentication');
-  const forApp = request.path === '/app' || request.path.startsWith('/app/') || /^\/(repos\/[^/]+\/[^/]+|repositories\/\d+)\/installation$/.test(request.path);
+  const forApp =
+    request.path === '/app' ||
+    request.path.startsWith('/app/') ||
+    /^\/(repos\/[^/]+\/[^/]+|repositories\/\d+)\/installation$/.test(request.path);
   const claims = claimsOf(token);
-  if (forApp) return claims === undefined ? githubError(401, 'A JSON web token could not be decoded') : outOfDate(claims, scene.now / 1000);
+  if (forApp)
+    return claims === undefined
+      ? githubError(401, 'A JSON web token could not be decoded')
+      : outOfDate(claims, scene.now / 1000);
   const expires = scene.world.github.tokens[token];
   const { tokenLagMs } = scene.world.github.settings;
   const isLagging = expires !== undefined && tokenLagMs !== undefined && scene.now < expires - lifetime + tokenLagMs;
-  if (claims !== undefined || isLagging || (expires !== undefined && expires <= scene.now)) return githubError(401, 'Bad credentials');
+  if (claims !== undefined || isLagging || (expires !== undefined && expires <= scene.now))
+    return githubError(401, 'Bad credentials');
   return undefined;
 }
 
@@ -45,9 +53,16 @@ function claimsOf(token: string): Claims | undefined {
 
 function outOfDate(claims: Claims, now: number): SimResponse | undefined {
   if (claims.exp <= now)
-    return githubError(401, "'Expiration time' claim ('exp') must be a numeric value representing the future time at which the assertion expires");
+    return githubError(
+      401,
+      "'Expiration time' claim ('exp') must be a numeric value representing the future time at which the assertion expires",
+    );
   if (claims.exp - claims.iat > maxJwtSeconds || claims.exp - now > maxJwtSeconds)
     return githubError(401, "'Expiration time' claim ('exp') is too far in the future");
-  if (claims.iat > now + 60) return githubError(401, "'Issued at' claim ('iat') must be an Integer representing the time that the assertion was issued");
+  if (claims.iat > now + 60)
+    return githubError(
+      401,
+      "'Issued at' claim ('iat') must be an Integer representing the time that the assertion was issued",
+    );
   return undefined;
 }

@@ -69,12 +69,21 @@ export function listChecks(request: SimRequest, scene: SimContext, repository: R
   const status = query.get('status');
   const app = query.get('app_id');
   const found = repository.checks
-    .filter((each) => each.sha === commit.sha && each.name === (name ?? each.name) && each.status === (status ?? each.status))
+    .filter(
+      (each) => each.sha === commit.sha && each.name === (name ?? each.name) && each.status === (status ?? each.status),
+    )
     .filter(() => app === null || Number(app) === scene.world.github.app.id)
     .toReversed();
-  const kept = query.get('filter') === 'all' ? found : found.filter((each, index) => found.findIndex((other) => other.name === each.name) === index);
+  const kept =
+    query.get('filter') === 'all'
+      ? found
+      : found.filter((each, index) => found.findIndex((other) => other.name === each.name) === index);
   const { items, headers } = pageOf(request, scene, kept);
-  return { status: 200, headers, body: { total_count: kept.length, check_runs: items.map((check) => checkShape(scene, repository, check)) } };
+  return {
+    status: 200,
+    headers,
+    body: { total_count: kept.length, check_runs: items.map((check) => checkShape(scene, repository, check)) },
+  };
 }
 
 /** What GitHub shows and branch protection reads: the latest check run of each name and commit. */
@@ -86,7 +95,8 @@ function validate(body: unknown, fresh: boolean): SimResponse | undefined {
   const given = objectOf(body) ?? {};
   const { status, conclusion } = given;
   if (status !== undefined && !statuses.includes(String(status))) return invalid('CheckRun', 'status', 'invalid');
-  if (conclusion !== undefined && !conclusions.includes(String(conclusion))) return invalid('CheckRun', 'conclusion', 'invalid');
+  if (conclusion !== undefined && !conclusions.includes(String(conclusion)))
+    return invalid('CheckRun', 'conclusion', 'invalid');
   if (status === 'completed' && conclusion === undefined) return invalid('CheckRun', 'conclusion', 'missing_field');
   const wrong = validateActions(given['actions']);
   if (wrong !== undefined) return wrong;
@@ -104,7 +114,8 @@ function validate(body: unknown, fresh: boolean): SimResponse | undefined {
 
 function validateActions(actions: unknown): SimResponse | undefined {
   if (actions === undefined) return undefined;
-  if (!Array.isArray(actions) || actions.length > maxActions) return invalid('CheckRun', 'actions', 'invalid', `Only ${maxActions} actions are allowed`);
+  if (!Array.isArray(actions) || actions.length > maxActions)
+    return invalid('CheckRun', 'actions', 'invalid', `Only ${maxActions} actions are allowed`);
   for (const action of actions) {
     for (const [field, most] of Object.entries(maxLengths)) {
       const text = stringOf(action, field);
@@ -123,7 +134,8 @@ function write(scene: SimContext, check: CheckRun, body: unknown): void {
   check.detailsUrl = stringOf(body, 'details_url') ?? check.detailsUrl;
   check.startedAt = stringOf(body, 'started_at') ?? check.startedAt;
   // A request to reopen a completed check succeeds, and the check stays completed.
-  check.status = conclusion === undefined && check.status !== 'completed' ? (stringOf(body, 'status') ?? check.status) : 'completed';
+  check.status =
+    conclusion === undefined && check.status !== 'completed' ? (stringOf(body, 'status') ?? check.status) : 'completed';
   check.conclusion = check.status === 'completed' ? (conclusion ?? check.conclusion) : null;
   check.completedAt = check.status === 'completed' ? (stringOf(body, 'completed_at') ?? iso(scene.now)) : null;
   check.title = stringOf(output, 'title') ?? check.title;
@@ -168,8 +180,20 @@ export function checkShape(scene: SimContext, repository: Repository, check: Che
   };
 }
 
-function minimalPull(scene: SimContext, repository: Repository, id: number, number: number, branch: string, head: string, base: string): Json {
-  const repo = { id: repository.id, url: `${scene.urls.github}/repos/${repository.owner}/${repository.name}`, name: repository.name };
+function minimalPull(
+  scene: SimContext,
+  repository: Repository,
+  id: number,
+  number: number,
+  branch: string,
+  head: string,
+  base: string,
+): Json {
+  const repo = {
+    id: repository.id,
+    url: `${scene.urls.github}/repos/${repository.owner}/${repository.name}`,
+    name: repository.name,
+  };
   return {
     id,
     number,

@@ -32,7 +32,13 @@ export function createComment(request: SimRequest, scene: SimContext, repository
   return { status: 201, body: commentShape(scene, repository, comment) };
 }
 
-export function addComment(scene: SimContext, repository: Repository, issue: number, body: string, author: string): Comment {
+export function addComment(
+  scene: SimContext,
+  repository: Repository,
+  issue: number,
+  body: string,
+  author: string,
+): Comment {
   const at = scene.moment();
   const comment = { id: numeric(scene.world.source, 2_600_000_000), issue, author, body, createdAt: at, updatedAt: at };
   repository.comments.push(comment);
@@ -64,13 +70,21 @@ export function deleteComment(request: SimRequest, _scene: SimContext, repositor
 
 function validate(body: string | undefined): SimResponse | undefined {
   if (body === undefined || body.trim() === '') return invalid('IssueComment', 'body', 'missing_field');
-  if ([...body].length > maxBodyLength) return invalid('IssueComment', 'body', 'unprocessable', `Body is too long (maximum is ${maxBodyLength} characters)`);
+  if ([...body].length > maxBodyLength)
+    return invalid(
+      'IssueComment',
+      'body',
+      'unprocessable',
+      `Body is too long (maximum is ${maxBodyLength} characters)`,
+    );
   return undefined;
 }
 
 function issueOf(request: SimRequest, repository: Repository): number | undefined {
   const number = Number(request.params['number']);
-  const isThere = repository.pulls.some((pull) => pull.number === number) || repository.issues?.some((issue) => issue.number === number && !issue.gone);
+  const isThere =
+    repository.pulls.some((pull) => pull.number === number) ||
+    repository.issues?.some((issue) => issue.number === number && !issue.gone);
   return isThere ? number : undefined;
 }
 

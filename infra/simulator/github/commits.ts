@@ -12,7 +12,13 @@ export function resolve(repository: Repository, ref: string): Commit | undefined
 }
 
 /** Creates a commit by applying `changes` to its parent's files. Null deletes a file. */
-export function makeCommit(scene: SimContext, parent: Commit | undefined, changes: Record<string, string | null>, message: string, sha?: string): Commit {
+export function makeCommit(
+  scene: SimContext,
+  parent: Commit | undefined,
+  changes: Record<string, string | null>,
+  message: string,
+  sha?: string,
+): Commit {
   const at = scene.moment();
   const files: Record<string, string> = { ...parent?.files };
   for (const [path, text] of Object.entries(changes)) {

@@ -58,8 +58,11 @@ export function listCommits(request: SimRequest, scene: SimContext, repository: 
         .filter(([name]) => name === path || name.startsWith(`${path}/`))
         .sort(),
     );
-  const changes = ({ sha, parents }: Commit): boolean => (parents.length === 0 ? [''] : parents).every((parent) => below(parent) !== below(sha));
-  const all = [...ancestry(repository, head.sha)].flatMap((sha) => repository.commits[sha] ?? []).toSorted((a, b) => b.at - a.at);
+  const changes = ({ sha, parents }: Commit): boolean =>
+    (parents.length === 0 ? [''] : parents).every((parent) => below(parent) !== below(sha));
+  const all = [...ancestry(repository, head.sha)]
+    .flatMap((sha) => repository.commits[sha] ?? [])
+    .toSorted((a, b) => b.at - a.at);
   const { items, headers } = pageOf(request, scene, path === null ? all : all.filter(changes));
   return { status: 200, headers, body: items.map((commit) => commitShape(scene.urls.github, repository, commit)) };
 }

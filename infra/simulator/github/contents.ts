@@ -21,14 +21,24 @@ export function getContents(request: SimRequest, scene: SimContext, repository: 
   const inside = Object.entries(commit.files).filter(([file]) => file.startsWith(`${path}/`));
   if (inside.length === 0) return notFound();
   const direct = inside.filter(([file]) => !file.slice(path.length + 1).includes('/'));
-  return { status: 200, body: direct.map(([file, content]) => fileShape(scene, repository, ref, file, content, false)) };
+  return {
+    status: 200,
+    body: direct.map(([file, content]) => fileShape(scene, repository, ref, file, content, false)),
+  };
 }
 
 function wantsRaw(request: SimRequest): boolean {
   return /application\/vnd\.github(\.v3)?\.raw\b/.test(request.headers['accept'] ?? '');
 }
 
-function fileShape(scene: SimContext, repository: Repository, ref: string, path: string, text: string, withContent: boolean): Json {
+function fileShape(
+  scene: SimContext,
+  repository: Repository,
+  ref: string,
+  path: string,
+  text: string,
+  withContent: boolean,
+): Json {
   const bytes = Buffer.from(text);
   const sha = createHash('sha1').update(`blob ${bytes.length}\0`).update(bytes).digest('hex');
   const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
@@ -45,7 +55,9 @@ function fileShape(scene: SimContext, repository: Repository, ref: string, path:
     git_url: `${api}/git/blobs/${sha}`,
     download_url: `https://raw.githubusercontent.com/${repository.owner}/${repository.name}/${ref}/${path}`,
     type: 'file',
-    ...(withContent ? { content: small ? wrapped(bytes.toString('base64')) : '', encoding: small ? 'base64' : 'none' } : {}),
+    ...(withContent
+      ? { content: small ? wrapped(bytes.toString('base64')) : '', encoding: small ? 'base64' : 'none' }
+      : {}),
     _links: { self, git: `${api}/git/blobs/${sha}`, html },
   };
 }

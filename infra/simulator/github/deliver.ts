@@ -15,7 +15,13 @@ export function sign(body: string | Uint8Array, secret: string): string {
 }
 
 /** The headers GitHub sends with a body. */
-export function deliveryHeaders(event: string, body: string | Uint8Array, secret: string, id: string, installationTarget = 1_204_512): Record<string, string> {
+export function deliveryHeaders(
+  event: string,
+  body: string | Uint8Array,
+  secret: string,
+  id: string,
+  installationTarget = 1_204_512,
+): Record<string, string> {
   return {
     accept: '*/*',
     'content-type': 'application/json',

@@ -7,11 +7,20 @@ import { notFound } from './errors.ts';
 import type { Delivery } from './state.ts';
 import type { Webhook } from './webhook.ts';
 
-export function recordDelivery(scene: SimContext, hook: Webhook, guid: string, status: number, redelivery = false): void {
+export function recordDelivery(
+  scene: SimContext,
+  hook: Webhook,
+  guid: string,
+  status: number,
+  redelivery = false,
+): void {
   const { github, source } = scene.world;
   const action = typeof hook.payload['action'] === 'string' ? hook.payload['action'] : null;
   const id = numeric(source, 17_300_000_000);
-  github.deliveries = [...(github.deliveries ?? []), { id, guid, at: scene.moment(), redelivery, status, event: hook.event, action }];
+  github.deliveries = [
+    ...(github.deliveries ?? []),
+    { id, guid, at: scene.moment(), redelivery, status, event: hook.event, action },
+  ];
 }
 
 /** `GET /app/hook/deliveries`: newest first, a cursor leads to the older ones. */
@@ -22,7 +31,8 @@ export function listDeliveries(request: SimRequest, scene: SimContext): SimRespo
   const from = Number(at);
   const next = from + size;
   const query = new URLSearchParams({ per_page: String(size), cursor: `v1_${next}` });
-  const link: Record<string, string> = next < all.length ? { link: `<${scene.urls.github}${request.path}?${query}>; rel="next"` } : {};
+  const link: Record<string, string> =
+    next < all.length ? { link: `<${scene.urls.github}${request.path}?${query}>; rel="next"` } : {};
   return { status: 200, headers: link, body: all.slice(from, next).map((one) => deliveryShape(scene, one)) };
 }
 

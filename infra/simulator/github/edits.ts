@@ -41,7 +41,10 @@ export const githubEdits = {
       const before = place.branches[input.branch];
       const ground = input.force || before === undefined ? (input.from ?? place.defaultBranch) : before;
       const made = makeCommit(scene, resolve(place, ground), input.files, input.message, input.sha);
-      const by = { ...(input.author !== undefined && { author: input.author }), ...(input.committer !== undefined && { committer: input.committer }) };
+      const by = {
+        ...(input.author !== undefined && { author: input.author }),
+        ...(input.committer !== undefined && { committer: input.committer }),
+      };
       const commit = { ...made, ...by };
       place.commits[commit.sha] = commit;
       place.branches[input.branch] = commit.sha;
@@ -73,21 +76,27 @@ export const githubEdits = {
     delete repositoryOf(scene, input.repository).branches[input.branch];
     return {};
   }),
-  'github.rename': edit(z.strictObject({ repository, owner: z.string().optional(), name: z.string().optional() }), (input, scene) => {
-    const place = repositoryOf(scene, input.repository);
-    place.formerNames = [...(place.formerNames ?? []), `${place.owner}/${place.name}`];
-    place.owner = input.owner ?? place.owner;
-    place.name = input.name ?? place.name;
-    return { id: place.id };
-  }),
+  'github.rename': edit(
+    z.strictObject({ repository, owner: z.string().optional(), name: z.string().optional() }),
+    (input, scene) => {
+      const place = repositoryOf(scene, input.repository);
+      place.formerNames = [...(place.formerNames ?? []), `${place.owner}/${place.name}`];
+      place.owner = input.owner ?? place.owner;
+      place.name = input.name ?? place.name;
+      return { id: place.id };
+    },
+  ),
   /** Makes a branch the default, creating it at the former default's tip if needed. With `rename`, the former one is gone. */
-  'github.defaultBranch': edit(z.strictObject({ repository, branch: z.string(), rename: z.boolean().default(false) }), (input, scene) => {
-    const place = repositoryOf(scene, input.repository);
-    place.branches[input.branch] ??= place.branches[place.defaultBranch] as string;
-    if (input.rename) delete place.branches[place.defaultBranch];
-    place.defaultBranch = input.branch;
-    return {};
-  }),
+  'github.defaultBranch': edit(
+    z.strictObject({ repository, branch: z.string(), rename: z.boolean().default(false) }),
+    (input, scene) => {
+      const place = repositoryOf(scene, input.repository);
+      place.branches[input.branch] ??= place.branches[place.defaultBranch] as string;
+      if (input.rename) delete place.branches[place.defaultBranch];
+      place.defaultBranch = input.branch;
+      return {};
+    },
+  ),
   /** Opens a pull request. With `fork`, `sha` is the head commit. */
   'github.open': edit(
     z.strictObject({
@@ -109,7 +118,9 @@ export const githubEdits = {
       const at = scene.moment();
       const pull: PullRequest = {
         id: numeric(scene.world.source, 2_100_000_000),
-        number: Math.max(0, ...place.pulls.map((each) => each.number), ...(place.issues ?? []).map((each) => each.number)) + 1,
+        number:
+          Math.max(0, ...place.pulls.map((each) => each.number), ...(place.issues ?? []).map((each) => each.number)) +
+          1,
         title: input.title ?? `Change ${input.branch}`,
         base: input.base ?? place.defaultBranch,
         branch: input.branch,
@@ -127,36 +138,56 @@ export const githubEdits = {
     },
   ),
   /** Backdates a pull request or a delivery's attempts. */
-  'github.age': edit(z.strictObject({ repository, minutes: z.number(), pull: z.int().optional(), delivery: z.string().optional() }), (input, scene) => {
-    const at = scene.now - input.minutes * 60_000;
-    if (input.pull !== undefined) pullIn(repositoryOf(scene, input.repository), input.pull).updatedAt = at;
-    const { github } = scene.world;
-    github.deliveries = (github.deliveries ?? []).map((each) => (each.guid === input.delivery ? { ...each, at } : each));
-    return {};
-  }),
-  'github.close': edit(z.strictObject({ repository, number: z.int(), merged: z.boolean().default(false) }), (input, scene) => {
-    const pull = pullIn(repositoryOf(scene, input.repository), input.number);
-    pull.open = false;
-    pull.merged = input.merged;
-    pull.closedAt = scene.moment();
-    pull.updatedAt = pull.closedAt;
-    return { sha: pull.head };
-  }),
+  'github.age': edit(
+    z.strictObject({ repository, minutes: z.number(), pull: z.int().optional(), delivery: z.string().optional() }),
+    (input, scene) => {
+      const at = scene.now - input.minutes * 60_000;
+      if (input.pull !== undefined) pullIn(repositoryOf(scene, input.repository), input.pull).updatedAt = at;
+      const { github } = scene.world;
+      github.deliveries = (github.deliveries ?? []).map((each) =>
+        each.guid === input.delivery ? { ...each, at } : each,
+      );
+      return {};
+    },
+  ),
+  'github.close': edit(
+    z.strictObject({ repository, number: z.int(), merged: z.boolean().default(false) }),
+    (input, scene) => {
+      const pull = pullIn(repositoryOf(scene, input.repository), input.number);
+      pull.open = false;
+      pull.merged = input.merged;
+      pull.closedAt = scene.moment();
+      pull.updatedAt = pull.closedAt;
+      return { sha: pull.head };
+    },
+  ),
   /** Squashes a pull request into its base as one commit, and closes it. */
-  'github.merge': edit(z.strictObject({ repository, number: z.int(), author: z.string().optional() }), (input, scene) => {
-    const place = repositoryOf(scene, input.repository);
-    const pull = pullIn(place, input.number);
-    const before = resolve(place, pull.base);
-    const changes = { ...Object.fromEntries(Object.keys(before?.files ?? {}).map((path) => [path, null])), ...place.commits[pull.head]?.files };
-    const made = makeCommit(scene, before, changes, `${pull.title} (#${pull.number})`);
-    const commit = { ...made, ...(input.author === undefined ? {} : { author: input.author }) };
-    place.commits[commit.sha] = commit;
-    place.branches[pull.base] = commit.sha;
-    const at = scene.moment();
-    Object.assign(pull, { open: false, merged: true, closedAt: at, updatedAt: at, mergedAs: { commit: commit.sha, base: before?.sha ?? '' } });
-    buildPush(scene, place.id, pull.base, commit.sha);
-    return { sha: commit.sha, before: before?.sha };
-  }),
+  'github.merge': edit(
+    z.strictObject({ repository, number: z.int(), author: z.string().optional() }),
+    (input, scene) => {
+      const place = repositoryOf(scene, input.repository);
+      const pull = pullIn(place, input.number);
+      const before = resolve(place, pull.base);
+      const changes = {
+        ...Object.fromEntries(Object.keys(before?.files ?? {}).map((path) => [path, null])),
+        ...place.commits[pull.head]?.files,
+      };
+      const made = makeCommit(scene, before, changes, `${pull.title} (#${pull.number})`);
+      const commit = { ...made, ...(input.author === undefined ? {} : { author: input.author }) };
+      place.commits[commit.sha] = commit;
+      place.branches[pull.base] = commit.sha;
+      const at = scene.moment();
+      Object.assign(pull, {
+        open: false,
+        merged: true,
+        closedAt: at,
+        updatedAt: at,
+        mergedAs: { commit: commit.sha, base: before?.sha ?? '' },
+      });
+      buildPush(scene, place.id, pull.base, commit.sha);
+      return { sha: commit.sha, before: before?.sha };
+    },
+  ),
   'github.reopen': edit(z.strictObject({ repository, number: z.int() }), (input, scene) => {
     const pull = pullIn(repositoryOf(scene, input.repository), input.number);
     pull.open = true;
@@ -164,13 +195,19 @@ export const githubEdits = {
     pull.updatedAt = scene.moment();
     return { sha: pull.head };
   }),
-  'github.comment': edit(z.strictObject({ repository, number: z.int(), body: z.string(), author: z.string().default('kim') }), (input, scene) => {
-    const place = repositoryOf(scene, input.repository);
-    return { id: addComment(scene, place, pullIn(place, input.number).number, input.body, input.author).id };
-  }),
+  'github.comment': edit(
+    z.strictObject({ repository, number: z.int(), body: z.string(), author: z.string().default('kim') }),
+    (input, scene) => {
+      const place = repositoryOf(scene, input.repository);
+      return { id: addComment(scene, place, pullIn(place, input.number).number, input.body, input.author).id };
+    },
+  ),
   'github.deleteComment': edit(z.strictObject({ repository, id: z.int() }), (input, scene) => {
     const place = repositoryOf(scene, input.repository);
-    place.comments.splice(place.comments.indexOf(findOrThrow(`comment ${input.id}`, place.comments, (each) => each.id === input.id)), 1);
+    place.comments.splice(
+      place.comments.indexOf(findOrThrow(`comment ${input.id}`, place.comments, (each) => each.id === input.id)),
+      1,
+    );
     return {};
   }),
   /** Replaces an issue's body, or checks (`tick`) or unchecks (`untick`) a matching checkbox. Uses CRLF, as browsers do. Returns the previous body. */
@@ -190,7 +227,11 @@ export const githubEdits = {
       const ticked =
         tick === undefined
           ? -1
-          : findOrThrow(`box with ${tick}`, [...lines.keys()], (at) => (lines[at] ?? '').startsWith('- [ ]') && (lines[at] ?? '').includes(tick));
+          : findOrThrow(
+              `box with ${tick}`,
+              [...lines.keys()],
+              (at) => (lines[at] ?? '').startsWith('- [ ]') && (lines[at] ?? '').includes(tick),
+            );
       const edited = lines.map((line, at) => {
         if (at === ticked) return line.replace('- [ ]', '- [x]');
         return untick !== undefined && line.includes(untick) ? line.replace('- [x]', '- [ ]') : line;
@@ -200,7 +241,10 @@ export const githubEdits = {
     },
   ),
   'github.closeIssue': edit(z.strictObject({ repository, number: z.int() }), (input, scene) => {
-    Object.assign(issueIn(repositoryOf(scene, input.repository), input.number), { open: false, updatedAt: scene.moment() });
+    Object.assign(issueIn(repositoryOf(scene, input.repository), input.number), {
+      open: false,
+      updatedAt: scene.moment(),
+    });
     return {};
   }),
   /** Deletes an issue, or moves it to another repository. */
@@ -216,12 +260,15 @@ export const githubEdits = {
     return {};
   }),
   /** Sets a user's repository role. Null removes access. */
-  'github.role': edit(z.strictObject({ repository, login: z.string(), role: z.string().nullable() }), (input, scene) => {
-    const place = repositoryOf(scene, input.repository);
-    const { [input.login.toLowerCase()]: _former, ...others } = place.people ?? {};
-    place.people = input.role === null ? others : { ...others, [input.login.toLowerCase()]: input.role };
-    return {};
-  }),
+  'github.role': edit(
+    z.strictObject({ repository, login: z.string(), role: z.string().nullable() }),
+    (input, scene) => {
+      const place = repositoryOf(scene, input.repository);
+      const { [input.login.toLowerCase()]: _former, ...others } = place.people ?? {};
+      place.people = input.role === null ? others : { ...others, [input.login.toLowerCase()]: input.role };
+      return {};
+    },
+  ),
   /** Sets team membership, creating the team if needed. Null removes the member. */
   'github.team': edit(
     z.strictObject({
@@ -254,7 +301,13 @@ export const githubEdits = {
   }),
 } as const;
 
-function moveHeads(scene: SimContext, place: Repository, branch: string, sha: string, mine: (pull: PullRequest) => boolean): void {
+function moveHeads(
+  scene: SimContext,
+  place: Repository,
+  branch: string,
+  sha: string,
+  mine: (pull: PullRequest) => boolean,
+): void {
   for (const pull of place.pulls) {
     if (!pull.open || pull.branch !== branch || !mine(pull)) continue;
     pull.head = sha;
@@ -263,9 +316,17 @@ function moveHeads(scene: SimContext, place: Repository, branch: string, sha: st
 }
 
 function issueIn(place: Repository, number: number): Issue {
-  return findOrThrow(`issue ${number} in ${place.owner}/${place.name}`, issuesOf(place), (each) => each.number === number && !each.gone);
+  return findOrThrow(
+    `issue ${number} in ${place.owner}/${place.name}`,
+    issuesOf(place),
+    (each) => each.number === number && !each.gone,
+  );
 }
 
 function pullIn(place: Repository, number: number): PullRequest {
-  return findOrThrow(`pull request ${number} in ${place.owner}/${place.name}`, place.pulls, (each) => each.number === number);
+  return findOrThrow(
+    `pull request ${number} in ${place.owner}/${place.name}`,
+    place.pulls,
+    (each) => each.number === number,
+  );
 }

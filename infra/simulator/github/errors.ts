@@ -2,12 +2,17 @@ import type { SimResponse } from '../wire/message.ts';
 
 /** GitHub's error shape. */
 export function githubError(status: number, message: string, more: Record<string, unknown> = {}): SimResponse {
-  return { status, body: { message, ...more, documentation_url: 'https://docs.github.com/rest', status: String(status) } };
+  return {
+    status,
+    body: { message, ...more, documentation_url: 'https://docs.github.com/rest', status: String(status) },
+  };
 }
 
 export const notFound = (): SimResponse => githubError(404, 'Not Found');
 
 /** The 422 for a field that breaks a rule. */
 export function invalid(resource: string, field: string, code: string, message?: string): SimResponse {
-  return githubError(422, 'Validation Failed', { errors: [{ resource, field, code, ...(message === undefined ? {} : { message }) }] });
+  return githubError(422, 'Validation Failed', {
+    errors: [{ resource, field, code, ...(message === undefined ? {} : { message }) }],
+  });
 }

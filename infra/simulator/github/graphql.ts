@@ -10,20 +10,33 @@ import { prefetch, prefetchQueryOf } from './prefetch-query.ts';
 export function graphql(request: SimRequest, scene: SimContext): SimResponse {
   const prefetchQuery = prefetchQueryOf(request);
   if (prefetchQuery) return prefetch(prefetchQuery, scene);
-  const { query, variables } = request.body as { query?: string; variables?: { owner: string; name: string; number: number; after?: string | null } };
+  const { query, variables } = request.body as {
+    query?: string;
+    variables?: { owner: string; name: string; number: number; after?: string | null };
+  };
   if (query?.startsWith('query RepositoryStates')) return repositoryStates(request, scene);
   const first = Number(/userContentEdits\(first: (\d+)/.exec(query ?? '')?.[1]);
-  if (variables === undefined || !(first > 0)) return githubError(400, 'A query attribute must be specified and must be a string.');
-  const repository = scene.world.github.repositories.find(({ owner, name }) => owner === variables.owner && name === variables.name);
+  if (variables === undefined || !(first > 0))
+    return githubError(400, 'A query attribute must be specified and must be a string.');
+  const repository = scene.world.github.repositories.find(
+    ({ owner, name }) => owner === variables.owner && name === variables.name,
+  );
   const issue = repository && issuesOf(repository).find((each) => each.number === variables.number && !each.gone);
-  if (!issue) return { status: 200, body: { data: { repository: null }, errors: [{ type: 'NOT_FOUND', message: 'Could not resolve to an Issue.' }] } };
+  if (!issue)
+    return {
+      status: 200,
+      body: { data: { repository: null }, errors: [{ type: 'NOT_FOUND', message: 'Could not resolve to an Issue.' }] },
+    };
   const all = issue.edits.toReversed();
   const start = Number(variables.after ?? 0);
-  const nodes = all.slice(start, start + first).map(({ at, editor, body }) => ({ editedAt: iso(at), diff: body, editor: actorOf(editor) }));
+  const nodes = all
+    .slice(start, start + first)
+    .map(({ at, editor, body }) => ({ editedAt: iso(at), diff: body, editor: actorOf(editor) }));
   const end = start + nodes.length;
   const pageInfo = { hasNextPage: end < all.length, endCursor: nodes.length === 0 ? null : String(end) };
   return { status: 200, body: { data: { repository: { issue: { userContentEdits: { pageInfo, nodes } } } } } };
 }
 
 /** GraphQL omits the `[bot]` suffix. */
-const actorOf = (login: string) => (login.endsWith('[bot]') ? { __typename: 'Bot', login: login.slice(0, -5) } : { __typename: 'User', login });
+const actorOf = (login: string) =>
+  login.endsWith('[bot]') ? { __typename: 'Bot', login: login.slice(0, -5) } : { __typename: 'User', login };

@@ -13,15 +13,30 @@ import type { Repository } from './state.ts';
 export function checkRunPayload(scene: SimContext, repository: Repository, id: number, sender: string): Json {
   const check = findOrThrow(`check run ${id}`, repository.checks, (each) => each.id === id);
   const check_suite = { ...suite(scene, repository, check.sha), app: appShape(scene) };
-  return { action: 'rerequested', check_run: { ...checkShape(scene, repository, check), check_suite }, ...commonPayload(scene, repository, sender) };
+  return {
+    action: 'rerequested',
+    check_run: { ...checkShape(scene, repository, check), check_suite },
+    ...commonPayload(scene, repository, sender),
+  };
 }
 
 /** `check_run.requested_action`: a user clicked a button, possibly on an outdated page. */
-export function requestedActionPayload(scene: SimContext, repository: Repository, id: number, identifier: string, sender: string): Json {
+export function requestedActionPayload(
+  scene: SimContext,
+  repository: Repository,
+  id: number,
+  identifier: string,
+  sender: string,
+): Json {
   const check = findOrThrow(`check run ${id}`, repository.checks, (each) => each.id === id);
   const check_suite = { ...suite(scene, repository, check.sha), app: appShape(scene) };
   const check_run = { ...checkShape(scene, repository, check), check_suite };
-  return { action: 'requested_action', check_run, requested_action: { identifier }, ...commonPayload(scene, repository, sender) };
+  return {
+    action: 'requested_action',
+    check_run,
+    requested_action: { identifier },
+    ...commonPayload(scene, repository, sender),
+  };
 }
 
 /** `check_suite` `rerequested`: "Re-run all checks" of a commit. */
@@ -37,7 +52,14 @@ export function checkSuitePayload(scene: SimContext, repository: Repository, sha
       app: appShape(scene),
       latest_check_runs_count: checks.length,
       check_runs_url: `${shown['url']}/check-runs`,
-      head_commit: { id: sha, tree_id: sha, message: commit.message, timestamp: iso(commit.at), author: person, committer: person },
+      head_commit: {
+        id: sha,
+        tree_id: sha,
+        message: commit.message,
+        timestamp: iso(commit.at),
+        author: person,
+        committer: person,
+      },
     },
     ...commonPayload(scene, repository, sender),
   };
@@ -64,7 +86,13 @@ function suite(scene: SimContext, repository: Repository, sha: string): Json {
 }
 
 /** Creates a comment and returns its `issue_comment.created` payload. */
-export function commentPayload(scene: SimContext, repository: Repository, number: number, body: string, author: string): Json {
+export function commentPayload(
+  scene: SimContext,
+  repository: Repository,
+  number: number,
+  body: string,
+  author: string,
+): Json {
   const pull = findOrThrow(`pull request ${number}`, repository.pulls, (each) => each.number === number);
   const comment = commentShape(scene, repository, addComment(scene, repository, number, body, author));
   const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;

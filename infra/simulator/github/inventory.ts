@@ -11,7 +11,11 @@ export function listInstalledRepositories(request: SimRequest, scene: SimContext
   const installed = scene.world.github.repositories.filter((each) => each.installed);
   const { items, headers } = pageOf(request, scene, installed);
   const repositories = items.map((each) => repositoryShape(scene.urls.github, each));
-  return { status: 200, headers, body: { total_count: installed.length, repository_selection: 'selected', repositories } };
+  return {
+    status: 200,
+    headers,
+    body: { total_count: installed.length, repository_selection: 'selected', repositories },
+  };
 }
 
 /** `GET /activity`, with only a branch's last push. The pusher is whoever merged or committed the tip. */
@@ -21,7 +25,13 @@ export function listActivity(request: SimRequest, scene: SimContext, repository:
   if (!tip) return { status: 200, body: [] };
   const merged = repository.pulls.find(({ mergedAs }) => mergedAs?.commit === tip.sha);
   const actor = accountShape(scene.urls.github, merged?.mergedBy ?? tip.committer ?? tip.author ?? 'kim');
-  const push = { ref, before: tip.parents[0] ?? '0'.repeat(40), after: tip.sha, timestamp: iso(tip.at), activity_type: merged ? 'pr_merge' : 'push' };
+  const push = {
+    ref,
+    before: tip.parents[0] ?? '0'.repeat(40),
+    after: tip.sha,
+    timestamp: iso(tip.at),
+    activity_type: merged ? 'pr_merge' : 'push',
+  };
   return { status: 200, body: [{ id: 1, node_id: nodeId('RA', tip.sha), ...push, actor }] };
 }
 
@@ -29,22 +39,41 @@ export function listActivity(request: SimRequest, scene: SimContext, repository:
 export function repositoryStates(request: SimRequest, { world: { github } }: SimContext): SimResponse {
   const { query, variables } = request.body as { query: string; variables: { ids: string[]; after?: string | null } };
   const size = Math.min(Number(/first: (\d+)/.exec(query)?.[1]), github.settings.pageSize);
-  const found = variables.ids.map((id) => github.repositories.find((each) => each.installed && nodeId('R', each.id) === id));
-  const errors = variables.ids.flatMap((id, at) =>
-    found[at] ? [] : [{ type: 'NOT_FOUND', path: ['nodes', at], message: `Could not resolve to a node with the global id of '${id}'` }],
+  const found = variables.ids.map((id) =>
+    github.repositories.find((each) => each.installed && nodeId('R', each.id) === id),
   );
-  const nodes = found.map((repository) => (repository ? stateShape(repository, Number(variables.after ?? 0), size) : null));
+  const errors = variables.ids.flatMap((id, at) =>
+    found[at]
+      ? []
+      : [
+          {
+            type: 'NOT_FOUND',
+            path: ['nodes', at],
+            message: `Could not resolve to a node with the global id of '${id}'`,
+          },
+        ],
+  );
+  const nodes = found.map((repository) =>
+    repository ? stateShape(repository, Number(variables.after ?? 0), size) : null,
+  );
   return { status: 200, body: { data: { nodes }, ...(errors.length > 0 && { errors }) } };
 }
 
-function stateShape({ defaultBranch, branches, commits, pulls, createdAt }: Repository, start: number, size: number): Json {
+function stateShape(
+  { defaultBranch, branches, commits, pulls, createdAt }: Repository,
+  start: number,
+  size: number,
+): Json {
   const tip = branches[defaultBranch];
   const open = pulls.filter((pull) => pull.open);
   const end = Math.min(start + size, open.length);
   return {
     pushedAt: iso(Math.max(createdAt, ...Object.values(branches).map((sha) => commits[sha]?.at ?? 0))),
     defaultBranchRef: tip === undefined ? null : { name: defaultBranch, target: { oid: tip } },
-    pullRequests: { pageInfo: { hasNextPage: end < open.length, endCursor: end > start ? String(end) : null }, nodes: open.slice(start, end).map(pullNode) },
+    pullRequests: {
+      pageInfo: { hasNextPage: end < open.length, endCursor: end > start ? String(end) : null },
+      nodes: open.slice(start, end).map(pullNode),
+    },
   };
 }
 

@@ -39,14 +39,21 @@ export function createIssue(request: SimRequest, scene: SimContext, repository: 
   const wrong = complaint(title, body);
   if (wrong !== undefined || title === undefined) return wrong ?? notFound();
   const labels = (request.body as { labels?: string[] }).labels ?? [];
-  return { status: 201, body: issueShape(scene, repository, openIssue(scene, repository, { title, body, labels, author: botOf(scene) })) };
+  return {
+    status: 201,
+    body: issueShape(scene, repository, openIssue(scene, repository, { title, body, labels, author: botOf(scene) })),
+  };
 }
 
 export function updateIssue(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const issue = issuesOf(repository).find((each) => each.number === Number(request.params['number']) && !each.gone);
   if (repository.issuesOff) return off(repository);
   if (issue === undefined) return notFound();
-  const { title = issue.title, body = issue.body, state } = request.body as { title?: string; body?: string; state?: string };
+  const {
+    title = issue.title,
+    body = issue.body,
+    state,
+  } = request.body as { title?: string; body?: string; state?: string };
   const wrong = complaint(title, body);
   if (wrong !== undefined) return wrong;
   issue.title = title;
@@ -62,7 +69,8 @@ export function openIssue(
   { title, body, labels, author }: Pick<Issue, 'title' | 'body' | 'author'> & { labels: readonly string[] },
 ): Issue {
   const at = scene.moment();
-  const number = Math.max(0, ...repository.pulls.map((each) => each.number), ...issuesOf(repository).map((each) => each.number)) + 1;
+  const number =
+    Math.max(0, ...repository.pulls.map((each) => each.number), ...issuesOf(repository).map((each) => each.number)) + 1;
   const issue = {
     id: numeric(scene.world.source, 2_700_000_000),
     number,
@@ -93,7 +101,8 @@ const off = ({ owner, name }: Repository): SimResponse => githubError(410, `Issu
 
 function complaint(title: string | undefined, body: string): SimResponse | undefined {
   if (title === undefined || title.trim() === '') return invalid('Issue', 'title', 'missing_field');
-  if ([...body].length > maxBodyLength) return invalid('Issue', 'body', 'unprocessable', `Body is too long (maximum is ${maxBodyLength} characters)`);
+  if ([...body].length > maxBodyLength)
+    return invalid('Issue', 'body', 'unprocessable', `Body is too long (maximum is ${maxBodyLength} characters)`);
   return undefined;
 }
 

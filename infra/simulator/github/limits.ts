@@ -35,7 +35,8 @@ function windowOf({ world, now }: SimContext, name: LimitName): Window {
   const all = windows.get(world) ?? {};
   windows.set(world, all);
   const last = all[name];
-  const current = last && now < last.resetAt ? last : { resetAt: Math.ceil((now + limits[name].ms) / 1000) * 1000, used: 0 };
+  const current =
+    last && now < last.resetAt ? last : { resetAt: Math.ceil((now + limits[name].ms) / 1000) * 1000, used: 0 };
   all[name] = current;
   return current;
 }
@@ -43,7 +44,9 @@ function windowOf({ world, now }: SimContext, name: LimitName): Window {
 /** Applies the limits to every route that an installation token calls. */
 export function withLimits(routes: Routes<SimContext>): Routes<SimContext> {
   const isExempt = (route: string): boolean => /^\w+ \/(app|codeload)|\/installation$/.test(route);
-  return Object.fromEntries(Object.entries(routes).map(([route, handler]) => [route, isExempt(route) ? handler : limited(handler)]));
+  return Object.fromEntries(
+    Object.entries(routes).map(([route, handler]) => [route, isExempt(route) ? handler : limited(handler)]),
+  );
 }
 
 function limited(handler: Handler<SimContext>): Handler<SimContext> {
@@ -55,8 +58,16 @@ function limited(handler: Handler<SimContext>): Handler<SimContext> {
     const refusal = hourly.used >= max ? exhausted(resource, scene) : secondaryRefusal(request, scene, resource);
     const answer = refusal ?? conditional(request, handler(request, scene));
     if (!refusal && answer.status !== 304) hourly.used += 1;
-    const state = { limit: max, remaining: max - hourly.used, used: hourly.used, reset: hourly.resetAt / 1000, resource };
-    const headers = Object.fromEntries(Object.entries(state).map(([name, value]) => [`x-ratelimit-${name}`, String(value)]));
+    const state = {
+      limit: max,
+      remaining: max - hourly.used,
+      used: hourly.used,
+      reset: hourly.resetAt / 1000,
+      resource,
+    };
+    const headers = Object.fromEntries(
+      Object.entries(state).map(([name, value]) => [`x-ratelimit-${name}`, String(value)]),
+    );
     return { ...answer, headers: { ...answer.headers, ...headers } };
   };
 }
@@ -64,17 +75,30 @@ function limited(handler: Handler<SimContext>): Handler<SimContext> {
 /** GraphQL reports its primary limit with status 200. */
 function exhausted(resource: 'core' | 'graphql', { world }: SimContext): SimResponse {
   const message = `API rate limit exceeded for installation ID ${world.github.app.installationId}.`;
-  return resource === 'core' ? githubError(403, message) : { status: 200, body: { errors: [{ type: 'RATE_LIMITED', message }] } };
+  return resource === 'core'
+    ? githubError(403, message)
+    : { status: 200, body: { errors: [{ type: 'RATE_LIMITED', message }] } };
 }
 
 /** GitHub does not say which requests generate content. Here it is every REST `POST`: a comment, an issue or a check run. */
-function secondaryRefusal({ method, concurrent = 1 }: SimRequest, scene: SimContext, resource: 'core' | 'graphql'): SimResponse | undefined {
-  const refusal = githubError(403, 'You have exceeded a secondary rate limit. Please wait a few minutes before you try again.');
+function secondaryRefusal(
+  { method, concurrent = 1 }: SimRequest,
+  scene: SimContext,
+  resource: 'core' | 'graphql',
+): SimResponse | undefined {
+  const refusal = githubError(
+    403,
+    'You have exceeded a secondary rate limit. Please wait a few minutes before you try again.',
+  );
   if (concurrent > maxConcurrent) return refusal;
   const costs: [LimitName, number][] = [[`${resource}Points`, resource === 'core' && method !== 'GET' ? 5 : 1]];
   if (resource === 'core' && method === 'POST') costs.push(['createdInHour', 1], ['createdInMinute', 1]);
   const [full] = costs.find(([name, cost]) => windowOf(scene, name).used + cost > limits[name].max) ?? [];
-  if (full) return { ...refusal, headers: { 'retry-after': String(Math.ceil((windowOf(scene, full).resetAt - scene.now) / 1000)) } };
+  if (full)
+    return {
+      ...refusal,
+      headers: { 'retry-after': String(Math.ceil((windowOf(scene, full).resetAt - scene.now) / 1000)) },
+    };
   for (const [name, cost] of costs) windowOf(scene, name).used += cost;
   return undefined;
 }
@@ -83,5 +107,7 @@ function conditional({ method, headers }: SimRequest, answer: SimResponse): SimR
   if (method !== 'GET' || answer.status !== 200) return answer;
   const hash = createHash('sha1').update(answer.raw ?? JSON.stringify(answer.body));
   const etag = `W/"${hash.digest('hex')}"`;
-  return headers['if-none-match'] === etag ? { status: 304, headers: { etag } } : { ...answer, headers: { ...answer.headers, etag } };
+  return headers['if-none-match'] === etag
+    ? { status: 304, headers: { etag } }
+    : { ...answer, headers: { ...answer.headers, etag } };
 }

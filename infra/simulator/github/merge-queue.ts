@@ -14,19 +14,29 @@ import type { PullRequest, Repository } from './state.ts';
 export const queueBot = 'github-merge-queue[bot]';
 
 type Queued = PullRequest & Required<Pick<PullRequest, 'queued'>>;
-const queueOf = ({ pulls }: Repository): Queued[] => pulls.filter((pull): pull is Queued => pull.open && pull.queued !== undefined);
+const queueOf = ({ pulls }: Repository): Queued[] =>
+  pulls.filter((pull): pull is Queued => pull.open && pull.queued !== undefined);
 
 /** The default branch's merge queue. Pull requests must enter it in the order of their numbers. */
 export const mergeQueueEdits = {
   /** Builds the queue's commit on top of the previous entry. `files` overrides the result of the merge. */
   'github.enqueue': edit(
-    z.strictObject({ number: z.int(), by: z.string().default('kim'), files: z.record(z.string(), z.string().nullable()).default({}) }),
+    z.strictObject({
+      number: z.int(),
+      by: z.string().default('kim'),
+      files: z.record(z.string(), z.string().nullable()).default({}),
+    }),
     ({ number, by, files }, scene) => {
       const place = repositoryOf(scene, undefined);
       const pull = findOrThrow(`pull request ${number}`, place.pulls, (each) => each.number === number);
       delete pull.queued;
       const base = resolve(place, queueOf(place).at(-1)?.queued.sha ?? pull.base);
-      const commit = makeCommit(scene, base, { ...place.commits[pull.head]?.files, ...files }, `Merge pull request #${number}`);
+      const commit = makeCommit(
+        scene,
+        base,
+        { ...place.commits[pull.head]?.files, ...files },
+        `Merge pull request #${number}`,
+      );
       const branch = `gh-readonly-queue/${pull.base}/pr-${number}-${base?.sha}`;
       place.commits[commit.sha] = { ...commit, author: queueBot, committer: 'web-flow' };
       place.branches[branch] = commit.sha;
@@ -65,7 +75,14 @@ export function mergeGroupPayload(scene: SimContext, repository: Repository, bra
     head_ref: `refs/heads/${branch}`,
     base_sha: repository.branches[repository.defaultBranch],
     base_ref: `refs/heads/${repository.defaultBranch}`,
-    head_commit: { id: sha, tree_id: sha, message: 'Merge pull request', timestamp: iso(scene.now), author: person, committer: person },
+    head_commit: {
+      id: sha,
+      tree_id: sha,
+      message: 'Merge pull request',
+      timestamp: iso(scene.now),
+      author: person,
+      committer: person,
+    },
   };
   return { action: 'checks_requested', merge_group, ...commonPayload(scene, repository, queueBot) };
 }
@@ -74,7 +91,9 @@ export function mergeGroupPayload(scene: SimContext, repository: Repository, bra
 export function getTimeline(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const pull = repository.pulls.find(({ number }) => number === Number(request.params['number']));
   if (!pull) return notFound();
-  const queued = pull.queued ? [{ event: 'added_to_merge_queue', actor: accountShape(scene.urls.github, pull.queued.by) }] : [];
+  const queued = pull.queued
+    ? [{ event: 'added_to_merge_queue', actor: accountShape(scene.urls.github, pull.queued.by) }]
+    : [];
   const { items, headers } = pageOf(request, scene, [{ event: 'committed', sha: pull.head }, ...queued]);
   return { status: 200, headers, body: items };
 }

@@ -23,5 +23,8 @@ export function pageOf<T>(request: SimRequest, scene: SimContext, all: readonly 
     ...(page < last ? [to(page + 1, 'next'), to(last, 'last')] : []),
     ...(page > 1 ? [to(1, 'first')] : []),
   ];
-  return { items: all.slice((page - 1) * size, page * size), headers: links.length === 0 ? {} : { link: links.join(', ') } };
+  return {
+    items: all.slice((page - 1) * size, page * size),
+    headers: links.length === 0 ? {} : { link: links.join(', ') },
+  };
 }

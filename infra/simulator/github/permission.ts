@@ -4,7 +4,14 @@ import { accountShape } from './accounts.ts';
 import { notFound } from './errors.ts';
 import type { Repository } from './state.ts';
 
-const legacy: Readonly<Record<string, string>> = { admin: 'admin', maintain: 'write', write: 'write', triage: 'read', read: 'read', none: 'none' };
+const legacy: Readonly<Record<string, string>> = {
+  admin: 'admin',
+  maintain: 'write',
+  write: 'write',
+  triage: 'read',
+  read: 'read',
+  none: 'none',
+};
 /** Logins that are treated as nonexistent. */
 const unknownLogin = /^nobody(-|$)/;
 
@@ -17,5 +24,12 @@ export function getPermission(request: SimRequest, scene: SimContext, repository
   const [pull, push] = [permission !== 'none', permission === 'write' || permission === 'admin'];
   const admin = role === 'admin';
   const permissions = { admin, maintain: admin || role === 'maintain', push, triage: push || role === 'triage', pull };
-  return { status: 200, body: { permission, role_name: role, user: { ...accountShape(scene.urls.github, login), permissions, role_name: role } } };
+  return {
+    status: 200,
+    body: {
+      permission,
+      role_name: role,
+      user: { ...accountShape(scene.urls.github, login), permissions, role_name: role },
+    },
+  };
 }

@@ -7,11 +7,15 @@ import { idOf } from './trees.ts';
 
 interface PrefetchQuery {
   readonly query: string;
-  readonly variables: { readonly owner: string; readonly name: string; readonly number?: number } & Readonly<Record<string, string | number | undefined>>;
+  readonly variables: { readonly owner: string; readonly name: string; readonly number?: number } & Readonly<
+    Record<string, string | number | undefined>
+  >;
 }
 
 export function prefetchQueryOf({ path, body }: SimRequest): PrefetchQuery | undefined {
-  return path.endsWith('/graphql') && String(objectOf(body)?.['query']).startsWith('query Prefetch') ? (body as PrefetchQuery) : undefined;
+  return path.endsWith('/graphql') && String(objectOf(body)?.['query']).startsWith('query Prefetch')
+    ? (body as PrefetchQuery)
+    : undefined;
 }
 
 /** The REST paths that read the same data, so that a fault rule for one of them also meets the query. */
@@ -20,7 +24,9 @@ export function restPathsOf(request: SimRequest): string[] {
   if (!variables) return [];
   const files = Object.entries(variables).flatMap(([name, path]) => (/_\d+$/.test(name) ? [`/contents/${path}`] : []));
   const pull = variables.number === undefined ? [] : [`/pulls/${variables.number}`];
-  return ['', '/git/ref/heads/main', ...pull, ...files].map((rest) => `/repos/${variables.owner}/${variables.name}${rest}`);
+  return ['', '/git/ref/heads/main', ...pull, ...files].map(
+    (rest) => `/repos/${variables.owner}/${variables.name}${rest}`,
+  );
 }
 
 /** Whatever is missing is null, with a NOT_FOUND error beside the data. */
@@ -32,10 +38,12 @@ export function prefetch({ query, variables }: PrefetchQuery, scene: SimContext)
   };
   const commitNode = (alias: string, commit: Commit | undefined): Json | null => {
     if (!commit) return null;
-    const fields = [...query.matchAll(new RegExp(`(${alias}_\\d+): file\\(path: \\$(\\w+)\\)`, 'g'))].map(([, field, variable = '']) => {
-      const path = String(variables[variable]);
-      return [field, entryOf(commit, path) ?? missing(`file for path '${path}'`)];
-    });
+    const fields = [...query.matchAll(new RegExp(`(${alias}_\\d+): file\\(path: \\$(\\w+)\\)`, 'g'))].map(
+      ([, field, variable = '']) => {
+        const path = String(variables[variable]);
+        return [field, entryOf(commit, path) ?? missing(`file for path '${path}'`)];
+      },
+    );
     return { oid: commit.sha, ...Object.fromEntries(fields) };
   };
   const repositoryNode = (repository: Repository): Json => {
@@ -51,7 +59,9 @@ export function prefetch({ query, variables }: PrefetchQuery, scene: SimContext)
       owner: { login: repository.owner },
       defaultBranchRef: tip && { name: repository.defaultBranch, target: tip },
       ...(variables.number !== undefined && {
-        pullRequest: pull ? pullNode(repository, pull) : missing(`to a PullRequest with the number of ${variables.number}`),
+        pullRequest: pull
+          ? pullNode(repository, pull)
+          : missing(`to a PullRequest with the number of ${variables.number}`),
       }),
       ...Object.fromEntries(commits),
     };

@@ -93,7 +93,12 @@ function headShape(api: string, repository: Repository, pull: PullRequest): Json
     ref: pull.branch,
     sha: pull.head,
     user: accountShape(api, owner, pull.fork === undefined),
-    repo: pull.fork === null ? null : pull.fork === undefined ? repositoryShape(api, repository) : forkShape(api, repository, pull.fork),
+    repo:
+      pull.fork === null
+        ? null
+        : pull.fork === undefined
+          ? repositoryShape(api, repository)
+          : forkShape(api, repository, pull.fork),
   };
 }
 
@@ -101,7 +106,11 @@ function headShape(api: string, repository: Repository, pull: PullRequest): Json
 export function pullsWith(repository: Repository, sha: string): PullRequest[] {
   return repository.pulls.filter((pull) => {
     const { mergedAs } = pull;
-    if (mergedAs) return mergedAs.commit === sha || (ancestry(repository, pull.head).has(sha) && !ancestry(repository, mergedAs.base).has(sha));
+    if (mergedAs)
+      return (
+        mergedAs.commit === sha ||
+        (ancestry(repository, pull.head).has(sha) && !ancestry(repository, mergedAs.base).has(sha))
+      );
     const base = repository.branches[pull.base];
     return ancestry(repository, pull.head).has(sha) && (base === undefined || !ancestry(repository, base).has(sha));
   });

@@ -17,11 +17,17 @@ export interface PushDetails {
 }
 
 /** Builds a `push` payload, which uses epoch seconds and has two fields for the default branch. */
-export function pushPayload(scene: SimContext, repository: Repository, { ref, before = zeroSha, after = zeroSha, sender }: PushDetails): Json {
+export function pushPayload(
+  scene: SimContext,
+  repository: Repository,
+  { ref, before = zeroSha, after = zeroSha, sender }: PushDetails,
+): Json {
   const html = `https://github.com/${repository.owner}/${repository.name}`;
   const commit = repository.commits[after];
   const told = commit === undefined ? null : commitInPush(html, commit);
-  const { repository: place, ...others } = commonPayload(scene, repository, sender) as { repository: Json & { owner: Json } };
+  const { repository: place, ...others } = commonPayload(scene, repository, sender) as {
+    repository: Json & { owner: Json };
+  };
   const seconds = Math.floor(repository.createdAt / 1000);
   return {
     ref,

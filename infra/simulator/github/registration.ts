@@ -11,7 +11,12 @@ import { githubError, notFound } from './errors.ts';
 
 const CODE_LIFETIME_MS = 3_600_000;
 
-const manifestSchema = z.object({ name: z.string().max(34).optional(), url: z.url(), redirect_url: z.url(), hook_attributes: z.object({ url: z.url() }) });
+const manifestSchema = z.object({
+  name: z.string().max(34).optional(),
+  url: z.url(),
+  redirect_url: z.url(),
+  hook_attributes: z.object({ url: z.url() }),
+});
 
 /** Browser pages and the code exchange, none of which takes a token. */
 export const registrationRoutes: Routes<SimContext> = {
@@ -22,12 +27,16 @@ export const registrationRoutes: Routes<SimContext> = {
 };
 
 function submitManifest(request: SimRequest, { world, now }: SimContext): SimResponse {
-  const { data: manifest } = manifestSchema.safeParse(JSON.parse(new URLSearchParams(request.text).get('manifest') ?? '{}'));
+  const { data: manifest } = manifestSchema.safeParse(
+    JSON.parse(new URLSearchParams(request.text).get('manifest') ?? '{}'),
+  );
   if (!manifest) return githubError(422, 'Invalid GitHub App configuration');
   const code = alphanumeric(world.source, 40);
   world.github.registration = { code, webhookUrl: manifest.hook_attributes.url, expires: now + CODE_LIFETIME_MS };
   const location = new URL(manifest.redirect_url);
-  location.search = String(new URLSearchParams([['code', code], ...[...request.query].filter(([name]) => name === 'state')]));
+  location.search = String(
+    new URLSearchParams([['code', code], ...[...request.query].filter(([name]) => name === 'state')]),
+  );
   return { status: 302, headers: { location: location.href } };
 }
 
@@ -35,13 +44,17 @@ function submitManifest(request: SimRequest, { world, now }: SimContext): SimRes
 function convert(request: SimRequest, scene: SimContext): SimResponse {
   const { github, source } = scene.world;
   const { registration } = github;
-  if (!registration || registration.code !== request.params['code'] || registration.expires <= scene.now) return notFound();
+  if (!registration || registration.code !== request.params['code'] || registration.expires <= scene.now)
+    return notFound();
   delete github.registration;
   github.hook = { url: registration.webhookUrl };
   github.webhookSecret = alphanumeric(source, 40);
   for (const repository of github.repositories) repository.installed = false;
   const pem = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });
-  return { status: 201, body: { ...appShape(scene), client_secret: alphanumeric(source, 40), webhook_secret: github.webhookSecret, pem } };
+  return {
+    status: 201,
+    body: { ...appShape(scene), client_secret: alphanumeric(source, 40), webhook_secret: github.webhookSecret, pem },
+  };
 }
 
 function install(_request: SimRequest, { world }: SimContext): SimResponse {

@@ -37,7 +37,9 @@ describe('GitHub responses', () => {
       output: { title: 't', summary: 's' },
     });
     sim.control.lose('http://127.0.0.1:1/', sim.control.webhook('pull_request.opened', { number }), 'secret');
-    const deliveries = await sendRequest('GET', `${sim.urls.github}/app/hook/deliveries`, undefined, { authorization: `Bearer ${webToken()}` });
+    const deliveries = await sendRequest('GET', `${sim.urls.github}/app/hook/deliveries`, undefined, {
+      authorization: `Bearer ${webToken()}`,
+    });
     const again = `${sim.urls.github}/app/hook/deliveries/${at(deliveries.json, 0, 'id')}/attempts`;
     const answers: [string, Awaited<ReturnType<typeof sendRequest>>][] = [
       [`GET ${repo}`, await get('')],
@@ -49,26 +51,38 @@ describe('GitHub responses', () => {
       [`GET ${repo}/branches/{branch}`, await get('/branches/feat/cart')],
       [`GET ${repo}/git/ref/{ref}`, await get('/git/ref/heads/feat/cart')],
       ['GET /app/hook/deliveries', deliveries],
-      ['POST /app/hook/deliveries/{delivery_id}/attempts', await sendRequest('POST', again, {}, { authorization: `Bearer ${webToken()}` })],
+      [
+        'POST /app/hook/deliveries/{delivery_id}/attempts',
+        await sendRequest('POST', again, {}, { authorization: `Bearer ${webToken()}` }),
+      ],
       [`GET ${repo}/pulls`, await get('/pulls?state=open&sort=updated&direction=desc')],
       [`GET ${repo}/collaborators/{username}/permission`, await get('/collaborators/robin/permission')],
       [`GET ${repo}/compare/{basehead}`, await get(`/compare/main...${sha}`)],
       [`POST ${repo}/issues/{issue_number}/comments`, comment],
       [`GET ${repo}/issues/{issue_number}/comments`, await get(`/issues/${number}/comments`)],
       [`GET ${repo}/issues/comments/{comment_id}`, await get(`/issues/comments/${at(comment.json, 'id')}`)],
-      [`PATCH ${repo}/issues/comments/{comment_id}`, await sendRequest('PATCH', `${base}/issues/comments/${at(comment.json, 'id')}`, { body: 'changed' })],
+      [
+        `PATCH ${repo}/issues/comments/{comment_id}`,
+        await sendRequest('PATCH', `${base}/issues/comments/${at(comment.json, 'id')}`, { body: 'changed' }),
+      ],
       [`POST ${repo}/check-runs`, check],
       [`GET ${repo}/check-runs/{check_run_id}`, await get(`/check-runs/${at(check.json, 'id')}`)],
       [
         `PATCH ${repo}/check-runs/{check_run_id}`,
-        await sendRequest('PATCH', `${base}/check-runs/${at(check.json, 'id')}`, { status: 'completed', conclusion: 'success' }),
+        await sendRequest('PATCH', `${base}/check-runs/${at(check.json, 'id')}`, {
+          status: 'completed',
+          conclusion: 'success',
+        }),
       ],
       [`GET ${repo}/commits/{ref}/check-runs`, await get(`/commits/${sha}/check-runs`)],
       [`GET ${repo}/installation`, await get('/installation', { authorization: `Bearer ${webToken()}` })],
       ['POST /app/installations/{installation_id}/access_tokens', await token()],
     ];
     for (const [operation, answer] of answers)
-      expect([operation, responseViolations(published, operation, answer.status, answer.json)]).toEqual([operation, []]);
+      expect([operation, responseViolations(published, operation, answer.status, answer.json)]).toEqual([
+        operation,
+        [],
+      ]);
   });
 });
 
@@ -82,7 +96,9 @@ describe('repositories', () => {
       full_name: 'acme/shop',
       default_branch: 'main',
     });
-    expect((await sendRequest('GET', `${sim.urls.github}/repositories/${demo.repositoryId}/branches/main`)).status).toBe(200);
+    expect(
+      (await sendRequest('GET', `${sim.urls.github}/repositories/${demo.repositoryId}/branches/main`)).status,
+    ).toBe(200);
   });
 });
 
@@ -90,10 +106,16 @@ describe('contents', () => {
   it('are read at the requested commit', async () => {
     const first = push('b', { 'release.plan.yaml': 'one' });
     push('b', { 'release.plan.yaml': 'two' });
-    const text = async (ref: string) => Buffer.from(String(at((await get(`/contents/release.plan.yaml?ref=${ref}`)).json, 'content')), 'base64').toString();
+    const text = async (ref: string) =>
+      Buffer.from(
+        String(at((await get(`/contents/release.plan.yaml?ref=${ref}`)).json, 'content')),
+        'base64',
+      ).toString();
     expect([await text(first.sha), await text('b')]).toEqual(['one', 'two']);
     expect((await get('/contents/release.plan.yaml')).status).toBe(404);
-    expect((await get('/contents/release.plan.yaml?ref=nothing')).json).toMatchObject({ message: 'No commit found for the ref nothing' });
+    expect((await get('/contents/release.plan.yaml?ref=nothing')).json).toMatchObject({
+      message: 'No commit found for the ref nothing',
+    });
   });
 
   it('support the raw media type', async () => {
@@ -115,10 +137,18 @@ describe('pull requests', () => {
     const { number, sha } = opened();
     const later = push('feat/cart', { 'a.txt': '1' });
     expect(later.before).toBe(sha);
-    expect((await get(`/pulls/${number}`)).json).toMatchObject({ state: 'open', head: { sha: later.sha, ref: 'feat/cart', repo: { id: demo.repositoryId } } });
+    expect((await get(`/pulls/${number}`)).json).toMatchObject({
+      state: 'open',
+      head: { sha: later.sha, ref: 'feat/cart', repo: { id: demo.repositoryId } },
+    });
     sim.control.edit('github.close', { number });
     push('feat/cart', { 'a.txt': '2' });
-    expect((await get(`/pulls/${number}`)).json).toMatchObject({ state: 'closed', merged: false, closed_at: expect.any(String), head: { sha: later.sha } });
+    expect((await get(`/pulls/${number}`)).json).toMatchObject({
+      state: 'closed',
+      merged: false,
+      closed_at: expect.any(String),
+      head: { sha: later.sha },
+    });
     sim.control.edit('github.reopen', { number });
     expect((await get('/pulls')).json).toMatchObject([{ number, state: 'open' }]);
   });
@@ -126,8 +156,13 @@ describe('pull requests', () => {
   it('are listed by the commits they contain', async () => {
     const { number, sha } = opened();
     const next = push('feat/cart', { 'a.txt': '1' });
-    const numbers = async (commit: string) => ((await get(`/commits/${commit}/pulls`)).json as { number: number }[]).map((pull) => pull.number);
-    expect([await numbers(sha), await numbers(next.sha), await numbers(demo.mainCommit)]).toEqual([[number], [number], []]);
+    const numbers = async (commit: string) =>
+      ((await get(`/commits/${commit}/pulls`)).json as { number: number }[]).map((pull) => pull.number);
+    expect([await numbers(sha), await numbers(next.sha), await numbers(demo.mainCommit)]).toEqual([
+      [number],
+      [number],
+      [],
+    ]);
   });
 
   it('from a fork are marked and start no build [SEC-3]', async () => {
@@ -181,7 +216,10 @@ describe('comments', () => {
       status: 201,
       json: { user: { login: 'lockkeeper[bot]', type: 'Bot' } },
     });
-    expect(await sendRequest('POST', url, { body: 'é'.repeat(65_537) })).toMatchObject({ status: 422, json: { message: 'Validation Failed' } });
+    expect(await sendRequest('POST', url, { body: 'é'.repeat(65_537) })).toMatchObject({
+      status: 422,
+      json: { message: 'Validation Failed' },
+    });
     expect((await sendRequest('POST', url, { body: ' ' })).status).toBe(422);
     expect((await sendRequest('POST', `${base}/issues/99/comments`, { body: 'x' })).status).toBe(404);
   });
@@ -196,7 +234,12 @@ describe('comments', () => {
 
 describe('check runs', () => {
   const create = (sha: string, more: object = {}) =>
-    sendRequest('POST', `${base}/check-runs`, { name: 'lockkeeper / preview', head_sha: sha, external_id: 'run-1', ...more });
+    sendRequest('POST', `${base}/check-runs`, {
+      name: 'lockkeeper / preview',
+      head_sha: sha,
+      external_id: 'run-1',
+      ...more,
+    });
 
   it('are completed by a conclusion and cannot be reopened', async () => {
     const { sha } = opened();
@@ -220,12 +263,24 @@ describe('check runs', () => {
     const made = await create(sha, { actions: [button, button, button] });
     expect(made.status).toBe(201);
     expect((await create(sha, { actions: [button, button, button, button] })).status).toBe(422);
-    for (const wrong of [{ label: 'x'.repeat(21) }, { description: 'x'.repeat(41) }, { identifier: `${button.identifier}1` }, { label: '' }]) {
+    for (const wrong of [
+      { label: 'x'.repeat(21) },
+      { description: 'x'.repeat(41) },
+      { identifier: `${button.identifier}1` },
+      { label: '' },
+    ]) {
       expect((await create(sha, { actions: [{ ...button, ...wrong }] })).status).toBe(422);
     }
-    const { event, payload } = sim.control.webhook('check_run.requested_action', { id: Number(at(made.json, 'id')), identifier: button.identifier });
+    const { event, payload } = sim.control.webhook('check_run.requested_action', {
+      id: Number(at(made.json, 'id')),
+      identifier: button.identifier,
+    });
     expect(event).toBe('check_run');
-    expect(payload).toMatchObject({ action: 'requested_action', check_run: { external_id: 'run-1' }, requested_action: { identifier: button.identifier } });
+    expect(payload).toMatchObject({
+      action: 'requested_action',
+      check_run: { external_id: 'run-1' },
+      requested_action: { identifier: button.identifier },
+    });
   });
 
   it('are listed for a commit, the newest of each name unless all are asked for', async () => {
@@ -233,9 +288,16 @@ describe('check runs', () => {
     for (const run of ['1', '2']) await create(sha, { external_id: run });
     await create(sha, { name: 'other' });
     const list = async (query: string) =>
-      ((await get(`/commits/${sha}/check-runs?${query}`)).json as { check_runs: { name: string; external_id: string }[] }).check_runs;
+      (
+        (await get(`/commits/${sha}/check-runs?${query}`)).json as {
+          check_runs: { name: string; external_id: string }[];
+        }
+      ).check_runs;
     expect((await list('check_name=lockkeeper%20%2F%20preview')).map((check) => check.external_id)).toEqual(['2']);
-    expect((await list('check_name=lockkeeper%20%2F%20preview&filter=all')).map((check) => check.external_id)).toEqual(['2', '1']);
+    expect((await list('check_name=lockkeeper%20%2F%20preview&filter=all')).map((check) => check.external_id)).toEqual([
+      '2',
+      '1',
+    ]);
     expect((await list('')).map((check) => check.name)).toEqual(['other', 'lockkeeper / preview']);
   });
 
@@ -256,16 +318,27 @@ function webToken(more: object = {}): string {
 }
 
 const token = (authorization = `Bearer ${webToken()}`, body: object = {}) =>
-  sendRequest('POST', `${sim.urls.github}/app/installations/${demo.installationId}/access_tokens`, body, { authorization });
+  sendRequest('POST', `${sim.urls.github}/app/installations/${demo.installationId}/access_tokens`, body, {
+    authorization,
+  });
 
 describe('the app', () => {
   it('accepts a JWT only on App routes', async () => {
     expect((await token()).status).toBe(201);
-    expect(await token('Bearer ghs_something')).toMatchObject({ status: 401, json: { message: 'A JSON web token could not be decoded' } });
+    expect(await token('Bearer ghs_something')).toMatchObject({
+      status: 401,
+      json: { message: 'A JSON web token could not be decoded' },
+    });
     expect(await token(`Bearer ${webToken({ exp: 1 })}`)).toMatchObject({ status: 401 });
-    expect(await token(`Bearer ${webToken({ exp: Math.floor(Date.now() / 1000) + 3600 })}`)).toMatchObject({ status: 401 });
-    expect((await get('', { authorization: `Bearer ${webToken()}` })).json).toMatchObject({ message: 'Bad credentials' });
-    expect((await sendRequest('GET', `${sim.urls.github}/app`, undefined, { authorization: `Bearer ${webToken()}` })).json).toMatchObject({
+    expect(await token(`Bearer ${webToken({ exp: Math.floor(Date.now() / 1000) + 3600 })}`)).toMatchObject({
+      status: 401,
+    });
+    expect((await get('', { authorization: `Bearer ${webToken()}` })).json).toMatchObject({
+      message: 'Bad credentials',
+    });
+    expect(
+      (await sendRequest('GET', `${sim.urls.github}/app`, undefined, { authorization: `Bearer ${webToken()}` })).json,
+    ).toMatchObject({
       slug: 'lockkeeper',
     });
   });
@@ -283,7 +356,10 @@ describe('the app', () => {
     });
     const { data } = await octokit.request('GET /repos/{owner}/{repo}', { owner: 'acme', repo: 'storefront' });
     expect(data.id).toBe(demo.repositoryId);
-    const installed = await octokit.request('GET /repos/{owner}/{repo}/installation', { owner: 'acme', repo: 'storefront' });
+    const installed = await octokit.request('GET /repos/{owner}/{repo}/installation', {
+      owner: 'acme',
+      repo: 'storefront',
+    });
     expect(installed.data.id).toBe(demo.installationId);
   });
 
@@ -292,7 +368,10 @@ describe('the app', () => {
     const timed = await startSim({ now: () => clock });
     const url = `${timed.urls.github}/app/installations/${demo.installationId}/access_tokens`;
     const issued = await sendRequest('POST', url, {}, { authorization: `Bearer ${webToken()}` });
-    const read = () => sendRequest('GET', `${timed.urls.github}/repos/acme/storefront`, undefined, { authorization: `token ${at(issued.json, 'token')}` });
+    const read = () =>
+      sendRequest('GET', `${timed.urls.github}/repos/acme/storefront`, undefined, {
+        authorization: `token ${at(issued.json, 'token')}`,
+      });
     clock += 3_599_000;
     expect((await read()).status).toBe(200);
     clock += 1000;

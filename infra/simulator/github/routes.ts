@@ -118,25 +118,38 @@ export const githubRoutes: Routes<SimContext> = {
   'GET /orgs/:org/teams/:team/memberships/:login': getMembership,
   ...under('/repos/:owner/:repo', (request, scene) =>
     scene.world.github.repositories.find(
-      (each) => each.owner.toLowerCase() === request.params['owner']?.toLowerCase() && each.name.toLowerCase() === request.params['repo']?.toLowerCase(),
+      (each) =>
+        each.owner.toLowerCase() === request.params['owner']?.toLowerCase() &&
+        each.name.toLowerCase() === request.params['repo']?.toLowerCase(),
     ),
   ),
-  ...under('/repositories/:id', (request, scene) => scene.world.github.repositories.find((each) => each.id === Number(request.params['id']))),
+  ...under('/repositories/:id', (request, scene) =>
+    scene.world.github.repositories.find((each) => each.id === Number(request.params['id'])),
+  ),
 };
 
 /** Redirects a former repository name to its id: 301 for reads, 307 for writes. */
 function moved(request: SimRequest, scene: SimContext): SimResponse {
   const former = `${request.params['owner']}/${request.params['repo']}`.toLowerCase();
-  const repository = scene.world.github.repositories.find((each) => each.formerNames?.some((name) => name.toLowerCase() === former));
+  const repository = scene.world.github.repositories.find((each) =>
+    each.formerNames?.some((name) => name.toLowerCase() === former),
+  );
   if (repository === undefined) return notFound();
   const rest = request.path.split('/').slice(4).join('/');
   const query = request.query.size === 0 ? '' : `?${request.query}`;
   const location = `${scene.urls.github}/repositories/${repository.id}${rest === '' ? '' : `/${rest}`}${query}`;
-  return { status: request.method === 'GET' ? 301 : 307, headers: { location }, body: { message: 'Moved Permanently', url: location } };
+  return {
+    status: request.method === 'GET' ? 301 : 307,
+    headers: { location },
+    body: { message: 'Moved Permanently', url: location },
+  };
 }
 
 /** Mounts the repository routes under a base path. */
-function under(base: string, find: (request: SimRequest, scene: SimContext) => Repository | undefined): Routes<SimContext> {
+function under(
+  base: string,
+  find: (request: SimRequest, scene: SimContext) => Repository | undefined,
+): Routes<SimContext> {
   const handlers = Object.entries(inRepository).map(([key, handle]): [string, Handler<SimContext>] => {
     const [method, rest] = key.split(' ');
     return [
@@ -159,14 +172,20 @@ function listPulls(request: SimRequest, scene: SimContext, repository: Repositor
     .filter((pull) => head === null || head === `${pull.fork?.owner ?? repository.owner}:${pull.branch}`)
     .filter((pull) => base === null || base === pull.base)
     .toReversed();
-  if (request.query.get('sort') === 'updated') found.sort((a, b) => (request.query.get('direction') === 'asc' ? 1 : -1) * (a.updatedAt - b.updatedAt));
+  if (request.query.get('sort') === 'updated')
+    found.sort((a, b) => (request.query.get('direction') === 'asc' ? 1 : -1) * (a.updatedAt - b.updatedAt));
   const { items, headers } = pageOf(request, scene, found);
   return { status: 200, headers, body: items.map((pull) => simplePullShape(scene.urls.github, repository, pull)) };
 }
 
 function getPull(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const pull = repository.pulls.find((each) => each.number === Number(request.params['number']));
-  return pull === undefined ? notFound() : { status: 200, body: { ...pullShape(scene.urls.github, repository, pull), ...testMerge(scene, repository, pull) } };
+  return pull === undefined
+    ? notFound()
+    : {
+        status: 200,
+        body: { ...pullShape(scene.urls.github, repository, pull), ...testMerge(scene, repository, pull) },
+      };
 }
 
 function pullsOfCommit(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
@@ -180,7 +199,14 @@ function getCommit(request: SimRequest, scene: SimContext, repository: Repositor
   const ref = request.params['ref'] ?? '';
   const commit = resolve(repository, ref);
   if (commit === undefined) return githubError(422, `No commit found for SHA: ${ref}`);
-  return { status: 200, body: { ...commitShape(scene.urls.github, repository, commit), stats: { additions: 0, deletions: 0, total: 0 }, files: [] } };
+  return {
+    status: 200,
+    body: {
+      ...commitShape(scene.urls.github, repository, commit),
+      stats: { additions: 0, deletions: 0, total: 0 },
+      files: [],
+    },
+  };
 }
 
 function getBranch(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {

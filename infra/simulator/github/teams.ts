@@ -5,7 +5,9 @@ import type { Team } from './state.ts';
 
 /** `GET /orgs/{org}/teams/{team_slug}/memberships/{username}`: whether an account is in a team or one below it. */
 export function getMembership(request: SimRequest, scene: SimContext): SimResponse {
-  const [organization = '', slug = '', login = ''] = ['org', 'team', 'login'].map((name) => request.params[name]?.toLowerCase());
+  const [organization = '', slug = '', login = ''] = ['org', 'team', 'login'].map((name) =>
+    request.params[name]?.toLowerCase(),
+  );
   const teams = (scene.world.github.teams ?? []).filter((team) => team.organization.toLowerCase() === organization);
   const team = teams.find((one) => one.slug === slug);
   const states = team === undefined ? [] : withThoseBelow(team, teams).flatMap(({ members }) => members[login] ?? []);

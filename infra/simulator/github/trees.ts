@@ -21,8 +21,15 @@ export function getTree(request: SimRequest, scene: SimContext, repository: Repo
     sha: idOf('blob', text),
     size: Buffer.byteLength(text),
   }));
-  const folders = new Set(blobs.flatMap(({ path }) => [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index))));
-  const trees = [...folders].map((path) => ({ path, mode: '040000', type: 'tree', sha: idOf('tree', commit.sha + path) }));
+  const folders = new Set(
+    blobs.flatMap(({ path }) => [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index))),
+  );
+  const trees = [...folders].map((path) => ({
+    path,
+    mode: '040000',
+    type: 'tree',
+    sha: idOf('tree', commit.sha + path),
+  }));
   const tree = [...trees, ...blobs].filter(({ path }) => request.query.has('recursive') || !path.includes('/'));
   const url = `${scene.urls.github}/repos/${repository.owner}/${repository.name}/git/trees/${commit.sha}`;
   return { status: 200, body: { sha: commit.sha, url, tree, truncated: false } };

@@ -30,14 +30,26 @@ const hooks = (): [WebhookKind, string | undefined, ReturnType<Sim['control']['w
   ['pull_request.opened', 'opened', sim.control.webhook('pull_request.opened', { number })],
   ['pull_request.reopened', 'reopened', sim.control.webhook('pull_request.reopened', { number })],
   ['pull_request.closed', 'closed', sim.control.webhook('pull_request.closed', { number })],
-  ['pull_request.synchronize', 'synchronize', sim.control.webhook('pull_request.synchronize', { number, before: demo.mainCommit })],
+  [
+    'pull_request.synchronize',
+    'synchronize',
+    sim.control.webhook('pull_request.synchronize', { number, before: demo.mainCommit }),
+  ],
   ['deployment_status', 'created', sim.control.webhook('deployment_status', { sha, url: 'https://x.vercel.app' })],
   ['ping', undefined, sim.control.webhook('ping', {})],
   ['push', undefined, sim.control.webhook('push', { branch: 'feat/cart', before: demo.mainCommit })],
   ['check_suite.rerequested', 'rerequested', sim.control.webhook('check_suite.rerequested', { sha })],
-  ['issue_comment.created', 'created', sim.control.webhook('issue_comment.created', { number, body: '/lockkeeper retry' })],
+  [
+    'issue_comment.created',
+    'created',
+    sim.control.webhook('issue_comment.created', { number, body: '/lockkeeper retry' }),
+  ],
   ['check_run.rerequested', 'rerequested', sim.control.webhook('check_run.rerequested', { id: check })],
-  ['merge_group.checks_requested', 'checks_requested', sim.control.webhook('merge_group.checks_requested', sim.control.edit('github.enqueue', { number }))],
+  [
+    'merge_group.checks_requested',
+    'checks_requested',
+    sim.control.webhook('merge_group.checks_requested', sim.control.edit('github.enqueue', { number })),
+  ],
 ];
 
 describe('webhooks', () => {
@@ -46,7 +58,10 @@ describe('webhooks', () => {
       const known = examplesOf(hook.event, action);
       expect([kind, known.length > 0]).toEqual([kind, true]);
       // Permissions vary between Apps.
-      expect([kind, lacking(known, hook.payload, '$').filter((lack) => !lack.includes('.app.permissions.'))]).toEqual([kind, []]);
+      expect([kind, lacking(known, hook.payload, '$').filter((lack) => !lack.includes('.app.permissions.'))]).toEqual([
+        kind,
+        [],
+      ]);
     }
   });
 
@@ -61,11 +76,16 @@ describe('webhooks', () => {
       installation: { id: demo.installationId },
     });
     const [, , deployed] = hooks()[4] ?? [];
-    expect(deployed?.payload).toMatchObject({ deployment: { sha }, deployment_status: { state: 'success', environment_url: 'https://x.vercel.app' } });
+    expect(deployed?.payload).toMatchObject({
+      deployment: { sha },
+      deployment_status: { state: 'success', environment_url: 'https://x.vercel.app' },
+    });
   });
 
   it('are refused for a pull request that is not there', () => {
-    expect(() => sim.control.webhook('pull_request.opened', { number: 99 })).toThrow('there is no pull request 99 in acme/storefront');
+    expect(() => sim.control.webhook('pull_request.opened', { number: 99 })).toThrow(
+      'there is no pull request 99 in acme/storefront',
+    );
   });
 });
 
@@ -97,14 +117,20 @@ describe('deliveries', () => {
     server.close();
     expect(received).toHaveLength(2);
     for (const { headers, body } of received) {
-      expect(headers).toMatchObject({ 'x-github-event': 'pull_request', 'x-github-delivery': delivery.id, 'content-type': 'application/json' });
+      expect(headers).toMatchObject({
+        'x-github-event': 'pull_request',
+        'x-github-delivery': delivery.id,
+        'content-type': 'application/json',
+      });
       expect(await verify('secret', body, String(headers['x-hub-signature-256']))).toBe(true);
     }
   });
 });
 
 function examplesOf(event: string, action: string | undefined): unknown[] {
-  const found = (examples as unknown as { name: string; examples: { action?: string }[] }[]).find((each) => each.name === event)?.examples ?? [];
+  const found =
+    (examples as unknown as { name: string; examples: { action?: string }[] }[]).find((each) => each.name === event)
+      ?.examples ?? [];
   return found.filter((example) => example.action === action);
 }
 
@@ -120,7 +146,9 @@ function lacking(known: readonly unknown[], mine: unknown, at: string): string[]
     const kinds = new Set(theirs.map(kindOf));
     // A value that is null on one side only says nothing about its type.
     const fits = value === null || kinds.has(kindOf(value)) || (kinds.size === 1 && kinds.has('null'));
-    return fits ? lacking(theirs, value, `${at}.${key}`) : [`${at}.${key}: ${kindOf(value)} instead of ${[...kinds].join(' or ')}`];
+    return fits
+      ? lacking(theirs, value, `${at}.${key}`)
+      : [`${at}.${key}: ${kindOf(value)} instead of ${[...kinds].join(' or ')}`];
   });
 }
 

@@ -58,7 +58,11 @@ export interface WebhookInput {
   /** The check's number. */
   'check_run.rerequested': InRepository & { readonly id: number; readonly sender?: string };
   /** The check's number, and the identifier of the button. */
-  'check_run.requested_action': InRepository & { readonly id: number; readonly identifier: string; readonly sender?: string };
+  'check_run.requested_action': InRepository & {
+    readonly id: number;
+    readonly identifier: string;
+    readonly sender?: string;
+  };
   'check_suite.rerequested': InRepository & { readonly sha: string; readonly sender?: string };
   /** Writes the comment, too. */
   'issue_comment.created': OfPull & { readonly body: string };
@@ -95,7 +99,8 @@ const builders: { [Kind in WebhookKind]: (input: WebhookInput[Kind], scene: SimC
     event: 'issue_comment',
     payload: commentPayload(scene, repositoryOf(scene, repository), number, body, sender),
   }),
-  'issues.edited': ({ from, ...input }, scene) => issueEvent(scene, 'edited', input, from === undefined ? {} : { changes: { body: { from } } }),
+  'issues.edited': ({ from, ...input }, scene) =>
+    issueEvent(scene, 'edited', input, from === undefined ? {} : { changes: { body: { from } } }),
   'issues.closed': (input, scene) => issueEvent(scene, 'closed', input, {}),
   'issues.deleted': (input, scene) => issueEvent(scene, 'deleted', input, {}),
   'merge_group.checks_requested': ({ branch, sha, repository }, scene) => ({
@@ -112,17 +117,44 @@ export function webhookOf<Kind extends WebhookKind>(scene: SimContext, kind: Kin
 
 function pullEvent(scene: SimContext, action: string, input: OfPull, more: Json): Webhook {
   const repository = repositoryOf(scene, input.repository);
-  const pull = findOrThrow(`pull request ${input.number} in ${repository.owner}/${repository.name}`, repository.pulls, (each) => each.number === input.number);
+  const pull = findOrThrow(
+    `pull request ${input.number} in ${repository.owner}/${repository.name}`,
+    repository.pulls,
+    (each) => each.number === input.number,
+  );
   const change = 'before' in more ? { ...more, after: pull.head } : more;
   const shown = pullInWebhook(pullShape(scene.urls.github, repository, pull));
-  const payload = { action, number: pull.number, pull_request: shown, ...change, ...commonPayload(scene, repository, input.sender ?? 'kim') };
+  const payload = {
+    action,
+    number: pull.number,
+    pull_request: shown,
+    ...change,
+    ...commonPayload(scene, repository, input.sender ?? 'kim'),
+  };
   return { event: 'pull_request', payload };
 }
 
-function issueEvent(scene: SimContext, action: string, { number, repository: named, sender = 'kim' }: OfPull, more: Json): Webhook {
+function issueEvent(
+  scene: SimContext,
+  action: string,
+  { number, repository: named, sender = 'kim' }: OfPull,
+  more: Json,
+): Webhook {
   const repository = repositoryOf(scene, named);
-  const issue = findOrThrow(`issue ${number} in ${repository.owner}/${repository.name}`, issuesOf(repository), (each) => each.number === number);
-  return { event: 'issues', payload: { action, issue: issueShape(scene, repository, issue), ...more, ...commonPayload(scene, repository, sender) } };
+  const issue = findOrThrow(
+    `issue ${number} in ${repository.owner}/${repository.name}`,
+    issuesOf(repository),
+    (each) => each.number === number,
+  );
+  return {
+    event: 'issues',
+    payload: {
+      action,
+      issue: issueShape(scene, repository, issue),
+      ...more,
+      ...commonPayload(scene, repository, sender),
+    },
+  };
 }
 
 function pullInWebhook({ head, base, ...pull }: Json): Json {
@@ -138,7 +170,10 @@ function pushEvent(input: WebhookInput['push'], scene: SimContext): Webhook {
   const branch = input.branch ?? repository.defaultBranch;
   const after = input.deleted ? undefined : (input.after ?? repository.branches[branch]);
   const told = { ref: input.ref ?? `refs/heads/${branch}`, sender: input.sender ?? 'kim' };
-  const moved = { ...(input.before === undefined ? {} : { before: input.before }), ...(after === undefined ? {} : { after }) };
+  const moved = {
+    ...(input.before === undefined ? {} : { before: input.before }),
+    ...(after === undefined ? {} : { after }),
+  };
   return { event: 'push', payload: pushPayload(scene, repository, { ...told, ...moved }) };
 }
 
@@ -214,7 +249,12 @@ function pingEvent(input: WebhookInput['ping'], scene: SimContext): Webhook {
         name: 'web',
         active: true,
         events: appShape(scene)['events'],
-        config: { content_type: 'json', url: 'https://lockkeeper.acme.example/github', insecure_ssl: '0', secret: '********' },
+        config: {
+          content_type: 'json',
+          url: 'https://lockkeeper.acme.example/github',
+          insecure_ssl: '0',
+          secret: '********',
+        },
         updated_at: iso(scene.now),
         created_at: iso(scene.now),
         url: hooks,

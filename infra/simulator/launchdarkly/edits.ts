@@ -3,7 +3,10 @@ import { edit } from '../control/edit.ts';
 import { findOrThrow } from '../control/lookup.ts';
 import { demoFlags, newFlag } from './state.ts';
 
-const where = z.strictObject({ project: z.string().default(demoFlags.project), flag: z.string().default('new-checkout') });
+const where = z.strictObject({
+  project: z.string().default(demoFlags.project),
+  flag: z.string().default('new-checkout'),
+});
 const target = where.extend({
   environment: z.string().default(demoFlags.environment),
   kind: z.string().default('user'),
@@ -13,22 +16,36 @@ const target = where.extend({
 
 /** Simulated user actions at LaunchDarkly. */
 export const launchDarklyEdits = {
-  'launchdarkly.flag': edit(where.extend({ variations: z.array(z.strictObject({ name: z.string().optional(), value: z.unknown() })) }), (input, { world }) => {
-    world.launchdarkly.flags.push(newFlag(input.project, input.flag, input.variations));
-    return {};
-  }),
+  'launchdarkly.flag': edit(
+    where.extend({ variations: z.array(z.strictObject({ name: z.string().optional(), value: z.unknown() })) }),
+    (input, { world }) => {
+      world.launchdarkly.flags.push(newFlag(input.project, input.flag, input.variations));
+      return {};
+    },
+  ),
   /** Deletes the flag, or only this environment of its project. A deleted project looks like a deleted flag. */
-  'launchdarkly.delete': edit(where.extend({ environment: z.string().optional() }), ({ project, flag, environment }, { world }) => {
-    const { flags } = world.launchdarkly;
-    const found = findOrThrow(`flag ${flag}`, flags, (one) => one.project === project && one.key === flag);
-    if (environment === undefined) flags.splice(flags.indexOf(found), 1);
-    else for (const one of flags) if (one.project === project) delete one.environments[environment];
-    return {};
-  }),
+  'launchdarkly.delete': edit(
+    where.extend({ environment: z.string().optional() }),
+    ({ project, flag, environment }, { world }) => {
+      const { flags } = world.launchdarkly;
+      const found = findOrThrow(`flag ${flag}`, flags, (one) => one.project === project && one.key === flag);
+      if (environment === undefined) flags.splice(flags.indexOf(found), 1);
+      else for (const one of flags) if (one.project === project) delete one.environments[environment];
+      return {};
+    },
+  ),
   /** `variation` is an index. Null removes the target. */
   'launchdarkly.target': edit(target, ({ project, flag, environment, kind, key, variation }, { world }) => {
-    const { environments } = findOrThrow(`flag ${flag}`, world.launchdarkly.flags, (one) => one.project === project && one.key === flag);
-    const [, config] = findOrThrow(`environment ${environment}`, Object.entries(environments), ([name]) => name === environment);
+    const { environments } = findOrThrow(
+      `flag ${flag}`,
+      world.launchdarkly.flags,
+      (one) => one.project === project && one.key === flag,
+    );
+    const [, config] = findOrThrow(
+      `environment ${environment}`,
+      Object.entries(environments),
+      ([name]) => name === environment,
+    );
     config.targets = config.targets.filter((one) => one.kind !== kind || one.key !== key);
     if (variation !== null) config.targets.push({ kind, key, variation });
     return {};

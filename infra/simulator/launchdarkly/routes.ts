@@ -15,11 +15,16 @@ import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { rateLimited } from '../wire/rate-limit.ts';
 import { type FeatureFlag, type FlagTarget, newFlag } from './state.ts';
 
-export const launchDarklyError = (status: number, message: string, code = 'invalid_request'): SimResponse => ({ status, body: { code, message } });
+export const launchDarklyError = (status: number, message: string, code = 'invalid_request'): SimResponse => ({
+  status,
+  body: { code, message },
+});
 
 /** The token is the whole header, without a scheme. */
 export const refuseLaunchDarkly = ({ headers }: SimRequest): SimResponse | undefined =>
-  /^\S+$/.test(headers['authorization'] ?? '') ? undefined : launchDarklyError(401, 'Invalid access token', 'unauthorized');
+  /^\S+$/.test(headers['authorization'] ?? '')
+    ? undefined
+    : launchDarklyError(401, 'Invalid access token', 'unauthorized');
 
 const instruction = z.strictObject({
   kind: z.enum(['addTargets', 'removeTargets']),
@@ -27,7 +32,11 @@ const instruction = z.strictObject({
   values: z.array(z.string()),
   variationId: z.string(),
 });
-const semanticPatch = z.strictObject({ environmentKey: z.string(), comment: z.string().optional(), instructions: z.array(instruction).min(1) });
+const semanticPatch = z.strictObject({
+  environmentKey: z.string(),
+  comment: z.string().optional(),
+  instructions: z.array(instruction).min(1),
+});
 
 export const launchDarklyRoutes = rateLimited<SimContext>(
   {
@@ -41,7 +50,10 @@ export const launchDarklyRoutes = rateLimited<SimContext>(
   {
     requests: 300,
     windowMs: 10_000,
-    refuse: (resetAt) => ({ ...launchDarklyError(429, 'Rate limit exceeded', 'rate_limited'), headers: { 'x-ratelimit-reset': String(resetAt) } }),
+    refuse: (resetAt) => ({
+      ...launchDarklyError(429, 'Rate limit exceeded', 'rate_limited'),
+      headers: { 'x-ratelimit-reset': String(resetAt) },
+    }),
   },
 );
 
@@ -76,7 +88,11 @@ function show({ key, variations, environments }: FeatureFlag, only: string | nul
 
 function targetShapes(targets: readonly FlagTarget[]): object {
   const groups = [...Map.groupBy(targets, ({ kind, variation }) => `${kind} ${variation}`).values()];
-  const rows = groups.map((group) => ({ contextKind: group[0]?.kind, variation: group[0]?.variation, values: group.map(({ key }) => key) }));
+  const rows = groups.map((group) => ({
+    contextKind: group[0]?.kind,
+    variation: group[0]?.variation,
+    values: group.map(({ key }) => key),
+  }));
   return {
     targets: rows.filter((row) => row.contextKind === 'user'),
     contextTargets: rows.map((row) => (row.contextKind === 'user' ? { ...row, values: [] } : row)),
@@ -85,7 +101,8 @@ function targetShapes(targets: readonly FlagTarget[]): object {
 
 function patch(request: SimRequest, scene: SimContext): SimResponse {
   const { data } = semanticPatch.safeParse(request.body);
-  if (!data || !request.headers['content-type']?.includes('domain-model=launchdarkly.semanticpatch')) return launchDarklyError(400, 'Invalid patch');
+  if (!data || !request.headers['content-type']?.includes('domain-model=launchdarkly.semanticpatch'))
+    return launchDarklyError(400, 'Invalid patch');
   const flag = findFlag(request, scene);
   const config = flag?.environments[data.environmentKey];
   if (!flag || !config) return notFound;

@@ -22,7 +22,11 @@ export const demoFlags = { project: 'storefront', environment: 'test' } as const
 
 type NewVariation = Omit<FeatureFlag['variations'][number], '_id'>;
 
-export const newFlag = (project: string, key: string, variations: readonly NewVariation[] = [{ value: true }, { value: false }]): FeatureFlag => ({
+export const newFlag = (
+  project: string,
+  key: string,
+  variations: readonly NewVariation[] = [{ value: true }, { value: false }],
+): FeatureFlag => ({
   project,
   key,
   variations: variations.map((variation, index) => ({ ...variation, _id: `${key}-variation-${index}` })),

@@ -11,7 +11,11 @@ export interface BranchInput {
 }
 
 /** Creates a branch and starts its operations. It inherits databases, roles and, unless the parent is protected, passwords. */
-export function createBranch(scene: SimContext, project: NeonProject, input: BranchInput): { branch: NeonBranch; operations: NeonOperation[] } {
+export function createBranch(
+  scene: SimContext,
+  project: NeonProject,
+  input: BranchInput,
+): { branch: NeonBranch; operations: NeonOperation[] } {
   const { source, neon } = scene.world;
   const at = scene.now;
   const id = `br-${wordy(source)}`;
@@ -45,8 +49,16 @@ export function password(scene: SimContext): string {
 }
 
 /** Gives a role a new password. It has its own source of ids, so a repeated reset does not change the ids of later resources. */
-export function resetPassword(scene: SimContext, project: NeonProject, branch: NeonBranch, role: NeonRole): NeonOperation[] {
-  const own = { ...scene, world: { ...scene.world, source: { salt: branch.id + role.password, counter: 0, moment: 0 } } };
+export function resetPassword(
+  scene: SimContext,
+  project: NeonProject,
+  branch: NeonBranch,
+  role: NeonRole,
+): NeonOperation[] {
+  const own = {
+    ...scene,
+    world: { ...scene.world, source: { salt: branch.id + role.password, counter: 0, moment: 0 } },
+  };
   role.password = password(own);
   return [begin(own, project, branch.id, 'apply_config', branch.endpoints[0]?.id)];
 }
@@ -60,9 +72,22 @@ export function dropBranch(scene: SimContext, project: NeonProject, branch: Neon
   ];
 }
 
-function begin(scene: SimContext, project: NeonProject, branchId: string, action: NeonOperation['action'], endpointId?: string): NeonOperation {
+function begin(
+  scene: SimContext,
+  project: NeonProject,
+  branchId: string,
+  action: NeonOperation['action'],
+  endpointId?: string,
+): NeonOperation {
   const at = scene.now;
-  const operation = { id: uuid(scene.world.source), branchId, endpointId, action, createdAt: at, doneAt: at + scene.world.neon.settings.operationMs };
+  const operation = {
+    id: uuid(scene.world.source),
+    branchId,
+    endpointId,
+    action,
+    createdAt: at,
+    doneAt: at + scene.world.neon.settings.operationMs,
+  };
   project.operations.push(operation);
   return operation;
 }

@@ -12,10 +12,13 @@ const branch = z.string();
 
 /** Simulated user actions in Neon's console. */
 export const neonEdits = {
-  'neon.create': edit(z.strictObject({ project, name: z.string(), parent: branch.optional(), endpoint: z.boolean().default(true) }), (input, scene) => {
-    const owner = neonProject(scene, input.project);
-    return { id: grow(scene, owner, input.name, input.parent, input.endpoint).id };
-  }),
+  'neon.create': edit(
+    z.strictObject({ project, name: z.string(), parent: branch.optional(), endpoint: z.boolean().default(true) }),
+    (input, scene) => {
+      const owner = neonProject(scene, input.project);
+      return { id: grow(scene, owner, input.name, input.parent, input.endpoint).id };
+    },
+  ),
   'neon.rename': edit(z.strictObject({ project, branch, to: z.string() }), (input, scene) => {
     const found = branchIn(neonProject(scene, input.project), input.branch);
     found.name = input.to;
@@ -46,12 +49,16 @@ export const neonEdits = {
     return { id: found.id };
   }),
   /** Adds a database, and its owner if there is no such role. */
-  'neon.database': edit(z.strictObject({ project, branch, name: z.string(), owner: z.string() }), ({ name, owner, ...input }, scene) => {
-    const found = branchIn(neonProject(scene, input.project), input.branch);
-    if (!found.roles.some((role) => role.name === owner)) found.roles.push({ name: owner, password: password(scene), createdAt: scene.now });
-    found.databases.push({ id: numeric(scene.world.source, 900_000), name, owner, createdAt: scene.now });
-    return { id: found.id };
-  }),
+  'neon.database': edit(
+    z.strictObject({ project, branch, name: z.string(), owner: z.string() }),
+    ({ name, owner, ...input }, scene) => {
+      const found = branchIn(neonProject(scene, input.project), input.branch);
+      if (!found.roles.some((role) => role.name === owner))
+        found.roles.push({ name: owner, password: password(scene), createdAt: scene.now });
+      found.databases.push({ id: numeric(scene.world.source, 900_000), name, owner, createdAt: scene.now });
+      return { id: found.id };
+    },
+  ),
   'neon.protect': edit(z.strictObject({ project, branch }), (input, scene) => {
     const found = branchIn(neonProject(scene, input.project), input.branch);
     found.protected = true;
@@ -59,11 +66,30 @@ export const neonEdits = {
   }),
 } as const;
 
-function grow(scene: SimContext, owner: NeonProject, name: string, parent: string | undefined, endpoint: boolean): NeonBranch {
-  const from = parent === undefined ? findOrThrow('default branch', owner.branches, (each) => each.isDefault) : branchIn(owner, parent);
-  return createBranch(scene, owner, { name, parent: from, endpoints: endpoint ? ['read_write'] : [], protected: false, annotation: {} }).branch;
+function grow(
+  scene: SimContext,
+  owner: NeonProject,
+  name: string,
+  parent: string | undefined,
+  endpoint: boolean,
+): NeonBranch {
+  const from =
+    parent === undefined
+      ? findOrThrow('default branch', owner.branches, (each) => each.isDefault)
+      : branchIn(owner, parent);
+  return createBranch(scene, owner, {
+    name,
+    parent: from,
+    endpoints: endpoint ? ['read_write'] : [],
+    protected: false,
+    annotation: {},
+  }).branch;
 }
 
 function branchIn(owner: NeonProject, wanted: string): NeonBranch {
-  return findOrThrow(`branch ${wanted} in ${owner.id}`, owner.branches, (each) => each.name === wanted || each.id === wanted);
+  return findOrThrow(
+    `branch ${wanted} in ${owner.id}`,
+    owner.branches,
+    (each) => each.name === wanted || each.id === wanted,
+  );
 }

@@ -6,7 +6,10 @@ import type { NeonProject } from './state.ts';
 /** Finds the project, creating it if `unknownProjects` allows. */
 export function findProject(scene: SimContext, id: string): NeonProject | undefined {
   const { projects, settings } = scene.world.neon;
-  return projects.find((each) => each.id === id) ?? (settings.unknownProjects === 'make' ? makeProject(scene, id) : undefined);
+  return (
+    projects.find((each) => each.id === id) ??
+    (settings.unknownProjects === 'make' ? makeProject(scene, id) : undefined)
+  );
 }
 
 /** Creates a project with Neon's defaults: a `main` branch, an endpoint, a role and a database. */

@@ -37,12 +37,19 @@ describe('Neon responses', () => {
     expect(responseViolations(published, `POST ${base}/branches`, created.status, created.json)).toEqual([]);
     for (const [operation, path] of asked) {
       const answer = await sendRequest('GET', `${project}${path}`);
-      expect([operation, responseViolations(published, operation, answer.status, answer.json)]).toEqual([operation, []]);
+      expect([operation, responseViolations(published, operation, answer.status, answer.json)]).toEqual([
+        operation,
+        [],
+      ]);
     }
     const renamed = await sendRequest('PATCH', `${project}/branches/${branch}`, { branch: { name: 'other' } });
-    expect(responseViolations(published, `PATCH ${base}/branches/{branch_id}`, renamed.status, renamed.json)).toEqual([]);
+    expect(responseViolations(published, `PATCH ${base}/branches/{branch_id}`, renamed.status, renamed.json)).toEqual(
+      [],
+    );
     const removed = await sendRequest('DELETE', `${project}/branches/${branch}`);
-    expect(responseViolations(published, `DELETE ${base}/branches/{branch_id}`, removed.status, removed.json)).toEqual([]);
+    expect(responseViolations(published, `DELETE ${base}/branches/{branch_id}`, removed.status, removed.json)).toEqual(
+      [],
+    );
   });
 });
 
@@ -51,7 +58,8 @@ describe('Neon’s branches', () => {
     const answers = [await create('a'), await create('b')];
     const uris = answers.map((answer) => String(at(answer.json, 'connection_uris', 0, 'connection_uri')));
     const [first, second] = uris.map((uri) => new URL(uri));
-    for (const uri of [first, second]) expect(uri?.password).toBe(sim.state().neon.projects[0]?.branches[0]?.roles[0]?.password);
+    for (const uri of [first, second])
+      expect(uri?.password).toBe(sim.state().neon.projects[0]?.branches[0]?.roles[0]?.password);
     expect(first?.hostname).toBe(at(answers[0]?.json, 'endpoints', 0, 'host'));
     const again = await sendRequest(
       'GET',
@@ -64,7 +72,10 @@ describe('Neon’s branches', () => {
     const created = await sendRequest('POST', `${project}/branches`, { branch: { name: 'bare' } });
     expect(created.json).toMatchObject({ endpoints: [] });
     expect(at(created.json, 'connection_uris')).toBeUndefined();
-    const uri = await sendRequest('GET', `${project}/connection_uri?branch_id=${at(created.json, 'branch', 'id')}&database_name=neondb&role_name=neondb_owner`);
+    const uri = await sendRequest(
+      'GET',
+      `${project}/connection_uri?branch_id=${at(created.json, 'branch', 'id')}&database_name=neondb&role_name=neondb_owner`,
+    );
     expect(uri).toMatchObject({ status: 404, json: { message: 'endpoint not found' } });
   });
 
@@ -82,9 +93,11 @@ describe('Neon’s branches', () => {
 
   it('are gone after a delete, and a second delete is 404', async () => {
     const url = `${project}/branches/${await idOf('short-lived')}`;
-    expect([(await sendRequest('DELETE', url)).status, (await sendRequest('DELETE', url)).status, (await sendRequest('GET', url)).status]).toEqual([
-      200, 404, 404,
-    ]);
+    expect([
+      (await sendRequest('DELETE', url)).status,
+      (await sendRequest('DELETE', url)).status,
+      (await sendRequest('GET', url)).status,
+    ]).toEqual([200, 404, 404]);
   });
 
   it('are not deleted while they are the default or have children', async () => {
@@ -115,7 +128,10 @@ describe('Neon’s branches', () => {
     sim.control.set({ neon: { operationMs: 500 } });
     const created = await create('slow');
     expect(at(created.json, 'branch', 'current_state')).toBe('init');
-    expect(await create('next')).toMatchObject({ status: 423, json: { message: expect.stringContaining('running operations') } });
+    expect(await create('next')).toMatchObject({
+      status: 423,
+      json: { message: expect.stringContaining('running operations') },
+    });
     expect((await sendRequest('GET', `${project}/branches`)).status).toBe(200);
     clock += 500;
     expect((await create('next')).status).toBe(201);
@@ -137,7 +153,9 @@ describe('edits in Neon’s console', () => {
   it('rename, delete and recreate branches, and rotate passwords', async () => {
     const id = await idOf('preview');
     const uri = () =>
-      sendRequest('GET', `${project}/connection_uri?branch_id=${id}&database_name=neondb&role_name=neondb_owner`).then((answer) => at(answer.json, 'uri'));
+      sendRequest('GET', `${project}/connection_uri?branch_id=${id}&database_name=neondb&role_name=neondb_owner`).then(
+        (answer) => at(answer.json, 'uri'),
+      );
     const before = await uri();
     sim.control.edit('neon.rotate', { branch: 'preview' });
     expect(await uri()).not.toBe(before);

@@ -33,36 +33,55 @@ import * as shape from './shapes.ts';
 import type { NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
 
 export const neonRoutes: Routes<SimContext> = {
-  'GET /projects/:project': (request, scene) => inProject(request, scene, (project) => ok({ project: shape.projectShape(project) })),
-  'GET /projects/:project/branches': (request, scene) => inProject(request, scene, (project) => list(request, scene, project)),
-  'POST /projects/:project/branches': (request, scene) => inProject(request, scene, (project) => create(request, scene, project)),
+  'GET /projects/:project': (request, scene) =>
+    inProject(request, scene, (project) => ok({ project: shape.projectShape(project) })),
+  'GET /projects/:project/branches': (request, scene) =>
+    inProject(request, scene, (project) => list(request, scene, project)),
+  'POST /projects/:project/branches': (request, scene) =>
+    inProject(request, scene, (project) => create(request, scene, project)),
   'GET /projects/:project/branches/:branch': (request, scene) =>
     onBranch(request, scene, (project, branch) =>
-      ok({ branch: shape.branchShape(scene, project, branch), annotation: { object: { type: 'console/branch', id: branch.id }, value: branch.annotation } }),
+      ok({
+        branch: shape.branchShape(scene, project, branch),
+        annotation: { object: { type: 'console/branch', id: branch.id }, value: branch.annotation },
+      }),
     ),
-  'PATCH /projects/:project/branches/:branch': (request, scene) => onBranch(request, scene, (project, branch) => update(request, scene, project, branch)),
-  'DELETE /projects/:project/branches/:branch': (request, scene) => onBranch(request, scene, (project, branch) => remove(scene, project, branch)),
+  'PATCH /projects/:project/branches/:branch': (request, scene) =>
+    onBranch(request, scene, (project, branch) => update(request, scene, project, branch)),
+  'DELETE /projects/:project/branches/:branch': (request, scene) =>
+    onBranch(request, scene, (project, branch) => remove(scene, project, branch)),
   'GET /projects/:project/branches/:branch/endpoints': (request, scene) =>
-    onBranch(request, scene, (project, branch) => ok({ endpoints: branch.endpoints.map((each) => shape.endpointShape(scene, project, branch, each)) })),
+    onBranch(request, scene, (project, branch) =>
+      ok({ endpoints: branch.endpoints.map((each) => shape.endpointShape(scene, project, branch, each)) }),
+    ),
   'GET /projects/:project/branches/:branch/databases': (request, scene) =>
-    onBranch(request, scene, (_project, branch) => ok({ databases: branch.databases.map((each) => shape.databaseShape(branch, each)) })),
+    onBranch(request, scene, (_project, branch) =>
+      ok({ databases: branch.databases.map((each) => shape.databaseShape(branch, each)) }),
+    ),
   'GET /projects/:project/branches/:branch/roles': (request, scene) =>
-    onBranch(request, scene, (_project, branch) => ok({ roles: branch.roles.map((each) => shape.roleShape(branch, each, false)) })),
+    onBranch(request, scene, (_project, branch) =>
+      ok({ roles: branch.roles.map((each) => shape.roleShape(branch, each, false)) }),
+    ),
   'GET /projects/:project/branches/:branch/roles/:role/reveal_password': (request, scene) =>
     onRole(request, scene, (_project, _branch, { password }) => ok({ password })),
   'POST /projects/:project/branches/:branch/roles/:role/reset_password': (request, scene) =>
     onRole(request, scene, (project, branch, role) => {
-      if (busy(scene, project) || project.operations.some((each) => each.branchId === branch.id && each.unpolled)) return locked();
+      if (busy(scene, project) || project.operations.some((each) => each.branchId === branch.id && each.unpolled))
+        return locked();
       const begun = resetPassword(scene, project, branch, role);
       return ok({ role: shape.roleShape(branch, role, true), operations: started(scene, project, begun) });
     }),
-  'GET /projects/:project/connection_uri': (request, scene) => inProject(request, scene, (project) => uri(request, project)),
-  'GET /projects/:project/operations': (request, scene) => inProject(request, scene, (project) => operations(request, scene, project)),
+  'GET /projects/:project/connection_uri': (request, scene) =>
+    inProject(request, scene, (project) => uri(request, project)),
+  'GET /projects/:project/operations': (request, scene) =>
+    inProject(request, scene, (project) => operations(request, scene, project)),
   'GET /projects/:project/operations/:operation': (request, scene) =>
     inProject(request, scene, (project) => {
       const found = project.operations.find((each) => each.id === request.params['operation']);
       delete found?.unpolled;
-      return found === undefined ? missing('operation') : ok({ operation: shape.operationShape(scene, project, found) });
+      return found === undefined
+        ? missing('operation')
+        : ok({ operation: shape.operationShape(scene, project, found) });
     }),
 };
 
@@ -73,14 +92,22 @@ function inProject(request: SimRequest, scene: SimContext, then: (project: NeonP
   return project === undefined ? missing('project') : then(project);
 }
 
-function onBranch(request: SimRequest, scene: SimContext, then: (project: NeonProject, branch: NeonBranch) => SimResponse): SimResponse {
+function onBranch(
+  request: SimRequest,
+  scene: SimContext,
+  then: (project: NeonProject, branch: NeonBranch) => SimResponse,
+): SimResponse {
   return inProject(request, scene, (project) => {
     const branch = project.branches.find((each) => each.id === request.params['branch']);
     return branch === undefined ? missing('branch') : then(project, branch);
   });
 }
 
-function onRole(request: SimRequest, scene: SimContext, then: (project: NeonProject, branch: NeonBranch, role: NeonRole) => SimResponse): SimResponse {
+function onRole(
+  request: SimRequest,
+  scene: SimContext,
+  then: (project: NeonProject, branch: NeonBranch, role: NeonRole) => SimResponse,
+): SimResponse {
   return onBranch(request, scene, (project, branch) => {
     const role = branch.roles.find((each) => each.name === request.params['role']);
     return role === undefined ? missing('role') : then(project, branch, role);
@@ -96,8 +123,18 @@ function list(request: SimRequest, scene: SimContext, project: NeonProject): Sim
   const search = request.query.get('search')?.toLowerCase();
   const by = request.query.get('sort_by') ?? 'updated_at';
   const direction = request.query.get('sort_order') ?? 'desc';
-  const found = project.branches.filter((each) => search === undefined || each.name.toLowerCase().includes(search) || each.id.includes(search));
-  found.sort((a, b) => (by === 'name' ? (a.name < b.name ? -1 : 1) : by === 'created_at' ? a.createdAt - b.createdAt : a.updatedAt - b.updatedAt));
+  const found = project.branches.filter(
+    (each) => search === undefined || each.name.toLowerCase().includes(search) || each.id.includes(search),
+  );
+  found.sort((a, b) =>
+    by === 'name'
+      ? a.name < b.name
+        ? -1
+        : 1
+      : by === 'created_at'
+        ? a.createdAt - b.createdAt
+        : a.updatedAt - b.updatedAt,
+  );
   if (direction === 'desc') found.reverse();
   const limit = numberOf(request.query, 'limit', 10_000, 1, 10_000);
   const start = offsetOf(request.query.get('cursor'));
@@ -105,22 +142,30 @@ function list(request: SimRequest, scene: SimContext, project: NeonProject): Sim
   return ok({
     branches: found.slice(start, end).map((each) => shape.branchShape(scene, project, each)),
     annotations: {},
-    pagination: { ...(end < found.length ? { next: cursorOf(end) } : {}), sort_by: by, sort_order: direction.toUpperCase() },
+    pagination: {
+      ...(end < found.length ? { next: cursorOf(end) } : {}),
+      sort_by: by,
+      sort_order: direction.toUpperCase(),
+    },
   });
 }
 
 function create(request: SimRequest, scene: SimContext, project: NeonProject): SimResponse {
-  if (request.text !== '' && objectOf(request.body) === undefined) return neonError(400, '', 'request body is not a JSON object');
+  if (request.text !== '' && objectOf(request.body) === undefined)
+    return neonError(400, '', 'request body is not a JSON object');
   if (busy(scene, project)) return locked();
   const wanted = objectOf(request.body) ?? {};
   const name = stringOf(wanted['branch'], 'name');
-  if (name !== undefined && (name === '' || name.length > 256)) return neonError(400, 'INVALID_BRANCH_NAME', 'branch name must have 1 to 256 characters');
+  if (name !== undefined && (name === '' || name.length > 256))
+    return neonError(400, 'INVALID_BRANCH_NAME', 'branch name must have 1 to 256 characters');
   const parentId = stringOf(wanted['branch'], 'parent_id');
   const parent = project.branches.find((each) => (parentId === undefined ? each.isDefault : each.id === parentId));
   if (parent === undefined) return neonError(404, 'BRANCH_NOT_FOUND', `parent branch ${parentId ?? ''} not found`);
-  if (project.branches.some((each) => each.name === name)) return neonError(409, 'BRANCH_ALREADY_EXISTS', `branch with name "${name}" already exists`);
+  if (project.branches.some((each) => each.name === name))
+    return neonError(409, 'BRANCH_ALREADY_EXISTS', `branch with name "${name}" already exists`);
   const types = Array.isArray(wanted['endpoints']) ? wanted['endpoints'].map((each) => stringOf(each, 'type')) : [];
-  if (types.some((type) => type !== 'read_write' && type !== 'read_only')) return neonError(400, '', 'endpoint type must be read_write or read_only');
+  if (types.some((type) => type !== 'read_write' && type !== 'read_only'))
+    return neonError(400, '', 'endpoint type must be read_write or read_only');
   const { branch, operations: begun } = createBranch(scene, project, {
     name,
     parent,
@@ -158,9 +203,13 @@ function update(request: SimRequest, scene: SimContext, project: NeonProject, br
 function remove(scene: SimContext, project: NeonProject, branch: NeonBranch): SimResponse {
   if (busy(scene, project)) return locked();
   if (branch.isDefault) return neonError(422, '', 'cannot delete the default branch');
-  if (project.branches.some((each) => each.parentId === branch.id)) return neonError(422, '', 'cannot delete a branch that has children');
+  if (project.branches.some((each) => each.parentId === branch.id))
+    return neonError(422, '', 'cannot delete a branch that has children');
   const begun = dropBranch(scene, project, branch);
-  return ok({ branch: shape.branchShape(scene, project, branch), operations: begun.map((each) => shape.operationShape(scene, project, each)) });
+  return ok({
+    branch: shape.branchShape(scene, project, branch),
+    operations: begun.map((each) => shape.operationShape(scene, project, each)),
+  });
 }
 
 function uri(request: SimRequest, project: NeonProject): SimResponse {
@@ -169,7 +218,9 @@ function uri(request: SimRequest, project: NeonProject): SimResponse {
   const branch = project.branches.find((each) => (branchId === null ? each.isDefault : each.id === branchId));
   if (branch === undefined) return missing('branch');
   const endpointId = query.get('endpoint_id');
-  const endpoint = branch.endpoints.find((each) => (endpointId === null ? each.type === 'read_write' : each.id === endpointId));
+  const endpoint = branch.endpoints.find((each) =>
+    endpointId === null ? each.type === 'read_write' : each.id === endpointId,
+  );
   if (endpoint === undefined) return missing('endpoint');
   const database = branch.databases.find((each) => each.name === query.get('database_name'));
   if (database === undefined) return missing('database');

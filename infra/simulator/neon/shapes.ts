@@ -8,7 +8,9 @@ export function branchShape(scene: SimContext, project: NeonProject, branch: Neo
   return {
     id: branch.id,
     project_id: project.id,
-    ...(branch.parentId === undefined ? {} : { parent_id: branch.parentId, parent_lsn: '0/1E88380', parent_timestamp: iso(branch.createdAt) }),
+    ...(branch.parentId === undefined
+      ? {}
+      : { parent_id: branch.parentId, parent_lsn: '0/1E88380', parent_timestamp: iso(branch.createdAt) }),
     name: branch.name,
     current_state: ready ? 'ready' : 'init',
     ...(ready ? {} : { pending_state: 'ready' }),
@@ -29,7 +31,12 @@ export function branchShape(scene: SimContext, project: NeonProject, branch: Neo
   };
 }
 
-export function endpointShape(scene: SimContext, project: NeonProject, branch: NeonBranch, endpoint: NeonEndpoint): Json {
+export function endpointShape(
+  scene: SimContext,
+  project: NeonProject,
+  branch: NeonBranch,
+  endpoint: NeonEndpoint,
+): Json {
   const ready = branch.readyAt <= scene.now;
   return {
     host: hostOf(project, endpoint),
@@ -129,7 +136,13 @@ function hostOf(project: NeonProject, endpoint: NeonEndpoint, pooled = false): s
 }
 
 /** The connection string of one role to one database over one endpoint, password included. */
-export function connectionUri(project: NeonProject, endpoint: NeonEndpoint, role: NeonRole, database: string, pooled = false): string {
+export function connectionUri(
+  project: NeonProject,
+  endpoint: NeonEndpoint,
+  role: NeonRole,
+  database: string,
+  pooled = false,
+): string {
   const host = hostOf(project, endpoint, pooled);
   return `postgresql://${encodeURIComponent(role.name)}:${role.password}@${host}/${encodeURIComponent(database)}?sslmode=require`;
 }

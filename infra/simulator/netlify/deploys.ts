@@ -4,9 +4,19 @@ import { numberOf, type SimRequest, type SimResponse } from '../wire/message.ts'
 import { netlifyError } from './errors.ts';
 import type { NetlifyDeploy, NetlifySite } from './state.ts';
 
-export function addDeploy(scene: SimContext, site: NetlifySite, source: Pick<NetlifyDeploy, 'sha' | 'branch' | 'review' | 'title'>): NetlifyDeploy {
+export function addDeploy(
+  scene: SimContext,
+  site: NetlifySite,
+  source: Pick<NetlifyDeploy, 'sha' | 'branch' | 'review' | 'title'>,
+): NetlifyDeploy {
   const { outcome, outcomeMs } = scene.world.netlify.settings;
-  const deploy = { ...source, id: alphanumeric(scene.world.source, 24), createdAt: scene.moment(), endsAt: scene.now + outcomeMs, outcome };
+  const deploy = {
+    ...source,
+    id: alphanumeric(scene.world.source, 24),
+    createdAt: scene.moment(),
+    endsAt: scene.now + outcomeMs,
+    outcome,
+  };
   site.deploys.unshift(deploy);
   return deploy;
 }
@@ -40,7 +50,9 @@ export function listDeploys(site: NetlifySite, { query, headers }: SimRequest, s
   const [sha, pull] = headers['x-simulated-push']?.split('#') ?? [];
   if (sha && branch && !site.deploys.some((one) => one.sha === sha && one.branch === branch))
     addDeploy(scene, site, { sha, branch, review: pull && !production ? Number(pull) : null, title: 'Push' });
-  const matching = site.deploys.filter((one) => (branch === null || one.branch === branch) && (!production || one.review === null));
+  const matching = site.deploys.filter(
+    (one) => (branch === null || one.branch === branch) && (!production || one.review === null),
+  );
   const size = numberOf(query, 'per_page', 100, 1, 100);
   const start = (numberOf(query, 'page', 1, 1, Number.MAX_SAFE_INTEGER) - 1) * size;
   return { status: 200, body: matching.slice(start, start + size).map((one) => deployShape(site, one, scene.now)) };
@@ -50,7 +62,12 @@ export function startBuild(site: NetlifySite, { query }: SimRequest, scene: SimC
   const branch = query.get('branch') ?? site.productionBranch;
   const sha = query.get('commit_sha') ?? site.deploys.find((one) => one.branch === branch)?.sha;
   if (sha === undefined) return netlifyError(422, 'The branch has no commit');
-  const deploy = addDeploy(scene, site, { sha, branch, review: Number(query.get('review_id')) || null, title: query.get('title') ?? '' });
+  const deploy = addDeploy(scene, site, {
+    sha,
+    branch,
+    review: Number(query.get('review_id')) || null,
+    title: query.get('title') ?? '',
+  });
   if (scene.world.netlify.settings.ignoreCommand) deploy.outcome = 'skipped';
   return { status: 200, body: { id: alphanumeric(scene.world.source, 24), deploy_id: deploy.id, sha, done: false } };
 }

@@ -1,4 +1,7 @@
 import type { SimResponse } from '../wire/message.ts';
 
-export const netlifyError = (status: number, message: string): SimResponse => ({ status, body: { code: status, message } });
+export const netlifyError = (status: number, message: string): SimResponse => ({
+  status,
+  body: { code: status, message },
+});
 export const notFound = netlifyError(404, 'Not Found');

@@ -25,14 +25,23 @@ const accountId = '64b0f1c2a9d8e7001f3c5a7e';
 const perMinute = (requests: number): RateLimit => ({
   requests,
   windowMs: 60_000,
-  refuse: (resetAt) => ({ ...netlifyError(429, 'Rate limit exceeded'), headers: { 'x-ratelimit-reset': String(Math.ceil(resetAt / 1000)) } }),
+  refuse: (resetAt) => ({
+    ...netlifyError(429, 'Rate limit exceeded'),
+    headers: { 'x-ratelimit-reset': String(Math.ceil(resetAt / 1000)) },
+  }),
 });
 
 export const netlifyRoutes = rateLimited<SimContext>(
   {
     'GET /sites/:site': onSite(({ id, name, productionBranch }) => ({
       status: 200,
-      body: { id, name, account_id: accountId, account_slug: demoSite.account, build_settings: { repo_branch: productionBranch } },
+      body: {
+        id,
+        name,
+        account_id: accountId,
+        account_slug: demoSite.account,
+        build_settings: { repo_branch: productionBranch },
+      },
     })),
     'GET /sites/:site/deploys': onSite(listDeploys),
     ...rateLimited({ 'POST /sites/:site/builds': onSite(startBuild) }, perMinute(3)),
@@ -45,15 +54,20 @@ export const netlifyRoutes = rateLimited<SimContext>(
   perMinute(500),
 );
 
-function onSite(handle: (site: NetlifySite, request: SimRequest, scene: SimContext) => SimResponse): Handler<SimContext> {
+function onSite(
+  handle: (site: NetlifySite, request: SimRequest, scene: SimContext) => SimResponse,
+): Handler<SimContext> {
   return (request, scene) => {
     const { sites, settings } = scene.world.netlify;
     const { site: id = request.query.get('site_id'), account = accountId } = request.params;
     const invents = settings.unknownProjects === 'make';
     const find = () => sites.find((one) => one.id === id || `${one.name}.netlify.app` === id);
     // No git branch has this name, so a plan can be tried from any branch.
-    if (id && invents && !find()) sites.push({ id, name: id.replace(/\..*/, ''), productionBranch: '~production', variables: [], deploys: [] });
+    if (id && invents && !find())
+      sites.push({ id, name: id.replace(/\..*/, ''), productionBranch: '~production', variables: [], deploys: [] });
     const site = find();
-    return site && (invents || account === accountId || account === demoSite.account) ? handle(site, request, scene) : notFound;
+    return site && (invents || account === accountId || account === demoSite.account)
+      ? handle(site, request, scene)
+      : notFound;
   };
 }

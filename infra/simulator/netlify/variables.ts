@@ -13,22 +13,36 @@ const contextValue = z
   })
   .refine(({ context, context_parameter }) => (context === 'branch') === (context_parameter !== undefined));
 const newVariables = z.array(
-  z.object({ key: z.string().max(255), scopes: z.array(z.string()).optional(), is_secret: z.boolean().optional(), values: z.array(contextValue) }),
+  z.object({
+    key: z.string().max(255),
+    scopes: z.array(z.string()).optional(),
+    is_secret: z.boolean().optional(),
+    values: z.array(contextValue),
+  }),
 );
 
 export const variableShape = ({ key, secret, values, updatedAt }: NetlifyVariable): unknown => ({
   key,
   is_secret: secret,
   scopes: ['builds', 'functions', 'runtime', ...(secret ? [] : ['post-processing'])],
-  values: values.map((one) => (secret && one.context !== 'dev' ? { ...one, value: `${'*'.repeat(16)}${one.value.slice(-4)}` } : one)),
+  values: values.map((one) =>
+    secret && one.context !== 'dev' ? { ...one, value: `${'*'.repeat(16)}${one.value.slice(-4)}` } : one,
+  ),
   updated_at: iso(updatedAt),
 });
 
 /** Sets values, creating the variable if necessary. */
-export function putValues(scene: SimContext, site: NetlifySite, key: string, values: readonly ContextValue[]): NetlifyVariable {
+export function putValues(
+  scene: SimContext,
+  site: NetlifySite,
+  key: string,
+  values: readonly ContextValue[],
+): NetlifyVariable {
   const variable = site.variables.find((one) => one.key === key) ?? { key, secret: false, values: [], updatedAt: 0 };
   if (!site.variables.includes(variable)) site.variables.push(variable);
-  const others = variable.values.filter((old) => !values.some((one) => one.context === old.context && one.context_parameter === old.context_parameter));
+  const others = variable.values.filter(
+    (old) => !values.some((one) => one.context === old.context && one.context_parameter === old.context_parameter),
+  );
   variable.values = [...others, ...values.map((one) => ({ ...one, id: uuid(scene.world.source) }))];
   variable.updatedAt = scene.moment();
   return variable;
@@ -37,16 +51,25 @@ export function putValues(scene: SimContext, site: NetlifySite, key: string, val
 export function createVariables(site: NetlifySite, request: SimRequest, scene: SimContext): SimResponse {
   const { data } = newVariables.safeParse(request.body);
   if (!data) return netlifyError(400, 'Invalid request structure');
-  if (data.some(({ scopes }) => scopes)) return netlifyError(403, 'Upgrade your Netlify account to set specific scopes');
-  if (data.some(({ is_secret }) => is_secret)) return netlifyError(422, 'A secret cannot have the post-processing scope');
-  if (data.some(({ key }) => site.variables.some((one) => one.key === key))) return netlifyError(422, 'A variable with this key already exists');
+  if (data.some(({ scopes }) => scopes))
+    return netlifyError(403, 'Upgrade your Netlify account to set specific scopes');
+  if (data.some(({ is_secret }) => is_secret))
+    return netlifyError(422, 'A secret cannot have the post-processing scope');
+  if (data.some(({ key }) => site.variables.some((one) => one.key === key)))
+    return netlifyError(422, 'A variable with this key already exists');
   return { status: 201, body: data.map(({ key, values }) => variableShape(putValues(scene, site, key, values))) };
 }
 
-export function patchValue(site: NetlifySite, { params: { key = '' }, body }: SimRequest, scene: SimContext): SimResponse {
+export function patchValue(
+  site: NetlifySite,
+  { params: { key = '' }, body }: SimRequest,
+  scene: SimContext,
+): SimResponse {
   if (!site.variables.some((one) => one.key === key)) return notFound;
   const { data } = contextValue.safeParse(body);
-  return data ? { status: 201, body: variableShape(putValues(scene, site, key, [data])) } : netlifyError(400, 'Invalid request structure');
+  return data
+    ? { status: 201, body: variableShape(putValues(scene, site, key, [data])) }
+    : netlifyError(400, 'Invalid request structure');
 }
 
 export function deleteVariable(site: NetlifySite, { params: { key } }: SimRequest): SimResponse {

@@ -16,10 +16,15 @@ import { rateLimited } from '../wire/rate-limit.ts';
 import type { Handler, Routes } from '../wire/router.ts';
 import { addBranch, addPassword, mainBranch, type PlanetScaleBranch, type PlanetScalePassword } from './state.ts';
 
-export const planetScaleError = (status: number, message: string, code = 'internal'): SimResponse => ({ status, body: { code, message } });
+export const planetScaleError = (status: number, message: string, code = 'internal'): SimResponse => ({
+  status,
+  body: { code, message },
+});
 
 export const refusePlanetScale = ({ headers }: SimRequest): SimResponse | undefined =>
-  /^[^\s:]+:\S+$/.test(headers['authorization'] ?? '') ? undefined : planetScaleError(401, 'Authentication failed', 'unauthorized');
+  /^[^\s:]+:\S+$/.test(headers['authorization'] ?? '')
+    ? undefined
+    : planetScaleError(401, 'Authentication failed', 'unauthorized');
 
 const notFound = planetScaleError(404, 'Not Found', 'not_found');
 const unprocessable = (message: string): SimResponse => planetScaleError(422, message, 'invalid_params');
@@ -32,7 +37,9 @@ export const planetScaleRoutes: Routes<SimContext> = rateLimited<SimContext>(
     [`POST ${base}`]: createBranch,
     [`GET ${base}/:branch`]: onBranch((branch, scene) => ({ status: 200, body: branchShape(branch, scene) })),
     [`DELETE ${base}/:branch`]: onBranch(deleteBranch),
-    [`GET ${base}/:branch/passwords`]: onBranch((branch, scene, request) => pageOf(request, scene, branch.passwords.map(passwordShape))),
+    [`GET ${base}/:branch/passwords`]: onBranch((branch, scene, request) =>
+      pageOf(request, scene, branch.passwords.map(passwordShape)),
+    ),
     [`POST ${base}/:branch/passwords`]: onBranch(createPassword),
     [`DELETE ${base}/:branch/passwords/:id`]: onBranch(deletePassword),
   },
@@ -47,7 +54,9 @@ function branchesOf({ params }: SimRequest, { world }: SimContext): PlanetScaleB
   return branches.filter((one) => one.database === database);
 }
 
-function onBranch(handle: (branch: PlanetScaleBranch, scene: SimContext, request: SimRequest) => SimResponse): Handler<SimContext> {
+function onBranch(
+  handle: (branch: PlanetScaleBranch, scene: SimContext, request: SimRequest) => SimResponse,
+): Handler<SimContext> {
   return (request, scene) => {
     const branch = branchesOf(request, scene).find(({ name }) => name === request.params['branch']);
     return branch ? handle(branch, scene, request) : notFound;
@@ -58,25 +67,45 @@ function pageOf({ query }: SimRequest, { world }: SimContext, items: readonly Js
   const size = Math.min(numberOf(query, 'per_page', 25, 1, 100), world.planetscale.settings.pageSize);
   const page = numberOf(query, 'page', 1, 1, Number.MAX_SAFE_INTEGER);
   const data = items.slice((page - 1) * size, page * size);
-  return { status: 200, body: { type: 'list', current_page: page, next_page: page * size < items.length ? page + 1 : null, data } };
+  return {
+    status: 200,
+    body: { type: 'list', current_page: page, next_page: page * size < items.length ? page + 1 : null, data },
+  };
 }
 
-const isReady = ({ createdAt }: PlanetScaleBranch, { world, now }: SimContext): boolean => now >= createdAt + world.planetscale.settings.provisionMs;
+const isReady = ({ createdAt }: PlanetScaleBranch, { world, now }: SimContext): boolean =>
+  now >= createdAt + world.planetscale.settings.provisionMs;
 
 function branchShape(branch: PlanetScaleBranch, scene: SimContext): Json {
   const { id, name, kind, production } = branch;
   const ready = isReady(branch, scene);
   const state = { ready, state: ready ? 'ready' : 'pending', production, deletion_protected: branch.protected };
-  return { id, name, kind, parent_branch: branch.parent, created_at: new Date(branch.createdAt).toISOString(), ...state };
+  return {
+    id,
+    name,
+    kind,
+    parent_branch: branch.parent,
+    created_at: new Date(branch.createdAt).toISOString(),
+    ...state,
+  };
 }
 
 function passwordShape({ createdAt, ...password }: PlanetScalePassword): Json {
-  return { ...password, access_host_url: 'aws.connect.psdb.cloud', plain_text: null, created_at: new Date(createdAt).toISOString() };
+  return {
+    ...password,
+    access_host_url: 'aws.connect.psdb.cloud',
+    plain_text: null,
+    created_at: new Date(createdAt).toISOString(),
+  };
 }
 
 function listDatabases(request: SimRequest, scene: SimContext): SimResponse {
   const prefix = `${request.params['organization']}/`;
-  const names = new Set(scene.world.planetscale.branches.flatMap(({ database }) => (database.startsWith(prefix) ? database.slice(prefix.length) : [])));
+  const names = new Set(
+    scene.world.planetscale.branches.flatMap(({ database }) =>
+      database.startsWith(prefix) ? database.slice(prefix.length) : [],
+    ),
+  );
   return pageOf(
     request,
     scene,
@@ -110,8 +139,15 @@ function createPassword(branch: PlanetScaleBranch, scene: SimContext, { body }: 
   if (!isReady(branch, scene)) return unprocessable('Branch is not ready');
   const role = stringOf(body, 'role') ?? 'admin';
   if (!['reader', 'writer', 'readwriter', 'admin'].includes(role)) return unprocessable('Role is invalid');
-  const password = addPassword(scene.world.source, branch, { name: stringOf(body, 'name') ?? branch.name, role, createdAt: scene.now });
-  return { status: 201, body: { ...passwordShape(password), plain_text: `pscale_pw_${mixed(scene.world.source, 43)}` } };
+  const password = addPassword(scene.world.source, branch, {
+    name: stringOf(body, 'name') ?? branch.name,
+    role,
+    createdAt: scene.now,
+  });
+  return {
+    status: 201,
+    body: { ...passwordShape(password), plain_text: `pscale_pw_${mixed(scene.world.source, 43)}` },
+  };
 }
 
 function deletePassword(branch: PlanetScaleBranch, _scene: SimContext, { params }: SimRequest): SimResponse {

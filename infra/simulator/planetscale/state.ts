@@ -52,12 +52,25 @@ export function addBranch(
   name: string,
   createdAt: number,
 ): PlanetScaleBranch {
-  const branch = { ...parent, id: alphanumeric(world.source, 12), name, parent: parent.name, production: false, protected: false, createdAt, passwords: [] };
+  const branch = {
+    ...parent,
+    id: alphanumeric(world.source, 12),
+    name,
+    parent: parent.name,
+    production: false,
+    protected: false,
+    createdAt,
+    passwords: [],
+  };
   world.planetscale.branches.push(branch);
   return branch;
 }
 
-export function addPassword(source: Source, branch: PlanetScaleBranch, given: Pick<PlanetScalePassword, 'name' | 'role' | 'createdAt'>): PlanetScalePassword {
+export function addPassword(
+  source: Source,
+  branch: PlanetScaleBranch,
+  given: Pick<PlanetScalePassword, 'name' | 'role' | 'createdAt'>,
+): PlanetScalePassword {
   const password = { ...given, id: alphanumeric(source, 12), username: alphanumeric(source, 20) };
   branch.passwords.push(password);
   return password;

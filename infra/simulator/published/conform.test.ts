@@ -20,9 +20,13 @@ describe('response validation', () => {
   });
 
   it('follows references, arrays and alternatives', () => {
-    expect(responseViolations(clerk, 'GET /redirect_urls', 200, [one, { ...one, id: 7 }])).toEqual(['$[1].id: string expected, 7 found']);
+    expect(responseViolations(clerk, 'GET /redirect_urls', 200, [one, { ...one, id: 7 }])).toEqual([
+      '$[1].id: string expected, 7 found',
+    ]);
     const created = { created: [{ key: 'A', type: 'odd', value: '' }], failed: [] };
-    expect(responseViolations(description('vercel'), 'POST /v10/projects/{idOrName}/env', 201, created)).toHaveLength(1);
+    expect(responseViolations(description('vercel'), 'POST /v10/projects/{idOrName}/env', 201, created)).toHaveLength(
+      1,
+    );
   });
 
   it('throws for an unpublished operation or status', () => {

@@ -32,7 +32,11 @@ export interface Parameter {
 
 export interface Operation {
   readonly parameters?: readonly Parameter[];
-  readonly requestBody?: { readonly $ref?: string; readonly required?: boolean; readonly content?: Readonly<Record<string, { readonly schema: Schema }>> };
+  readonly requestBody?: {
+    readonly $ref?: string;
+    readonly required?: boolean;
+    readonly content?: Readonly<Record<string, { readonly schema: Schema }>>;
+  };
   readonly responses: Readonly<Record<string, ResponseSpec>>;
 }
 
@@ -58,7 +62,11 @@ export function responseViolations(document: Description, operation: string, sta
   if (answered === undefined) throw new Error(`the description knows no ${status} for ${operation}`);
   const { content } = answered.$ref === undefined ? answered : (resolve(document, answered.$ref) as ResponseSpec);
   const schema = content?.['application/json']?.schema;
-  return schema === undefined ? (body === undefined ? [] : ['a body where none is published']) : check(document, schema, body, '$');
+  return schema === undefined
+    ? body === undefined
+      ? []
+      : ['a body where none is published']
+    : check(document, schema, body, '$');
 }
 
 export function resolve(document: Description, ref: string): unknown {
@@ -75,13 +83,23 @@ export function check(document: Description, schema: Schema, value: unknown, at:
   const choices = schema.oneOf ?? schema.anyOf;
   if (value === null && schema.nullable) return [];
   if (choices !== undefined) return closest(choices.map((choice) => check(document, choice, value, at)));
-  const wrong = typeOf(schema) === undefined || matches(typeOf(schema), value) ? [] : [`${at}: ${typeOf(schema)} expected, ${shown(value)} found`];
+  const wrong =
+    typeOf(schema) === undefined || matches(typeOf(schema), value)
+      ? []
+      : [`${at}: ${typeOf(schema)} expected, ${shown(value)} found`];
   if (wrong.length > 0) return wrong;
-  if (schema.enum !== undefined && !schema.enum.includes(value)) return [`${at}: ${shown(value)} is none of ${schema.enum.join(', ')}`];
+  if (schema.enum !== undefined && !schema.enum.includes(value))
+    return [`${at}: ${shown(value)} is none of ${schema.enum.join(', ')}`];
   if (typeof value === 'string') return text(schema, value, at);
-  if (Array.isArray(value)) return value.flatMap((item, index) => (schema.items === undefined ? [] : check(document, schema.items, item, `${at}[${index}]`)));
-  if (typeof value === 'object' && value !== null) return members(document, schema, value as Record<string, unknown>, at);
-  return typeof value === 'number' && value < (schema.minimum ?? value) ? [`${at}: ${value} is below ${schema.minimum}`] : [];
+  if (Array.isArray(value))
+    return value.flatMap((item, index) =>
+      schema.items === undefined ? [] : check(document, schema.items, item, `${at}[${index}]`),
+    );
+  if (typeof value === 'object' && value !== null)
+    return members(document, schema, value as Record<string, unknown>, at);
+  return typeof value === 'number' && value < (schema.minimum ?? value)
+    ? [`${at}: ${value} is below ${schema.minimum}`]
+    : [];
 }
 
 function members(document: Description, schema: Schema, value: Record<string, unknown>, at: string): string[] {
@@ -91,20 +109,25 @@ function members(document: Description, schema: Schema, value: Record<string, un
     const known = properties[name];
     if (known !== undefined) return check(document, known, member, `${at}.${name}`);
     if (additionalProperties === false) return [`${at}.${name}: not published`];
-    return typeof additionalProperties === 'object' ? check(document, additionalProperties, member, `${at}.${name}`) : [];
+    return typeof additionalProperties === 'object'
+      ? check(document, additionalProperties, member, `${at}.${name}`)
+      : [];
   });
   return [...missing, ...wrong];
 }
 
 function text(schema: Schema, value: string, at: string): string[] {
-  if (schema.pattern !== undefined && !new RegExp(schema.pattern).test(value)) return [`${at}: ${shown(value)} is not of the form ${schema.pattern}`];
-  if (value.length < (schema.minLength ?? 0) || value.length > (schema.maxLength ?? value.length)) return [`${at}: ${value.length} characters`];
+  if (schema.pattern !== undefined && !new RegExp(schema.pattern).test(value))
+    return [`${at}: ${shown(value)} is not of the form ${schema.pattern}`];
+  if (value.length < (schema.minLength ?? 0) || value.length > (schema.maxLength ?? value.length))
+    return [`${at}: ${value.length} characters`];
   if (schema.format === 'date-time' && Number.isNaN(Date.parse(value))) return [`${at}: ${shown(value)} is no date`];
   if (schema.format === 'uri' && !URL.canParse(value)) return [`${at}: ${shown(value)} is no URI`];
   return [];
 }
 
-const typeOf = (schema: Schema): string | undefined => schema.type ?? (schema.properties === undefined ? undefined : 'object');
+const typeOf = (schema: Schema): string | undefined =>
+  schema.type ?? (schema.properties === undefined ? undefined : 'object');
 
 function matches(type: string | undefined, value: unknown): boolean {
   if (type === 'array') return Array.isArray(value);

@@ -14,8 +14,12 @@ const which = { path: path.optional(), in: path.optional(), name: z.string().opt
 
 /** Simulated changes made outside Lockkeeper. */
 export const restEdits = {
-  'rest.put': edit(z.strictObject({ path, body }), (input, scene) => ({ path: put(scene, input.path, input.body).path })),
-  'rest.add': edit(z.strictObject({ path, body }), (input, scene) => ({ path: add(scene, input.path, input.body).path })),
+  'rest.put': edit(z.strictObject({ path, body }), (input, scene) => ({
+    path: put(scene, input.path, input.body).path,
+  })),
+  'rest.add': edit(z.strictObject({ path, body }), (input, scene) => ({
+    path: add(scene, input.path, input.body).path,
+  })),
   'rest.set': edit(z.strictObject({ ...which, body }), (input, scene) => {
     const found = objectOf(scene, input);
     found.body = mergePatch(found.body, input.body) as Json;
@@ -42,7 +46,10 @@ export const restEdits = {
   }),
 } as const;
 
-function objectOf(scene: SimContext, wanted: { path?: string | undefined; in?: string | undefined; name?: string | undefined }): RestObject {
+function objectOf(
+  scene: SimContext,
+  wanted: { path?: string | undefined; in?: string | undefined; name?: string | undefined },
+): RestObject {
   const what = `object ${wanted.path ?? `${wanted.name} in ${wanted.in}`}`;
   return findOrThrow(what, scene.world.rest.objects, (each) => {
     if (each.deleted) return false;

@@ -18,5 +18,7 @@ export function formBody(text: string): Json {
 function listed(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value).map(([name, inside]) => [name, listed(inside)] as const);
-  return entries.length > 0 && entries.every(([name], index) => name === String(index)) ? entries.map(([, inside]) => inside) : Object.fromEntries(entries);
+  return entries.length > 0 && entries.every(([name], index) => name === String(index))
+    ? entries.map(([, inside]) => inside)
+    : Object.fromEntries(entries);
 }

@@ -7,7 +7,8 @@ export const isTokenRequest = ({ method, text }: SimRequest): boolean =>
 /** Accepts any client that authenticates in the form or with HTTP Basic. */
 export function issueToken({ headers, text }: SimRequest): SimResponse {
   const form = new URLSearchParams(text);
-  const authenticated = (form.get('client_id') && form.get('client_secret')) || /^basic \S+$/i.test(headers['authorization'] ?? '');
+  const authenticated =
+    (form.get('client_id') && form.get('client_secret')) || /^basic \S+$/i.test(headers['authorization'] ?? '');
   if (!authenticated) return { status: 401, body: { error: 'invalid_client' } };
   return { status: 200, body: { access_token: 'at_7Qm2xVd9KpL4sZr8', token_type: 'Bearer', expires_in: 3600 } };
 }

@@ -5,12 +5,15 @@ import type { RestObject } from './state.ts';
 
 const all = ({ world }: SimContext): RestObject[] => world.rest.objects;
 
-export const objectAt = (scene: SimContext, path: string): RestObject | undefined => all(scene).find((each) => each.path === path && !each.deleted);
+export const objectAt = (scene: SimContext, path: string): RestObject | undefined =>
+  all(scene).find((each) => each.path === path && !each.deleted);
 export const wasThere = (scene: SimContext, path: string): boolean => all(scene).some((each) => each.path === path);
 
 /** The objects right below a path, oldest first. */
 export const objectsIn = (scene: SimContext, path: string): RestObject[] =>
-  all(scene).filter((each) => !each.deleted && each.path.startsWith(`${path}/`) && !each.path.slice(path.length + 1).includes('/'));
+  all(scene).filter(
+    (each) => !each.deleted && each.path.startsWith(`${path}/`) && !each.path.slice(path.length + 1).includes('/'),
+  );
 
 export function put(scene: SimContext, path: string, body: Json): RestObject {
   scene.moment();
@@ -46,6 +49,9 @@ export function mergePatch(target: unknown, patch: unknown): unknown {
 export function shape(scene: SimContext, { body, readyAt }: RestObject, fresh = false): Json {
   const { hidden, once, outcome } = scene.world.rest.settings;
   const shown = Object.entries(body).filter(([name]) => !hidden.includes(name) && (fresh || !once.includes(name)));
-  const status = body['token'] === undefined || body['status'] !== undefined ? {} : { status: scene.now < readyAt ? 'provisioning' : outcome };
+  const status =
+    body['token'] === undefined || body['status'] !== undefined
+      ? {}
+      : { status: scene.now < readyAt ? 'provisioning' : outcome };
   return { ...Object.fromEntries(shown), ...status };
 }

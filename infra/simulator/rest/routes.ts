@@ -18,13 +18,18 @@ import { formBody } from './form.ts';
 import { issueToken, isTokenRequest } from './oauth.ts';
 import { add, mergePatch, objectAt, objectsIn, put, shape, wasThere } from './objects.ts';
 
-export const restError = (status: number, message: string, code = 'error'): SimResponse => ({ status, body: { error: { code, message } } });
+export const restError = (status: number, message: string, code = 'error'): SimResponse => ({
+  status,
+  body: { error: { code, message } },
+});
 
 export function refuseRest(request: SimRequest): SimResponse | undefined {
   if (isTokenRequest(request)) return undefined;
   const { headers } = request;
   const keyed = Object.entries(headers).some(([name, value]) => /^x-.*key$/.test(name) && value !== '');
-  return keyed || /^[\w-]+ \S+$/.test(headers['authorization'] ?? '') ? undefined : restError(401, 'no credential', 'unauthorized');
+  return keyed || /^[\w-]+ \S+$/.test(headers['authorization'] ?? '')
+    ? undefined
+    : restError(401, 'no credential', 'unauthorized');
 }
 
 export const restRoutes: Routes<SimContext> = {
@@ -63,7 +68,9 @@ function create(request: SimRequest, scene: SimContext): SimResponse {
   const key = request.headers['idempotency-key'];
   const before = key === undefined ? undefined : objectAt(scene, scene.world.rest.performed[key] ?? '');
   if (before) return { status: 201, body: shape(scene, before, true) };
-  const taken = unique.find((field) => body[field] !== undefined && objectsIn(scene, path).some((each) => each.body[field] === body[field]));
+  const taken = unique.find(
+    (field) => body[field] !== undefined && objectsIn(scene, path).some((each) => each.body[field] === body[field]),
+  );
   if (taken !== undefined) return restError(existsStatus, `the ${taken} is taken`, 'taken');
   const made = add(scene, path, body);
   if (key !== undefined) scene.world.rest.performed[key] = made.path;
@@ -75,7 +82,10 @@ function replace(request: SimRequest, scene: SimContext): SimResponse {
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
   const before = objectAt(scene, pathOf(request));
   const own = before ? { id: before.body['id'], token: before.body['token'] } : {};
-  return { status: before ? 200 : 201, body: shape(scene, put(scene, pathOf(request), { ...body, ...defined(own) }), true) };
+  return {
+    status: before ? 200 : 201,
+    body: shape(scene, put(scene, pathOf(request), { ...body, ...defined(own) }), true),
+  };
 }
 
 function merge(request: SimRequest, scene: SimContext): SimResponse {
@@ -96,6 +106,8 @@ function remove(request: SimRequest, scene: SimContext): SimResponse {
 }
 
 const absent = (scene: SimContext, path: string): SimResponse =>
-  wasThere(scene, path) ? restError(scene.world.rest.settings.goneStatus, 'it is gone', 'gone') : restError(404, 'there is no such thing', 'not_found');
+  wasThere(scene, path)
+    ? restError(scene.world.rest.settings.goneStatus, 'it is gone', 'gone')
+    : restError(404, 'there is no such thing', 'not_found');
 
 const defined = (map: Json): Json => Object.fromEntries(Object.entries(map).filter(([, value]) => value !== undefined));

@@ -9,7 +9,9 @@ export function validateBlocks(blocks: unknown): string[] {
     ...(blocks.length === 0 ? ['no blocks'] : []),
     ...(new Set(ids).size < ids.length ? ['two blocks have one block_id'] : []),
     ...(textOf(blocks).length > 13_000 ? ['msg_blocks_too_long'] : []),
-    ...blocks.flatMap((block, at) => validateBlock(objectOf(block) ?? {}).map((complaint) => `/blocks/${at}: ${complaint}`)),
+    ...blocks.flatMap((block, at) =>
+      validateBlock(objectOf(block) ?? {}).map((complaint) => `/blocks/${at}: ${complaint}`),
+    ),
   ];
 }
 
@@ -17,7 +19,11 @@ function validateBlock(block: Json): string[] {
   const id = within('block_id', block['block_id'], 1, 255, true);
   switch (block['type']) {
     case 'section':
-      return [...id, ...only(block, ['type', 'block_id', 'text']), ...text('text', block['text'], 3000, ['mrkdwn', 'plain_text'])];
+      return [
+        ...id,
+        ...only(block, ['type', 'block_id', 'text']),
+        ...text('text', block['text'], 3000, ['mrkdwn', 'plain_text']),
+      ];
     case 'context': {
       const elements = listOf(block['elements']);
       return [
@@ -77,7 +83,9 @@ function text(name: string, value: unknown, longest: number, types: readonly str
 function within(name: string, value: unknown, least: number, most: number, optional = false): string[] {
   if (value === undefined && optional) return [];
   if (typeof value !== 'string') return [`${name} is no text`];
-  return value.length < least || value.length > most ? [`${name} has ${value.length} characters, ${least} to ${most} are taken`] : [];
+  return value.length < least || value.length > most
+    ? [`${name} has ${value.length} characters, ${least} to ${most} are taken`]
+    : [];
 }
 
 const size = (name: string, list: readonly unknown[], most: number): string[] =>

@@ -22,16 +22,29 @@ export interface Pressed extends Readonly<Record<string, unknown>> {
 }
 
 /** Builds the unsigned payload for a button click. Throws if the button does not exist. */
-export function pressed(slack: SlackState, { user, button, ts, channel = slack.channels[0]?.id ?? '', team = slack.team }: Press): Pressed {
+export function pressed(
+  slack: SlackState,
+  { user, button, ts, channel = slack.channels[0]?.id ?? '', team = slack.team }: Press,
+): Pressed {
   const messages = slack.channels.find(({ id }) => id === channel)?.messages ?? [];
   const message = messages.findLast((each) => (ts === undefined ? buttonsOf(each.blocks).length > 0 : each.ts === ts));
   const found = buttonsOf(message?.blocks ?? []).find((each) => objectOf(each['text'])?.['text'] === button);
   if (!message || !found) throw new Error(`no message of ${channel} has a button ${button}`);
-  return payloadOf({ user, team, channel, ts: message.ts, action: { action_id: found['action_id'], value: found['value'] } });
+  return payloadOf({
+    user,
+    team,
+    channel,
+    ts: message.ts,
+    action: { action_id: found['action_id'], value: found['value'] },
+  });
 }
 
 export const buttonsOf = (blocks: readonly unknown[]): Record<string, unknown>[] =>
-  blocks.flatMap((block) => (objectOf(block)?.['type'] === 'actions' ? ((objectOf(block)?.['elements'] as Record<string, unknown>[] | undefined) ?? []) : []));
+  blocks.flatMap((block) =>
+    objectOf(block)?.['type'] === 'actions'
+      ? ((objectOf(block)?.['elements'] as Record<string, unknown>[] | undefined) ?? [])
+      : [],
+  );
 
 let clicks = 0;
 
@@ -69,5 +82,12 @@ export function signed(payload: object, secret: string, at: number): SlackReques
   const body = new URLSearchParams({ payload: JSON.stringify(payload) }).toString();
   const sent = String(Math.floor(at / 1000));
   const signature = `v0=${createHmac('sha256', secret).update(`v0:${sent}:${body}`).digest('hex')}`;
-  return { headers: { 'content-type': 'application/x-www-form-urlencoded', 'x-slack-request-timestamp': sent, 'x-slack-signature': signature }, body };
+  return {
+    headers: {
+      'content-type': 'application/x-www-form-urlencoded',
+      'x-slack-request-timestamp': sent,
+      'x-slack-signature': signature,
+    },
+    body,
+  };
 }

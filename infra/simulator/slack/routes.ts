@@ -17,14 +17,20 @@ import type { Routes } from '../wire/router.ts';
 import { validateBlocks } from './block-kit.ts';
 import type { Channel, Message } from './state.ts';
 
-export const slackRefusal = (error: string, more: Json = {}): SimResponse => ({ status: 200, body: { ok: false, error, ...more } });
+export const slackRefusal = (error: string, more: Json = {}): SimResponse => ({
+  status: 200,
+  body: { ok: false, error, ...more },
+});
 
 export function refuseSlack({ headers }: SimRequest): SimResponse | undefined {
   return /^Bearer xoxb-\S+$/.test(headers['authorization'] ?? '') ? undefined : slackRefusal('not_authed');
 }
 
 export const slackRoutes: Routes<SimContext> = {
-  'POST /auth.test': (_request, { world }) => ({ status: 200, body: { ok: true, team_id: world.slack.team, user_id: 'U0BOT', bot_id: 'B0BOT' } }),
+  'POST /auth.test': (_request, { world }) => ({
+    status: 200,
+    body: { ok: true, team_id: world.slack.team, user_id: 'U0BOT', bot_id: 'B0BOT' },
+  }),
   'POST /chat.postMessage': postMessage,
   'POST /chat.update': updateMessage,
   'POST /chat.postEphemeral': postEphemeral,
@@ -33,9 +39,13 @@ export const slackRoutes: Routes<SimContext> = {
 };
 
 /** Validates a JSON write request. Returns its body and channel, or an error response. */
-function written(request: SimRequest, scene: SimContext): { readonly body: Json; readonly channel: Channel } | SimResponse {
+function written(
+  request: SimRequest,
+  scene: SimContext,
+): { readonly body: Json; readonly channel: Channel } | SimResponse {
   const body = objectOf(request.body);
-  if (!body || !request.headers['content-type']?.startsWith('application/json')) return slackRefusal('invalid_form_data');
+  if (!body || !request.headers['content-type']?.startsWith('application/json'))
+    return slackRefusal('invalid_form_data');
   const channel = channelOf(scene, body['channel']);
   if (!channel) return slackRefusal('channel_not_found');
   if (channel.archived) return slackRefusal('is_archived');
@@ -43,17 +53,21 @@ function written(request: SimRequest, scene: SimContext): { readonly body: Json;
   if (typeof body['text'] !== 'string' && body['blocks'] === undefined) return slackRefusal('no_text');
   if (String(body['text'] ?? '').length > 40_000) return slackRefusal('msg_too_long');
   const complaints = body['blocks'] === undefined ? [] : validateBlocks(body['blocks']);
-  return complaints.length > 0 ? slackRefusal('invalid_blocks', { response_metadata: { messages: complaints } }) : { body, channel };
+  return complaints.length > 0
+    ? slackRefusal('invalid_blocks', { response_metadata: { messages: complaints } })
+    : { body, channel };
 }
 
-const channelOf = ({ world }: SimContext, id: unknown): Channel | undefined => world.slack.channels.find((each) => each.id === id);
+const channelOf = ({ world }: SimContext, id: unknown): Channel | undefined =>
+  world.slack.channels.find((each) => each.id === id);
 
 function postMessage(request: SimRequest, scene: SimContext): SimResponse {
   const sent = written(request, scene);
   if ('status' in sent) return sent;
   const { body, channel } = sent;
   const thread = body['thread_ts'];
-  if (thread !== undefined && !channel.messages.some(({ ts }) => ts === thread)) return slackRefusal('thread_not_found');
+  if (thread !== undefined && !channel.messages.some(({ ts }) => ts === thread))
+    return slackRefusal('thread_not_found');
   const message: Message = {
     ts: stamp(scene),
     ...(typeof thread === 'string' ? { thread } : {}),
@@ -96,7 +110,9 @@ function postEphemeral(request: SimRequest, scene: SimContext): SimResponse {
 }
 
 function listed(request: SimRequest, scene: SimContext, what: 'history' | 'replies'): SimResponse {
-  const form = new URLSearchParams(request.headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? request.text : '');
+  const form = new URLSearchParams(
+    request.headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? request.text : '',
+  );
   const channel = channelOf(scene, form.get('channel'));
   if (!channel) return slackRefusal('channel_not_found');
   const [oldest, latest] = [Number(form.get('oldest') ?? 0), Number(form.get('latest') ?? Number.MAX_VALUE)];
@@ -104,7 +120,9 @@ function listed(request: SimRequest, scene: SimContext, what: 'history' | 'repli
   if (what === 'replies' && !channel.messages.some(({ ts }) => ts === thread)) return slackRefusal('thread_not_found');
   const found = channel.messages.filter(
     (each) =>
-      Number(each.ts) >= oldest && Number(each.ts) <= latest && (what === 'history' ? each.thread === undefined : each.ts === thread || each.thread === thread),
+      Number(each.ts) >= oldest &&
+      Number(each.ts) <= latest &&
+      (what === 'history' ? each.thread === undefined : each.ts === thread || each.thread === thread),
   );
   const ordered = what === 'history' ? found.toReversed() : found;
   const start = Number(form.get('cursor') ?? 0);
@@ -112,7 +130,12 @@ function listed(request: SimRequest, scene: SimContext, what: 'history' | 'repli
   const more = end < ordered.length;
   return {
     status: 200,
-    body: { ok: true, messages: ordered.slice(start, end).map(shape), has_more: more, response_metadata: { next_cursor: more ? String(end) : '' } },
+    body: {
+      ok: true,
+      messages: ordered.slice(start, end).map(shape),
+      has_more: more,
+      response_metadata: { next_cursor: more ? String(end) : '' },
+    },
   };
 }
 

@@ -15,7 +15,8 @@ afterEach(() => rmSync(folder, { recursive: true }));
 describe('the simulator state file', () => {
   it('survives a restart without reusing ids', async () => {
     const file = join(folder, 'state', 'cloud.json');
-    const create = async (url: string) => at((await sendRequest('POST', `${url}/redirect_urls`, { url: `https://${Math.random()}.example` })).json, 'id');
+    const create = async (url: string) =>
+      at((await sendRequest('POST', `${url}/redirect_urls`, { url: `https://${Math.random()}.example` })).json, 'id');
     const first = await startSim({ file });
     const before = [await create(first.urls.clerk), await create(first.urls.clerk)];
     await first.stop();

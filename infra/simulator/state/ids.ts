@@ -18,7 +18,11 @@ export function alphanumeric(source: Source, length: number): string {
 /** `length` letters of both cases and digits, never the same twice in one cloud. */
 export function mixed(source: Source, length: number): string {
   source.counter += 1;
-  return spell(`${source.salt}:${source.counter}`, 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789', length);
+  return spell(
+    `${source.salt}:${source.counter}`,
+    'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789',
+    length,
+  );
 }
 
 /** The next whole number above `base`. */

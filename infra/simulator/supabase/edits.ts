@@ -9,9 +9,16 @@ const project = z.string().default(demoSupabaseProject);
 
 /** Simulated user actions in Supabase's dashboard. */
 export const supabaseEdits = {
-  'supabase.create': edit(z.strictObject({ project, branch }), (input, { world }) => ({ ref: addBranch(world, input.project, input.branch, 0).ref })),
+  'supabase.create': edit(z.strictObject({ project, branch }), (input, { world }) => ({
+    ref: addBranch(world, input.project, input.branch, 0).ref,
+  })),
   'supabase.update': edit(
-    z.strictObject({ branch, name: z.string().optional(), persistent: z.boolean().optional(), paused: z.boolean().optional() }),
+    z.strictObject({
+      branch,
+      name: z.string().optional(),
+      persistent: z.boolean().optional(),
+      paused: z.boolean().optional(),
+    }),
     ({ branch: name, ...changes }, scene) => ({
       ref: Object.assign(branchIn(scene, name), changes).ref,
     }),
@@ -25,10 +32,15 @@ export const supabaseEdits = {
     return {};
   }),
   'supabase.redirects': edit(z.strictObject({ project, list: z.string() }), (input, { world }) => {
-    const [, found] = findOrThrow(`project ${input.project}`, Object.entries(world.supabase.projects), ([ref]) => ref === input.project);
+    const [, found] = findOrThrow(
+      `project ${input.project}`,
+      Object.entries(world.supabase.projects),
+      ([ref]) => ref === input.project,
+    );
     found.allowList = input.list;
     return {};
   }),
 } as const;
 
-const branchIn = ({ world }: SimContext, name: string): SupabaseBranch => findOrThrow(`branch ${name}`, world.supabase.branches, (one) => one.name === name);
+const branchIn = ({ world }: SimContext, name: string): SupabaseBranch =>
+  findOrThrow(`branch ${name}`, world.supabase.branches, (one) => one.name === name);

@@ -37,7 +37,12 @@ export const supabaseRoutes: Routes<SimContext> = rateLimited<SimContext>(
     'GET /projects/:ref/api-keys': onProject(listKeys),
     'GET /projects/:ref/config/database/pooler': onProject(listPoolers),
   },
-  { requests: 120, windowMs: 60_000, isOff: ({ world }) => world.supabase.settings.unlimited === true, refuse: () => supabaseError(429, 'Too Many Requests') },
+  {
+    requests: 120,
+    windowMs: 60_000,
+    isOff: ({ world }) => world.supabase.settings.unlimited === true,
+    refuse: () => supabaseError(429, 'Too Many Requests'),
+  },
 );
 
 interface ProjectRequest extends SimRequest {
@@ -50,7 +55,8 @@ function onProject(handle: (request: ProjectRequest, scene: SimContext) => SimRe
     const { projects, settings, removed } = scene.world.supabase;
     const { ref = '' } = request.params;
     if (removed?.includes(ref)) return supabaseError(400, 'Resource has been removed');
-    if (settings.unknownProjects === 'make') projects[ref] ??= { allowList: null, secret: mixed(scene.world.source, 24) };
+    if (settings.unknownProjects === 'make')
+      projects[ref] ??= { allowList: null, secret: mixed(scene.world.source, 24) };
     const project = Object.hasOwn(projects, ref) ? projects[ref] : undefined;
     return project ? handle({ ...request, ref, project }, scene) : supabaseError(404, 'Project not found');
   };
@@ -63,37 +69,61 @@ function onBranch(handle: (branch: SupabaseBranch, scene: SimContext) => SimResp
   };
 }
 
-function statusOf({ createdAt, paused }: SupabaseBranch, { world, now }: SimContext): { branch: string; database: string } {
+function statusOf(
+  { createdAt, paused }: SupabaseBranch,
+  { world, now }: SimContext,
+): { branch: string; database: string } {
   const { provisionMs, outcome } = world.supabase.settings;
   if (now < createdAt + provisionMs / 2) return { branch: 'CREATING_PROJECT', database: 'COMING_UP' };
   if (outcome === 'INIT_FAILED') return { branch: 'CREATING_PROJECT', database: outcome };
   if (now < createdAt + provisionMs * 0.75) return { branch: 'CREATING_PROJECT', database: 'ACTIVE_HEALTHY' };
   if (now < createdAt + provisionMs) return { branch: 'RUNNING_MIGRATIONS', database: 'ACTIVE_HEALTHY' };
-  return { branch: outcome === 'ready' ? 'FUNCTIONS_DEPLOYED' : outcome, database: paused ? 'INACTIVE' : 'ACTIVE_HEALTHY' };
+  return {
+    branch: outcome === 'ready' ? 'FUNCTIONS_DEPLOYED' : outcome,
+    database: paused ? 'INACTIVE' : 'ACTIVE_HEALTHY',
+  };
 }
 
 function showHealth({ createdAt }: SupabaseBranch, { world, now }: SimContext): SimResponse {
   const isUp = now >= createdAt + world.supabase.settings.provisionMs * 1.25;
-  const service = (name: string, healthy: boolean): Json => ({ name, healthy, status: healthy ? 'ACTIVE_HEALTHY' : 'COMING_UP' });
-  return { status: 200, body: [service('auth', isUp), service('db', true), service('pooler', isUp), service('rest', isUp)] };
+  const service = (name: string, healthy: boolean): Json => ({
+    name,
+    healthy,
+    status: healthy ? 'ACTIVE_HEALTHY' : 'COMING_UP',
+  });
+  return {
+    status: 200,
+    body: [service('auth', isUp), service('db', true), service('pooler', isUp), service('rest', isUp)],
+  };
 }
 
 function branchShape(branch: SupabaseBranch, scene: SimContext): Json {
   const { id, name, ref, parent, persistent } = branch;
   const at = new Date(branch.createdAt).toISOString();
-  const state = { persistent, with_data: false, status: statusOf(branch, scene).branch, created_at: at, updated_at: at };
+  const state = {
+    persistent,
+    with_data: false,
+    status: statusOf(branch, scene).branch,
+    created_at: at,
+    updated_at: at,
+  };
   return { id, name, project_ref: ref, parent_project_ref: parent, is_default: ref === parent, ...state };
 }
 
 function listBranches({ ref }: ProjectRequest, scene: SimContext): SimResponse {
-  const body = scene.world.supabase.branches.filter(({ parent }) => parent === ref).map((branch) => branchShape(branch, scene));
-  return body.length > 0 ? { status: 200, body } : supabaseError(422, 'Preview branching is not enabled for this project.');
+  const body = scene.world.supabase.branches
+    .filter(({ parent }) => parent === ref)
+    .map((branch) => branchShape(branch, scene));
+  return body.length > 0
+    ? { status: 200, body }
+    : supabaseError(422, 'Preview branching is not enabled for this project.');
 }
 
 function createBranch({ ref, body }: ProjectRequest, scene: SimContext): SimResponse {
   const name = stringOf(body, 'branch_name');
   if (!name) return supabaseError(400, 'branch_name: Required');
-  if (scene.world.supabase.branches.some((one) => one.parent === ref && one.name === name)) return supabaseError(409, 'Failed to insert preview branch');
+  if (scene.world.supabase.branches.some((one) => one.parent === ref && one.name === name))
+    return supabaseError(409, 'Failed to insert preview branch');
   return { status: 201, body: branchShape(addBranch(scene.world, ref, name, scene.now), scene) };
 }
 
@@ -101,39 +131,70 @@ function showDatabase(branch: SupabaseBranch, scene: SimContext): SimResponse {
   const { ref } = branch;
   const status = statusOf(branch, scene).database;
   const secret = scene.world.supabase.projects[ref]?.secret;
-  const login = status === 'ACTIVE_HEALTHY' ? { db_user: 'postgres', db_pass: `sbpass_${secret}/@`, jwt_secret: `sbpass_jwt_${secret}` } : {};
+  const login =
+    status === 'ACTIVE_HEALTHY'
+      ? { db_user: 'postgres', db_pass: `sbpass_${secret}/@`, jwt_secret: `sbpass_jwt_${secret}` }
+      : {};
   const version = { postgres_version: '17.6.1', postgres_engine: '17', release_channel: 'ga' };
   return { status: 200, body: { ref, status, db_host: `db.${ref}.supabase.co`, db_port: 5432, ...version, ...login } };
 }
 
 function deleteBranch(branch: SupabaseBranch, { world }: SimContext): SimResponse {
-  if (branch.persistent || branch.ref === branch.parent) return supabaseError(422, 'Cannot delete a persistent or default branch.');
+  if (branch.persistent || branch.ref === branch.parent)
+    return supabaseError(422, 'Cannot delete a persistent or default branch.');
   removeBranch(world.supabase, branch);
   return { status: 200, body: { message: 'ok' } };
 }
 
 function showAuthConfig({ project }: ProjectRequest): SimResponse {
-  return { status: 200, body: { uri_allow_list: project.allowList, smtp_pass: `sbpass_smtp_${project.secret}`, hook_send_email_enabled: true } };
+  return {
+    status: 200,
+    body: {
+      uri_allow_list: project.allowList,
+      smtp_pass: `sbpass_smtp_${project.secret}`,
+      hook_send_email_enabled: true,
+    },
+  };
 }
 
 function updateAuthConfig(request: ProjectRequest): SimResponse {
-  if (objectOf(request.body)?.['hook_send_email_enabled']) return supabaseError(402, 'Auth hooks cannot be configured on this plan');
+  if (objectOf(request.body)?.['hook_send_email_enabled'])
+    return supabaseError(402, 'Auth hooks cannot be configured on this plan');
   request.project.allowList = stringOf(request.body, 'uri_allow_list') ?? request.project.allowList;
   return showAuthConfig(request);
 }
 
 function listKeys({ project, ref, query }: ProjectRequest, { world }: SimContext): SimResponse {
-  if (query.has('reveal') && world.supabase.settings.scopedToken) return supabaseError(403, 'Your account does not have the necessary privileges.');
+  if (query.has('reveal') && world.supabase.settings.scopedToken)
+    return supabaseError(403, 'Your account does not have the necessary privileges.');
   const body = [
-    { name: 'default', type: 'secret', api_key: `sb_secret_${query.get('reveal') === 'true' ? project.secret : '········'}` },
+    {
+      name: 'default',
+      type: 'secret',
+      api_key: `sb_secret_${query.get('reveal') === 'true' ? project.secret : '········'}`,
+    },
     { name: 'default', type: 'publishable', api_key: `sb_publishable_${ref.toUpperCase()}` },
   ];
   return { status: 200, body };
 }
 
 function listPoolers({ ref }: ProjectRequest): SimResponse {
-  const address = { db_user: `postgres.${ref}`, db_host: 'aws-0-eu-central-1.pooler.supabase.com', db_port: 6543, db_name: 'postgres' };
+  const address = {
+    db_user: `postgres.${ref}`,
+    db_host: 'aws-0-eu-central-1.pooler.supabase.com',
+    db_port: 6543,
+    db_name: 'postgres',
+  };
   const uri = `postgresql://${address.db_user}:[YOUR-PASSWORD]@${address.db_host}:6543/postgres`;
-  const pool = { database_type: 'PRIMARY', is_using_scram_auth: true, default_pool_size: null, max_client_conn: null, pool_mode: 'transaction' };
-  return { status: 200, body: [{ identifier: ref, ...address, ...pool, connection_string: uri, connectionString: uri }] };
+  const pool = {
+    database_type: 'PRIMARY',
+    is_using_scram_auth: true,
+    default_pool_size: null,
+    max_client_conn: null,
+    pool_mode: 'transaction',
+  };
+  return {
+    status: 200,
+    body: [{ identifier: ref, ...address, ...pool, connection_string: uri, connectionString: uri }],
+  };
 }

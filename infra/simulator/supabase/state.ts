@@ -37,12 +37,24 @@ export const demoSupabase = (): SupabaseState => ({
   settings: { unknownProjects: 'refuse', provisionMs: 20_000, outcome: 'ready' },
   projects: { [demoSupabaseProject]: { allowList: null, secret: 'pr0duct10nS3cr3t' } },
   branches: [
-    { id: '5d0c7a52-1f3e-4b8a-a6c4-90e2b7d1f348', name: 'main', ref: demoSupabaseProject, parent: demoSupabaseProject, persistent: false, createdAt: 0 },
+    {
+      id: '5d0c7a52-1f3e-4b8a-a6c4-90e2b7d1f348',
+      name: 'main',
+      ref: demoSupabaseProject,
+      parent: demoSupabaseProject,
+      persistent: false,
+      createdAt: 0,
+    },
   ],
 });
 
 /** A project's first branch becomes its default branch, whatever was asked for. */
-export function addBranch({ supabase, source }: { supabase: SupabaseState; source: Source }, parent: string, name: string, createdAt: number): SupabaseBranch {
+export function addBranch(
+  { supabase, source }: { supabase: SupabaseState; source: Source },
+  parent: string,
+  name: string,
+  createdAt: number,
+): SupabaseBranch {
   const isFirst = !supabase.branches.some((one) => one.parent === parent);
   const ref = isFirst ? parent : mixed(source, 20).toLowerCase().replace(/\d/g, 'x');
   const branch = { id: uuid(source), name, ref, parent, persistent: false, createdAt };

@@ -36,7 +36,12 @@ const reasons: Partial<Record<ReadyState, string>> = {
 const promotionMs = 1_000;
 
 /** Ends a build now. */
-export function finishBuild(scene: SimContext, project: VercelProject, deployment: VercelDeployment, outcome: ReadyState): void {
+export function finishBuild(
+  scene: SimContext,
+  project: VercelProject,
+  deployment: VercelDeployment,
+  outcome: ReadyState,
+): void {
   deployment.outcome = outcome;
   deployment.finishAt = scene.moment();
   conclude(project, deployment);
@@ -45,13 +50,15 @@ export function finishBuild(scene: SimContext, project: VercelProject, deploymen
 function conclude(project: VercelProject, deployment: VercelDeployment): void {
   deployment.state = deployment.outcome;
   deployment.errorMessage = reasons[deployment.outcome];
-  if (deployment.state === 'READY' && deployment.target === 'production' && !deployment.staged) project.live = deployment.id;
+  if (deployment.state === 'READY' && deployment.target === 'production' && !deployment.staged)
+    project.live = deployment.id;
 }
 
 /** Ends every build and promotion that is due. */
 export function settleBuilds(scene: SimContext, project: VercelProject): void {
   for (const deployment of project.deployments) {
-    if (deployment.state === 'BUILDING' && deployment.finishAt !== undefined && deployment.finishAt <= scene.now) conclude(project, deployment);
+    if (deployment.state === 'BUILDING' && deployment.finishAt !== undefined && deployment.finishAt <= scene.now)
+      conclude(project, deployment);
   }
   if (project.promotion && project.promotion.requestedAt + promotionMs <= scene.now) finishPromotion(scene, project);
 }
@@ -72,6 +79,11 @@ export function buildPush(scene: SimContext, repositoryId: number, branch: strin
   if (scene.world.vercel.settings.builds === 'never') return;
   for (const project of scene.world.vercel.projects) {
     if (project.link?.repoId !== repositoryId) continue;
-    startBuild(scene, project, { sha, branch, target: branch === project.link.productionBranch ? 'production' : null, source: 'git' });
+    startBuild(scene, project, {
+      sha,
+      branch,
+      target: branch === project.link.productionBranch ? 'production' : null,
+      source: 'git',
+    });
   }
 }

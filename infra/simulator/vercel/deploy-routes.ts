@@ -19,7 +19,9 @@ export function listDeployments(request: SimRequest, scene: SimContext): SimResp
   const until = numberOf(query, 'until', Number.MAX_SAFE_INTEGER, 0, Number.MAX_SAFE_INTEGER);
   const since = numberOf(query, 'since', -1, 0, Number.MAX_SAFE_INTEGER);
   const found = every(scene, projects)
-    .filter(({ deployment }) => deployment.createdAt < until && deployment.createdAt > since && passes(query, deployment))
+    .filter(
+      ({ deployment }) => deployment.createdAt < until && deployment.createdAt > since && passes(query, deployment),
+    )
     .toSorted((a, b) => b.deployment.createdAt - a.deployment.createdAt);
   const page = found.slice(0, Math.min(numberOf(query, 'limit', 20, 1, 100), scene.world.vercel.settings.pageSize));
   const last = page.at(-1);
@@ -38,7 +40,9 @@ export function listDeployments(request: SimRequest, scene: SimContext): SimResp
 
 export function getDeployment(request: SimRequest, scene: SimContext): SimResponse {
   const wanted = request.params['deployment'];
-  const found = every(scene, scene.world.vercel.projects).find(({ deployment }) => deployment.id === wanted || deployment.url === wanted);
+  const found = every(scene, scene.world.vercel.projects).find(
+    ({ deployment }) => deployment.id === wanted || deployment.url === wanted,
+  );
   return found === undefined ? unknown() : { status: 200, body: deploymentShape(found.project, found.deployment) };
 }
 
@@ -66,9 +70,17 @@ export function createDeployment(request: SimRequest, scene: SimContext): SimRes
   }
   const named = stringOf(body, 'customEnvironmentSlugOrId');
   const custom = project.customEnvironments?.find((slug) => named === slug || named === `env_${slug}`);
-  if (named !== undefined && custom === undefined) return vercelError(404, 'not_found', 'Custom environment not found.');
+  if (named !== undefined && custom === undefined)
+    return vercelError(404, 'not_found', 'Custom environment not found.');
   const environment = custom === undefined ? {} : { customEnvironmentId: `env_${custom}` };
-  return started(scene, project, { sha, branch, target, source: 'api-trigger-git-deploy', meta: objectOf(body['meta']) ?? {}, ...environment });
+  return started(scene, project, {
+    sha,
+    branch,
+    target,
+    source: 'api-trigger-git-deploy',
+    meta: objectOf(body['meta']) ?? {},
+    ...environment,
+  });
 }
 
 function linked(project: VercelProject, git: Record<string, unknown>): boolean {

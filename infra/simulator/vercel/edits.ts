@@ -16,7 +16,11 @@ const states = z.enum(['READY', 'ERROR', 'CANCELED', 'BLOCKED', 'DELETED']);
 /** Simulated user actions and build events in Vercel. */
 export const vercelEdits = {
   'vercel.add': edit(
-    z.strictObject({ ...which, value: z.string(), type: z.enum(['encrypted', 'sensitive', 'plain']).default('encrypted') }),
+    z.strictObject({
+      ...which,
+      value: z.string(),
+      type: z.enum(['encrypted', 'sensitive', 'plain']).default('encrypted'),
+    }),
     (input, scene) => {
       const { value, type } = input;
       const wish = { key: input.key, value, type, target: [input.target], gitBranch: input.branch, comment: undefined };
@@ -24,13 +28,16 @@ export const vercelEdits = {
     },
   ),
   /** Sets the value and, optionally, the type. */
-  'vercel.set': edit(z.strictObject({ ...which, value: z.string(), type: z.enum(['encrypted', 'sensitive', 'plain']).optional() }), (input, scene) => {
-    const found = variableIn(vercelProject(scene, input.project), input);
-    found.value = input.value;
-    found.type = input.type ?? found.type;
-    found.updatedAt = scene.moment();
-    return { id: found.id };
-  }),
+  'vercel.set': edit(
+    z.strictObject({ ...which, value: z.string(), type: z.enum(['encrypted', 'sensitive', 'plain']).optional() }),
+    (input, scene) => {
+      const found = variableIn(vercelProject(scene, input.project), input);
+      found.value = input.value;
+      found.type = input.type ?? found.type;
+      found.updatedAt = scene.moment();
+      return { id: found.id };
+    },
+  ),
   /** Makes a variable write-only without changing its type (V27). */
   'vercel.hide': edit(z.strictObject(which), (input, scene) => {
     const found = variableIn(vercelProject(scene, input.project), input);
@@ -63,28 +70,55 @@ export const vercelEdits = {
   }),
   /** Changes the variable's name or targets, keeping its id. Only preview variables keep a branch. */
   'vercel.move': edit(
-    z.strictObject({ ...which, to: z.strictObject({ key: key.optional(), target: z.array(z.enum(['production', 'preview', 'development'])).optional() }) }),
+    z.strictObject({
+      ...which,
+      to: z.strictObject({
+        key: key.optional(),
+        target: z.array(z.enum(['production', 'preview', 'development'])).optional(),
+      }),
+    }),
     (input, scene) => {
       const owner = vercelProject(scene, input.project);
       const found = variableIn(owner, input);
       const { key: name = found.key, target = found.target } = input.to;
       const gitBranch = input.to.target === undefined ? found.gitBranch : undefined;
-      owner.variables.splice(owner.variables.indexOf(found), 1, { ...found, key: name, target, gitBranch, updatedAt: scene.moment() });
+      owner.variables.splice(owner.variables.indexOf(found), 1, {
+        ...found,
+        key: name,
+        target,
+        gitBranch,
+        updatedAt: scene.moment(),
+      });
       return { id: found.id };
     },
   ),
   /** Changes the project's settings. */
   'vercel.project': edit(
-    z.strictObject({ project, autoAssignCustomDomains: z.boolean().optional(), customEnvironments: z.array(z.string()).optional() }),
+    z.strictObject({
+      project,
+      autoAssignCustomDomains: z.boolean().optional(),
+      customEnvironments: z.array(z.string()).optional(),
+    }),
     ({ project: name, ...settings }, scene) => ({
       id: Object.assign(vercelProject(scene, name), settings).id,
     }),
   ),
   /** Adds a build without a push or API request. */
   'vercel.build': edit(
-    z.strictObject({ project, sha: z.string(), branch: z.string(), target: z.enum(['production', 'preview']).default('preview'), state: states.optional() }),
+    z.strictObject({
+      project,
+      sha: z.string(),
+      branch: z.string(),
+      target: z.enum(['production', 'preview']).default('preview'),
+      state: states.optional(),
+    }),
     (input, scene) => {
-      const wish = { sha: input.sha, branch: input.branch, target: input.target === 'production' ? 'production' : null, source: 'git' } as const;
+      const wish = {
+        sha: input.sha,
+        branch: input.branch,
+        target: input.target === 'production' ? 'production' : null,
+        source: 'git',
+      } as const;
       const build = startBuild(scene, vercelProject(scene, input.project), wish);
       if (input.state !== undefined) finishBuild(scene, vercelProject(scene, input.project), build, input.state);
       return { id: build.id, url: build.url };
@@ -92,13 +126,21 @@ export const vercelEdits = {
   ),
   /** Ends the newest build of a commit, or one build by id. */
   'vercel.finish': edit(
-    z.strictObject({ project, sha: z.string().optional(), id: z.string().optional(), state: states.default('READY'), byPerson: z.boolean().optional() }),
+    z.strictObject({
+      project,
+      sha: z.string().optional(),
+      id: z.string().optional(),
+      state: states.default('READY'),
+      byPerson: z.boolean().optional(),
+    }),
     (input, scene) => {
       const owner = vercelProject(scene, input.project);
       const build = buildIn(scene, owner, input.sha, input.id);
       // The Ignored Build Step decides the same for every running build of a commit.
       const skipped =
-        input.state === 'CANCELED' && input.id === undefined ? owner.deployments.filter((each) => each.sha === build.sha && each.state === 'BUILDING') : [];
+        input.state === 'CANCELED' && input.id === undefined
+          ? owner.deployments.filter((each) => each.sha === build.sha && each.state === 'BUILDING')
+          : [];
       for (const each of new Set([...skipped, build])) {
         finishBuild(scene, owner, each, input.state);
         if (input.byPerson) each.errorMessage = undefined;
@@ -108,17 +150,29 @@ export const vercelEdits = {
   ),
 } as const;
 
-function variableIn(owner: VercelProject, input: { key: string; target: VercelVariable['target'][number]; branch?: string | undefined }): VercelVariable {
+function variableIn(
+  owner: VercelProject,
+  input: { key: string; target: VercelVariable['target'][number]; branch?: string | undefined },
+): VercelVariable {
   const where = `${input.key} for ${input.target}${input.branch === undefined ? '' : ` on ${input.branch}`}`;
   return findOrThrow(
     `variable ${where} in ${owner.name}`,
     owner.variables,
-    (each) => each.key === input.key && each.target.includes(input.target) && (input.branch === undefined || each.gitBranch === input.branch),
+    (each) =>
+      each.key === input.key &&
+      each.target.includes(input.target) &&
+      (input.branch === undefined || each.gitBranch === input.branch),
   );
 }
 
-function buildIn(scene: SimContext, owner: VercelProject, sha: string | undefined, id: string | undefined): VercelDeployment {
+function buildIn(
+  scene: SimContext,
+  owner: VercelProject,
+  sha: string | undefined,
+  id: string | undefined,
+): VercelDeployment {
   settleBuilds(scene, owner);
-  const matches = (each: VercelDeployment): boolean => (id === undefined || each.id === id) && (sha === undefined || each.sha === sha);
+  const matches = (each: VercelDeployment): boolean =>
+    (id === undefined || each.id === id) && (sha === undefined || each.sha === sha);
   return findOrThrow(`build of ${sha ?? id ?? 'anything'} in ${owner.name}`, owner.deployments.toReversed(), matches);
 }

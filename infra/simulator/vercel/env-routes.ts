@@ -18,9 +18,18 @@ export function listVariables(request: SimRequest, scene: SimContext, project: V
   const custom = query.get('customEnvironmentId');
   const hidden = project.variables.filter((each) => isHidden(scene, each));
   const found = project.variables
-    .filter((each) => !hidden.includes(each) && !(settings.listLagMs && each.createdAt + settings.listLagMs > scene.now))
-    .filter((each) => each.createdAt < until && (branch === null || each.gitBranch === undefined || each.gitBranch === branch))
-    .filter((each) => (target === null || each.target.some((one) => one === target)) && (custom === null || each.customEnvironmentIds?.includes(custom)))
+    .filter(
+      (each) => !hidden.includes(each) && !(settings.listLagMs && each.createdAt + settings.listLagMs > scene.now),
+    )
+    .filter(
+      (each) =>
+        each.createdAt < until && (branch === null || each.gitBranch === undefined || each.gitBranch === branch),
+    )
+    .filter(
+      (each) =>
+        (target === null || each.target.some((one) => one === target)) &&
+        (custom === null || each.customEnvironmentIds?.includes(custom)),
+    )
     .toSorted((a, b) => b.createdAt - a.createdAt);
   const page = found.slice(0, Math.min(settings.pageSize, numberOf(query, 'limit', 1000, 1, 1000)));
   const shown = query.get('decrypt') === 'true' && settings.decryptLists ? 'plain' : 'sealed';
@@ -29,7 +38,11 @@ export function listVariables(request: SimRequest, scene: SimContext, project: V
     body: {
       envs: page.map((each) => ({ ...variableShape(each, shown), securityIssues: [] })),
       ...(hidden.length > 0 ? { hiddenProductionEnvCount: hidden.length } : {}),
-      pagination: { count: page.length, next: page.length < found.length ? (page.at(-1)?.createdAt ?? null) : null, prev: page[0]?.createdAt ?? null },
+      pagination: {
+        count: page.length,
+        next: page.length < found.length ? (page.at(-1)?.createdAt ?? null) : null,
+        prev: page[0]?.createdAt ?? null,
+      },
     },
   };
 }
@@ -55,8 +68,13 @@ export function changeVariable(request: SimRequest, scene: SimContext, project: 
   const value = stringOf(given, 'value');
   const type = stringOf(given, 'type') ?? found.type;
   if (given === undefined || !types.includes(type))
-    return vercelError(400, 'bad_request', 'Invalid request: `type` should be one of encrypted, sensitive, plain, system');
-  if (found.type === 'sensitive' && type !== 'sensitive') return vercelError(400, 'bad_request', 'A sensitive variable cannot be given another type.');
+    return vercelError(
+      400,
+      'bad_request',
+      'Invalid request: `type` should be one of encrypted, sensitive, plain, system',
+    );
+  if (found.type === 'sensitive' && type !== 'sensitive')
+    return vercelError(400, 'bad_request', 'A sensitive variable cannot be given another type.');
   const refused = type === 'sensitive' && found.type === type ? undefined : typeRejection(scene, found.key, type);
   if (refused) return refused;
   found.value = value ?? found.value;
@@ -77,7 +95,8 @@ export function createVariables(request: SimRequest, scene: SimContext, project:
   const failed: Json[] = [];
   for (const input of wishes as VariableInput[]) {
     const outcome = write(scene, project, input, request.query.get('upsert') === 'true');
-    if (wishes.length === 1 && 'code' in outcome && outcome.code === 'ENV_CONFLICT') return vercelError(403, 'ENV_ALREADY_EXISTS', outcome.message);
+    if (wishes.length === 1 && 'code' in outcome && outcome.code === 'ENV_CONFLICT')
+      return vercelError(403, 'ENV_ALREADY_EXISTS', outcome.message);
     if ('id' in outcome) created.push(variableShape(outcome, 'sealed'));
     else
       failed.push({
@@ -95,10 +114,20 @@ export function createVariables(request: SimRequest, scene: SimContext, project:
   return { status: 201, body: { created: many ? created : created[0], failed } };
 }
 
-function write(scene: SimContext, project: VercelProject, input: VariableInput, upsert: boolean): VercelVariable | Refusal {
+function write(
+  scene: SimContext,
+  project: VercelProject,
+  input: VariableInput,
+  upsert: boolean,
+): VercelVariable | Refusal {
   const refused = scene.world.vercel.settings.refuseKeys.includes(input.key);
   if (refused) return { code: 'INVALID_ENV_KEY', message: `The name ${input.key} is not accepted.` };
-  return writeVariable(scene, project, scene.world.vercel.settings.enforceSensitive && !isPublic(input.key) ? { ...input, type: 'sensitive' } : input, upsert);
+  return writeVariable(
+    scene,
+    project,
+    scene.world.vercel.settings.enforceSensitive && !isPublic(input.key) ? { ...input, type: 'sensitive' } : input,
+    upsert,
+  );
 }
 
 /** Returns the parsed variable or an error message. */
@@ -111,14 +140,21 @@ function parseVariable(value: unknown): VariableInput | string {
   const target = typeof given['target'] === 'string' ? [given['target']] : (given['target'] ?? []);
   const custom = [given['customEnvironmentIds'] ?? []].flat().map(String);
   const gitBranch = stringOf(given, 'gitBranch');
-  if (key === undefined || !/^[A-Za-z_][A-Za-z0-9_]*$/.test(key)) return '`key` should be a name of letters, digits and underscores';
+  if (key === undefined || !/^[A-Za-z_][A-Za-z0-9_]*$/.test(key))
+    return '`key` should be a name of letters, digits and underscores';
   if (text === undefined) return '`value` should be string';
   if (type === undefined || !types.includes(type)) return '`type` should be one of encrypted, sensitive, plain, system';
-  if (!Array.isArray(target) || target.length + custom.length === 0 || target.some((each) => !targets.includes(String(each)))) {
+  if (
+    !Array.isArray(target) ||
+    target.length + custom.length === 0 ||
+    target.some((each) => !targets.includes(String(each)))
+  ) {
     return '`target` should be a list of production, preview, development';
   }
-  if (gitBranch !== undefined && !(target.length === 1 && target[0] === 'preview')) return '`gitBranch` needs the target preview alone';
-  if (type === 'sensitive' && target.includes('development')) return 'a sensitive variable cannot have the target development';
+  if (gitBranch !== undefined && !(target.length === 1 && target[0] === 'preview'))
+    return '`gitBranch` needs the target preview alone';
+  if (type === 'sensitive' && target.includes('development'))
+    return 'a sensitive variable cannot have the target development';
   return {
     key,
     value: text,
@@ -138,21 +174,34 @@ const gone = (): SimResponse => vercelError(404, 'not_found', 'The environment v
 const isHidden = (scene: SimContext, { target }: VercelVariable): boolean =>
   scene.world.vercel.settings.hideProduction === true && target.includes('production');
 
-const publicPrefixes = 'NEXT_PUBLIC NUXT_PUBLIC EXPO_PUBLIC PUBLIC VUE_APP REACT_APP NG_APP GATSBY GRIDSOME STORYBOOK VITE REDWOOD_ENV'.split(' ');
+const publicPrefixes =
+  'NEXT_PUBLIC NUXT_PUBLIC EXPO_PUBLIC PUBLIC VUE_APP REACT_APP NG_APP GATSBY GRIDSOME STORYBOOK VITE REDWOOD_ENV'.split(
+    ' ',
+  );
 const isPublic = (key: string): boolean => publicPrefixes.some((prefix) => key.toUpperCase().startsWith(`${prefix}_`));
 
 function typeRejection({ world }: SimContext, key: string, type: string): SimResponse | undefined {
-  if (isPublic(key)) return type === 'sensitive' ? vercelError(400, 'bad_request', `${key} is public and cannot be sensitive.`) : undefined;
+  if (isPublic(key))
+    return type === 'sensitive'
+      ? vercelError(400, 'bad_request', `${key} is public and cannot be sensitive.`)
+      : undefined;
   const isRefused = world.vercel.settings.enforceSensitive === 'refuse' && type !== 'sensitive';
   return isRefused ? vercelError(400, 'bad_request', 'This team allows only sensitive variables.') : undefined;
 }
 
 /** Why the whole request is refused because of one variable. */
-function rejection(scene: SimContext, project: VercelProject, { key, gitBranch, type }: VariableInput): SimResponse | undefined {
+function rejection(
+  scene: SimContext,
+  project: VercelProject,
+  { key, gitBranch, type }: VariableInput,
+): SimResponse | undefined {
   const { anyBranch, unpushedBranches } = scene.world.vercel.settings;
   const refused = typeRejection(scene, key, type);
   if (refused) return refused;
   if (gitBranch === undefined || anyBranch) return undefined;
-  if (gitBranch === project.link?.productionBranch) return vercelError(400, 'BAD_REQUEST', `The Production Branch "${gitBranch}" takes no preview variable.`);
-  return unpushedBranches?.includes(gitBranch) ? vercelError(400, 'git_branch_not_found', `Branch "${gitBranch}" not found in the repository.`) : undefined;
+  if (gitBranch === project.link?.productionBranch)
+    return vercelError(400, 'BAD_REQUEST', `The Production Branch "${gitBranch}" takes no preview variable.`);
+  return unpushedBranches?.includes(gitBranch)
+    ? vercelError(400, 'git_branch_not_found', `Branch "${gitBranch}" not found in the repository.`)
+    : undefined;
 }

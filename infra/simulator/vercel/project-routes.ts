@@ -8,8 +8,12 @@ import type { VercelProject } from './state.ts';
 export function getProject({ query }: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
   settleBuilds(scene, project);
   const { promotion } = project;
-  const link = project.link && scene.world.vercel.settings.anyBranch ? { ...project.link, productionBranch: '' } : project.link;
-  const lastAliasRequest = promotion && query.get('rollbackInfo') === 'true' ? { ...promotion, fromDeploymentId: null, type: 'promote' } : null;
+  const link =
+    project.link && scene.world.vercel.settings.anyBranch ? { ...project.link, productionBranch: '' } : project.link;
+  const lastAliasRequest =
+    promotion && query.get('rollbackInfo') === 'true'
+      ? { ...promotion, fromDeploymentId: null, type: 'promote' }
+      : null;
   return { status: 200, body: { ...projectShape({ ...project, link }), lastAliasRequest } };
 }
 
@@ -22,28 +26,58 @@ export function updateProject({ body }: SimRequest, _scene: SimContext, project:
 export function promote({ params }: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
   settleBuilds(scene, project);
   const found = project.deployments.find(({ id }) => id === params['deployment']);
-  if (found?.state !== 'READY' || found.target !== 'production') return vercelError(422, 'unprocessable_entity', 'Not a ready production deployment.');
-  if (project.live === found.id) return vercelError(409, 'conflict', `${found.id} is already the current production deployment.`);
+  if (found?.state !== 'READY' || found.target !== 'production')
+    return vercelError(422, 'unprocessable_entity', 'Not a ready production deployment.');
+  if (project.live === found.id)
+    return vercelError(409, 'conflict', `${found.id} is already the current production deployment.`);
   if (project.rollingRelease) {
     const { canary } = project.rollingRelease;
     project.rollingRelease = canary ? { canary, queued: found.id } : { canary: found.id };
     return { status: canary ? 202 : 201 };
   }
-  if (project.promotion?.jobStatus === 'in-progress') return vercelError(409, 'conflict', 'Another promotion is running.');
+  if (project.promotion?.jobStatus === 'in-progress')
+    return vercelError(409, 'conflict', 'Another promotion is running.');
   project.promotion = { toDeploymentId: found.id, requestedAt: scene.now, jobStatus: 'in-progress' };
   return { status: 201 };
 }
 
-export function getRollingRelease(_request: SimRequest, { now }: SimContext, { name, rollingRelease }: VercelProject): SimResponse {
+export function getRollingRelease(
+  _request: SimRequest,
+  { now }: SimContext,
+  { name, rollingRelease }: VercelProject,
+): SimResponse {
   const { canary, queued = null } = rollingRelease ?? {};
   if (!canary) return { status: 200, body: { rollingRelease: null } };
   const canaryDeployment = { id: canary, name, url: `${name}-canary.vercel.app`, createdAt: now, readyState: 'READY' };
-  const stages = { advancementType: 'manual-approval', stages: [], activeStage: null, nextStage: null, startedAt: now, updatedAt: now };
-  const state = { state: 'ACTIVE', substate: null, currentDeployment: null, canaryDeployment, queuedDeploymentId: queued };
+  const stages = {
+    advancementType: 'manual-approval',
+    stages: [],
+    activeStage: null,
+    nextStage: null,
+    startedAt: now,
+    updatedAt: now,
+  };
+  const state = {
+    state: 'ACTIVE',
+    substate: null,
+    currentDeployment: null,
+    canaryDeployment,
+    queuedDeploymentId: queued,
+  };
   return { status: 200, body: { rollingRelease: { ...state, ...stages } } };
 }
 
-export function listCustomEnvironments(_request: SimRequest, _scene: SimContext, { customEnvironments = [], createdAt }: VercelProject): SimResponse {
-  const environments = customEnvironments.map((slug) => ({ id: `env_${slug}`, slug, type: 'preview', createdAt, updatedAt: createdAt }));
+export function listCustomEnvironments(
+  _request: SimRequest,
+  _scene: SimContext,
+  { customEnvironments = [], createdAt }: VercelProject,
+): SimResponse {
+  const environments = customEnvironments.map((slug) => ({
+    id: `env_${slug}`,
+    slug,
+    type: 'preview',
+    createdAt,
+    updatedAt: createdAt,
+  }));
   return { status: 200, body: { accountLimit: { total: 12 }, environments } };
 }

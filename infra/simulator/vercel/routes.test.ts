@@ -14,10 +14,19 @@ beforeEach(async () => {
 afterEach(() => sim.stop());
 
 const envs = (query = ''): string => `${sim.urls.vercel}/v10/projects/storefront/env${query}`;
-const variable = (key: string, value: string, more: object = {}) => ({ key, value, type: 'encrypted', target: ['preview'], gitBranch: 'feat/cart', ...more });
+const variable = (key: string, value: string, more: object = {}) => ({
+  key,
+  value,
+  type: 'encrypted',
+  target: ['preview'],
+  gitBranch: 'feat/cart',
+  ...more,
+});
 const write = (body: unknown, query = '?upsert=true') => sendRequest('POST', envs(query), body);
-const deployments = (query: string) => sendRequest('GET', `${sim.urls.vercel}/v7/deployments?projectId=${demo.vercelProject}&${query}`);
-const listed = async (query = '?decrypt=true') => at((await sendRequest('GET', envs(query))).json, 'envs') as Record<string, unknown>[];
+const deployments = (query: string) =>
+  sendRequest('GET', `${sim.urls.vercel}/v7/deployments?projectId=${demo.vercelProject}&${query}`);
+const listed = async (query = '?decrypt=true') =>
+  at((await sendRequest('GET', envs(query))).json, 'envs') as Record<string, unknown>[];
 
 describe('Vercel responses', () => {
   it('match the SDK schemas', async () => {
@@ -31,15 +40,33 @@ describe('Vercel responses', () => {
       ['POST /v10/projects/{idOrName}/env', created],
       [`GET ${project}`, await sendRequest('GET', `${sim.urls.vercel}/v9/projects/storefront`)],
       ['GET /v10/projects/{idOrName}/env', await sendRequest('GET', envs())],
-      ['GET /v1/projects/{idOrName}/env/{id}', await sendRequest('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${ids[0]}`)],
-      ['GET /v1/projects/{idOrName}/env/{id}', await sendRequest('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${ids[1]}`)],
+      [
+        'GET /v1/projects/{idOrName}/env/{id}',
+        await sendRequest('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${ids[0]}`),
+      ],
+      [
+        'GET /v1/projects/{idOrName}/env/{id}',
+        await sendRequest('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${ids[1]}`),
+      ],
       ['GET /v7/deployments', list],
       ['GET /v13/deployments/{idOrUrl}', await sendRequest('GET', `${sim.urls.vercel}/v13/deployments/${build}`)],
-      ['POST /v13/deployments', await sendRequest('POST', `${sim.urls.vercel}/v13/deployments?forceNew=1`, { name: 'storefront', deploymentId: build })],
-      [`DELETE ${project}/env/{id}`, await sendRequest('DELETE', `${sim.urls.vercel}/v9/projects/storefront/env/${ids[0]}`)],
+      [
+        'POST /v13/deployments',
+        await sendRequest('POST', `${sim.urls.vercel}/v13/deployments?forceNew=1`, {
+          name: 'storefront',
+          deploymentId: build,
+        }),
+      ],
+      [
+        `DELETE ${project}/env/{id}`,
+        await sendRequest('DELETE', `${sim.urls.vercel}/v9/projects/storefront/env/${ids[0]}`),
+      ],
     ];
     for (const [operation, answer] of answers)
-      expect([operation, responseViolations(published, operation, answer.status, answer.json)]).toEqual([operation, []]);
+      expect([operation, responseViolations(published, operation, answer.status, answer.json)]).toEqual([
+        operation,
+        [],
+      ]);
   });
 });
 
@@ -47,7 +74,13 @@ describe('Vercel’s projects', () => {
   it('are found by id or name, for the team that owns them', async () => {
     const get = (path: string) => sendRequest('GET', `${sim.urls.vercel}/v9/projects/${path}`);
     const answers = await Promise.all(
-      [demo.vercelProject, 'storefront', `storefront?teamId=${demo.vercelTeam}`, 'storefront?teamId=team_other', 'nothing'].map((path) => get(path)),
+      [
+        demo.vercelProject,
+        'storefront',
+        `storefront?teamId=${demo.vercelTeam}`,
+        'storefront?teamId=team_other',
+        'nothing',
+      ].map((path) => get(path)),
     );
     expect(answers.map((answer) => answer.status)).toEqual([200, 200, 200, 403, 404]);
     expect(at(answers[0]?.json, 'link', 'repoId')).toBe(demo.repositoryId);
@@ -88,7 +121,10 @@ describe('Vercel’s variables', () => {
 
   it('conflict without upsert: 403 for one, an entry under failed for many', async () => {
     await write(variable('A', '1'));
-    expect(await write(variable('A', '2'), '')).toMatchObject({ status: 403, json: { error: { code: 'ENV_ALREADY_EXISTS' } } });
+    expect(await write(variable('A', '2'), '')).toMatchObject({
+      status: 403,
+      json: { error: { code: 'ENV_ALREADY_EXISTS' } },
+    });
     expect(await write([variable('A', '2'), variable('B', '2')], '')).toMatchObject({
       status: 201,
       json: { created: [{ key: 'B' }], failed: [{ error: { code: 'ENV_CONFLICT', key: 'A' } }] },
@@ -97,8 +133,16 @@ describe('Vercel’s variables', () => {
   });
 
   it('are separate per branch', async () => {
-    await write([variable('A', '1'), variable('A', '2', { gitBranch: 'other' }), variable('A', '3', { gitBranch: undefined })]);
-    expect((await listed()).filter((each) => each['key'] === 'A').map((each) => each['gitBranch'])).toEqual([undefined, 'other', 'feat/cart']);
+    await write([
+      variable('A', '1'),
+      variable('A', '2', { gitBranch: 'other' }),
+      variable('A', '3', { gitBranch: undefined }),
+    ]);
+    expect((await listed()).filter((each) => each['key'] === 'A').map((each) => each['gitBranch'])).toEqual([
+      undefined,
+      'other',
+      'feat/cart',
+    ]);
   });
 
   it('do not overwrite one that other targets share', async () => {
@@ -108,7 +152,10 @@ describe('Vercel’s variables', () => {
 
   it('show a value only where it was decrypted, and a sensitive one never', async () => {
     const { json } = await write([variable('A', 'plain-text'), variable('S', 'hidden', { type: 'sensitive' })]);
-    const shown = (query: string) => listed(query).then((all) => all.map((each) => [each['key'], each['value'] === 'plain-text', each['value'] === 'hidden']));
+    const shown = (query: string) =>
+      listed(query).then((all) =>
+        all.map((each) => [each['key'], each['value'] === 'plain-text', each['value'] === 'hidden']),
+      );
     expect(await shown('')).toContainEqual(['A', false, false]);
     expect(await shown('?decrypt=true')).toEqual(
       expect.arrayContaining([
@@ -118,7 +165,8 @@ describe('Vercel’s variables', () => {
     );
     sim.control.set({ vercel: { decryptLists: false } });
     expect(await shown('?decrypt=true')).toContainEqual(['A', false, false]);
-    const one = (index: number) => sendRequest('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${at(json, 'created', index, 'id')}`);
+    const one = (index: number) =>
+      sendRequest('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${at(json, 'created', index, 'id')}`);
     expect((await one(0)).json).toMatchObject({ value: 'plain-text', decrypted: true });
     expect(at((await one(1)).json, 'value')).toBeUndefined();
   });
@@ -165,11 +213,19 @@ describe('Vercel’s deployments', () => {
   it('begin with a push, as a preview or for production, and wait to be finished', async () => {
     const { sha } = sim.control.edit('github.push', { branch: 'feat/cart' });
     const main = sim.control.edit('github.push', { branch: 'main' });
-    expect((await deployments(`sha=${sha}&target=preview`)).json).toMatchObject({ deployments: [{ readyState: 'BUILDING', target: null, source: 'git' }] });
-    expect((await deployments(`sha=${main.sha}&target=production`)).json).toMatchObject({ deployments: [{ target: 'production' }] });
+    expect((await deployments(`sha=${sha}&target=preview`)).json).toMatchObject({
+      deployments: [{ readyState: 'BUILDING', target: null, source: 'git' }],
+    });
+    expect((await deployments(`sha=${main.sha}&target=production`)).json).toMatchObject({
+      deployments: [{ target: 'production' }],
+    });
     expect((await deployments(`sha=${sha}&target=production`)).json).toMatchObject({ deployments: [] });
     const { id, url } = sim.control.edit('vercel.finish', { sha });
-    expect((await sendRequest('GET', `${sim.urls.vercel}/v13/deployments/${url}`)).json).toMatchObject({ id, readyState: 'READY', status: 'READY' });
+    expect((await sendRequest('GET', `${sim.urls.vercel}/v13/deployments/${url}`)).json).toMatchObject({
+      id,
+      readyState: 'READY',
+      status: 'READY',
+    });
   });
 
   it('can fail', async () => {
@@ -186,7 +242,10 @@ describe('Vercel’s deployments', () => {
     expect(first).toHaveLength(1);
     expect(await ids()).toEqual(first);
     sim.control.set({ vercel: { builds: 'never' } });
-    expect((await deployments('sha=4567')).json).toMatchObject({ deployments: [], pagination: { count: 0, next: null } });
+    expect((await deployments('sha=4567')).json).toMatchObject({
+      deployments: [],
+      pagination: { count: 0, next: null },
+    });
   });
 
   it('finish by themselves after a while when that is set', async () => {
@@ -199,19 +258,31 @@ describe('Vercel’s deployments', () => {
 
   it('are built again from a commit of the linked repository, and from no other', async () => {
     const start = (git: object) =>
-      sendRequest('POST', `${sim.urls.vercel}/v13/deployments?forceNew=1`, { name: 'storefront', gitSource: { ref: 'feat/cart', sha: 'abc', ...git } });
+      sendRequest('POST', `${sim.urls.vercel}/v13/deployments?forceNew=1`, {
+        name: 'storefront',
+        gitSource: { ref: 'feat/cart', sha: 'abc', ...git },
+      });
     expect(await start({ type: 'github', repoId: demo.repositoryId })).toMatchObject({
       status: 200,
       json: { readyState: 'BUILDING', gitSource: { sha: 'abc' } },
     });
-    expect((await start({ type: 'github', repoId: 1 })).json).toMatchObject({ error: { code: 'incorrect_git_source_info' } });
+    expect((await start({ type: 'github', repoId: 1 })).json).toMatchObject({
+      error: { code: 'incorrect_git_source_info' },
+    });
   });
 
   it('are listed newest first, page by page', async () => {
     for (const sha of ['1', '2', '3']) sim.control.edit('vercel.build', { sha, branch: 'b', state: 'READY' });
     const first = await deployments('limit=2');
-    expect((at(first.json, 'deployments') as { meta: { githubCommitSha: string } }[]).map((each) => each.meta.githubCommitSha)).toEqual(['3', '2']);
+    expect(
+      (at(first.json, 'deployments') as { meta: { githubCommitSha: string } }[]).map(
+        (each) => each.meta.githubCommitSha,
+      ),
+    ).toEqual(['3', '2']);
     const second = await deployments(`limit=2&until=${at(first.json, 'pagination', 'next')}`);
-    expect(second.json).toMatchObject({ deployments: [{ meta: { githubCommitSha: '1' } }], pagination: { next: null } });
+    expect(second.json).toMatchObject({
+      deployments: [{ meta: { githubCommitSha: '1' } }],
+      pagination: { next: null },
+    });
   });
 });

@@ -79,7 +79,8 @@ function inProject(then: (request: SimRequest, scene: SimContext, project: Verce
     const { projects, emptyTeams = [] } = scene.world.vercel;
     if (team !== null && !emptyTeams.includes(team) && !projects.some((each) => each.accountId === team))
       return vercelError(403, 'forbidden', 'Not authorized');
-    if (project === undefined || (team !== null && project.accountId !== team)) return vercelError(404, 'not_found', 'Project not found.');
+    if (project === undefined || (team !== null && project.accountId !== team))
+      return vercelError(404, 'not_found', 'Project not found.');
     return then(request, scene, project);
   };
 }

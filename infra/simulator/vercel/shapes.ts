@@ -2,7 +2,12 @@ import type { Json } from '../wire/message.ts';
 import type { VercelDeployment, VercelProject, VercelVariable } from './state.ts';
 
 const user = { uid: 'w3LbQ9xZpT7vKcY2sHdN4mRf', email: 'kim@acme.example', username: 'kim', githubLogin: 'kim' };
-const resources = { elasticConcurrencyEnabled: false, fluid: true, functionDefaultRegions: ['iad1'], buildMachineType: 'standard' };
+const resources = {
+  elasticConcurrencyEnabled: false,
+  fluid: true,
+  functionDefaultRegions: ['iad1'],
+  buildMachineType: 'standard',
+};
 
 export function projectShape(project: VercelProject): Json {
   const { link } = project;
@@ -74,7 +79,14 @@ export function variableShape(variable: VercelVariable, shown: Shown): Json {
 
 /** Looks like Vercel's ciphertext and says nothing about the value. */
 function cipherText(variable: VercelVariable): string {
-  return Buffer.from(JSON.stringify({ v: 'v2', epk: variable.id, iv: variable.updatedAt, c: variable.id.split('').toReversed().join('') })).toString('base64');
+  return Buffer.from(
+    JSON.stringify({
+      v: 'v2',
+      epk: variable.id,
+      iv: variable.updatedAt,
+      c: variable.id.split('').toReversed().join(''),
+    }),
+  ).toString('base64');
 }
 
 function meta(project: VercelProject, deployment: VercelDeployment): Json {
@@ -110,7 +122,8 @@ const origin = ({ source, customEnvironmentId: id }: VercelDeployment): Json => 
   ...(id === undefined ? {} : { customEnvironment: { id } }),
 });
 
-const builtAt = (deployment: VercelDeployment): Json => (deployment.state === 'READY' ? { ready: deployment.finishAt ?? deployment.createdAt } : {});
+const builtAt = (deployment: VercelDeployment): Json =>
+  deployment.state === 'READY' ? { ready: deployment.finishAt ?? deployment.createdAt } : {};
 
 export function listedDeployment(project: VercelProject, deployment: VercelDeployment): Json {
   const { state } = deployment;
@@ -126,7 +139,9 @@ export function listedDeployment(project: VercelProject, deployment: VercelDeplo
     ...origin(deployment),
     state,
     readyState: state,
-    ...(state === 'READY' ? { readySubstate: deployment.target === 'production' && !deployment.staged ? 'PROMOTED' : 'STAGED' } : {}),
+    ...(state === 'READY'
+      ? { readySubstate: deployment.target === 'production' && !deployment.staged ? 'PROMOTED' : 'STAGED' }
+      : {}),
     type: 'LAMBDAS',
     creator: user,
     inspectorUrl: `https://vercel.com/acme/${project.name}/${deployment.id.slice(4)}`,
@@ -134,7 +149,9 @@ export function listedDeployment(project: VercelProject, deployment: VercelDeplo
     target: deployment.target,
     aliasAssigned: state === 'READY' ? deployment.createdAt : null,
     aliasError: null,
-    ...(deployment.errorMessage === undefined ? {} : { ...(state === 'ERROR' && { errorCode: 'BUILD_FAILED' }), errorMessage: deployment.errorMessage }),
+    ...(deployment.errorMessage === undefined
+      ? {}
+      : { ...(state === 'ERROR' && { errorCode: 'BUILD_FAILED' }), errorMessage: deployment.errorMessage }),
     isRollbackCandidate: state === 'READY' && deployment.target === 'production',
   };
 }
@@ -158,10 +175,20 @@ export function deploymentShape(project: VercelProject, deployment: VercelDeploy
     createdIn: 'iad1',
     creator: { uid: user.uid, username: user.username },
     env: [],
-    ...(deployment.errorMessage === undefined ? {} : { ...(state === 'ERROR' && { errorCode: 'BUILD_FAILED' }), errorMessage: deployment.errorMessage }),
+    ...(deployment.errorMessage === undefined
+      ? {}
+      : { ...(state === 'ERROR' && { errorCode: 'BUILD_FAILED' }), errorMessage: deployment.errorMessage }),
     ...(project.link === undefined
       ? {}
-      : { gitSource: { type: 'github', repoId: project.link.repoId, ref: deployment.branch, sha: deployment.sha, prId: null } }),
+      : {
+          gitSource: {
+            type: 'github',
+            repoId: project.link.repoId,
+            ref: deployment.branch,
+            sha: deployment.sha,
+            prId: null,
+          },
+        }),
     inspectorUrl: `https://vercel.com/acme/${project.name}/${deployment.id.slice(4)}`,
     isInConcurrentBuildsQueue: false,
     isInSystemBuildsQueue: false,

@@ -53,7 +53,11 @@ export interface VercelProject {
   live?: string;
   /** Set if the project uses rolling releases. Holds deployment ids. */
   rollingRelease?: { readonly canary?: string | undefined; readonly queued?: string };
-  promotion?: { readonly toDeploymentId: string; readonly requestedAt: number; jobStatus: 'in-progress' | 'succeeded' | 'failed' };
+  promotion?: {
+    readonly toDeploymentId: string;
+    readonly requestedAt: number;
+    jobStatus: 'in-progress' | 'succeeded' | 'failed';
+  };
 }
 
 export interface VercelLink {
@@ -80,7 +84,15 @@ export interface VercelVariable {
   updatedAt: number;
 }
 
-export type ReadyState = 'QUEUED' | 'INITIALIZING' | 'BUILDING' | 'READY' | 'ERROR' | 'CANCELED' | 'BLOCKED' | 'DELETED';
+export type ReadyState =
+  | 'QUEUED'
+  | 'INITIALIZING'
+  | 'BUILDING'
+  | 'READY'
+  | 'ERROR'
+  | 'CANCELED'
+  | 'BLOCKED'
+  | 'DELETED';
 
 export interface VercelDeployment {
   readonly id: string;

@@ -14,22 +14,37 @@ export interface VariableInput {
 
 export type Refusal = { readonly code: string; readonly message: string };
 
-const environmentsOf = ({ target, customEnvironmentIds = [] }: VariableInput): string[] => [...target, ...customEnvironmentIds];
+const environmentsOf = ({ target, customEnvironmentIds = [] }: VariableInput): string[] => [
+  ...target,
+  ...customEnvironmentIds,
+];
 
 /** Finds a variable with the same key and branch and an overlapping target. */
 export function findConflict(project: VercelProject, input: VariableInput): VercelVariable | undefined {
   return project.variables.find(
-    (each) => each.key === input.key && each.gitBranch === input.gitBranch && environmentsOf(each).some((one) => environmentsOf(input).includes(one)),
+    (each) =>
+      each.key === input.key &&
+      each.gitBranch === input.gitBranch &&
+      environmentsOf(each).some((one) => environmentsOf(input).includes(one)),
   );
 }
 
 /** Creates a variable. With `upsert`, overwrites a conflicting one that has the same targets. */
-export function writeVariable(scene: SimContext, project: VercelProject, input: VariableInput, upsert: boolean): VercelVariable | Refusal {
+export function writeVariable(
+  scene: SimContext,
+  project: VercelProject,
+  input: VariableInput,
+  upsert: boolean,
+): VercelVariable | Refusal {
   const present = findConflict(project, input);
   if (present === undefined) return addVariable(scene, project, input);
-  const sameTargets = present.target.length === input.target.length && present.target.every((target) => input.target.includes(target));
+  const sameTargets =
+    present.target.length === input.target.length && present.target.every((target) => input.target.includes(target));
   if (!upsert || !sameTargets) {
-    return { code: 'ENV_CONFLICT', message: `Another variable with the name ${input.key} exists for the target ${present.target.join(', ')}.` };
+    return {
+      code: 'ENV_CONFLICT',
+      message: `Another variable with the name ${input.key} exists for the target ${present.target.join(', ')}.`,
+    };
   }
   present.value = input.value;
   present.type = input.type;
@@ -40,7 +55,13 @@ export function writeVariable(scene: SimContext, project: VercelProject, input: 
 
 export function addVariable(scene: SimContext, project: VercelProject, input: VariableInput): VercelVariable {
   const at = scene.moment();
-  const variable = { ...input, target: [...input.target], id: mixed(scene.world.source, 16), createdAt: at, updatedAt: at };
+  const variable = {
+    ...input,
+    target: [...input.target],
+    id: mixed(scene.world.source, 16),
+    createdAt: at,
+    updatedAt: at,
+  };
   project.variables.push(variable);
   return variable;
 }

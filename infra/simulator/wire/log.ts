@@ -33,12 +33,19 @@ export interface LogQuery {
 }
 
 export function select(log: readonly LoggedRequest[], query: LogQuery): LoggedRequest[] {
-  return log.filter((entry) => (query.provider === undefined || entry.provider === query.provider) && entry.at > (query.since ?? 0));
+  return log.filter(
+    (entry) => (query.provider === undefined || entry.provider === query.provider) && entry.at > (query.since ?? 0),
+  );
 }
 
 export function writesOf(log: readonly LoggedRequest[], query: LogQuery): LoggedWrite[] {
   return select(log, query)
-    .filter((entry) => entry.method !== 'GET' && entry.method !== 'HEAD' && !(entry.provider === 'github' && entry.path.endsWith('/graphql')))
+    .filter(
+      (entry) =>
+        entry.method !== 'GET' &&
+        entry.method !== 'HEAD' &&
+        !(entry.provider === 'github' && entry.path.endsWith('/graphql')),
+    )
     .map(({ at, provider, method, path, body, status, performed }) => ({
       at,
       provider,

@@ -19,9 +19,12 @@ export function rateLimited<Context extends { readonly world: object; readonly n
     (handler: Handler<Context>): Handler<Context> =>
     (request, context) => {
       const last = windows.get(context.world);
-      const { resetAt, used } = last && context.now < last.resetAt ? last : { resetAt: context.now + limit.windowMs, used: 0 };
+      const { resetAt, used } =
+        last && context.now < last.resetAt ? last : { resetAt: context.now + limit.windowMs, used: 0 };
       windows.set(context.world, { resetAt, used: used + 1 });
-      return used < limit.requests || limit.isOff?.(context) ? handler(request, context) : limit.refuse(resetAt, context.now);
+      return used < limit.requests || limit.isOff?.(context)
+        ? handler(request, context)
+        : limit.refuse(resetAt, context.now);
     };
   return Object.fromEntries(Object.entries(routes).map(([pattern, handler]) => [pattern, limited(handler)]));
 }

@@ -1,10 +1,24 @@
 import { z } from 'zod';
 import { isRule } from './glob.ts';
 
-export const providers = ['neon', 'vercel', 'clerk', 'netlify', 'cloudflare', 'launchdarkly', 'supabase', 'planetscale', 'github', 'rest', 'slack'] as const;
+export const providers = [
+  'neon',
+  'vercel',
+  'clerk',
+  'netlify',
+  'cloudflare',
+  'launchdarkly',
+  'supabase',
+  'planetscale',
+  'github',
+  'rest',
+  'slack',
+] as const;
 export type Provider = (typeof providers)[number];
 
-const pattern = z.string().refine(isRule, { error: 'must read `METHOD /glob`, for example `POST /projects/*/branches`' });
+const pattern = z
+  .string()
+  .refine(isRule, { error: 'must read `METHOD /glob`, for example `POST /projects/*/branches`' });
 
 const fail = z.strictObject({
   /** The response body uses the provider's error format. */

@@ -21,7 +21,12 @@ describe('rules', () => {
   it('let as many requests pass as they skip', () => {
     const book = emptyRulebook();
     addRule(book, { provider: 'neon', hang: true, skip: 2 });
-    expect([1, 2, 3, 4].map(() => matchRules(book, ...create).rule?.hang)).toEqual([undefined, undefined, true, undefined]);
+    expect([1, 2, 3, 4].map(() => matchRules(book, ...create).rule?.hang)).toEqual([
+      undefined,
+      undefined,
+      true,
+      undefined,
+    ]);
   });
 
   it('apply only the highest-priority action', () => {

@@ -50,7 +50,13 @@ export function dropRules(book: Rulebook, ids?: readonly number[]): Rule[] {
  * Selects and consumes the rules for a request. The newest latency rule wins.
  * @param reads the `GET` paths that a GraphQL query stands for.
  */
-export function matchRules(book: Rulebook, provider: Provider, method: string, path: string, reads: readonly string[] = []): Faults {
+export function matchRules(
+  book: Rulebook,
+  provider: Provider,
+  method: string,
+  path: string,
+  reads: readonly string[] = [],
+): Faults {
   const matching = book.rules.filter((active) => concerns(active.rule, provider, method, path, reads));
   const latency = matching.filter((active) => active.rule.latencyMs !== undefined).at(-1);
   const latencyMs = latency === undefined || !use(book, latency) ? 0 : (latency.rule.latencyMs ?? 0);
@@ -66,7 +72,9 @@ function concerns(rule: Rule, provider: Provider, method: string, path: string, 
   if (rule.provider !== undefined && rule.provider !== provider) return false;
   if (rule.on === undefined) return method !== 'GET' && method !== 'HEAD' && reads.length === 0;
   const patterns = typeof rule.on === 'string' ? [rule.on] : rule.on;
-  return patterns.some((pattern) => covers(pattern, method, path) || reads.some((read) => covers(pattern, 'GET', read)));
+  return patterns.some(
+    (pattern) => covers(pattern, method, path) || reads.some((read) => covers(pattern, 'GET', read)),
+  );
 }
 
 /** True when the rule takes effect now; false while it lets requests pass. */

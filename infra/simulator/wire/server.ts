@@ -47,7 +47,10 @@ export async function serve(backend: Backend, port: number): Promise<Listening> 
     exchange(backend, message, response, open).catch((error: unknown) => {
       // Ignore client disconnects. Other errors are simulator bugs and must be reported.
       if (message.destroyed && !message.complete) return;
-      respond(response, backend.error(500, `the fake cloud broke: ${error instanceof Error ? error.message : String(error)}`));
+      respond(
+        response,
+        backend.error(500, `the fake cloud broke: ${error instanceof Error ? error.message : String(error)}`),
+      );
     });
   });
   return listen(server, port, backend.prefix);
@@ -70,7 +73,12 @@ export async function listen(server: Server, port: number, prefix: string): Prom
   };
 }
 
-async function exchange(backend: Backend, message: IncomingMessage, response: ServerResponse, concurrent: number): Promise<void> {
+async function exchange(
+  backend: Backend,
+  message: IncomingMessage,
+  response: ServerResponse,
+  concurrent: number,
+): Promise<void> {
   const request = { ...(await read(backend, message)), concurrent };
   const entry = backend.arrive(request.method, request.path, request.query.toString(), request.text);
   const shown: Exchange = { provider: backend.provider, request };
@@ -105,11 +113,20 @@ async function read(backend: Backend, message: IncomingMessage): Promise<SimRequ
   const text = Buffer.concat(chunks).toString('utf8');
   const url = new URL(message.url ?? '/', 'http://sim');
   const headers: Record<string, string | undefined> = {};
-  for (const [name, value] of Object.entries(message.headers)) headers[name] = Array.isArray(value) ? value.join(', ') : value;
+  for (const [name, value] of Object.entries(message.headers))
+    headers[name] = Array.isArray(value) ? value.join(', ') : value;
   // GitHub also responds under Enterprise Server's base path.
   const prefix = backend.provider === 'github' ? '/api/v3' : backend.prefix;
   const path = url.pathname.startsWith(`${prefix}/`) ? url.pathname.slice(prefix.length) : url.pathname;
-  return { method: message.method ?? 'GET', path, query: url.searchParams, headers, text, body: parsed(text), params: {} };
+  return {
+    method: message.method ?? 'GET',
+    path,
+    query: url.searchParams,
+    headers,
+    text,
+    body: parsed(text),
+    params: {},
+  };
 }
 
 function parsed(text: string): unknown {
@@ -122,7 +139,9 @@ function parsed(text: string): unknown {
 
 function failure(backend: Backend, fail: NonNullable<Rule['fail']>): SimResponse {
   const answer = backend.error(fail.status, fail.message ?? `the fake cloud was told to fail this request`, fail.code);
-  return fail.retryAfter === undefined ? answer : { ...answer, headers: { ...answer.headers, 'retry-after': String(fail.retryAfter) } };
+  return fail.retryAfter === undefined
+    ? answer
+    : { ...answer, headers: { ...answer.headers, 'retry-after': String(fail.retryAfter) } };
 }
 
 function send(response: ServerResponse, entry: LoggedRequest, answer: SimResponse): void {

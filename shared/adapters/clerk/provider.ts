@@ -2,7 +2,10 @@ import { z } from 'zod';
 import type { CredentialSpec, OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
 
-export const credential: CredentialSpec = { variable: 'CLERK_SECRET_KEY', createAt: 'https://dashboard.clerk.com/last-active?path=api-keys' };
+export const credential: CredentialSpec = {
+  variable: 'CLERK_SECRET_KEY',
+  createAt: 'https://dashboard.clerk.com/last-active?path=api-keys',
+};
 export const baseUrl = { variable: 'CLERK_API_URL', default: 'https://api.clerk.com/v1' };
 
 /** No settings are needed: the secret key identifies the instance. */

@@ -60,7 +60,9 @@ describe('clerk.redirect_allow', () => {
 
   it('propagates other errors', async () => {
     const { params, reading, changes } = await inspect('not a url');
-    await expect(redirectAllow.apply(params, reading, changes, call)).rejects.toMatchObject({ code: 'PROVIDER_INVALID' });
+    await expect(redirectAllow.apply(params, reading, changes, call)).rejects.toMatchObject({
+      code: 'PROVIDER_INVALID',
+    });
   });
 
   it('deletes by id, leaving a recreated URL in place', async () => {
@@ -73,6 +75,8 @@ describe('clerk.redirect_allow', () => {
   });
 
   it('lists the whole list', async () => {
-    expect((await redirectAllow.list?.({}, call))?.map((found) => found.key)).toEqual([`redirect:${demo.clerkRedirect}`]);
+    expect((await redirectAllow.list?.({}, call))?.map((found) => found.key)).toEqual([
+      `redirect:${demo.clerkRedirect}`,
+    ]);
   });
 });

@@ -10,7 +10,13 @@ import { refusedAsExisting } from '../http/refused-create.ts';
 import { sha256 } from '../params/digest.ts';
 import { keyText, oneValue } from '../params/param.ts';
 import { baseUrl, credential, identity, provider } from './provider.ts';
-import { createRedirectUrl, deleteRedirectUrl, findRedirectUrl, listRedirectUrls, type RedirectUrl } from './redirect-url.ts';
+import {
+  createRedirectUrl,
+  deleteRedirectUrl,
+  findRedirectUrl,
+  listRedirectUrls,
+  type RedirectUrl,
+} from './redirect-url.ts';
 
 type Live = { readonly found?: RedirectUrl };
 
@@ -24,7 +30,9 @@ export const redirectAllow: Op<Live> = {
   credentials: [credential],
   baseUrl,
   provider,
-  params: z.strictObject({ url: value(z.string().min(1)).describe('The URL to allow, exactly as the application sends it.') }),
+  params: z.strictObject({
+    url: value(z.string().min(1)).describe('The URL to allow, exactly as the application sends it.'),
+  }),
   outputs: { id: { available: 'immediate', about: 'ID of the redirect URL.' } },
   keyParams: ['url'],
   nothingLive: {},
@@ -56,13 +64,26 @@ function diff(params: Parameters<Op['diff']>[0], { live }: Reading<Live>): reado
     {
       ...base,
       kind: 'create',
-      fields: [{ path: 'url', before: { state: 'absent' }, after: { state: 'literal', value: url }, ...fieldHashes(undefined, oneValue(params, 'url')) }],
+      fields: [
+        {
+          path: 'url',
+          before: { state: 'absent' },
+          after: { state: 'literal', value: url },
+          ...fieldHashes(undefined, oneValue(params, 'url')),
+        },
+      ],
     },
   ];
 }
 
-async function apply(params: Parameters<Op['apply']>[0], reading: Reading<Live>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied> {
-  if (!changes.some((change) => change.kind === 'create')) return { done: true, resources: reading.resources, created: [], outputs: reading.outputs };
+async function apply(
+  params: Parameters<Op['apply']>[0],
+  reading: Reading<Live>,
+  changes: readonly ResourceChange[],
+  call: OpCall,
+): Promise<Applied> {
+  if (!changes.some((change) => change.kind === 'create'))
+    return { done: true, resources: reading.resources, created: [], outputs: reading.outputs };
   const entry = await create(keyText(params, 'url'), call);
   return { done: true, resources: [resourceOf(entry)], created: [keyOf(entry.url)], outputs: { id: entry.id } };
 }
@@ -74,15 +95,22 @@ async function create(url: string, call: OpCall): Promise<RedirectUrl> {
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_INVALID') throw thrown;
     if (!(await listRedirectUrls(call)).some((one) => one.url === url)) throw thrown;
-    throw new LockkeeperError({ ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } }, { cause: thrown });
+    throw new LockkeeperError(
+      { ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } },
+      { cause: thrown },
+    );
   }
 }
 
 /** The key selects the instance. In another instance, a missing URL proves nothing, and one with the same text is not ours. */
 async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
-  const found = id === undefined ? (await orAbsent(listRedirectUrls(call)))?.find((one) => keyOf(one.url) === key) : await findRedirectUrl(call, id);
+  const found =
+    id === undefined
+      ? (await orAbsent(listRedirectUrls(call)))?.find((one) => keyOf(one.url) === key)
+      : await findRedirectUrl(call, id);
   const current = found && id !== undefined ? undefined : await orAbsent(identity(call));
-  if (current && current['instance'] !== call.identity['instance']) throw goneOrHidden(`Clerk instance ${call.identity['instance']}`);
+  if (current && current['instance'] !== call.identity['instance'])
+    throw goneOrHidden(`Clerk instance ${call.identity['instance']}`);
   return found && { ...resourceOf(found), key };
 }
 

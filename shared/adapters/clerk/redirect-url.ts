@@ -21,7 +21,12 @@ export function listRedirectUrls(call: Call): Promise<RedirectUrl[]> {
     (found) => found.id,
     async (cursor) => {
       const offset = Number(cursor ?? 0);
-      const answer = await call.http.send({ method: 'GET', path: path`/redirect_urls`, query: { paginated: true, limit: pageSize, offset }, answer: listing });
+      const answer = await call.http.send({
+        method: 'GET',
+        path: path`/redirect_urls`,
+        query: { paginated: true, limit: pageSize, offset },
+        answer: listing,
+      });
       const items = Array.isArray(answer) ? answer : answer.data;
       const end = offset + items.length;
       return { items, next: Array.isArray(answer) || end < answer.total_count ? String(end) : undefined };

@@ -9,7 +9,15 @@ import { mainScope } from '../../plan/scope.ts';
 import { templated } from '../../plan/value-forms.ts';
 import { orAbsent } from '../http/absent.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
-import { diffVariable, keepAll, type NamedVariable, type PlannedVariable, variableMap, variableName, variableResource } from '../params/named-variable.ts';
+import {
+  diffVariable,
+  keepAll,
+  type NamedVariable,
+  type PlannedVariable,
+  variableMap,
+  variableName,
+  variableResource,
+} from '../params/named-variable.ts';
 import { keyText, known, manyValues } from '../params/param.ts';
 import { sharedValueWarnings } from '../params/shared-value.ts';
 import { literalAt } from '../params/value-tree.ts';
@@ -19,17 +27,25 @@ const paramsSchema = z
   .strictObject({
     target: templated(z.enum(['preview', 'production']))
       .optional()
-      .describe('Pages environment. All previews share one. Default: `production` in the production environment, otherwise `preview`.'),
+      .describe(
+        'Pages environment. All previews share one. Default: `production` in the production environment, otherwise `preview`.',
+      ),
     vars: variableMap.default({}).describe('Plain-text variables by name.'),
     secrets: variableMap.default({}).describe('Encrypted variables by name. Cloudflare never shows their values.'),
     rewrite_secrets: z
       .boolean()
       .optional()
-      .describe('Write `secrets` on every apply, replacing edits that cannot be detected. Default: only when their values change.'),
+      .describe(
+        'Write `secrets` on every apply, replacing edits that cannot be detected. Default: only when their values change.',
+      ),
   })
   .superRefine(({ vars, secrets }, context) => {
     for (const name of Object.keys(secrets).filter((one) => Object.hasOwn(vars, one)))
-      context.addIssue({ code: 'custom', path: ['secrets', name], message: 'this name is also under `vars`: remove one of them' });
+      context.addIssue({
+        code: 'custom',
+        path: ['secrets', name],
+        message: 'this name is also under `vars`: remove one of them',
+      });
   });
 
 /** `cloudflare.pages_env`: variables and secrets of one environment of a Pages project. They take effect with its next deployment. */
@@ -39,7 +55,10 @@ export const pagesEnv: Op<Variables> = {
   version: 1,
   credentials: [{ variable: 'CLOUDFLARE_API_TOKEN', createAt: 'https://dash.cloudflare.com/profile/api-tokens' }],
   baseUrl: { variable: 'CLOUDFLARE_API_URL', default: 'https://api.cloudflare.com/client/v4' },
-  provider: z.strictObject({ account: z.string().min(1).describe('Account ID.'), project: z.string().min(1).describe('Pages project name.') }),
+  provider: z.strictObject({
+    account: z.string().min(1).describe('Account ID.'),
+    project: z.string().min(1).describe('Pages project name.'),
+  }),
   params: paramsSchema,
   outputs: {},
   keyParams: ['target'],
@@ -64,8 +83,15 @@ export const pagesEnv: Op<Variables> = {
 
 const targetOf = (params: Params, { environment }: ReleaseContext): string =>
   String(params['target'] ?? (environment === 'production' ? 'production' : 'preview'));
-const variableAt = (target: string, name: string): NamedVariable => ({ key: `env:${target}:${name}`, name, label: labelOf(target, name) });
-const writeOf = (value: string, secret = false): VariableWrite => ({ type: secret ? 'secret_text' : 'plain_text', value });
+const variableAt = (target: string, name: string): NamedVariable => ({
+  key: `env:${target}:${name}`,
+  name,
+  label: labelOf(target, name),
+});
+const writeOf = (value: string, secret = false): VariableWrite => ({
+  type: secret ? 'secret_text' : 'plain_text',
+  value,
+});
 
 function parseKey(key: string): NamedVariable & { readonly target: string } {
   const [, target = '', ...name] = key.split(':');
@@ -91,8 +117,16 @@ const resourcesIn = (live: Variables, variables: readonly NamedVariable[]): Live
 async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Variables>> {
   const { target, variables } = await readTarget(call, keyText(params, 'target'));
   const planned = plannedIn(params);
-  const shared = target === 'preview' && call.context.scope !== mainScope ? planned.flatMap(({ label, value }) => sharedValueWarnings(label, value)) : [];
-  return { resources: resourcesIn(variables, planned), outputs: {}, live: variables, warnings: [...planned.flatMap(exposureWarnings), ...shared] };
+  const shared =
+    target === 'preview' && call.context.scope !== mainScope
+      ? planned.flatMap(({ label, value }) => sharedValueWarnings(label, value))
+      : [];
+  return {
+    resources: resourcesIn(variables, planned),
+    outputs: {},
+    live: variables,
+    warnings: [...planned.flatMap(exposureWarnings), ...shared],
+  };
 }
 
 function exposureWarnings({ path, label, value, secret }: PlannedVariable): Problem[] {
@@ -109,11 +143,20 @@ function exposureWarnings({ path, label, value, secret }: PlannedVariable): Prob
 function diff(params: ResolvedParams, { live }: Reading<Variables>): ResourceChange[] {
   const changes = plannedIn(params).map((variable) => diffVariable(variable, live.get(variable.name)));
   // Without `unreadable`, the engine does not compare a secret with its last write.
-  return literalAt(params, 'rewrite_secrets') === true ? changes.map(({ unreadable: _unreadable, ...change }) => change) : changes;
+  return literalAt(params, 'rewrite_secrets') === true
+    ? changes.map(({ unreadable: _unreadable, ...change }) => change)
+    : changes;
 }
 
-async function apply(params: ResolvedParams, reading: Reading<Variables>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied> {
-  const changed = plannedIn(params).filter(({ key }) => changes.some((change) => change.key === key && change.kind !== 'unchanged'));
+async function apply(
+  params: ResolvedParams,
+  reading: Reading<Variables>,
+  changes: readonly ResourceChange[],
+  call: OpCall,
+): Promise<Applied> {
+  const changed = plannedIn(params).filter(({ key }) =>
+    changes.some((change) => change.key === key && change.kind !== 'unchanged'),
+  );
   if (changed.length === 0) return { done: true, resources: reading.resources, created: [], outputs: {} };
   const config = await readTarget(call, keyText(params, 'target'));
   const creates = changed.filter(({ name }) => !reading.live.has(name));
@@ -127,9 +170,18 @@ async function apply(params: ResolvedParams, reading: Reading<Variables>, change
   const wrangler = config.wranglerHash !== undefined && changed.some(({ secret }) => !secret);
   const notes = {
     redeploy: 'the next Pages deployment takes the values',
-    ...(wrangler && { wrangler: 'a Wrangler file configures this project, so a deployment can replace `vars`; move them to that file or to `secrets`' }),
+    ...(wrangler && {
+      wrangler:
+        'a Wrangler file configures this project, so a deployment can replace `vars`; move them to that file or to `secrets`',
+    }),
   };
-  return { done: true, resources: resourcesIn(after, plannedIn(params)), created: creates.map(({ key }) => key), outputs: {}, notes };
+  return {
+    done: true,
+    resources: resourcesIn(after, plannedIn(params)),
+    created: creates.map(({ key }) => key),
+    outputs: {},
+    notes,
+  };
 }
 
 async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {

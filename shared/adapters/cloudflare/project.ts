@@ -6,8 +6,14 @@ import { writeNotShown } from '../http/write-errors.ts';
 import type { StoredValue } from '../params/named-variable.ts';
 
 const storedVariable = z.object({ type: z.string().optional(), value: z.string().nullish() });
-const config = z.object({ env_vars: z.record(z.string(), storedVariable.nullable()).nullish(), wrangler_config_hash: z.string().nullish() });
-const projectResponse = z.object({ success: z.literal(true), result: z.object({ deployment_configs: z.record(z.string(), config.nullish()) }) });
+const config = z.object({
+  env_vars: z.record(z.string(), storedVariable.nullable()).nullish(),
+  wrangler_config_hash: z.string().nullish(),
+});
+const projectResponse = z.object({
+  success: z.literal(true),
+  result: z.object({ deployment_configs: z.record(z.string(), config.nullish()) }),
+});
 
 export type Variables = ReadonlyMap<string, StoredValue>;
 
@@ -22,7 +28,8 @@ export interface TargetConfig {
 export type VariableWrite = { readonly type: 'plain_text' | 'secret_text'; readonly value: string } | null;
 
 export const labelOf = (target: string, name: string): string => `Cloudflare Pages variable ${name} (${target})`;
-const projectPath = ({ identity: { account = '', project = '' } }: OpCall): string => path`/accounts/${account}/pages/projects/${project}`;
+const projectPath = ({ identity: { account = '', project = '' } }: OpCall): string =>
+  path`/accounts/${account}/pages/projects/${project}`;
 
 export async function readTarget(call: OpCall, target: string): Promise<TargetConfig> {
   return configOf(await call.http.send({ method: 'GET', path: projectPath(call), answer: projectResponse }), target);
@@ -47,8 +54,12 @@ export async function writeVariables(
 ): Promise<Variables> {
   const body = { deployment_configs: { [target]: { env_vars: writes, wrangler_config_hash: wranglerHash } } };
   const idempotent = Object.keys(writes).every((name) => variables.has(name));
-  const after = configOf(await call.http.send({ method: 'PATCH', path: projectPath(call), body, idempotent, answer: projectResponse }), target).variables;
-  for (const [name, write] of Object.entries(writes)) if (!isStored(write, after.get(name))) throw writeNotShown(labelOf(target, name));
+  const after = configOf(
+    await call.http.send({ method: 'PATCH', path: projectPath(call), body, idempotent, answer: projectResponse }),
+    target,
+  ).variables;
+  for (const [name, write] of Object.entries(writes))
+    if (!isStored(write, after.get(name))) throw writeNotShown(labelOf(target, name));
   return after;
 }
 

@@ -1,5 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { apiBlock, connection, credentialsFor, identityOf, provider, providerFor, writesEnvironment } from './api-block.ts';
+import {
+  apiBlock,
+  connection,
+  credentialsFor,
+  identityOf,
+  provider,
+  providerFor,
+  writesEnvironment,
+} from './api-block.ts';
 
 const base_url = 'https://api.example.com/v1/';
 const wrong = (block: object) =>
@@ -47,11 +55,16 @@ describe('an API block', () => {
   });
 
   test('is keyed by API name', () => {
-    expect(provider.safeParse({ unleash: { base_url }, 'Split IO': { base_url } }).error?.issues[0]?.path).toEqual(['Split IO']);
+    expect(provider.safeParse({ unleash: { base_url }, 'Split IO': { base_url } }).error?.issues[0]?.path).toEqual([
+      'Split IO',
+    ]);
   });
 });
 
-const blocks = { unleash: { base_url, auth: { bearer_env: 'UNLEASH_TOKEN' } }, split: { base_url: 'https://api.split.example', production: true } };
+const blocks = {
+  unleash: { base_url, auth: { bearer_env: 'UNLEASH_TOKEN' } },
+  split: { base_url: 'https://api.split.example', production: true },
+};
 const none = () => undefined;
 
 describe('narrowing the provider block to one API (R1.76)', () => {
@@ -60,15 +73,23 @@ describe('narrowing the provider block to one API (R1.76)', () => {
   });
 
   test('suggests the closest name for an unknown API', () => {
-    const message = '`providers.http` has no API `unleahs` (did you mean `unleash`?): use `unleash` or `split`, or add it';
-    expect(() => providerFor(blocks, { api: 'unleahs' }, none)).toThrow(expect.objectContaining({ code: 'PLAN_INVALID', message }));
-    expect(() => providerFor(blocks, { api: 'toString' }, none)).toThrow(expect.objectContaining({ code: 'PLAN_INVALID' }));
+    const message =
+      '`providers.http` has no API `unleahs` (did you mean `unleash`?): use `unleash` or `split`, or add it';
+    expect(() => providerFor(blocks, { api: 'unleahs' }, none)).toThrow(
+      expect.objectContaining({ code: 'PLAN_INVALID', message }),
+    );
+    expect(() => providerFor(blocks, { api: 'toString' }, none)).toThrow(
+      expect.objectContaining({ code: 'PLAN_INVALID' }),
+    );
   });
 
   test('resolves the URL override and drops the variable name', () => {
     const named = { unleash: { ...blocks.unleash, base_url_env: 'UNLEASH_URL' } };
-    const set = (value: string) => providerFor(named, { api: 'unleash' }, (name) => (name === 'UNLEASH_URL' ? value : undefined));
-    expect(set('https://eu.example.com')).toEqual({ unleash: { ...blocks.unleash, base_url: 'https://eu.example.com' } });
+    const set = (value: string) =>
+      providerFor(named, { api: 'unleash' }, (name) => (name === 'UNLEASH_URL' ? value : undefined));
+    expect(set('https://eu.example.com')).toEqual({
+      unleash: { ...blocks.unleash, base_url: 'https://eu.example.com' },
+    });
     expect(set('')).toEqual({ unleash: blocks.unleash });
     expect(() => set('https://me:hunter2@eu.example.com')).toThrow(
       expect.objectContaining({ code: 'PLAN_INVALID', message: expect.not.stringContaining('hunter2') }),
@@ -83,7 +104,9 @@ describe('narrowing the provider block to one API (R1.76)', () => {
 
 describe('API identity (R1.74)', () => {
   test('includes the normalized URL', () => {
-    expect(identityOf({ unleash: { base_url: 'HTTPS://API.example.com:443/v1//' } })).toEqual({ base_url: 'https://api.example.com/v1' });
+    expect(identityOf({ unleash: { base_url: 'HTTPS://API.example.com:443/v1//' } })).toEqual({
+      base_url: 'https://api.example.com/v1',
+    });
   });
 
   test('includes the account, but not the name, headers or credential variable', () => {
@@ -98,9 +121,13 @@ describe('the credential', () => {
   const value = ({ variable }: { variable: string }) => `${variable}-value`;
 
   test('supports bearer, header and basic authentication with extra headers', () => {
-    const headers = (auth: object) => connection({ a: { base_url, auth, headers: { 'X-Org': 'acme' } } as never }, value).headers;
+    const headers = (auth: object) =>
+      connection({ a: { base_url, auth, headers: { 'X-Org': 'acme' } } as never }, value).headers;
     expect(headers({ bearer_env: 'A_TOKEN' })).toEqual({ 'X-Org': 'acme', authorization: 'Bearer A_TOKEN-value' });
-    expect(headers({ header: 'X-Api-Key', value_env: 'A_KEY' })).toEqual({ 'X-Org': 'acme', 'X-Api-Key': 'A_KEY-value' });
+    expect(headers({ header: 'X-Api-Key', value_env: 'A_KEY' })).toEqual({
+      'X-Org': 'acme',
+      'X-Api-Key': 'A_KEY-value',
+    });
     const basic = { basic: { user_env: 'WHO', password_env: 'A_PASSWORD' } };
     expect(headers(basic)['authorization']).toBe(`Basic ${btoa('WHO-value:A_PASSWORD-value')}`);
     expect(credentialsFor({ a: { base_url, auth: basic } })).toEqual([{ variable: 'WHO' }, { variable: 'A_PASSWORD' }]);

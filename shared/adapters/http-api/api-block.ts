@@ -11,21 +11,43 @@ import { address, matching, plainHeader, urlVariable } from './block-values.ts';
 export const apiBlock = z
   .strictObject({
     base_url: address.meta({ description: 'Base URL for all request paths.' }),
-    base_url_env: urlVariable.optional().meta({ description: 'Environment variable that overrides `base_url` when set. The same policy checks apply.' }),
-    account: z.string().min(1).optional().meta({ description: 'Account or project, if one URL serves several. Part of each resource’s identity.' }),
-    auth: auth.optional(),
-    headers: z.record(plainHeader, z.string()).optional().meta({ description: 'Extra headers for every request. Must not contain secrets.' }),
-    encoding: z.enum(['json', 'form']).optional().meta({ description: 'Request body encoding. Responses must be JSON. Default: `json`.' }),
-    media_type: matching(/^application\/[\w.+-]*json(;[\x20-\x7e]+)?$/, 'expected a JSON media type, such as `application/vnd.api+json`')
+    base_url_env: urlVariable
       .optional()
-      .meta({ description: 'Sent as `Accept`, and as the `Content-Type` of JSON bodies. Default: `application/json`.' }),
-    production: z.boolean().optional().meta({ description: 'Treats every line that uses this API as writing to `production`, in any environment.' }),
+      .meta({ description: 'Environment variable that overrides `base_url` when set. The same policy checks apply.' }),
+    account: z
+      .string()
+      .min(1)
+      .optional()
+      .meta({ description: 'Account or project, if one URL serves several. Part of each resource’s identity.' }),
+    auth: auth.optional(),
+    headers: z
+      .record(plainHeader, z.string())
+      .optional()
+      .meta({ description: 'Extra headers for every request. Must not contain secrets.' }),
+    encoding: z
+      .enum(['json', 'form'])
+      .optional()
+      .meta({ description: 'Request body encoding. Responses must be JSON. Default: `json`.' }),
+    media_type: matching(
+      /^application\/[\w.+-]*json(;[\x20-\x7e]+)?$/,
+      'expected a JSON media type, such as `application/vnd.api+json`',
+    )
+      .optional()
+      .meta({
+        description: 'Sent as `Accept`, and as the `Content-Type` of JSON bodies. Default: `application/json`.',
+      }),
+    production: z
+      .boolean()
+      .optional()
+      .meta({ description: 'Treats every line that uses this API as writing to `production`, in any environment.' }),
   })
   .superRefine((block, context) => {
     if (block.auth === undefined || !/^http:/i.test(block.base_url)) return;
     const kind = nonPublicHostKind(URL.parse(block.base_url)?.hostname ?? '');
     const message =
-      kind === undefined ? 'credentials would be sent unencrypted: use `https://`' : `the host is not a public address (${kind}). ${nonPublicHint}`;
+      kind === undefined
+        ? 'credentials would be sent unencrypted: use `https://`'
+        : `the host is not a public address (${kind}). ${nonPublicHint}`;
     context.addIssue({ code: 'custom', path: ['base_url'], message });
   });
 
@@ -33,7 +55,10 @@ export type ApiBlock = z.infer<typeof apiBlock>;
 
 /** Schema of `providers.http`: one block per API. Blocks refer to credentials by variable name only. */
 export const provider = z.record(
-  matching(/^[a-z][a-z0-9_-]*$/, 'an API name must start with a letter and contain only lowercase letters, digits, `_` and `-`'),
+  matching(
+    /^[a-z][a-z0-9_-]*$/,
+    'an API name must start with a letter and contain only lowercase letters, digits, `_` and `-`',
+  ),
   apiBlock,
 );
 
@@ -49,7 +74,12 @@ export function providerFor(
 ): ProviderBlock {
   const found = typeof api === 'string' && Object.hasOwn(blocks, api) ? blocks[api] : undefined;
   if (typeof api !== 'string' || !isPlainMap(found)) throw unknownApi(adapter, String(api), Object.keys(blocks));
-  const override = (block: ProviderBlock, name: unknown, key: string, withUrl: (url: string) => object): ProviderBlock => {
+  const override = (
+    block: ProviderBlock,
+    name: unknown,
+    key: string,
+    withUrl: (url: string) => object,
+  ): ProviderBlock => {
     const url = typeof name === 'string' ? variableOf(name) : undefined;
     if (url === undefined || url === '') return block;
     const changed = { ...block, ...withUrl(url) };
@@ -62,7 +92,9 @@ export function providerFor(
   const oauth = oauthOf(auth.safeParse(written['auth']).data);
   if (oauth === undefined) return { [api]: block };
   const { token_url_env: tokenVariable, ...client } = withAbsoluteUrls(oauth, String(written['base_url']));
-  const withTokenUrl = (token_url: string): object => ({ auth: { oauth2_client_credentials: { ...client, token_url } } });
+  const withTokenUrl = (token_url: string): object => ({
+    auth: { oauth2_client_credentials: { ...client, token_url } },
+  });
   return { [api]: override({ ...block, ...withTokenUrl(client.token_url) }, tokenVariable, 'token_url', withTokenUrl) };
 }
 
@@ -77,7 +109,10 @@ export function apiOf(narrowed: ProviderBlock): ApiBlock {
   const [found, ...others] = Object.values(narrowed);
   const parsed = apiBlock.safeParse(found);
   if (parsed.success && others.length === 0) return parsed.data;
-  throw new LockkeeperError({ code: 'PLAN_INVALID', message: 'The line must refer to exactly one valid API in `providers.http`.' });
+  throw new LockkeeperError({
+    code: 'PLAN_INVALID',
+    message: 'The line must refer to exactly one valid API in `providers.http`.',
+  });
 }
 
 /** Returns the normalized base URL, without a trailing slash. */
@@ -113,7 +148,11 @@ export function connection(narrowed: ProviderBlock, credential: (spec: Credentia
   return {
     // A GraphQL endpoint may need its trailing slash.
     baseUrl: new URL(block.base_url).href,
-    headers: { ...(block.media_type ? { accept: block.media_type } : {}), ...Object.fromEntries(extra), ...authHeaders(block.auth, value) },
+    headers: {
+      ...(block.media_type ? { accept: block.media_type } : {}),
+      ...Object.fromEntries(extra),
+      ...authHeaders(block.auth, value),
+    },
     ...(oauth ? { token: tokenRequest(withAbsoluteUrls(oauth, block.base_url), value) } : {}),
   };
 }

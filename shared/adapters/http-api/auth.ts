@@ -51,7 +51,8 @@ type Auth = z.infer<typeof auth> | undefined;
 type OAuthClient = z.infer<typeof oauthClient>;
 type CredentialOf = (variable: string) => string;
 
-export const oauthOf = (given: Auth): OAuthClient | undefined => (given && 'oauth2_client_credentials' in given ? given.oauth2_client_credentials : undefined);
+export const oauthOf = (given: Auth): OAuthClient | undefined =>
+  given && 'oauth2_client_credentials' in given ? given.oauth2_client_credentials : undefined;
 
 /** Authentication errors name the first variable. */
 export function credentialVariables(given: Auth): readonly string[] {
@@ -66,9 +67,12 @@ export function credentialVariables(given: Auth): readonly string[] {
 export function authHeaders(given: Auth, value: CredentialOf): Record<string, string> {
   if (given === undefined || 'oauth2_client_credentials' in given) return {};
   if ('bearer_env' in given) return { authorization: withScheme(value(given.bearer_env)) };
-  if ('basic' in given) return { authorization: `Basic ${basic(value(given.basic.user_env), value(given.basic.password_env))}` };
+  if ('basic' in given)
+    return { authorization: `Basic ${basic(value(given.basic.user_env), value(given.basic.password_env))}` };
   const headers = 'headers' in given ? given.headers : [given];
-  return Object.fromEntries(headers.map(({ header: name, prefix = '', value_env }) => [name, prefix + value(value_env)]));
+  return Object.fromEntries(
+    headers.map(({ header: name, prefix = '', value_env }) => [name, prefix + value(value_env)]),
+  );
 }
 
 /** Fly's macaroons have their own scheme, which `fly tokens create` prints as part of the token (`AuthorizationHeader` in superfly/fly-go). */
@@ -82,13 +86,26 @@ const basic = (user: string, password: string): string => Buffer.from(`${user}:$
 /** Resolves a `token_url` or `audience` that is a path against the API's origin. */
 export function withAbsoluteUrls(client: OAuthClient, baseUrl: string): OAuthClient {
   const absolute = (text: string): string => (isPath(text) ? new URL(baseUrl).origin + text : text);
-  return { ...client, token_url: absolute(client.token_url), ...(client.audience ? { audience: absolute(client.audience) } : {}) };
+  return {
+    ...client,
+    token_url: absolute(client.token_url),
+    ...(client.audience ? { audience: absolute(client.audience) } : {}),
+  };
 }
 
 /** Builds a client credentials grant (RFC 6749, 4.4). Basic credentials are URL-encoded first (2.3.1). */
-export function tokenRequest({ token_url: url, audience, scope, extra, ...client }: OAuthClient, value: CredentialOf): TokenRequest {
+export function tokenRequest(
+  { token_url: url, audience, scope, extra, ...client }: OAuthClient,
+  value: CredentialOf,
+): TokenRequest {
   const [id, secret] = [value(client.client_id_env), value(client.client_secret_env)];
-  const form = { ...extra, grant_type: 'client_credentials', ...(audience ? { audience } : {}), ...(scope ? { scope } : {}) };
-  if (client.auth_method === 'client_secret_basic') return { url, form, basic: basic(encodeURIComponent(id), encodeURIComponent(secret)) };
+  const form = {
+    ...extra,
+    grant_type: 'client_credentials',
+    ...(audience ? { audience } : {}),
+    ...(scope ? { scope } : {}),
+  };
+  if (client.auth_method === 'client_secret_basic')
+    return { url, form, basic: basic(encodeURIComponent(id), encodeURIComponent(secret)) };
   return { url, form: { ...form, client_id: id, client_secret: secret } };
 }

@@ -3,7 +3,10 @@ import { z } from 'zod';
 export const matching = (pattern: RegExp, error: string) => z.string().regex(pattern, { error, abort: true });
 
 export const variable = matching(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, such as `UNLEASH_TOKEN`');
-export const credentialVariable = matching(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name such as `UNLEASH_TOKEN`, not the credential itself').refine(
+export const credentialVariable = matching(
+  /^[A-Za-z_][A-Za-z0-9_]*$/,
+  'expected a variable name such as `UNLEASH_TOKEN`, not the credential itself',
+).refine(
   (name) => /(TOKEN|SECRET|PASSWORD|PASSWD|_KEY|APIKEY)$/i.test(name),
   'a credential variable name must end with `TOKEN`, `SECRET`, `PASSWORD`, `PASSWD`, `_KEY` or `APIKEY`',
 );
@@ -11,7 +14,10 @@ export const credentialVariable = matching(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected
 /** Headers that the HTTP client sets or that control the connection. */
 const reservedHeaders =
   /^(accept-encoding|connection|content-length|content-type|cookie|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade|user-agent)$/i;
-export const headerName = matching(/^[A-Za-z0-9!#$%&'*+.^_|~-]+$/, 'expected a header name, such as `X-Api-Key`').refine(
+export const headerName = matching(
+  /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/,
+  'expected a header name, such as `X-Api-Key`',
+).refine(
   (name) => !reservedHeaders.test(name) && !/^proxy-/i.test(name),
   'this header is reserved by Lockkeeper: remove it',
 );
@@ -20,11 +26,21 @@ export const plainHeader = headerName.refine(
   'this header carries a credential: configure it under `auth` instead',
 );
 
-export const address = z.string().refine(isAddress, 'expected an http or https URL without a user, query or fragment, such as `https://api.example.com/v1`');
+export const address = z
+  .string()
+  .refine(
+    isAddress,
+    'expected an http or https URL without a user, query or fragment, such as `https://api.example.com/v1`',
+  );
 
 export function isAddress(text: string): boolean {
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  return (url?.protocol === 'https:' || url?.protocol === 'http:') && url.username === '' && url.password === '' && !/[?#@]/.test(text);
+  return (
+    (url?.protocol === 'https:' || url?.protocol === 'http:') &&
+    url.username === '' &&
+    url.password === '' &&
+    !/[?#@]/.test(text)
+  );
 }
 
 export const urlVariable = matching(/^[A-Za-z_][A-Za-z0-9_]*_URL$/, 'expected a variable name ending in `_URL`');

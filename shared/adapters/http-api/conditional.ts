@@ -25,7 +25,11 @@ export async function getWithHeader(
  * Sends a write with `If-Match` and returns false after a 412. It is not retried after a lost response, because it would conflict with itself.
  * @throws LockkeeperError PROVIDER_RESPONSE if there is no ETag, rather than writing unconditionally.
  */
-export async function writeIfMatch(etag: string | undefined, path: string, send: (options: SendOptions) => Promise<unknown>): Promise<boolean> {
+export async function writeIfMatch(
+  etag: string | undefined,
+  path: string,
+  send: (options: SendOptions) => Promise<unknown>,
+): Promise<boolean> {
   if (!etag) {
     const message = `The response from ${path} has no ETag header, so nothing was written. Remove \`if_match\` if the API does not support it.`;
     throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message, details: { path } });

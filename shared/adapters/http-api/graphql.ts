@@ -17,22 +17,50 @@ const response = z.object({ data: z.record(z.string(), z.unknown()) });
  * @param dataPath where a query's result is. An error below it concerns one field, and does not mean that the object is missing.
  * @throws LockkeeperError if the response has any errors, even with status 200 and partial data.
  */
-export async function sendGraphql(call: Pick<OpCall, 'http'>, operation: Operation, variables: unknown, options: SendOptions, dataPath = ''): Promise<unknown> {
+export async function sendGraphql(
+  call: Pick<OpCall, 'http'>,
+  operation: Operation,
+  variables: unknown,
+  options: SendOptions,
+  dataPath = '',
+): Promise<unknown> {
   const { query } = operation;
-  if (options.readOnly && mayMutate(query)) throw invalid('`find` and `read` run during a plan, so they cannot contain a mutation.');
+  if (options.readOnly && mayMutate(query))
+    throw invalid('`find` and `read` run during a plan, so they cannot contain a mutation.');
   const embeddedError = (body: string) => errorIn(body, operation, Math.max(1, dataPath.split('/').length - 1));
   try {
-    return (await call.http.send({ method: 'POST', path: '', body: { query, variables: variables ?? {} }, ...options, embeddedError, answer: response })).data;
+    return (
+      await call.http.send({
+        method: 'POST',
+        path: '',
+        body: { query, variables: variables ?? {} },
+        ...options,
+        embeddedError,
+        answer: response,
+      })
+    ).data;
   } catch (thrown) {
-    if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_NOT_FOUND' || thrown.problem.details?.['embedded']) throw thrown;
+    if (
+      !(thrown instanceof LockkeeperError) ||
+      thrown.code !== 'PROVIDER_NOT_FOUND' ||
+      thrown.problem.details?.['embedded']
+    )
+      throw thrown;
     // A missing endpoint says nothing about the object.
-    throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `${thrown.problem.message} Check that \`base_url\` is the GraphQL endpoint.` });
+    throw new LockkeeperError({
+      code: 'PROVIDER_RESPONSE',
+      message: `${thrown.problem.message} Check that \`base_url\` is the GraphQL endpoint.`,
+    });
   }
 }
 
 const unknownEffect = 200;
 
-function errorIn(body: string, { query, errors_path }: Operation, depth: number): { status: number; text: string } | undefined {
+function errorIn(
+  body: string,
+  { query, errors_path }: Operation,
+  depth: number,
+): { status: number; text: string } | undefined {
   const parsed = parseResponse(body, z.unknown());
   if (!parsed.ok) return undefined;
   const data = valueAt(parsed.value, 'data');
@@ -58,7 +86,10 @@ export const hasData = (data: unknown): boolean => Object.values(data ?? {}).som
 /** GraphQL has no standard error codes, so codes and messages are both searched. The first match wins. */
 const statuses: readonly (readonly [RegExp, number])[] = [
   [/validation.failed|parse.failed|persisted.?query/i, 400],
-  [/unauthenticated|unauthori[sz]ed|not.authenticated|(invalid|expired).token|authentication.(error|required|failed)/i, 401],
+  [
+    /unauthenticated|unauthori[sz]ed|not.authenticated|(invalid|expired).token|authentication.(error|required|failed)/i,
+    401,
+  ],
   [/forbidden|not.authori[sz]ed|(access|permission).denied/i, 403],
   [/rate.?limit(ed|.exceeded)|throttled|too.many.requests/i, 429],
   [/already.(exists|been taken)|\bconflict\b|\bduplicate\b/i, 409],
@@ -68,6 +99,8 @@ const statuses: readonly (readonly [RegExp, number])[] = [
 /** @param executed false if the server rejected the document. "Not found" then refers to the schema, not to an object. */
 function equivalentStatus(error: unknown, executed: boolean): number {
   const texts = ['/extensions/code', '/type', '/code', '/message', ''].map((field) => valueAt(error, field));
-  const [status = 400] = texts.flatMap((text) => (typeof text === 'string' ? (statuses.find(([pattern]) => pattern.test(text))?.[1] ?? []) : []));
+  const [status = 400] = texts.flatMap((text) =>
+    typeof text === 'string' ? (statuses.find(([pattern]) => pattern.test(text))?.[1] ?? []) : [],
+  );
   return (status === 404 || status === 409) && !executed ? 400 : status;
 }

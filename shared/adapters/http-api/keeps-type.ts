@@ -6,7 +6,14 @@ export function keepsType({ path, value, line, block }: UnquotedParam): boolean 
   const [first, second] = path;
   if (first === 'vars' || ((first === 'request' || first === 'undo') && second === 'headers')) return false;
   if (first === 'item') return (valueAt(line, ['shape']) ?? 'array') === 'array';
-  const inBody = first === 'body' || (['create', 'update', 'delete', 'request', 'undo'].includes(String(first)) && second === 'body');
+  const inBody =
+    first === 'body' ||
+    (['create', 'update', 'delete', 'request', 'undo'].includes(String(first)) && second === 'body');
   const api = valueAt(line, ['api']);
-  return !(inBody && typeof value === 'number' && typeof api === 'string' && valueAt(block, [api, 'encoding']) === 'form');
+  return !(
+    inBody &&
+    typeof value === 'number' &&
+    typeof api === 'string' &&
+    valueAt(block, [api, 'encoding']) === 'form'
+  );
 }

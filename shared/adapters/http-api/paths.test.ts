@@ -5,7 +5,9 @@ import { deepMerge, isField, valueAt, withValueAt } from './pointer.ts';
 
 describe('a path', () => {
   test('encodes each value as one segment', () => {
-    expect(expandPath('/projects/{project}/flags/{id}?x={project}', { project: 'a/b', id: '?#%' })).toBe('/projects/a%2Fb/flags/%3F%23%25?x=a%2Fb');
+    expect(expandPath('/projects/{project}/flags/{id}?x={project}', { project: 'a/b', id: '?#%' })).toBe(
+      '/projects/a%2Fb/flags/%3F%23%25?x=a%2Fb',
+    );
     expect(placeholdersIn('/a/{x}/{y}/{x}/${ctx.scope}')).toEqual(['x', 'y']);
   });
 
@@ -18,7 +20,9 @@ describe('a path', () => {
     ['/a#b', {}],
     ['https://other.example', {}],
   ])('that would leave the API is refused: %s %j', (path, values) => {
-    expect(() => expandPath(path, values as Record<string, string>)).toThrow(expect.objectContaining({ code: 'PARAM_INVALID' }));
+    expect(() => expandPath(path, values as Record<string, string>)).toThrow(
+      expect.objectContaining({ code: 'PARAM_INVALID' }),
+    );
   });
 
   test('keeps pending output placeholders for display', () => {
@@ -59,7 +63,10 @@ describe('a field (RFC 6901)', () => {
   });
 
   test('is deep-merged, with the second value winning', () => {
-    expect(deepMerge({ a: { b: 1, c: 1 }, l: [1] }, { a: { c: 2 }, l: [2, 3] })).toEqual({ a: { b: 1, c: 2 }, l: [2, 3] });
+    expect(deepMerge({ a: { b: 1, c: 1 }, l: [1] }, { a: { c: 2 }, l: [2, 3] })).toEqual({
+      a: { b: 1, c: 2 },
+      l: [2, 3],
+    });
   });
 });
 
@@ -70,7 +77,9 @@ describe('a body', () => {
       type: 'application/x-www-form-urlencoded',
       text: 'a%5Bb%5D%5B0%5D=x+y&a%5Bb%5D%5B1%5D=true&c=%C3%BC%26',
     });
-    expect(encodeBody({ body: {}, contentType: 'application/merge-patch+json' }).body?.type).toBe('application/merge-patch+json');
+    expect(encodeBody({ body: {}, contentType: 'application/merge-patch+json' }).body?.type).toBe(
+      'application/merge-patch+json',
+    );
     expect(encodeBody({})).toEqual({});
   });
 });

@@ -8,14 +8,18 @@ import { entriesAt } from '../params/value-tree.ts';
 /** Matches `{name}` (a line variable) or `{id}` (the provider's id), but not the plan file's `${…}` syntax. */
 export const placeholder = /(?<!\$)\{([a-z][a-z0-9_]*)\}/g;
 
-export const placeholdersIn = (path: string): readonly string[] => [...new Set([...path.matchAll(placeholder)].map(([, name]) => name as string))];
+export const placeholdersIn = (path: string): readonly string[] => [
+  ...new Set([...path.matchAll(placeholder)].map(([, name]) => name as string)),
+];
 
 /**
  * Substitutes URI-encoded values, leaving unknown placeholders in place.
  * @throws LockkeeperError PARAM_INVALID for an empty value or a `.` or `..` segment, which would address a different resource.
  */
 export function expandPath(path: string, values: Readonly<Record<string, string>>): string {
-  const expanded = path.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? encodeURIComponent(values[name] as string) : text));
+  const expanded = path.replaceAll(placeholder, (text, name: string) =>
+    Object.hasOwn(values, name) ? encodeURIComponent(values[name] as string) : text,
+  );
   const [pathname = ''] = expanded.split(/[?#]/);
   const segments = pathname.split('/').slice(1);
   const empty = Object.entries(values).find(([name, value]) => value === '' && path.includes(`{${name}}`));
@@ -29,17 +33,28 @@ export function expandPath(path: string, values: Readonly<Record<string, string>
 /** Expands a path for keys and labels. Placeholders for pending outputs stay unencoded so that they can be substituted later. */
 export function displayPath(path: string, values: Readonly<Record<string, string>>): string {
   const encode = (value: string) => (/^\{[^{}]+\}$/.test(value) ? value : encodeURIComponent(value));
-  return path.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? encode(values[name] as string) : text));
+  return path.replaceAll(placeholder, (text, name: string) =>
+    Object.hasOwn(values, name) ? encode(values[name] as string) : text,
+  );
 }
 
 const invalidPath = (path: string, reason: string): LockkeeperError =>
-  new LockkeeperError({ code: 'PARAM_INVALID', message: `Invalid request path \`${path}\`: ${reason}.`, details: { path } });
+  new LockkeeperError({
+    code: 'PARAM_INVALID',
+    message: `Invalid request path \`${path}\`: ${reason}.`,
+    details: { path },
+  });
 
 /** Returns `vars` as strings. They end up in resource keys, so they cannot be secret. @throws LockkeeperError SECRET_IN_IDENTITY; PARAM_INVALID for `keep`. */
 export const variablesOf = (params: ResolvedParams): Readonly<Record<string, string>> => texts(params, 'vars');
 
 function texts(params: ResolvedParams, ...names: readonly string[]): Record<string, string> {
-  return Object.fromEntries(entriesAt(params, ...names).map(([name, tree]) => [name, String(identityValue(tree as Value, [...names, name].join('.')))]));
+  return Object.fromEntries(
+    entriesAt(params, ...names).map(([name, tree]) => [
+      name,
+      String(identityValue(tree as Value, [...names, name].join('.'))),
+    ]),
+  );
 }
 
 /** Unwraps a value that identifies a resource. It must be known and not secret. */
@@ -52,8 +67,11 @@ export function identityValue(value: Value, name: string): Scalar {
 /** Substitutes placeholders in the strings of a JSON value. A string that is exactly one placeholder takes the value's type. */
 export function expandJson(json: unknown, values: Readonly<Record<string, Scalar>>): unknown {
   if (Array.isArray(json)) return json.map((item) => expandJson(item, values));
-  if (typeof json === 'object' && json !== null) return Object.fromEntries(Object.entries(json).map(([name, item]) => [name, expandJson(item, values)]));
+  if (typeof json === 'object' && json !== null)
+    return Object.fromEntries(Object.entries(json).map(([name, item]) => [name, expandJson(item, values)]));
   if (typeof json !== 'string') return json;
   const whole = Object.entries(values).find(([name]) => json === `{${name}}`);
-  return whole ? whole[1] : json.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? String(values[name]) : text));
+  return whole
+    ? whole[1]
+    : json.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? String(values[name]) : text));
 }

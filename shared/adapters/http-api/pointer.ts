@@ -20,7 +20,8 @@ export function valueAt(document: unknown, field: string): unknown {
   let node = document;
   for (const step of parsePointer(field)) {
     if (Array.isArray(node)) node = /^(0|[1-9]\d*)$/.test(step) ? node[Number(step)] : undefined;
-    else if (typeof node === 'object' && node !== null && Object.hasOwn(node, step)) node = (node as Record<string, unknown>)[step];
+    else if (typeof node === 'object' && node !== null && Object.hasOwn(node, step))
+      node = (node as Record<string, unknown>)[step];
     else return undefined;
   }
   return node;
@@ -38,9 +39,13 @@ function setAt(node: unknown, [step, ...rest]: readonly string[], value: unknown
     copy[Number(step)] = setAt(node[Number(step)], rest, value);
     return copy;
   }
-  const map = typeof node === 'object' && node !== null && !Array.isArray(node) ? (node as Record<string, unknown>) : {};
+  const map =
+    typeof node === 'object' && node !== null && !Array.isArray(node) ? (node as Record<string, unknown>) : {};
   const member = Object.hasOwn(map, step) ? map[step] : undefined;
-  return Object.fromEntries([...Object.entries(map).filter(([name]) => name !== step), [step, setAt(member, rest, value)]]);
+  return Object.fromEntries([
+    ...Object.entries(map).filter(([name]) => name !== step),
+    [step, setAt(member, rest, value)],
+  ]);
 }
 
 /** Merges objects recursively. For other values, `other` wins. */
@@ -48,6 +53,13 @@ export function deepMerge(one: unknown, other: unknown): unknown {
   if (!isPlainMap(one) || !isPlainMap(other)) return other;
   const names = [...new Set([...Object.keys(one), ...Object.keys(other)])];
   return Object.fromEntries(
-    names.map((name) => [name, !Object.hasOwn(other, name) ? one[name] : Object.hasOwn(one, name) ? deepMerge(one[name], other[name]) : other[name]]),
+    names.map((name) => [
+      name,
+      !Object.hasOwn(other, name)
+        ? one[name]
+        : Object.hasOwn(one, name)
+          ? deepMerge(one[name], other[name])
+          : other[name],
+    ]),
   );
 }

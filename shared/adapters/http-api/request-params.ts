@@ -9,25 +9,53 @@ import { isField } from './pointer.ts';
 
 export type ParamIssue = readonly [at: readonly string[], message: string];
 
-export const path = z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`');
+export const path = z
+  .string()
+  .regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`');
 export const field = z.string().refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
-export const fieldName = z.string().min(1).refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
-export const contentType = z.string().regex(/^[a-z]+\/[a-z0-9.+-]+$/i, 'expected a media type, such as `application/merge-patch+json`');
+export const fieldName = z
+  .string()
+  .min(1)
+  .refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
+export const contentType = z
+  .string()
+  .regex(/^[a-z]+\/[a-z0-9.+-]+$/i, 'expected a media type, such as `application/merge-patch+json`');
 export const apiName = z.string().min(1).meta({ description: 'Name of an API under `providers.http`.' });
 export const variables = z
-  .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable name must start with a letter and contain only lowercase letters, digits and `_`'), value(scalar))
-  .meta({ description: 'Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.' });
+  .record(
+    z
+      .string()
+      .regex(
+        /^[a-z][a-z0-9_]*$/,
+        'a variable name must start with a letter and contain only lowercase letters, digits and `_`',
+      ),
+    value(scalar),
+  )
+  .meta({
+    description:
+      'Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.',
+  });
 export const statuses = z.array(z.int().min(400).max(599));
 export const body = z.record(z.string(), valueTree);
-export const outputName = z.string().regex(/^[a-z][a-z0-9_]*$/, 'an output name must start with a letter and contain only lowercase letters, digits and `_`');
+export const outputName = z
+  .string()
+  .regex(
+    /^[a-z][a-z0-9_]*$/,
+    'an output name must start with a letter and contain only lowercase letters, digits and `_`',
+  );
 export const idempotencyKey = z.union([z.literal(true), z.string().regex(/^[A-Za-z][A-Za-z0-9-]*$/)]);
-export const ifMatch = z.boolean().meta({ description: 'Sends the ETag of the last read as `If-Match`, so that a concurrent edit is not overwritten.' });
+export const ifMatch = z.boolean().meta({
+  description: 'Sends the ETag of the last read as `If-Match`, so that a concurrent edit is not overwritten.',
+});
 
 export const graphql = z
   .strictObject({
     query: z
       .string()
-      .refine((text) => rootField(text) !== undefined, 'expected a GraphQL operation, such as `query { viewer { id } }`')
+      .refine(
+        (text) => rootField(text) !== undefined,
+        'expected a GraphQL operation, such as `query { viewer { id } }`',
+      )
       .refine((text) => !text.includes('${'), 'a GraphQL document cannot be a template: pass the value in `variables`'),
     variables: body.optional(),
     data_path: field.optional(),
@@ -42,7 +70,9 @@ const restKeys = ['method', 'path', 'url', 'body', 'content_type', 'send_fields'
 export function requestIssues(name: string, request: object | undefined, needsPath: boolean): readonly ParamIssue[] {
   if (request === undefined) return [];
   if ('graphql' in request)
-    return restKeys.filter((key) => key in request).map((key) => [[name, key], `${quoted(key)} does not apply to a GraphQL request: remove it`]);
+    return restKeys
+      .filter((key) => key in request)
+      .map((key) => [[name, key], `${quoted(key)} does not apply to a GraphQL request: remove it`]);
   return needsPath && !('path' in request) ? [[[name], 'set `path` or `graphql`']] : [];
 }
 

@@ -16,11 +16,22 @@ export interface Endpoint {
 }
 
 /** Sends a body, or GraphQL variables, in the API's encoding. */
-export async function sendWrite(call: OpCall, { method, path, contentType, graphql }: Endpoint, body: unknown, options: SendOptions = {}): Promise<unknown> {
+export async function sendWrite(
+  call: OpCall,
+  { method, path, contentType, graphql }: Endpoint,
+  body: unknown,
+  options: SendOptions = {},
+): Promise<unknown> {
   if (graphql) return sendGraphql(call, graphql, body, options);
   const { encoding = 'json', media_type } = apiOf(call.provider);
   const type = contentType ?? (encoding === 'json' ? media_type : undefined);
-  const request = { method: method as ProviderRequest<unknown>['method'], path, body, encoding, ...(type ? { contentType: type } : {}) };
+  const request = {
+    method: method as ProviderRequest<unknown>['method'],
+    path,
+    body,
+    encoding,
+    ...(type ? { contentType: type } : {}),
+  };
   return call.http.send({ ...request, ...options, answer: z.unknown() });
 }
 

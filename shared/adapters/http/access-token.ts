@@ -56,14 +56,30 @@ export function withAccessToken(api: ProviderHttp, source: TokenSource): Provide
   };
 }
 
-async function requestToken({ request: { form, basic }, endpoint, registerSecret, now }: TokenSource): Promise<AccessToken> {
+async function requestToken({
+  request: { form, basic },
+  endpoint,
+  registerSecret,
+  now,
+}: TokenSource): Promise<AccessToken> {
   if (basic !== undefined) registerSecret(basic);
   const headers = basic === undefined ? {} : { authorization: `Basic ${basic}` };
   const requestedAt = now();
   try {
-    const issued = await endpoint.send({ method: 'POST', path: '', body: form, encoding: 'form', headers, readOnly: true, answer: tokenResponse });
+    const issued = await endpoint.send({
+      method: 'POST',
+      path: '',
+      body: form,
+      encoding: 'form',
+      headers,
+      readOnly: true,
+      answer: tokenResponse,
+    });
     const lifetimeMs = issued.expires_in * 1000;
-    return { value: issued.access_token, renewAt: requestedAt + lifetimeMs - Math.min(renewalMarginMs, lifetimeMs / 2) };
+    return {
+      value: issued.access_token,
+      renewAt: requestedAt + lifetimeMs - Math.min(renewalMarginMs, lifetimeMs / 2),
+    };
   } catch (thrown) {
     throw thrown instanceof LockkeeperError ? tokenError(thrown) : thrown;
   }
@@ -73,5 +89,9 @@ async function requestToken({ request: { form, basic }, endpoint, registerSecret
 function tokenError({ code, problem }: LockkeeperError): LockkeeperError {
   const { status: _status, exists: _exists, ...details } = problem.details ?? {};
   const isRefusal = ['PROVIDER_NOT_FOUND', 'PROVIDER_CONFLICT', 'PROVIDER_INVALID', 'PROVIDER_RESPONSE'].includes(code);
-  return new LockkeeperError({ code: isRefusal ? 'PROVIDER_AUTH' : code, message: `Cannot get an OAuth2 access token. ${problem.message}`, details });
+  return new LockkeeperError({
+    code: isRefusal ? 'PROVIDER_AUTH' : code,
+    message: `Cannot get an OAuth2 access token. ${problem.message}`,
+    details,
+  });
 }

@@ -6,7 +6,8 @@ export interface HttpFailure {
   readonly exists: boolean;
 }
 
-export const mentionsExisting = (text: string): boolean => /already exists|duplicate|env_conflict|(?<!not)_exists/i.test(text);
+export const mentionsExisting = (text: string): boolean =>
+  /already exists|duplicate|env_conflict|(?<!not)_exists/i.test(text);
 
 /** True when the provider did nothing because of a rate limit, a lock, or another variable update in the same Vercel project. */
 export const isBusy = (status: number, body: string): boolean =>
@@ -14,13 +15,15 @@ export const isBusy = (status: number, body: string): boolean =>
 
 /** Maps an HTTP status to an error code. Providers report duplicates as 400, 409, 422 or (Vercel) 403, so the unredacted `body` is searched too. */
 export function classify(status: number, body: string): HttpFailure {
-  const exists = status === 403 ? /\bENV_ALREADY_EXISTS\b/i.test(body) : [400, 409, 422].includes(status) && mentionsExisting(body);
+  const exists =
+    status === 403 ? /\bENV_ALREADY_EXISTS\b/i.test(body) : [400, 409, 422].includes(status) && mentionsExisting(body);
   return { code: exists ? 'PROVIDER_CONFLICT' : (misleadingStatus(status, body) ?? codeOf(status)), exists };
 }
 
 /** Supabase and Cloudflare report a deleted project or zone as 400. Neon reports a key for another project as 404. */
 function misleadingStatus(status: number, body: string): Code | undefined {
-  if (status === 400 && /"(Resource has been removed|Invalid zone identifier)"/i.test(body)) return 'PROVIDER_NOT_FOUND';
+  if (status === 400 && /"(Resource has been removed|Invalid zone identifier)"/i.test(body))
+    return 'PROVIDER_NOT_FOUND';
   return status === 404 && /outside the project this key is scoped to/i.test(body) ? 'PROVIDER_AUTH' : undefined;
 }
 

@@ -14,7 +14,8 @@ const json =
   () =>
     Promise.resolve(new Response(JSON.stringify(body), { status, headers }));
 const text = (status: number, body: string | null) => () => Promise.resolve(new Response(body, { status }));
-const dropped = () => Promise.reject(new TypeError('fetch failed', { cause: Object.assign(new Error('reset'), { code: 'ECONNRESET' }) }));
+const dropped = () =>
+  Promise.reject(new TypeError('fetch failed', { cause: Object.assign(new Error('reset'), { code: 'ECONNRESET' }) }));
 
 type Reply = () => Promise<Response>;
 
@@ -127,13 +128,16 @@ describe('retries', () => {
     expect(await http.send(get)).toEqual({ id: 'x' });
   });
 
-  it.each(['POST', 'PATCH'] as const)('a %s is not sent again after a broken connection or 502, 503, 504: it may have been performed', async (method) => {
-    for (const reply of [dropped, json(502, {}), json(503, {}), json(504, {})]) {
-      const { http, sent } = client([reply, json(200, { id: 'x' })]);
-      expect(await problemOf(http.send({ ...post, method }))).toMatchObject({ code: 'PROVIDER_TRANSIENT' });
-      expect(sent).toHaveLength(1);
-    }
-  });
+  it.each(['POST', 'PATCH'] as const)(
+    'a %s is not sent again after a broken connection or 502, 503, 504: it may have been performed',
+    async (method) => {
+      for (const reply of [dropped, json(502, {}), json(503, {}), json(504, {})]) {
+        const { http, sent } = client([reply, json(200, { id: 'x' })]);
+        expect(await problemOf(http.send({ ...post, method }))).toMatchObject({ code: 'PROVIDER_TRANSIENT' });
+        expect(sent).toHaveLength(1);
+      }
+    },
+  );
 
   it('500 is never retried', async () => {
     const { http, sent } = client([json(500, {}), json(200, { id: 'x' })]);
@@ -191,16 +195,25 @@ describe('Retry-After', () => {
   });
 
   it('as a near date is waited in process', async () => {
-    const { http, sleeps } = client([json(429, {}, { 'retry-after': 'Mon, 05 Jan 2026 12:00:01 GMT' }), json(200, { id: 'x' })]);
+    const { http, sleeps } = client([
+      json(429, {}, { 'retry-after': 'Mon, 05 Jan 2026 12:00:01 GMT' }),
+      json(200, { id: 'x' }),
+    ]);
     await http.send(post);
     expect(sleeps).toEqual([1_000]);
   });
 
-  it.each(['3', 'Mon, 05 Jan 2026 12:00:03 GMT'])('of more (%s) returns a retry time without waiting', async (retryAfter) => {
-    const { http, sleeps } = client([json(429, {}, { 'retry-after': retryAfter })]);
-    expect(await problemOf(http.send(post))).toMatchObject({ code: 'PROVIDER_AGAIN', details: { adapter: 'acme', at: epoch + 3_000 } });
-    expect(sleeps).toEqual([]);
-  });
+  it.each(['3', 'Mon, 05 Jan 2026 12:00:03 GMT'])(
+    'of more (%s) returns a retry time without waiting',
+    async (retryAfter) => {
+      const { http, sleeps } = client([json(429, {}, { 'retry-after': retryAfter })]);
+      expect(await problemOf(http.send(post))).toMatchObject({
+        code: 'PROVIDER_AGAIN',
+        details: { adapter: 'acme', at: epoch + 3_000 },
+      });
+      expect(sleeps).toEqual([]);
+    },
+  );
 
   it('on a 503 does not make a POST retryable', async () => {
     const { http } = client([json(503, {}, { 'retry-after': '1' })]);
@@ -251,7 +264,10 @@ describe('a time-out', () => {
           deadline.abort(new DOMException('timed out', 'TimeoutError'));
         }),
     });
-    expect(await problemOf(http.send(get))).toMatchObject({ code: 'PROVIDER_TIMEOUT', message: 'acme: GET /things/1 timed out after 30000 ms.' });
+    expect(await problemOf(http.send(get))).toMatchObject({
+      code: 'PROVIDER_TIMEOUT',
+      message: 'acme: GET /things/1 timed out after 30000 ms.',
+    });
     expect(asked).toEqual([30_000]);
     expect(sent).toHaveLength(1);
   });
@@ -290,7 +306,10 @@ describe('an error response', () => {
     [301, {}, 'PROVIDER_RESPONSE'],
   ])('%i %j is %s', async (status, body, code) => {
     const { http } = client([json(status, body)]);
-    expect(await problemOf(http.send(post))).toMatchObject({ code, details: { adapter: 'acme', method: 'POST', path: '/things', status } });
+    expect(await problemOf(http.send(post))).toMatchObject({
+      code,
+      details: { adapter: 'acme', method: 'POST', path: '/things', status },
+    });
   });
 
   it('says "exists" only where the provider does', async () => {
@@ -301,7 +320,9 @@ describe('an error response', () => {
   });
 
   it('of the credential names the variable and where to create one', async () => {
-    const { http } = client([json(401, { message: 'bad token' })], { credential: { variable: 'ACME_KEY', createAt: 'https://acme.example/keys' } });
+    const { http } = client([json(401, { message: 'bad token' })], {
+      credential: { variable: 'ACME_KEY', createAt: 'https://acme.example/keys' },
+    });
     expect((await problemOf(http.send(get))).message).toBe(
       'acme: GET /things/1 returned 401: bad token. Check ACME_KEY. Create one at https://acme.example/keys.',
     );
@@ -309,12 +330,16 @@ describe('an error response', () => {
 
   it('shows the provider’s text without secrets', async () => {
     const { http } = client([json(400, { error: { message: 'value hunter2 is too weak' } })]);
-    expect((await problemOf(http.send(post))).message).toBe('acme: POST /things returned 400: value (secret) is too weak.');
+    expect((await problemOf(http.send(post))).message).toBe(
+      'acme: POST /things returned 400: value (secret) is too weak.',
+    );
   });
 
   it('never quotes what fetch says about a header', async () => {
     const { http } = client([() => Promise.reject(new TypeError('invalid header value Bearer token-1'))]);
-    expect((await problemOf(http.send(post))).message).toBe('acme: POST /things failed with a network error (connection failed).');
+    expect((await problemOf(http.send(post))).message).toBe(
+      'acme: POST /things failed with a network error (connection failed).',
+    );
   });
 
   it('masks its own path', async () => {
@@ -342,7 +367,9 @@ describe('an invalid response', () => {
 
   it('never shows the value that was wrong', async () => {
     const { http } = client([json(200, { state: 'token-of-somebody' })]);
-    const problem = await problemOf(http.send({ method: 'GET', path: '/x', answer: z.strictObject({ state: z.enum(['on', 'off']) }) }));
+    const problem = await problemOf(
+      http.send({ method: 'GET', path: '/x', answer: z.strictObject({ state: z.enum(['on', 'off']) }) }),
+    );
     expect(problem.message).toContain('state has an unexpected value');
     expect(JSON.stringify(problem)).not.toContain('token-of-somebody');
   });
@@ -369,6 +396,9 @@ describe('an invalid response', () => {
 it('refuses a successful response that it cannot decode, and keeps the status of an error', async () => {
   const latin = (status: number) => async () => new Response(Buffer.from('{"id":"M\xfcller"}', 'latin1'), { status });
   const { http } = client([latin(200), latin(404)]);
-  await expect(http.send(get)).rejects.toMatchObject({ code: 'PROVIDER_RESPONSE', message: expect.stringContaining('not valid UTF-8') });
+  await expect(http.send(get)).rejects.toMatchObject({
+    code: 'PROVIDER_RESPONSE',
+    message: expect.stringContaining('not valid UTF-8'),
+  });
   await expect(http.send(get)).rejects.toMatchObject({ code: 'PROVIDER_NOT_FOUND' });
 });

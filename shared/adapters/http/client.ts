@@ -67,7 +67,12 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
     return error ? { ...attempt, ...error, embedded: true } : attempt;
   };
 
-  const failure = (request: ProviderRequest<unknown>, code: Code, description: string, details: Record<string, unknown> = {}): LockkeeperError => {
+  const failure = (
+    request: ProviderRequest<unknown>,
+    code: Code,
+    description: string,
+    details: Record<string, unknown> = {},
+  ): LockkeeperError => {
     const path = redact(request.path);
     return new LockkeeperError({
       code,
@@ -76,32 +81,58 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
     });
   };
 
-  const statusError = (request: ProviderRequest<unknown>, { status, text: body, embedded }: Extract<Attempt, { kind: 'answered' }>): LockkeeperError => {
+  const statusError = (
+    request: ProviderRequest<unknown>,
+    { status, text: body, embedded }: Extract<Attempt, { kind: 'answered' }>,
+  ): LockkeeperError => {
     const { code, exists } = classify(status, body);
     const text = sentence(errorText(body, redact));
-    const credential = code === 'PROVIDER_AUTH' && options.credential ? ` Check ${options.credential.variable}. ${credentialHint(options.credential)}` : '';
+    const credential =
+      code === 'PROVIDER_AUTH' && options.credential
+        ? ` Check ${options.credential.variable}. ${credentialHint(options.credential)}`
+        : '';
     const redirected = status < 400 ? ' (redirects are not followed)' : '';
-    return failure(request, code, `returned ${embedded ? 'an error' : `${status}${redirected}`}${text === '' ? '.' : `: ${text}`}${credential}`, {
-      status,
-      ...(exists ? { exists } : {}),
-      ...(embedded ? { embedded } : {}),
-    });
+    return failure(
+      request,
+      code,
+      `returned ${embedded ? 'an error' : `${status}${redirected}`}${text === '' ? '.' : `: ${text}`}${credential}`,
+      {
+        status,
+        ...(exists ? { exists } : {}),
+        ...(embedded ? { embedded } : {}),
+      },
+    );
   };
 
   const stillBusy = (request: ProviderRequest<unknown>, status: number, body: string): LockkeeperError => {
     const at = clock.now() + Math.round(busyPauseMs * (1 - policy.random() / 2));
     const text = sentence(errorText(body, redact));
-    return failure(request, 'PROVIDER_AGAIN', `returned ${status} (busy)${text === '' ? '.' : `: ${text}`}`, { status, at, busy: true });
+    return failure(request, 'PROVIDER_AGAIN', `returned ${status} (busy)${text === '' ? '.' : `: ${text}`}`, {
+      status,
+      at,
+      busy: true,
+    });
   };
 
-  const errorOf = (request: ProviderRequest<unknown>, attempt: Exclude<Attempt, { kind: 'answered' }>): LockkeeperError => {
+  const errorOf = (
+    request: ProviderRequest<unknown>,
+    attempt: Exclude<Attempt, { kind: 'answered' }>,
+  ): LockkeeperError => {
     switch (attempt.kind) {
       case 'timed-out':
         return failure(request, 'PROVIDER_TIMEOUT', `timed out after ${timeoutMs} ms.`);
       case 'too-large':
-        return failure(request, 'PROVIDER_RESPONSE', `returned a response that is too large. The limit is ${formatSize(maxBytes.providerResponse)}.`);
+        return failure(
+          request,
+          'PROVIDER_RESPONSE',
+          `returned a response that is too large. The limit is ${formatSize(maxBytes.providerResponse)}.`,
+        );
       case 'undecodable':
-        return failure(request, 'PROVIDER_RESPONSE', 'returned a response that is not valid UTF-8, and names no other encoding that fits.');
+        return failure(
+          request,
+          'PROVIDER_RESPONSE',
+          'returned a response that is not valid UTF-8, and names no other encoding that fits.',
+        );
       case 'broken':
         return failure(request, 'PROVIDER_TRANSIENT', `failed with a network error (${attempt.why}).`);
     }
@@ -115,7 +146,9 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
     request.onHeaders?.(attempt.headers, attempt.status);
     const answer = parseResponse(attempt.text, request.answer);
     if (answer.ok) return answer.value;
-    throw failure(request, 'PROVIDER_RESPONSE', `returned an invalid response: ${errorText(answer.wrong, redact)}.`, { status: attempt.status });
+    throw failure(request, 'PROVIDER_RESPONSE', `returned an invalid response: ${errorText(answer.wrong, redact)}.`, {
+      status: attempt.status,
+    });
   };
 
   return {
@@ -126,11 +159,20 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
         if (attempt.kind !== 'broken' && attempt.kind !== 'answered') return toResult(request, attempt);
         const status = attempt.kind === 'answered' ? attempt.status : undefined;
         const retryAfter = attempt.kind === 'answered' ? attempt.retryAfter : null;
-        const busy = attempt.kind === 'answered' && (isBusy(attempt.status, attempt.text) || request.retryOn?.includes(attempt.status) === true);
-        const next = nextStep({ ...(status === undefined ? {} : { status }), busy, retryAfter, idempotent, attempt: count }, policy, clock.now());
+        const busy =
+          attempt.kind === 'answered' &&
+          (isBusy(attempt.status, attempt.text) || request.retryOn?.includes(attempt.status) === true);
+        const next = nextStep(
+          { ...(status === undefined ? {} : { status }), busy, retryAfter, idempotent, attempt: count },
+          policy,
+          clock.now(),
+        );
         if (next.step === 'give-up') return toResult(request, attempt);
         if (next.step === 'again') {
-          throw failure(request, 'PROVIDER_AGAIN', `can be retried at ${new Date(next.at).toISOString()}.`, { at: next.at, status });
+          throw failure(request, 'PROVIDER_AGAIN', `can be retried at ${new Date(next.at).toISOString()}.`, {
+            at: next.at,
+            status,
+          });
         }
         await clock.sleep(next.ms);
       }

@@ -2,11 +2,16 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { CredentialSpec } from '../../model/op/call.ts';
 
 /** @throws LockkeeperError PROVIDER_AUTH if the credential is missing, blank or not valid in a header. The error never includes the value. */
-export function requireCredential(spec: CredentialSpec, values: Readonly<Record<string, string>>, line: string): string {
+export function requireCredential(
+  spec: CredentialSpec,
+  values: Readonly<Record<string, string>>,
+  line: string,
+): string {
   const value = Object.hasOwn(values, spec.variable) ? values[spec.variable] : undefined;
   if (value === undefined || value.trim() === '') throw credentialError(spec, line, 'is not set');
   // Usually a newline pasted with the token. Caught here because fetch's own error would quote the header.
-  if (!/^[\x21-\x7e]+$/.test(withoutScheme(value))) throw credentialError(spec, line, 'contains whitespace or other invalid characters');
+  if (!/^[\x21-\x7e]+$/.test(withoutScheme(value)))
+    throw credentialError(spec, line, 'contains whitespace or other invalid characters');
   return value;
 }
 

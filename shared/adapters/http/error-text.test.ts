@@ -6,9 +6,12 @@ const plain = (text: string): string => text;
 
 describe('the text of a provider’s error', () => {
   it('is extracted from JSON', () => {
-    expect(errorText('{"errors":[{"code":"taken","message":"Taken.","long_message":"That one is taken."}],"trace":"z"}', plain)).toBe(
-      'taken: Taken.: That one is taken.',
-    );
+    expect(
+      errorText(
+        '{"errors":[{"code":"taken","message":"Taken.","long_message":"That one is taken."}],"trace":"z"}',
+        plain,
+      ),
+    ).toBe('taken: Taken.: That one is taken.');
   });
 
   it('falls back to the body if it has no message field', () => {

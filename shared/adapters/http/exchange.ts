@@ -51,7 +51,12 @@ export interface OutgoingRequest {
  * Sends a request once and reads the response before `deadline`. Redirects are not followed, so credentials never reach another host.
  * @throws LockkeeperError if `send` rejects the address.
  */
-export async function exchange(url: URL, request: OutgoingRequest, deadline: AbortSignal, send: Fetch): Promise<Attempt> {
+export async function exchange(
+  url: URL,
+  request: OutgoingRequest,
+  deadline: AbortSignal,
+  send: Fetch,
+): Promise<Attempt> {
   try {
     const response = await send(url, {
       method: request.method,

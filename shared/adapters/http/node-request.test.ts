@@ -13,19 +13,28 @@ describe.each([
   ['fetch', fetch],
   ['directFetch', directFetch()],
 ])('%s', (_name, send) => {
-  async function attempt(listener: RequestListener, request: Partial<OutgoingRequest> = {}, signal = new AbortController().signal) {
+  async function attempt(
+    listener: RequestListener,
+    request: Partial<OutgoingRequest> = {},
+    signal = new AbortController().signal,
+  ) {
     const server = await listenOnLoopback(createServer(listener));
     onTestFinished(server.close);
     return exchange(new URL(server.url), { method: 'GET', headers: {}, ...request }, signal, send);
   }
 
   it.each(['POST', 'PUT', 'PATCH', 'DELETE'])('sends the body of a %s', async (method) => {
-    const result = await attempt(async (request, response) => response.end(await text(request)), { method, body: { type: 'text/plain', text: 'größe' } });
+    const result = await attempt(async (request, response) => response.end(await text(request)), {
+      method,
+      body: { type: 'text/plain', text: 'größe' },
+    });
     expect(result).toMatchObject({ status: 200, text: 'größe' });
   });
 
   it('trims a header value', async () => {
-    const result = await attempt(({ headers }, response) => response.end(headers.authorization), { headers: { authorization: 'Bearer a\r\n' } });
+    const result = await attempt(({ headers }, response) => response.end(headers.authorization), {
+      headers: { authorization: 'Bearer a\r\n' },
+    });
     expect(result).toMatchObject({ text: 'Bearer a' });
   });
 
@@ -39,7 +48,13 @@ describe.each([
     ['a gzip body', 200, gzip, gzipSync('{"a":1}'), { text: '{"a":1}' }],
     ['an empty gzip body', 204, gzip, '', { status: 204, text: '' }],
     ['a damaged gzip body', 200, gzip, 'not gzip', { kind: 'broken' }],
-    ['a body that is too large once decompressed', 200, gzip, gzipSync(Buffer.alloc(maxResponseBytes + 1)), { kind: 'too-large' }],
+    [
+      'a body that is too large once decompressed',
+      200,
+      gzip,
+      gzipSync(Buffer.alloc(maxResponseBytes + 1)),
+      { kind: 'too-large' },
+    ],
     ['a byte order mark', 200, {}, '\uFEFF{}', { text: '{}' }],
     ['a redirect', 307, { location: '/other' }, '', { status: 307 }],
     ['Retry-After', 429, { 'Retry-After': '7' }, '', { retryAfter: '7' }],
@@ -58,7 +73,9 @@ describe.each([
   });
 
   it.each([{}, gzip])('reports a body that is cut off (%o)', async (headers) => {
-    const result = await attempt((_, response) => response.writeHead(200, headers).write(gzipSync('{}').subarray(0, 12), () => response.destroy()));
+    const result = await attempt((_, response) =>
+      response.writeHead(200, headers).write(gzipSync('{}').subarray(0, 12), () => response.destroy()),
+    );
     expect(result).toMatchObject({ kind: 'broken' });
   });
 

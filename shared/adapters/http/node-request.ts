@@ -20,7 +20,11 @@ export function directFetch(lookup?: LookupFunction): Fetch {
 }
 
 /** Sends one request over `route`. Does not follow redirects. */
-export function nodeRequest(url: URL, { method, headers = {}, body, signal }: FetchInit, route: RequestOptions): Promise<FetchResponse> {
+export function nodeRequest(
+  url: URL,
+  { method, headers = {}, body, signal }: FetchInit,
+  route: RequestOptions,
+): Promise<FetchResponse> {
   const sent: Record<string, string | number> = {};
   // As `fetch` does: a token read from a file often ends in a line break.
   for (const [name, value] of Object.entries(headers)) sent[name] = value.trim();
@@ -36,7 +40,8 @@ export function nodeRequest(url: URL, { method, headers = {}, body, signal }: Fe
 }
 
 /** Wraps a network error as `fetch` does. */
-export const fetchFailure = (error: unknown): Error => (error instanceof LockkeeperError ? error : new TypeError('fetch failed', { cause: error }));
+export const fetchFailure = (error: unknown): Error =>
+  error instanceof LockkeeperError ? error : new TypeError('fetch failed', { cause: error });
 
 const clientOf = ({ protocol }: URL): typeof http | typeof https => (protocol === 'https:' ? https : http);
 
@@ -44,6 +49,8 @@ function toResponse(message: IncomingMessage): FetchResponse {
   const get = (name: string): string | null => message.headers[name.toLowerCase()]?.toString() ?? null;
   const compressed = /^(x-)?gzip$/i.test(get('content-encoding') ?? '');
   // The flush mode accepts an empty body. Errors reach the reader through the stream.
-  const body = compressed ? pipeline(message, createGunzip({ finishFlush: zlib.Z_SYNC_FLUSH }), () => undefined) : message;
+  const body = compressed
+    ? pipeline(message, createGunzip({ finishFlush: zlib.Z_SYNC_FLUSH }), () => undefined)
+    : message;
   return { status: message.statusCode ?? 0, headers: { get }, body };
 }

@@ -24,7 +24,11 @@ describe('a paged list', () => {
   });
 
   it('ends at an empty page that names a next one', async () => {
-    const { read, asked } = pages({ first: { items: ['a'], next: '2' }, '2': { items: [], next: '3' }, '3': { items: ['never'] } });
+    const { read, asked } = pages({
+      first: { items: ['a'], next: '2' },
+      '2': { items: [], next: '3' },
+      '3': { items: ['never'] },
+    });
     expect(await read()).toEqual(['a']);
     expect(asked).toHaveLength(2);
   });
@@ -36,7 +40,11 @@ describe('a paged list', () => {
   });
 
   it('ends at a page that brings nothing new', async () => {
-    const { read } = pages({ first: { items: ['a'], next: '2' }, '2': { items: ['a'], next: '3' }, '3': { items: ['never'] } });
+    const { read } = pages({
+      first: { items: ['a'], next: '2' },
+      '2': { items: ['a'], next: '3' },
+      '3': { items: ['never'] },
+    });
     expect(await read()).toEqual(['a']);
   });
 

@@ -15,7 +15,11 @@ const maxPages = 1_000;
  * cursor.
  * @throws LockkeeperError PROVIDER_RESPONSE after 1,000 pages, since a truncated list would make resources look deleted.
  */
-export async function fetchAllPages<T>(list: string, idOf: (item: T) => string, fetchPage: (cursor: string | undefined) => Promise<Page<T>>): Promise<T[]> {
+export async function fetchAllPages<T>(
+  list: string,
+  idOf: (item: T) => string,
+  fetchPage: (cursor: string | undefined) => Promise<Page<T>>,
+): Promise<T[]> {
   const items = new Map<string, T>();
   const cursors = new Set<string>();
   let cursor: string | undefined;
@@ -23,9 +27,13 @@ export async function fetchAllPages<T>(list: string, idOf: (item: T) => string, 
     const page = await fetchPage(cursor);
     const known = items.size;
     for (const item of page.items) if (!items.has(idOf(item))) items.set(idOf(item), item);
-    if (page.next === undefined || (items.size === known && !page.more) || cursors.has(page.next)) return [...items.values()];
+    if (page.next === undefined || (items.size === known && !page.more) || cursors.has(page.next))
+      return [...items.values()];
     cursors.add(page.next);
     cursor = page.next;
   }
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The list of ${list} exceeds the limit of ${maxPages} pages.` });
+  throw new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `The list of ${list} exceeds the limit of ${maxPages} pages.`,
+  });
 }

@@ -1,7 +1,9 @@
 import type { z } from 'zod';
 
 /** On failure, `wrong` describes the problem using field names and types, never values. */
-export type ParsedResponse<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly wrong: string };
+export type ParsedResponse<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly wrong: string };
 
 const maxIssues = 3;
 
@@ -12,7 +14,10 @@ export function parseResponse<T>(text: string, shape: z.ZodType<T>): ParsedRespo
   if (json === undefined) return { ok: false, wrong: 'the response is not JSON' };
   const parsed = shape.safeParse(json.value);
   if (parsed.success) return { ok: true, value: parsed.data };
-  return { ok: false, wrong: empty ? 'the response is empty' : parsed.error.issues.slice(0, maxIssues).map(describeIssue).join('; ') };
+  return {
+    ok: false,
+    wrong: empty ? 'the response is empty' : parsed.error.issues.slice(0, maxIssues).map(describeIssue).join('; '),
+  };
 }
 
 function jsonOf(text: string): { value: unknown } | undefined {
@@ -25,5 +30,7 @@ function jsonOf(text: string): { value: unknown } | undefined {
 
 function describeIssue(issue: z.core.$ZodIssue): string {
   const where = issue.path.length === 0 ? 'the response' : issue.path.map(String).join('.');
-  return issue.code === 'invalid_type' ? `${where} should be ${issue.expected}` : `${where} has an unexpected value (${issue.code})`;
+  return issue.code === 'invalid_type'
+    ? `${where} should be ${issue.expected}`
+    : `${where} has an unexpected value (${issue.code})`;
 }

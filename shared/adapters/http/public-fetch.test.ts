@@ -43,12 +43,15 @@ function resolver(...lists: readonly (readonly string[])[]): { resolve: Resolve;
 const denied = (kind: string) => ({ problem: { code: 'POLICY_DENIED', details: { kind } } });
 
 describe('a connection to a URL from a plan', () => {
-  test.each(['127.0.0.1', '[::1]', 'localhost', '0x7f.1', '2130706433'])('is refused for %s without a DNS lookup', async (host) => {
-    const { port, asked } = await forbidden();
-    const { resolve, lookups } = resolver(['8.8.8.8']);
-    await expect(publicFetch(resolve)(`http://${host}:${port}/`)).rejects.toMatchObject(denied('loopback'));
-    expect([asked, lookups]).toEqual([[], []]);
-  });
+  test.each(['127.0.0.1', '[::1]', 'localhost', '0x7f.1', '2130706433'])(
+    'is refused for %s without a DNS lookup',
+    async (host) => {
+      const { port, asked } = await forbidden();
+      const { resolve, lookups } = resolver(['8.8.8.8']);
+      await expect(publicFetch(resolve)(`http://${host}:${port}/`)).rejects.toMatchObject(denied('loopback'));
+      expect([asked, lookups]).toEqual([[], []]);
+    },
+  );
 
   test('is not made to a name that resolves to a private address, which the message names', async () => {
     const { port, asked } = await forbidden();
@@ -64,7 +67,9 @@ describe('a connection to a URL from a plan', () => {
     ['2606:4700::1111', '::ffff:10.0.0.1'],
     ['8.8.8.8', '64:ff9b::a00:1'],
   ])('is refused if any resolved address is not public (%s, %s)', async (...addresses) => {
-    await expect(publicFetch(resolver(addresses).resolve)('http://api.example.com/')).rejects.toMatchObject({ problem: { code: 'POLICY_DENIED' } });
+    await expect(publicFetch(resolver(addresses).resolve)('http://api.example.com/')).rejects.toMatchObject({
+      problem: { code: 'POLICY_DENIED' },
+    });
   });
 
   test('resolves the host once, preventing DNS rebinding [SEC-26]', async () => {
@@ -100,10 +105,19 @@ describe('a connection to a URL from a plan', () => {
     const reach = publicFetch(resolve, () => undefined);
     const base = `http://api.example.com:${port}`;
 
-    const made = await reach(`${base}/things?a=b`, { method: 'POST', headers: { 'x-org': 'acme' }, body: '{"x":"é"}', redirect: 'manual' });
+    const made = await reach(`${base}/things?a=b`, {
+      method: 'POST',
+      headers: { 'x-org': 'acme' },
+      body: '{"x":"é"}',
+      redirect: 'manual',
+    });
     expect([made.status, made.headers.get('retry-after'), await readBody(made)]).toEqual([201, '7', '{"ü":1}']);
     const moved = await reach(`${base}/moved`);
-    expect([moved.status, moved.headers.get('location'), await readBody(moved)]).toEqual([302, 'http://169.254.169.254/', '']);
+    expect([moved.status, moved.headers.get('location'), await readBody(moved)]).toEqual([
+      302,
+      'http://169.254.169.254/',
+      '',
+    ]);
     expect((await reach(`${base}/none`)).status).toBe(204);
     expect(seen).toEqual([
       ['POST', '/things?a=b', `api.example.com:${port}`, 'acme', '{"x":"é"}'],
@@ -118,14 +132,21 @@ describe('a connection to a URL from a plan', () => {
     await new Promise<void>((listening) => server?.listen(0, '127.0.0.1', listening));
     const { port } = server.address() as AddressInfo;
     const stop = new AbortController();
-    const answer = await publicFetch(resolver(['127.0.0.1']).resolve, () => undefined)(`http://api.example.com:${port}/`, { signal: stop.signal });
+    const answer = await publicFetch(resolver(['127.0.0.1']).resolve, () => undefined)(
+      `http://api.example.com:${port}/`,
+      { signal: stop.signal },
+    );
     const read = readBody(answer);
     stop.abort();
     await expect(read).rejects.toThrow();
   });
 
   test('reports the system error code on failure', async () => {
-    const resolve: Resolve = (_hostname, answer) => answer(Object.assign(new Error('no such name'), { code: 'ENOTFOUND' }), []);
-    await expect(publicFetch(resolve)('https://nowhere.example.com/')).rejects.toMatchObject({ message: 'fetch failed', cause: { code: 'ENOTFOUND' } });
+    const resolve: Resolve = (_hostname, answer) =>
+      answer(Object.assign(new Error('no such name'), { code: 'ENOTFOUND' }), []);
+    await expect(publicFetch(resolve)('https://nowhere.example.com/')).rejects.toMatchObject({
+      message: 'fetch failed',
+      cause: { code: 'ENOTFOUND' },
+    });
   });
 });

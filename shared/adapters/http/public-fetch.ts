@@ -9,7 +9,10 @@ import { directFetch, fetchFailure, nodeRequest } from './node-request.ts';
 import { tunnel } from './tunnel.ts';
 
 /** Resolves a name to all its addresses, as `dns.lookup` does with `all`. */
-export type Resolve = (hostname: string, answer: (error: NodeJS.ErrnoException | null, addresses: readonly LookupAddress[]) => void) => void;
+export type Resolve = (
+  hostname: string,
+  answer: (error: NodeJS.ErrnoException | null, addresses: readonly LookupAddress[]) => void,
+) => void;
 
 const systemResolve: Resolve = (hostname, answer) => systemLookup(hostname, { all: true }, answer);
 
@@ -21,7 +24,11 @@ const systemResolve: Resolve = (hostname, answer) => systemLookup(hostname, { al
  * @param proxies with a proxy, the host is still resolved and checked here.
  * @throws LockkeeperError POLICY_DENIED
  */
-export function publicFetch(resolve: Resolve = systemResolve, checkAddress = nonPublicKind, proxies?: ProxySettings): Fetch {
+export function publicFetch(
+  resolve: Resolve = systemResolve,
+  checkAddress = nonPublicKind,
+  proxies?: ProxySettings,
+): Fetch {
   const lookup = checkedLookup(resolve, checkAddress);
   const direct = directFetch(lookup);
   return async (input, init = {}) => {
@@ -33,10 +40,17 @@ export function publicFetch(resolve: Resolve = systemResolve, checkAddress = non
   };
 }
 
-async function proxied(proxy: URL, url: URL, lookup: LookupFunction, signal: AbortSignal | undefined): Promise<RequestOptions> {
+async function proxied(
+  proxy: URL,
+  url: URL,
+  lookup: LookupFunction,
+  signal: AbortSignal | undefined,
+): Promise<RequestOptions> {
   try {
     const found = await new Promise<LookupAddress[]>((resolve, reject) =>
-      lookup(url.hostname.replace(/^\[|\]$/g, ''), { all: true }, (error, all) => (error ? reject(error) : resolve(all as LookupAddress[]))),
+      lookup(url.hostname.replace(/^\[|\]$/g, ''), { all: true }, (error, all) =>
+        error ? reject(error) : resolve(all as LookupAddress[]),
+      ),
     );
     // Prefer IPv4, because many proxies have no IPv6 route. The list is never empty.
     const { address } = found.find(({ family }) => family === 4) ?? (found[0] as LookupAddress);
@@ -51,7 +65,9 @@ function checkedLookup(resolve: Resolve, checkAddress: typeof nonPublicKind): Lo
   return (hostname, options, answer) =>
     resolve(hostname, (error, found) => {
       if (error) return answer(error, []);
-      const bad = found.map(({ address }) => ({ address, kind: checkAddress(address) })).find(({ kind }) => kind !== undefined);
+      const bad = found
+        .map(({ address }) => ({ address, kind: checkAddress(address) }))
+        .find(({ kind }) => kind !== undefined);
       const [first] = found;
       if (bad?.kind !== undefined) return answer(denied(hostname, bad.kind, bad.address), []);
       if (first === undefined) return answer(Object.assign(new Error('no address'), { code: 'ENOTFOUND' }), []);

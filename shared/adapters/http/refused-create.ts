@@ -6,7 +6,10 @@ export async function refusedAsExisting<T>(create: Promise<T>): Promise<T> {
     return await create;
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_CONFLICT') throw thrown;
-    throw new LockkeeperError({ ...thrown.problem, details: { ...thrown.problem.details, exists: true } }, { cause: thrown });
+    throw new LockkeeperError(
+      { ...thrown.problem, details: { ...thrown.problem.details, exists: true } },
+      { cause: thrown },
+    );
   }
 }
 
@@ -15,7 +18,15 @@ export async function refusedIfExists<T>(create: Promise<T>, exists: () => Promi
   try {
     return await create;
   } catch (thrown) {
-    if (!(thrown instanceof LockkeeperError) || !['PROVIDER_INVALID', 'PROVIDER_CONFLICT'].includes(thrown.code) || !(await exists())) throw thrown;
-    throw new LockkeeperError({ ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } }, { cause: thrown });
+    if (
+      !(thrown instanceof LockkeeperError) ||
+      !['PROVIDER_INVALID', 'PROVIDER_CONFLICT'].includes(thrown.code) ||
+      !(await exists())
+    )
+      throw thrown;
+    throw new LockkeeperError(
+      { ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } },
+      { cause: thrown },
+    );
   }
 }

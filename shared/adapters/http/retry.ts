@@ -23,7 +23,10 @@ export interface FailedAttempt {
   readonly attempt: number;
 }
 
-export type NextStep = { readonly step: 'wait'; readonly ms: number } | { readonly step: 'again'; readonly at: number } | { readonly step: 'give-up' };
+export type NextStep =
+  | { readonly step: 'wait'; readonly ms: number }
+  | { readonly step: 'again'; readonly at: number }
+  | { readonly step: 'give-up' };
 
 /**
  * Decides whether to retry. Any request may be retried after 429 or 423, which have no effect. After 502, 503, 504 or a network error, only
@@ -54,8 +57,15 @@ export function retryAfterMs(header: string | null, now: number): number | undef
 }
 
 /** `Retry-After`, or for a 429 without one, the date in `X-RateLimit-Reset`. Netlify sends that in epoch seconds, LaunchDarkly in epoch ms. */
-export function retryAfterOf({ status, headers }: { readonly status: number; readonly headers: Pick<Headers, 'get'> }): string | null {
+export function retryAfterOf({
+  status,
+  headers,
+}: {
+  readonly status: number;
+  readonly headers: Pick<Headers, 'get'>;
+}): string | null {
   const reset = headers.get('x-ratelimit-reset') ?? '';
-  if (status !== 429 || headers.get('retry-after') !== null || !/^\d{10}(\d{3})?$/.test(reset)) return headers.get('retry-after');
+  if (status !== 429 || headers.get('retry-after') !== null || !/^\d{10}(\d{3})?$/.test(reset))
+    return headers.get('retry-after');
   return new Date(Math.ceil(Number(reset.padEnd(13, '0')) / 1_000) * 1_000).toUTCString();
 }

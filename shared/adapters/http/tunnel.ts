@@ -13,7 +13,10 @@ export function tunnel(proxy: URL, url: URL, address: string, signal: AbortSigna
   const secure = url.protocol === 'https:';
   const target = `${isIPv6(address) ? `[${address}]` : address}:${url.port || (secure ? 443 : 80)}`;
   const { auth, port } = urlToHttpOptions(proxy);
-  const headers = { host: target, ...(auth && { 'proxy-authorization': `Basic ${Buffer.from(auth).toString('base64')}` }) };
+  const headers = {
+    host: target,
+    ...(auth && { 'proxy-authorization': `Basic ${Buffer.from(auth).toString('base64')}` }),
+  };
   const send = proxy.protocol === 'https:' ? httpsRequest : httpRequest;
   return new Promise((resolve, reject) => {
     send({ ...serverOf(proxy), port, method: 'CONNECT', path: target, headers, agent: false, signal })
@@ -21,7 +24,9 @@ export function tunnel(proxy: URL, url: URL, address: string, signal: AbortSigna
       .once('connect', ({ statusCode }, socket) => {
         if (statusCode === 200) return resolve(secure ? connect({ socket, ...serverOf(url) }) : socket);
         socket.destroy();
-        reject(Object.assign(new Error(`the proxy refused CONNECT ${target}`), { code: `PROXY_REFUSED_${statusCode}` }));
+        reject(
+          Object.assign(new Error(`the proxy refused CONNECT ${target}`), { code: `PROXY_REFUSED_${statusCode}` }),
+        );
       })
       .end();
   });

@@ -11,10 +11,16 @@ type BodyOptions = Pick<ProviderRequest<unknown>, 'body' | 'encoding' | 'content
 export function encodeBody({ body, encoding = 'json', contentType }: BodyOptions): { readonly body?: WireBody } {
   if (body === undefined) return {};
   if (encoding === 'json') return { body: { type: contentType ?? 'application/json', text: JSON.stringify(body) } };
-  return { body: { type: contentType ?? 'application/x-www-form-urlencoded', text: new URLSearchParams(pairs(body)).toString() } };
+  return {
+    body: {
+      type: contentType ?? 'application/x-www-form-urlencoded',
+      text: new URLSearchParams(pairs(body)).toString(),
+    },
+  };
 }
 
 function pairs(value: unknown, name = ''): [string, string][] {
-  if (typeof value !== 'object' || value === null) return name === '' ? [] : [[name, value === null ? '' : String(value)]];
+  if (typeof value !== 'object' || value === null)
+    return name === '' ? [] : [[name, value === null ? '' : String(value)]];
   return Object.entries(value).flatMap(([key, inside]) => pairs(inside, name === '' ? key : `${name}[${key}]`));
 }

@@ -10,4 +10,7 @@ export const createdMeanwhile = (label: string): LockkeeperError =>
   });
 
 export const writeNotShown = (label: string): LockkeeperError =>
-  new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The change to ${label} was accepted, but the provider does not show it.` });
+  new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `The change to ${label} was accepted, but the provider does not show it.`,
+  });

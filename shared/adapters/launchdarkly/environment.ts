@@ -12,7 +12,9 @@ export const provider = z.strictObject({
   production: z
     .boolean()
     .optional()
-    .describe('Whether writes count as production and need its approval. Default: true if the key contains `prod`. Always true for `prod` and `production`.'),
+    .describe(
+      'Whether writes count as production and need its approval. Default: true if the key contains `prod`. Always true for `prod` and `production`.',
+    ),
 });
 
 /** A pull request can edit the block, so `production: false` exempts only keys such as `preprod`. */
@@ -26,7 +28,9 @@ export async function checkCritical(call: OpCall): Promise<void> {
   if (isProduction(call.provider) || call.context.environment === 'production') return;
   const { project = '', environment = '' } = call.identity;
   const answer = z.object({ critical: z.boolean().optional() });
-  const found = await orAbsent(call.http.send({ method: 'GET', path: path`/projects/${project}/environments/${environment}`, answer }));
+  const found = await orAbsent(
+    call.http.send({ method: 'GET', path: path`/projects/${project}/environments/${environment}`, answer }),
+  );
   if (!found?.critical) return;
   throw new LockkeeperError({
     code: 'POLICY_DENIED',

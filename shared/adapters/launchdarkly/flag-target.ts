@@ -1,7 +1,15 @@
 import { z } from 'zod';
 import type { CredentialSpec, OpCall } from '../../model/op/call.ts';
 import type { AdoptedLine, Op } from '../../model/op/op.ts';
-import type { Applied, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type {
+  Applied,
+  LiveResource,
+  Outputs,
+  Previous,
+  Reading,
+  Remembered,
+  ResourceChange,
+} from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams, type Side, sideOf, type Value } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
 import { orAbsent } from '../http/absent.ts';
@@ -16,8 +24,13 @@ import { chooseVariation } from './variation.ts';
 
 type Live = { readonly flag?: Flag };
 
-const token: CredentialSpec = { variable: 'LAUNCHDARKLY_ACCESS_TOKEN', createAt: 'https://app.launchdarkly.com/settings/authorization' };
-const keyName = z.string().regex(/^[\w.-]+$/, { error: 'expected a key, not a display name: letters, digits, `.`, `_` and `-`' });
+const token: CredentialSpec = {
+  variable: 'LAUNCHDARKLY_ACCESS_TOKEN',
+  createAt: 'https://app.launchdarkly.com/settings/authorization',
+};
+const keyName = z
+  .string()
+  .regex(/^[\w.-]+$/, { error: 'expected a key, not a display name: letters, digits, `.`, `_` and `-`' });
 
 /** `launchdarkly.flag_target`: serves one variation of an existing flag to one context key. It never changes the flag's rules or turns it on. */
 export const flagTarget: Op<Live> = {
@@ -40,11 +53,15 @@ export const flagTarget: Op<Live> = {
     variation_value: { available: 'immediate', about: 'Its value as JSON text.' },
   },
   keyParams: ['flag', 'key', 'context_kind'],
-  keepsType: ({ path, value }) => path.includes('variation') && (typeof value === 'boolean' || path.at(-1) !== 'variation'),
+  keepsType: ({ path, value }) =>
+    path.includes('variation') && (typeof value === 'boolean' || path.at(-1) !== 'variation'),
   nothingLive: {},
   defaults: (params, { scope }) => ({ key: scope, context_kind: 'user', variation: true, ...params }),
   writesEnvironment: (_params, block) => (isProduction(block) ? 'production' : undefined),
-  identity: async (call) => ({ project: String(call.provider['project']), environment: String(call.provider['environment']) }),
+  identity: async (call) => ({
+    project: String(call.provider['project']),
+    environment: String(call.provider['environment']),
+  }),
   // LaunchDarkly rejects concurrent patches of one flag.
   lockOn: (params) => `flag:${keyText(params, 'flag')}`,
   read,
@@ -54,12 +71,17 @@ export const flagTarget: Op<Live> = {
   destroy: ({ key }, call) => moveIfPresent(call, parseKey(key), undefined),
   capture,
   restore: ({ key }, { secret }, call) => moveIfPresent(call, parseKey(key), secret),
-  list: async (params, call) => (await readFlag(call, keyText(params, 'flag'))).targets.map((target) => resourceOf(target, target.variation)),
+  list: async (params, call) =>
+    (await readFlag(call, keyText(params, 'flag'))).targets.map((target) => resourceOf(target, target.variation)),
   listParams: ['flag'],
   adopt: (keys) => keys.map(adoptedLine),
 };
 
-const targetOf = (params: ResolvedParams): Target => ({ flag: keyText(params, 'flag'), kind: keyText(params, 'context_kind'), key: keyText(params, 'key') });
+const targetOf = (params: ResolvedParams): Target => ({
+  flag: keyText(params, 'flag'),
+  kind: keyText(params, 'context_kind'),
+  key: keyText(params, 'key'),
+});
 const keyOf = ({ flag, kind, key }: Target): string => `target:${flag}:${kind}:${key}`;
 const wantedIn = (params: ResolvedParams): Value => collapseTree(params['variation'] ?? { kind: 'keep' }, 'variation');
 const resourceOf = (target: Target, { _id }: Variation): LiveResource => ({
@@ -68,7 +90,11 @@ const resourceOf = (target: Target, { _id }: Variation): LiveResource => ({
   hash: sha256(_id),
   label: labelOf(target),
 });
-const outputsOf = ({ _id, name = '', value }: Variation): Outputs => ({ variation_id: _id, variation_name: name, variation_value: JSON.stringify(value) });
+const outputsOf = ({ _id, name = '', value }: Variation): Outputs => ({
+  variation_id: _id,
+  variation_name: name,
+  variation_value: JSON.stringify(value),
+});
 
 /** A context key, such as a URL, may contain colons. */
 function parseKey(text: string): Target {
@@ -80,11 +106,16 @@ async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>
   const target = targetOf(params);
   const wanted = wantedIn(params);
   await checkCritical(call);
-  const flag = await readFlag(call, target.flag, wanted.kind === 'known' && !wanted.sensitive ? String(wanted.value) : undefined);
+  const flag = await readFlag(
+    call,
+    target.flag,
+    wanted.kind === 'known' && !wanted.sensitive ? String(wanted.value) : undefined,
+  );
   const served = servedTo(flag, target);
   if (!served) return { resources: [], outputs: {}, live: { flag } };
   const resource = resourceOf(target, served);
-  if (wanted.kind === 'keep') return { resources: [{ ...resource, hash: keptHash, kept: true }], outputs: outputsOf(served), live: { flag } };
+  if (wanted.kind === 'keep')
+    return { resources: [{ ...resource, hash: keptHash, kept: true }], outputs: outputsOf(served), live: { flag } };
   // Dependent lines are planned and approved with the variation that the apply will serve.
   const outputs = wanted.kind === 'known' ? outputsOf(chooseVariation(target.flag, flag.variations, wanted.value)) : {};
   return { resources: [resource], outputs, live: { flag } };
@@ -100,28 +131,53 @@ function diff(params: ResolvedParams, { live: { flag } }: Reading<Live>): Resour
     if (!served) throw invalid(`\`variation\` is \`keep\`, but ${named.label} does not exist. Set a variation.`);
     return [{ ...named, kind: 'unchanged', hash: keptHash, fields: [] }];
   }
-  const chosen = flag && wanted.kind === 'known' ? chooseVariation(target.flag, flag.variations, wanted.value) : undefined;
+  const chosen =
+    flag && wanted.kind === 'known' ? chooseVariation(target.flag, flag.variations, wanted.value) : undefined;
   const base = { ...named, ...(chosen && { hash: sha256(chosen._id) }) };
   if (served && served === chosen) return [{ ...base, kind: 'unchanged', fields: [] }];
   const before: Side = { state: served ? 'sensitive' : 'absent' };
-  const field = { path: 'variation', before, after: sideOf(wanted), ...fieldHashes(served && asScalar(served.value), wanted) };
+  const field = {
+    path: 'variation',
+    before,
+    after: sideOf(wanted),
+    ...fieldHashes(served && asScalar(served.value), wanted),
+  };
   return [{ ...base, kind: served ? 'update' : 'create', fields: [field] }];
 }
 
-async function apply(params: ResolvedParams, reading: Reading<Live>, [change]: readonly ResourceChange[], call: OpCall): Promise<Applied> {
-  if (!change || change.kind === 'unchanged') return { done: true, resources: reading.resources, created: [], outputs: reading.outputs };
+async function apply(
+  params: ResolvedParams,
+  reading: Reading<Live>,
+  [change]: readonly ResourceChange[],
+  call: OpCall,
+): Promise<Applied> {
+  if (!change || change.kind === 'unchanged')
+    return { done: true, resources: reading.resources, created: [], outputs: reading.outputs };
   const target = targetOf(params);
-  const chosen = chooseVariation(target.flag, reading.live.flag?.variations ?? [], known(wantedIn(params), 'variation'));
+  const chosen = chooseVariation(
+    target.flag,
+    reading.live.flag?.variations ?? [],
+    known(wantedIn(params), 'variation'),
+  );
   const flag = await readFlag(call, target.flag);
   const creates = change.kind === 'create';
   if (creates && servedTo(flag, target)) throw createdMeanwhile(change.label);
   // Moving from the inspected variation makes LaunchDarkly refuse the patch if a user has since chosen a third.
   await moveTarget(call, target, servedTo(reading.live.flag, target)?._id, chosen._id);
-  const notes = flag.on ? {} : { flag: `${target.flag} is off in this environment, so its targets have no effect until you turn it on` };
-  return { done: true, resources: [resourceOf(target, chosen)], created: creates ? [change.key] : [], outputs: outputsOf(chosen), notes };
+  const notes = flag.on
+    ? {}
+    : { flag: `${target.flag} is off in this environment, so its targets have no effect until you turn it on` };
+  return {
+    done: true,
+    resources: [resourceOf(target, chosen)],
+    created: creates ? [change.key] : [],
+    outputs: outputsOf(chosen),
+    notes,
+  };
 }
 
-const findServed = async (call: OpCall, target: Target): Promise<Variation | undefined> => servedTo(await orAbsent(readFlag(call, target.flag)), target);
+const findServed = async (call: OpCall, target: Target): Promise<Variation | undefined> =>
+  servedTo(await orAbsent(readFlag(call, target.flag)), target);
 
 async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
   const target = parseKey(key);

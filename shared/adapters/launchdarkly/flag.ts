@@ -8,10 +8,14 @@ import { writeNotShown } from '../http/write-errors.ts';
 const variation = z.object({ _id: z.string().min(1), name: z.string().optional(), value: z.unknown() });
 export type Variation = z.infer<typeof variation>;
 
-const targetLists = z.array(z.object({ values: z.array(z.string()), variation: z.int(), contextKind: z.string().default('user') })).default([]);
+const targetLists = z
+  .array(z.object({ values: z.array(z.string()), variation: z.int(), contextKind: z.string().default('user') }))
+  .default([]);
 const flagResponse = z.object({
   variations: z.array(variation),
-  environments: z.record(z.string(), z.object({ on: z.boolean(), targets: targetLists, contextTargets: targetLists })).default({}),
+  environments: z
+    .record(z.string(), z.object({ on: z.boolean(), targets: targetLists, contextTargets: targetLists }))
+    .default({}),
 });
 
 export interface Target {
@@ -38,7 +42,13 @@ export async function readFlag(call: OpCall, flag: string, expected?: string): P
   const headers = call.simulated && expected ? { 'x-simulated-variation': encodeURIComponent(expected) } : {};
   const { project = '', environment = '' } = call.identity;
   return flagOf(
-    await call.http.send({ method: 'GET', path: path`/flags/${project}/${flag}`, query: { env: environment }, headers, answer: flagResponse }),
+    await call.http.send({
+      method: 'GET',
+      path: path`/flags/${project}/${flag}`,
+      query: { env: environment },
+      headers,
+      answer: flagResponse,
+    }),
     flag,
     environment,
   );
@@ -51,15 +61,22 @@ function flagOf({ variations, environments }: z.infer<typeof flagResponse>, flag
     const message = `LaunchDarkly flag ${flag} has no environment ${environment}. Set \`providers.launchdarkly.environment\` to an environment's key.`;
     throw new LockkeeperError({ code: 'PROVIDER_NOT_FOUND', message });
   }
-  const targets = [...config.targets, ...config.contextTargets].flatMap(({ values, variation: index, contextKind: kind }) => {
-    const variation = variations[index];
-    return variation ? values.map((key) => ({ flag, kind, key, variation })) : [];
-  });
+  const targets = [...config.targets, ...config.contextTargets].flatMap(
+    ({ values, variation: index, contextKind: kind }) => {
+      const variation = variations[index];
+      return variation ? values.map((key) => ({ flag, kind, key, variation })) : [];
+    },
+  );
   return { on: config.on, variations, targets };
 }
 
 /** Adds, moves or removes a target in one atomic semantic patch. `from` and `to` are variation ids. An add is never resent; its intent finds it. */
-export async function moveTarget(call: OpCall, target: Target, from: string | undefined, to: string | undefined): Promise<void> {
+export async function moveTarget(
+  call: OpCall,
+  target: Target,
+  from: string | undefined,
+  to: string | undefined,
+): Promise<void> {
   if (from === to) return;
   const { project = '', environment = '' } = call.identity;
   const instructions = Object.entries({ removeTargets: from, addTargets: to }).flatMap(([kind, variationId]) =>
@@ -85,7 +102,11 @@ function explain(error: unknown, call: OpCall): unknown {
   if (!(error instanceof LockkeeperError)) return error;
   const { message, details } = error.problem;
   if (details?.['status'] === 409)
-    return new LockkeeperError({ code: 'PROVIDER_AGAIN', message, details: { ...details, busy: true, at: call.now() + conflictPauseMs } }, { cause: error });
-  const hint = "This environment requires approvals in LaunchDarkly. Make the change there, or let the token's role bypass required approvals.";
+    return new LockkeeperError(
+      { code: 'PROVIDER_AGAIN', message, details: { ...details, busy: true, at: call.now() + conflictPauseMs } },
+      { cause: error },
+    );
+  const hint =
+    "This environment requires approvals in LaunchDarkly. Make the change there, or let the token's role bypass required approvals.";
   return details?.['status'] === 405 ? new LockkeeperError({ ...error.problem, hint }, { cause: error }) : error;
 }

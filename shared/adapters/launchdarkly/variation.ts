@@ -11,7 +11,9 @@ import type { Variation } from './flag.ts';
 export function chooseVariation(flag: string, variations: readonly Variation[], wanted: Scalar): Variation {
   const text = String(wanted);
   const number = text.trim() === '' ? Number.NaN : Number(text);
-  const [match, ...others] = variations.filter(({ name, value }) => (name && name === text) || String(asScalar(value)) === text || value === number);
+  const [match, ...others] = variations.filter(
+    ({ name, value }) => (name && name === text) || String(asScalar(value)) === text || value === number,
+  );
   if (match && others.length === 0) return match;
   const choices = variations.map(({ name, value }) => quoted(name || String(asScalar(value)))).join(', ');
   throw invalid(

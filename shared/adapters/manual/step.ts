@@ -18,7 +18,8 @@ import { invalid, oneValue } from '../params/param.ts';
 import { connectionOf, providerOf, verify, verifyStep } from './verify.ts';
 
 /** Substitutes placeholders in a single pass. */
-export const interpolate = (text: string, lookUp: (name: string) => string): string => text.replace(placeholder, (_whole, name: string) => lookUp(name));
+export const interpolate = (text: string, lookUp: (name: string) => string): string =>
+  text.replace(placeholder, (_whole, name: string) => lookUp(name));
 
 /** @throws LockkeeperError PARAM_INVALID for an undefined placeholder, which is usually a typo. */
 export function validatePlaceholders(param: string, text: string, vars: readonly string[]): void {
@@ -44,10 +45,17 @@ const params = z.strictObject({
     ])
     .describe('One-line summary that identifies the step. Changing it creates a new step.'),
   instructions: nonSecret(markdown).describe('Instructions in Markdown. Changing them requires a new confirmation.'),
-  undo: nonSecret(markdown).optional().describe('Undo instructions in Markdown. If set, a destroy waits until the undo is confirmed.'),
+  undo: nonSecret(markdown)
+    .optional()
+    .describe('Undo instructions in Markdown. If set, a destroy waits until the undo is confirmed.'),
   vars: z
     .record(
-      z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable name must start with a letter and contain only lowercase letters, digits and `_`'),
+      z
+        .string()
+        .regex(
+          /^[a-z][a-z0-9_]*$/,
+          'a variable name must start with a letter and contain only lowercase letters, digits and `_`',
+        ),
       nonSecret(scalar),
     )
     .optional()
@@ -90,7 +98,9 @@ function defaults(given: Params): Params {
 /** Always returns one change. The engine decides from the ledger whether the step is already done. */
 function diff(given: ResolvedParams, _reading: Reading<undefined>): readonly ResourceChange[] {
   const title = renderText(given, 'title') ?? '';
-  const instructions = isKnown(given) ? { hash: stateDigest({ title, instructions: renderText(given, 'instructions') ?? '' }) } : {};
+  const instructions = isKnown(given)
+    ? { hash: stateDigest({ title, instructions: renderText(given, 'instructions') ?? '' }) }
+    : {};
   // `verify` is not part of the user's task, so the diff omits it.
   const displayed = leaves(given).filter(({ path }) => !path.startsWith('verify'));
   const fields = displayed.map(({ path, value }) => ({
@@ -110,7 +120,11 @@ function stepOf(given: ResolvedParams): Step {
       throw invalid(`\`${path}\` cannot be secret, because manual steps are displayed in full.`);
   }
   const undo = renderText(given, 'undo');
-  return { title: renderText(given, 'title') ?? '', instructions: renderText(given, 'instructions') ?? '', ...(undo === undefined ? {} : { undo }) };
+  return {
+    title: renderText(given, 'title') ?? '',
+    instructions: renderText(given, 'instructions') ?? '',
+    ...(undo === undefined ? {} : { undo }),
+  };
 }
 
 /** Substitutes `vars` into the text. Pending values keep the engine's placeholder. */

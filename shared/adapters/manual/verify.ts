@@ -24,13 +24,19 @@ export const verify = z
   );
 
 /** Narrows the provider block to the `verify` API. Empty if the line has no `verify`. */
-export function providerOf(blocks: ProviderBlock, { verify: check }: Params, variableOf: (name: string) => string | undefined): ProviderBlock {
+export function providerOf(
+  blocks: ProviderBlock,
+  { verify: check }: Params,
+  variableOf: (name: string) => string | undefined,
+): ProviderBlock {
   return isPlainMap(check) ? providerFor(blocks, check as Params, variableOf, 'manual') : {};
 }
 
 /** A step without `verify` sends no requests, so it gets a dummy URL. */
 export function connectionOf(narrowed: ProviderBlock, credential: (spec: CredentialSpec) => string): Connection {
-  return Object.keys(narrowed).length === 0 ? { baseUrl: 'https://nowhere.invalid', headers: {} } : connection(narrowed, credential);
+  return Object.keys(narrowed).length === 0
+    ? { baseUrl: 'https://nowhere.invalid', headers: {} }
+    : connection(narrowed, credential);
 }
 
 /** Whether the API shows the step as done. Undefined if the line has no `verify`. */

@@ -46,7 +46,10 @@ describe('neon.branch', () => {
     expect(made?.endpoints.map((endpoint) => endpoint.type)).toEqual(['read_write']);
     expect(world.writes()).toBe(2);
     expect(JSON.stringify(outputs)).not.toContain(branches()[0]?.roles[0]?.password);
-    expect(outputs).toMatchObject({ branch_id: made?.id, host: expect.stringContaining(made?.endpoints[0]?.id ?? '?') });
+    expect(outputs).toMatchObject({
+      branch_id: made?.id,
+      host: expect.stringContaining(made?.endpoints[0]?.id ?? '?'),
+    });
     expect(outputs['connection_string']).toContain(made?.roles[0]?.password);
   });
 
@@ -59,10 +62,15 @@ describe('neon.branch', () => {
     const edited = (body: unknown) => ({ ...(body as object), ...replaced });
     call = {
       ...call,
-      http: { send: (request) => http.send(request.method === 'POST' ? { ...request, answer: z.preprocess(edited, request.answer) } : request) },
+      http: {
+        send: (request) =>
+          http.send(request.method === 'POST' ? { ...request, answer: z.preprocess(edited, request.answer) } : request),
+      },
     };
     const { outputs } = await make();
-    expect(new Set(world.sim.requests().flatMap(({ path }) => /(endpoints|databases)$/.exec(path)?.[1] ?? []))).toEqual(new Set(requested));
+    expect(new Set(world.sim.requests().flatMap(({ path }) => /(endpoints|databases)$/.exec(path)?.[1] ?? []))).toEqual(
+      new Set(requested),
+    );
     expect(outputs).toEqual((await inspect()).reading.outputs);
   });
 
@@ -97,7 +105,10 @@ describe('neon.branch', () => {
     const pending: Value = { kind: 'pending', ref: 'base.branch_id', sensitive: false };
     const resolved = { ...paramsOf(), parent: pending };
     const [change] = branch.diff(resolved, await branch.read(resolved, call), context);
-    expect(change).toMatchObject({ kind: 'create', fields: [{ path: 'name' }, { path: 'parent', after: { state: 'pending', ref: 'base.branch_id' } }] });
+    expect(change).toMatchObject({
+      kind: 'create',
+      fields: [{ path: 'name' }, { path: 'parent', after: { state: 'pending', ref: 'base.branch_id' } }],
+    });
     expect(change).not.toHaveProperty('hash');
   });
 
@@ -135,7 +146,9 @@ describe('neon.branch', () => {
   });
 
   it('never deletes the default branch', async () => {
-    await expect(branch.destroy({ key: 'branch:main', id: demo.neonRootBranch, hash: '', label: 'main' }, call)).rejects.toMatchObject({
+    await expect(
+      branch.destroy({ key: 'branch:main', id: demo.neonRootBranch, hash: '', label: 'main' }, call),
+    ).rejects.toMatchObject({
       code: 'PROVIDER_CONFLICT',
     });
     expect(world.writes()).toBe(0);
@@ -205,7 +218,10 @@ describe('the password of a Neon branch', () => {
 
   it('is not quoted from a truncated response', async () => {
     world.sim.control.rule({ on: 'GET /**/reveal_password', nonsense: 'truncated' });
-    await expect(make()).rejects.toMatchObject({ code: 'PROVIDER_RESPONSE', message: expect.not.stringContaining('npg') });
+    await expect(make()).rejects.toMatchObject({
+      code: 'PROVIDER_RESPONSE',
+      message: expect.not.stringContaining('npg'),
+    });
   });
 
   it.each([
@@ -235,7 +251,10 @@ describe('the connection strings of a Neon branch', () => {
     world.sim.control.edit('neon.database', { branch: 'main', name: 'shop', owner: 'app user' });
     const { outputs } = await make(params);
     expect(outputs).toMatchObject({ database, role });
-    expect(new URL(String(outputs['connection_string']))).toMatchObject({ username: encodeURIComponent(role), pathname: `/${database}` });
+    expect(new URL(String(outputs['connection_string']))).toMatchObject({
+      username: encodeURIComponent(role),
+      pathname: `/${database}`,
+    });
     for (const { password } of branches()[0]?.roles ?? []) expect(JSON.stringify(outputs)).not.toContain(password);
   });
 

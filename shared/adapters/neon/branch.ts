@@ -45,18 +45,36 @@ export const branch: Op<LiveBranch> = {
   baseUrl,
   provider,
   params: z.strictObject({
-    name: value(z.string().min(1).max(256)).optional().describe('Branch name. Default: `lockkeeper/<environment>/<scope>`.'),
+    name: value(z.string().min(1).max(256))
+      .optional()
+      .describe('Branch name. Default: `lockkeeper/<environment>/<scope>`.'),
     parent: value(z.string().min(1))
       .optional()
       .describe('Name or ID of the parent branch, used only on creation. Default: `main`, or else the default branch.'),
-    database: value(z.string().min(1)).optional().describe('Existing database for the connection strings. Default: `neondb`, or else the first database.'),
-    role: value(z.string().min(1)).optional().describe('Existing role for the connection strings. Default: the database owner.'),
+    database: value(z.string().min(1))
+      .optional()
+      .describe('Existing database for the connection strings. Default: `neondb`, or else the first database.'),
+    role: value(z.string().min(1))
+      .optional()
+      .describe('Existing role for the connection strings. Default: the database owner.'),
   }),
   outputs: {
     branch_id: { available: 'immediate', about: 'ID of the branch.' },
-    connection_string: { available: 'immediate', sensitive: true, about: "Neon's default connection URI for the database and role." },
-    pooled_connection_string: { available: 'immediate', sensitive: true, about: 'The URI through the connection pooler, for serverless functions.' },
-    direct_connection_string: { available: 'immediate', sensitive: true, about: 'The URI without the pooler, for migrations.' },
+    connection_string: {
+      available: 'immediate',
+      sensitive: true,
+      about: "Neon's default connection URI for the database and role.",
+    },
+    pooled_connection_string: {
+      available: 'immediate',
+      sensitive: true,
+      about: 'The URI through the connection pooler, for serverless functions.',
+    },
+    direct_connection_string: {
+      available: 'immediate',
+      sensitive: true,
+      about: 'The URI without the pooler, for migrations.',
+    },
     host: { available: 'immediate', about: 'Host of the read-write endpoint.' },
     pooled_host: { available: 'immediate', about: 'Host of the connection pooler.' },
     database: { available: 'immediate', about: 'The database in the connection strings.' },
@@ -73,20 +91,30 @@ export const branch: Op<LiveBranch> = {
   apply,
   lookup: async (resource, call) => {
     const found =
-      resource.id === undefined ? await orAbsent(findBranchByName(call, resource.key.slice(keyPrefix.length))) : await findBranch(call, resource.id);
+      resource.id === undefined
+        ? await orAbsent(findBranchByName(call, resource.key.slice(keyPrefix.length)))
+        : await findBranch(call, resource.id);
     return found === undefined ? undefined : { ...resourceOf(found), key: resource.key };
   },
   destroy,
   listParams: [],
   list: async (_params, call) => (await listBranches(call)).filter((found) => !isRoot(found)).map(resourceOf),
-  adopt: (keys) => keys.map((key) => ({ id: `branch-${key.slice(keyPrefix.length)}`, params: { name: key.slice(keyPrefix.length) }, keys: [key] })),
+  adopt: (keys) =>
+    keys.map((key) => ({
+      id: `branch-${key.slice(keyPrefix.length)}`,
+      params: { name: key.slice(keyPrefix.length) },
+      keys: [key],
+    })),
 };
 
 async function read(params: Parameters<Op['read']>[0], call: OpCall): Promise<Reading<LiveBranch>> {
   const name = keyText(params, 'name');
   const wanted = oneValue(params, 'parent');
   // A new branch needs its parent, and an existing one its ancestors, so both searches start at once.
-  const [found, branches] = await together([findBranchByName(call, name), searchBranches(call, wanted?.kind === 'known' ? String(wanted.value) : usualParent)]);
+  const [found, branches] = await together([
+    findBranchByName(call, name),
+    searchBranches(call, wanted?.kind === 'known' ? String(wanted.value) : usualParent),
+  ]);
   if (found && (!call.begun?.has(keyOf(name)) || reservedAs(found))) return readExisting(params, found, branches, call);
   const parent = await resolveParent(call, branches, wanted);
   if (found && found.parent_id !== parent?.id) return readExisting(params, found, branches, call);
@@ -97,22 +125,36 @@ async function read(params: Parameters<Op['read']>[0], call: OpCall): Promise<Re
   return {
     resources: [],
     outputs: {},
-    live: { parent, ancestors: await fetchLineage(call, [parent, ...branches], parent.id), ...(found ? { unfinished: found } : {}) },
+    live: {
+      parent,
+      ancestors: await fetchLineage(call, [parent, ...branches], parent.id),
+      ...(found ? { unfinished: found } : {}),
+    },
   };
 }
 
 /** Undefined while the parent's name is pending. @param matches the search results for that name. */
-async function resolveParent(call: NeonCall, matches: readonly BranchRecord[], wanted: Value | undefined): Promise<BranchRecord | undefined> {
+async function resolveParent(
+  call: NeonCall,
+  matches: readonly BranchRecord[],
+  wanted: Value | undefined,
+): Promise<BranchRecord | undefined> {
   if (wanted) return isParentPending(wanted) ? undefined : parentOf(matches, known(wanted, 'parent'));
   return matches.find(({ name }) => name === usualParent) ?? parentOf(await searchDefaultBranch(call), undefined);
 }
 
-async function readExisting(params: ResolvedParams, found: BranchRecord, branches: readonly BranchRecord[], call: OpCall): Promise<Reading<LiveBranch>> {
+async function readExisting(
+  params: ResolvedParams,
+  found: BranchRecord,
+  branches: readonly BranchRecord[],
+  call: OpCall,
+): Promise<Reading<LiveBranch>> {
   const reading = await readConnection(params, found, branches, call);
   const wanted = oneValue(params, 'parent');
   if (wanted?.kind !== 'known' || wanted.sensitive || isRoot(found)) return reading;
   const parent = String(wanted.value);
-  if (found.parent_id === parent || branches.some(({ id, name }) => id === found.parent_id && name === parent)) return reading;
+  if (found.parent_id === parent || branches.some(({ id, name }) => id === found.parent_id && name === parent))
+    return reading;
   return { ...reading, warnings: [...(reading.warnings ?? []), ignoredParent(labelOf(found.name), parent)] };
 }
 
@@ -130,7 +172,8 @@ async function readConnection(
   const { outputs, login } = await connectionOf(call, { branch: found }, ancestors, selection);
   if (login === undefined) return { ...bare, outputs, unavailable: whyUnreachable(found, outputs) };
   const isPreview = call.context.scope !== mainScope || call.context.environment === 'preview';
-  if (reserved) return { ...bare, outputs, ...(isPreview ? { warnings: [reservedBranchWarning(found, reserved)] } : {}) };
+  if (reserved)
+    return { ...bare, outputs, ...(isPreview ? { warnings: [reservedBranchWarning(found, reserved)] } : {}) };
   const finding = await checkPassword(call, found, login);
   if (finding === 'reset') return { ...bare, live: { branch: found, ancestors, needsReset: true } };
   return { ...bare, outputs, ...(finding ? { warnings: [finding] } : {}) };
@@ -142,15 +185,32 @@ function diff(params: Parameters<Op['diff']>[0], { live }: Reading<LiveBranch>):
   if (live.branch !== undefined) {
     const hash = hashOf(name, live.branch.parent_id);
     if (!live.needsReset) return [{ ...base, kind: 'unchanged', hash, fields: [] }];
-    return [{ ...base, kind: 'update', hash, fields: [{ path: 'password', before: { state: 'sensitive' }, after: { state: 'sensitive' } }] }];
+    return [
+      {
+        ...base,
+        kind: 'update',
+        hash,
+        fields: [{ path: 'password', before: { state: 'sensitive' }, after: { state: 'sensitive' } }],
+      },
+    ];
   }
   const wanted = oneValue(params, 'parent');
-  const parent: Side = live.parent === undefined && wanted !== undefined ? sideOf(wanted) : { state: 'literal', value: live.parent?.name ?? '' };
+  const parent: Side =
+    live.parent === undefined && wanted !== undefined
+      ? sideOf(wanted)
+      : { state: 'literal', value: live.parent?.name ?? '' };
   const fields: ResourceChange['fields'] = [
-    { path: 'name', before: { state: 'absent' }, after: { state: 'literal', value: name }, ...fieldHashes(undefined, oneValue(params, 'name')) },
+    {
+      path: 'name',
+      before: { state: 'absent' },
+      after: { state: 'literal', value: name },
+      ...fieldHashes(undefined, oneValue(params, 'name')),
+    },
     { path: 'parent', before: { state: 'absent' }, after: parent, ...fieldHashes(undefined, wanted) },
   ];
-  return [{ ...base, kind: 'create', ...(live.parent === undefined ? {} : { hash: hashOf(name, live.parent.id) }), fields }];
+  return [
+    { ...base, kind: 'create', ...(live.parent === undefined ? {} : { hash: hashOf(name, live.parent.id) }), fields },
+  ];
 }
 
 async function apply(
@@ -169,7 +229,11 @@ async function apply(
 }
 
 function create(name: string, parent: BranchRecord | undefined, call: NeonCall): Promise<BranchDetails> {
-  if (parent === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `Cannot create branch \`${name}\`: its parent is not known yet.` });
+  if (parent === undefined)
+    throw new LockkeeperError({
+      code: 'INTERNAL',
+      message: `Cannot create branch \`${name}\`: its parent is not known yet.`,
+    });
   return refusedAsExisting(createBranch(call, name, parent.id));
 }
 
@@ -197,7 +261,8 @@ function resourceOf(found: BranchRecord): LiveResource {
   };
 }
 
-const hashOf = (name: string, parentId: string | undefined): string => stateDigest({ name, parent_id: parentId ?? null });
+const hashOf = (name: string, parentId: string | undefined): string =>
+  stateDigest({ name, parent_id: parentId ?? null });
 const labelOf = (name: string): string => `Neon branch ${name}`;
 
 function isParentPending(wanted: Value): boolean {

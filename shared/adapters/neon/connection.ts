@@ -26,7 +26,8 @@ export interface Login {
 /** Returns undefined while either value is waiting for another line's output. */
 export function selectionOf(params: ResolvedParams): Selection | undefined {
   const [database, role] = [oneValue(params, 'database'), oneValue(params, 'role')];
-  if (database?.kind === 'keep' || role?.kind === 'keep') throw invalid('`database` and `role` cannot be `keep`: leave them out to use the defaults.');
+  if (database?.kind === 'keep' || role?.kind === 'keep')
+    throw invalid('`database` and `role` cannot be `keep`: leave them out to use the defaults.');
   if ([database, role].some((one) => one !== undefined && one.kind !== 'known')) return undefined;
   return { database: database && known(database, 'database'), role: role && known(role, 'role') };
 }
@@ -48,10 +49,17 @@ export async function resolveSelection(
   return database && { database: database.name, role: wanted.role ?? database.owner_name };
 }
 
-function requireAmong(found: readonly { readonly name: string }[], kind: string, wanted: string, branch: BranchRecord): void {
+function requireAmong(
+  found: readonly { readonly name: string }[],
+  kind: string,
+  wanted: string,
+  branch: BranchRecord,
+): void {
   const names = found.map(({ name }) => name);
   if (!names.includes(wanted))
-    throw invalid(`Neon branch \`${branch.name}\` has no ${kind} \`${wanted}\`. Its ${kind}s: ${names.slice(0, 20).join(', ') || 'none'}.`);
+    throw invalid(
+      `Neon branch \`${branch.name}\` has no ${kind} \`${wanted}\`. Its ${kind}s: ${names.slice(0, 20).join(', ') || 'none'}.`,
+    );
 }
 
 /** Returns the branch's outputs and login. Outputs are partial if the branch has no endpoint or database. */
@@ -62,7 +70,10 @@ export async function connectionOf(
   wanted: Selection,
 ): Promise<{ outputs: Outputs; login?: Login }> {
   const { branch } = details;
-  const [endpoints, databases] = await together([details.endpoints ?? listEndpoints(call, branch.id), details.databases ?? listDatabases(call, branch.id)]);
+  const [endpoints, databases] = await together([
+    details.endpoints ?? listEndpoints(call, branch.id),
+    details.databases ?? listDatabases(call, branch.id),
+  ]);
   const endpoint = endpoints.find(({ type }) => type === 'read_write') ?? endpoints[0];
   if (endpoint === undefined) return { outputs: { branch_id: branch.id } };
   const hosts = { branch_id: branch.id, host: endpoint.host, pooled_host: withSuffix(endpoint.host, '-pooler') };
@@ -74,20 +85,44 @@ export async function connectionOf(
     Promise.allSettled(ancestors.map(({ id }) => revealPassword(call, id, selected.role))),
   ]);
   const url = URL.parse(uri);
-  if (url === null) throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `neon: the connection string of branch \`${branch.name}\` is not a URI.` });
-  const sharedWith: Login['sharedWith'] = () => ancestors[inherited.findLastIndex((result) => unwrap(result) === percentDecoded(url.password))];
+  if (url === null)
+    throw new LockkeeperError({
+      code: 'PROVIDER_RESPONSE',
+      message: `neon: the connection string of branch \`${branch.name}\` is not a URI.`,
+    });
+  const sharedWith: Login['sharedWith'] = () =>
+    ancestors[inherited.findLastIndex((result) => unwrap(result) === percentDecoded(url.password))];
   const variant = (suffix: string): string => uri.replace(`@${url.hostname}`, `@${withSuffix(url.hostname, suffix)}`);
   return {
-    outputs: { ...hosts, ...selected, connection_string: uri, pooled_connection_string: variant('-pooler'), direct_connection_string: variant('') },
+    outputs: {
+      ...hosts,
+      ...selected,
+      connection_string: uri,
+      pooled_connection_string: variant('-pooler'),
+      direct_connection_string: variant(''),
+    },
     ...(url.password === '' ? {} : { login: { role: selected.role, sharedWith } }),
   };
 }
 
 /** Explains the outputs that {@link connectionOf} left out. */
 export function whyUnreachable({ name }: BranchRecord, outputs: Outputs): OutputReasons {
-  const reason = { message: `Neon branch ${name} has no ${outputs['host'] ? 'database' : 'compute endpoint'}.`, hint: 'Add one in Neon’s console.' };
-  const names = ['connection_string', 'pooled_connection_string', 'direct_connection_string', 'host', 'pooled_host', 'database', 'role'];
-  return Object.fromEntries(names.filter((output) => !Object.hasOwn(outputs, output)).map((output) => [output, reason]));
+  const reason = {
+    message: `Neon branch ${name} has no ${outputs['host'] ? 'database' : 'compute endpoint'}.`,
+    hint: 'Add one in Neon’s console.',
+  };
+  const names = [
+    'connection_string',
+    'pooled_connection_string',
+    'direct_connection_string',
+    'host',
+    'pooled_host',
+    'database',
+    'role',
+  ];
+  return Object.fromEntries(
+    names.filter((output) => !Object.hasOwn(outputs, output)).map((output) => [output, reason]),
+  );
 }
 
 function unwrap<T>(result: PromiseSettledResult<T>): T {

@@ -11,7 +11,9 @@ export function parentOf(branches: readonly BranchRecord[], wanted: string | und
       : (branches.find((found) => found.name === wanted) ?? branches.find((found) => found.id === wanted));
   if (parent !== undefined) return parent;
   throw invalid(
-    wanted === undefined ? 'The Neon project has no branch to use as a parent.' : `\`parent\`: no branch of the Neon project has the name or id \`${wanted}\`.`,
+    wanted === undefined
+      ? 'The Neon project has no branch to use as a parent.'
+      : `\`parent\`: no branch of the Neon project has the name or id \`${wanted}\`.`,
   );
 }
 

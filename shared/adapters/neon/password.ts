@@ -44,7 +44,8 @@ const unknownOutcome: ReadonlySet<string> = new Set(['PROVIDER_TRANSIENT', 'PROV
 async function unfinishedOperation(call: NeonCall, branch: BranchRecord): Promise<Waiting | undefined> {
   const operations = (await listOperations(call)).filter((one) => one.branch_id === branch.id);
   const found = operations.find(
-    ({ status }, at) => ['scheduling', 'running', 'cancelling'].includes(status) || (at === 0 && ['failed', 'error'].includes(status)),
+    ({ status }, at) =>
+      ['scheduling', 'running', 'cancelling'].includes(status) || (at === 0 && ['failed', 'error'].includes(status)),
   );
   return found && waiting(`Operation ${found.action} of Neon branch ${branch.name} has the status ${found.status}`);
 }
@@ -53,15 +54,23 @@ async function unfinishedOperation(call: NeonCall, branch: BranchRecord): Promis
  * Checks an existing branch for an inherited password. Returns `reset` if Lockkeeper marked the branch for a reset on creation. Otherwise only
  * warns, since the password may be in use.
  */
-export async function checkPassword(call: NeonCall, branch: BranchRecord, login: Login): Promise<'reset' | Problem | undefined> {
+export async function checkPassword(
+  call: NeonCall,
+  branch: BranchRecord,
+  login: Login,
+): Promise<'reset' | Problem | undefined> {
   const subject = `Role ${login.role} of Neon branch ${branch.name}`;
   let ancestor: BranchRecord | undefined;
   try {
     ancestor = login.sharedWith();
   } catch (error) {
-    const refused = error instanceof LockkeeperError && (error.code === 'PROVIDER_AUTH' || error.code === 'PROVIDER_INVALID');
+    const refused =
+      error instanceof LockkeeperError && (error.code === 'PROVIDER_AUTH' || error.code === 'PROVIDER_INVALID');
     if (!refused || (await isMarkedForReset(call, branch))) throw error;
-    return { code: 'PASSWORD_SHARED', message: `${subject} may have its parent's password: Neon refused the comparison.` };
+    return {
+      code: 'PASSWORD_SHARED',
+      message: `${subject} may have its parent's password: Neon refused the comparison.`,
+    };
   }
   if (ancestor === undefined) return undefined;
   if (await isMarkedForReset(call, branch)) return 'reset';

@@ -23,12 +23,17 @@ export type DatabaseRecord = z.infer<typeof databaseRecord>;
 const operationRecord = z.object({ branch_id: z.string().nullish(), action: z.string(), status: z.string() });
 export type OperationRecord = z.infer<typeof operationRecord>;
 
-export const branchPage = z.object({ branches: z.array(branchRecord), pagination: z.object({ next: z.string().nullish() }).nullish() });
+export const branchPage = z.object({
+  branches: z.array(branchRecord),
+  pagination: z.object({ next: z.string().nullish() }).nullish(),
+});
 export const oneBranch = z.object({ branch: branchRecord });
 export const endpointList = z.object({ endpoints: z.array(endpointRecord) });
 export const databaseList = z.object({ databases: z.array(databaseRecord) });
 export const connectionUri = z.object({ uri: z.string().min(1) });
-export const annotatedBranch = oneBranch.extend({ annotation: z.object({ value: z.record(z.string(), z.unknown()).nullish() }).nullish() });
+export const annotatedBranch = oneBranch.extend({
+  annotation: z.object({ value: z.record(z.string(), z.unknown()).nullish() }).nullish(),
+});
 export const roleList = z.object({ roles: z.array(z.object({ name: z.string() })) });
 export const rolePassword = z.object({ password: z.string() });
 export const operationList = z.object({ operations: z.array(operationRecord) });

@@ -8,7 +8,11 @@ import type { BranchRecord } from './responses.ts';
 const firstPageSize = 5;
 
 /** Returns a short first page if it has the wanted branch, and otherwise every match. The order affects only the cost. */
-async function listUntil(call: NeonCall, query: BranchQuery, isWanted: (found: BranchRecord) => boolean): Promise<readonly BranchRecord[]> {
+async function listUntil(
+  call: NeonCall,
+  query: BranchQuery,
+  isWanted: (found: BranchRecord) => boolean,
+): Promise<readonly BranchRecord[]> {
   const { items, next } = await fetchBranchPage(call, { ...query, limit: firstPageSize });
   return next === undefined || items.length === 0 || items.some(isWanted) ? items : listBranches(call, query);
 }
@@ -29,7 +33,11 @@ export const searchDefaultBranch = (call: NeonCall): Promise<readonly BranchReco
   listUntil(call, { sort_by: 'created_at', sort_order: 'asc' }, isDefault);
 
 /** The branch with this id and its ancestors, nearest first. Requests only those not in `known`. */
-export async function fetchLineage(call: NeonCall, known: readonly BranchRecord[], id: string | undefined): Promise<BranchRecord[]> {
+export async function fetchLineage(
+  call: NeonCall,
+  known: readonly BranchRecord[],
+  id: string | undefined,
+): Promise<BranchRecord[]> {
   const lineage = new Map<string, BranchRecord>();
   for (let next = id; next !== undefined && !lineage.has(next); ) {
     const found = known.find((one) => one.id === next) ?? (await findBranch(call, next));

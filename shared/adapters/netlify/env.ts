@@ -2,7 +2,15 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
-import type { Applied, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type {
+  Applied,
+  LiveResource,
+  Outputs,
+  Previous,
+  Reading,
+  Remembered,
+  ResourceChange,
+} from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { orAbsent } from '../http/absent.ts';
 import { createdMeanwhile, writeNotShown } from '../http/write-errors.ts';
@@ -33,13 +41,19 @@ export const netlifyEnv: Op<Live> = {
   adapter: 'netlify',
   name: 'env',
   version: 1,
-  credentials: [{ variable: 'NETLIFY_AUTH_TOKEN', createAt: 'https://app.netlify.com/user/applications#personal-access-tokens' }],
+  credentials: [
+    { variable: 'NETLIFY_AUTH_TOKEN', createAt: 'https://app.netlify.com/user/applications#personal-access-tokens' },
+  ],
   baseUrl: { variable: 'NETLIFY_API_URL', default: 'https://api.netlify.com/api/v1' },
   provider,
   params: paramsSchema,
   outputs: {
     preview_url: { available: 'external', event: 'deploy', about: 'Permalink of the latest deploy.' },
-    deploy_preview_url: { available: 'external', event: 'deploy', about: "Stable URL of the pull request's Deploy Preview; otherwise the permalink." },
+    deploy_preview_url: {
+      available: 'external',
+      event: 'deploy',
+      about: "Stable URL of the pull request's Deploy Preview; otherwise the permalink.",
+    },
     deploy_id: { available: 'external', event: 'deploy', about: 'ID of the latest deploy.' },
   },
   keyParams: ['context', 'branch'],
@@ -69,11 +83,19 @@ async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>
   const { context, branch } = slotOf(params);
   // A branch value takes precedence over the production value, and would get there without approval.
   if (context === 'branch' && site.productionBranch !== undefined && matchesBranch(branch, site.productionBranch))
-    throw invalid(`Branch \`${branch}\` covers the Netlify site's production branch. Use another branch, or \`context: production\`.`);
+    throw invalid(
+      `Branch \`${branch}\` covers the Netlify site's production branch. Use another branch, or \`context: production\`.`,
+    );
   const planned = plannedIn(params);
-  const overrides = (slot: Slot): boolean => context === 'branch' && !valueIn(variables, slot) && !!valueIn(variables, { ...slot, context: 'deploy-preview' });
+  const overrides = (slot: Slot): boolean =>
+    context === 'branch' && !valueIn(variables, slot) && !!valueIn(variables, { ...slot, context: 'deploy-preview' });
   const warnings = planned.filter(overrides).flatMap(({ label, value }) => fallbackWarnings(label, value));
-  return { resources: planned.flatMap((slot) => resourceIn(variables, slot) ?? []), outputs: {}, live: variables, ...(warnings.length > 0 && { warnings }) };
+  return {
+    resources: planned.flatMap((slot) => resourceIn(variables, slot) ?? []),
+    outputs: {},
+    live: variables,
+    ...(warnings.length > 0 && { warnings }),
+  };
 }
 
 function diff(params: ResolvedParams, { live }: Reading<Live>): ResourceChange[] {
@@ -88,7 +110,12 @@ function diff(params: ResolvedParams, { live }: Reading<Live>): ResourceChange[]
   });
 }
 
-async function apply(params: ResolvedParams, reading: Reading<Live>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied> {
+async function apply(
+  params: ResolvedParams,
+  reading: Reading<Live>,
+  changes: readonly ResourceChange[],
+  call: OpCall,
+): Promise<Applied> {
   const writes = plannedIn(params)
     .filter(({ key }) => changes.some((change) => change.key === key && change.kind !== 'unchanged'))
     .map((slot) => ({ ...slot, text: known(slot.value, slot.path) }));
@@ -102,14 +129,22 @@ async function apply(params: ResolvedParams, reading: Reading<Live>, changes: re
 }
 
 /** New names share one request. Each existing name needs its own. */
-async function writeValues(call: OpCall, { site, variables }: SiteVariables, writes: readonly SlotWrite[]): Promise<LiveResource[]> {
-  const { fresh = [], existing = [] } = Object.groupBy(writes, ({ name }) => (variables.some(({ key }) => key === name) ? 'existing' : 'fresh'));
+async function writeValues(
+  call: OpCall,
+  { site, variables }: SiteVariables,
+  writes: readonly SlotWrite[],
+): Promise<LiveResource[]> {
+  const { fresh = [], existing = [] } = Object.groupBy(writes, ({ name }) =>
+    variables.some(({ key }) => key === name) ? 'existing' : 'fresh',
+  );
   const created = fresh.length === 0 ? [] : await createVariables(call, site, fresh);
   const written = fresh.map((slot) => requireWritten(created, slot));
   try {
     for (const slot of existing) written.push(requireWritten([await setValue(call, site, slot)], slot));
   } catch (error) {
-    throw error instanceof LockkeeperError && error.code === 'PROVIDER_AGAIN' && written.length > 0 ? new PartlyApplied(error, written) : error;
+    throw error instanceof LockkeeperError && error.code === 'PROVIDER_AGAIN' && written.length > 0
+      ? new PartlyApplied(error, written)
+      : error;
   }
   return written;
 }
@@ -155,5 +190,9 @@ async function awaitExternal(params: ResolvedParams, call: OpCall): Promise<Outp
   const group = redeployGroup({ context, branch }, call.context);
   if (group !== undefined) return deployOutputs(group, call);
   const message = `No Netlify deploy of this commit uses ${context === 'branch' ? `branch ${branch}` : `context ${context}`}, so the line has no outputs.`;
-  throw new LockkeeperError({ code: 'EXTERNAL_FAILED', message, hint: 'Take the output from a line for the current branch.' });
+  throw new LockkeeperError({
+    code: 'EXTERNAL_FAILED',
+    message,
+    hint: 'Take the output from a line for the current branch.',
+  });
 }

@@ -9,16 +9,23 @@ import { contexts, matchesBranch, parseKey, type Slot, slotAt } from './slot.ts'
 
 export const paramsSchema = z
   .strictObject({
-    context: templated(z.enum(contexts)).optional().describe('Deploy context. Default: `production` in the production environment, otherwise `branch`.'),
-    branch: templated(z.string().regex(/^[^:*\s]+\*?$/, { error: 'expected a branch name, or a prefix such as `release/*`' }))
+    context: templated(z.enum(contexts))
+      .optional()
+      .describe('Deploy context. Default: `production` in the production environment, otherwise `branch`.'),
+    branch: templated(
+      z.string().regex(/^[^:*\s]+\*?$/, { error: 'expected a branch name, or a prefix such as `release/*`' }),
+    )
       .optional()
       .describe('Git branch, or a prefix followed by `*`. Context `branch` only. Default: the current branch.'),
     values: variableMap.default({}).describe('Variable values by name.'),
   })
-  .refine(({ context = 'branch', branch }) => branch === undefined || context === 'branch' || variablePattern.test(context), {
-    path: ['branch'],
-    error: 'it applies only to `context: branch`: remove it, or change the context',
-  });
+  .refine(
+    ({ context = 'branch', branch }) => branch === undefined || context === 'branch' || variablePattern.test(context),
+    {
+      path: ['branch'],
+      error: 'it applies only to `context: branch`: remove it, or change the context',
+    },
+  );
 
 const contextOf = (params: Params, { environment }: ReleaseContext): string =>
   String(params['context'] ?? (environment === 'production' ? 'production' : 'branch'));
@@ -26,7 +33,8 @@ const contextOf = (params: Params, { environment }: ReleaseContext): string =>
 export function defaults(params: Params, release: ReleaseContext): Params {
   const context = contextOf(params, release);
   if (context === 'branch') return { branch: release.branch, ...params, context };
-  if (params['branch'] !== undefined) throw invalid(`\`branch\` does not apply to Netlify context ${context}. Remove it, or set \`context: branch\`.`);
+  if (params['branch'] !== undefined)
+    throw invalid(`\`branch\` does not apply to Netlify context ${context}. Remove it, or set \`context: branch\`.`);
   return { ...params, context };
 }
 
@@ -44,7 +52,8 @@ export function redeployGroup(params: Params, release: ReleaseContext): string |
   return isLocal(context) || !matchesBranch(String(params['branch'] ?? '*'), release.branch) ? undefined : context;
 }
 
-export const slotOf = (params: ResolvedParams, name = ''): Slot => slotAt(keyText(params, 'context'), params['branch'] ? keyText(params, 'branch') : '*', name);
+export const slotOf = (params: ResolvedParams, name = ''): Slot =>
+  slotAt(keyText(params, 'context'), params['branch'] ? keyText(params, 'branch') : '*', name);
 
 export const plannedIn = (params: ResolvedParams): (Slot & PlannedVariable)[] =>
   manyValues(params, 'values').map(([name, value]) => ({ ...slotOf(params, name), path: `values.${name}`, value }));

@@ -32,7 +32,8 @@ const rebuildTitle = 'Lockkeeper: rebuild with new variables';
 
 const isFailed = ({ state }: Deploy): boolean => state === 'error' || state === 'rejected';
 /** Netlify reports a build that the ignore command canceled as an error. */
-const isSkipped = ({ skipped, error_message }: Deploy): boolean => skipped === true || /no content change/i.test(error_message ?? '');
+const isSkipped = ({ skipped, error_message }: Deploy): boolean =>
+  skipped === true || /no content change/i.test(error_message ?? '');
 
 interface Deploys {
   readonly all: readonly Deploy[];
@@ -46,22 +47,40 @@ async function readDeploys(call: OpCall, group: string): Promise<Deploys> {
   const { branch, sha, pullRequest } = call.context;
   const query = { ...(group === 'production' ? { production: true } : { branch }), per_page: 100 };
   const headers = call.simulated ? { 'x-simulated-push': `${sha}#${pullRequest ?? ''}` } : {};
-  const listed = await call.http.send({ method: 'GET', path: path`/sites/${call.identity['site'] ?? ''}/deploys`, query, headers, answer: z.array(deploy) });
+  const listed = await call.http.send({
+    method: 'GET',
+    path: path`/sites/${call.identity['site'] ?? ''}/deploys`,
+    query,
+    headers,
+    answer: z.array(deploy),
+  });
   // A pull request from a fork can have the same branch name, and must never be built with our values.
-  const ours = listed.filter((one) => one.context !== 'deploy-preview' || one.review_id === pullRequest || one.commit_ref === sha);
+  const ours = listed.filter(
+    (one) => one.context !== 'deploy-preview' || one.review_id === pullRequest || one.commit_ref === sha,
+  );
   const branchContext = ours.some(({ context }) => context === 'deploy-preview') ? 'deploy-preview' : 'branch-deploy';
-  const all = ours.filter(({ context }) => context === (group === 'branch' ? branchContext : group)).sort((a, b) => b.created_at - a.created_at);
+  const all = ours
+    .filter(({ context }) => context === (group === 'branch' ? branchContext : group))
+    .sort((a, b) => b.created_at - a.created_at);
   return { all, current: all.find((one) => !isSkipped(one)), hasCommit: all.some((one) => one.commit_ref === sha) };
 }
 
 /** Epoch ms; undefined if every value is gone. */
 async function lastWrite(written: readonly Remembered[], call: OpCall): Promise<number | undefined> {
-  const variables = written.some(({ changedAt }) => changedAt === undefined) ? ((await readUnlessDeleted(call))?.variables ?? []) : [];
-  const times = written.flatMap(({ key, changedAt }) => changedAt ?? resourceIn(variables, parseKey(key))?.changedAt ?? []);
+  const variables = written.some(({ changedAt }) => changedAt === undefined)
+    ? ((await readUnlessDeleted(call))?.variables ?? [])
+    : [];
+  const times = written.flatMap(
+    ({ key, changedAt }) => changedAt ?? resourceIn(variables, parseKey(key))?.changedAt ?? [],
+  );
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-export async function redeployStatus(written: readonly Remembered[], group: string, call: OpCall): Promise<RedeployStatus> {
+export async function redeployStatus(
+  written: readonly Remembered[],
+  group: string,
+  call: OpCall,
+): Promise<RedeployStatus> {
   const since = await lastWrite(written, call);
   const deploys = since === undefined ? undefined : await orAbsent(readDeploys(call, group));
   if (since === undefined || !deploys) return 'deployed';
@@ -89,7 +108,8 @@ async function rebuild(outdated: Deploy, call: OpCall): Promise<void> {
   const { context, commit_ref, review_id } = outdated;
   const { branch } = call.context;
   if (!commit_ref) throw notRebuilt(outdated, 'it was not built from git');
-  if (context !== 'production' && !review_id && branch === productionBranch) throw notRebuilt(outdated, 'a rebuild of its branch would go to production');
+  if (context !== 'production' && !review_id && branch === productionBranch)
+    throw notRebuilt(outdated, 'a rebuild of its branch would go to production');
   const where = context === 'production' ? {} : { branch, review_id: review_id ?? undefined };
   await call.http.send({
     method: 'POST',
@@ -105,7 +125,8 @@ const deployError = ({ id }: Deploy, problem: string): LockkeeperError =>
     message: `Netlify deploy ${id} ${problem}. Deploy again at Netlify, then run \`lockkeeper retry\`.`,
     details: { adapter: 'netlify', deployment: id },
   });
-const notRebuilt = (outdated: Deploy, reason: string): LockkeeperError => deployError(outdated, `still has the old variables, because ${reason}`);
+const notRebuilt = (outdated: Deploy, reason: string): LockkeeperError =>
+  deployError(outdated, `still has the old variables, because ${reason}`);
 
 /** The usual `git diff` command cancels every build of the same commit, also from the dashboard. Only build hooks are exempt. */
 const rebuildIgnored = ({ id }: Deploy): LockkeeperError =>
@@ -128,5 +149,9 @@ export async function deployOutputs(group: string, call: OpCall): Promise<Output
   if (current.state !== 'ready') return undefined;
   const { id, name, review_id } = current;
   const url = (prefix: string): string => `https://${prefix}--${name}.netlify.app`;
-  return { deploy_id: id, preview_url: url(id), deploy_preview_url: url(review_id ? `deploy-preview-${review_id}` : id) };
+  return {
+    deploy_id: id,
+    preview_url: url(id),
+    deploy_preview_url: url(review_id ? `deploy-preview-${review_id}` : id),
+  };
 }

@@ -22,8 +22,14 @@ export interface Site {
 }
 
 /** The team is looked up each time and is no part of the identity, so a site can move to another one. */
-export async function readSite(call: Pick<OpCall, 'http' | 'provider'> & Partial<Pick<OpCall, 'identity'>>): Promise<Site> {
-  const site = await call.http.send({ method: 'GET', path: path`/sites/${call.identity?.['site'] ?? String(call.provider['site'])}`, answer: siteResponse });
+export async function readSite(
+  call: Pick<OpCall, 'http' | 'provider'> & Partial<Pick<OpCall, 'identity'>>,
+): Promise<Site> {
+  const site = await call.http.send({
+    method: 'GET',
+    path: path`/sites/${call.identity?.['site'] ?? String(call.provider['site'])}`,
+    answer: siteResponse,
+  });
   return {
     id: site.id,
     account: String(call.provider['account'] ?? site.account_id ?? site.account_slug ?? ''),

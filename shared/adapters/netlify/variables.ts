@@ -13,7 +13,14 @@ const variable = z.object({
   is_secret: z.boolean().nullish(),
   scopes: z.array(z.string()).nullish(),
   updated_at: z.iso.datetime({ offset: true }).nullish(),
-  values: z.array(z.object({ id: z.string(), context: z.string(), context_parameter: z.string().nullish(), value: z.string().nullish() })),
+  values: z.array(
+    z.object({
+      id: z.string(),
+      context: z.string(),
+      context_parameter: z.string().nullish(),
+      value: z.string().nullish(),
+    }),
+  ),
 });
 export type Variable = z.infer<typeof variable>;
 
@@ -26,7 +33,12 @@ export type SlotWrite = Slot & { readonly text: string };
 
 /** The list is not paginated. It is read unfiltered, because the context filter rejects branches. */
 const listVariables = (call: OpCall, { account, id }: Site): Promise<Variable[]> =>
-  call.http.send({ method: 'GET', path: path`/accounts/${account}/env`, query: { site_id: id }, answer: z.array(variable) });
+  call.http.send({
+    method: 'GET',
+    path: path`/accounts/${account}/env`,
+    query: { site_id: id },
+    answer: z.array(variable),
+  });
 
 export async function readVariables(call: OpCall): Promise<SiteVariables> {
   const site = await readSite(call);
@@ -40,24 +52,51 @@ export async function readUnlessDeleted(call: OpCall): Promise<SiteVariables | u
 }
 
 /** A secret's values come back masked, except in the `dev` context. */
-export function valueIn(variables: readonly Variable[], slot: Slot): (StoredValue & { readonly id: string; readonly of: Variable }) | undefined {
+export function valueIn(
+  variables: readonly Variable[],
+  slot: Slot,
+): (StoredValue & { readonly id: string; readonly of: Variable }) | undefined {
   const of = variables.find(({ key }) => key === slot.name);
-  const found = of?.values.find(({ context, context_parameter }) => context === slot.context && (context !== 'branch' || context_parameter === slot.branch));
-  return of && found && { id: found.id, of, text: of.is_secret && slot.context !== 'dev' ? undefined : (found.value ?? '') };
+  const found = of?.values.find(
+    ({ context, context_parameter }) =>
+      context === slot.context && (context !== 'branch' || context_parameter === slot.branch),
+  );
+  return (
+    of && found && { id: found.id, of, text: of.is_secret && slot.context !== 'dev' ? undefined : (found.value ?? '') }
+  );
 }
 
 /** `updated_at` moves with any context's value, so it dates a write but cannot show drift. */
 export function resourceIn(variables: readonly Variable[], slot: Slot): LiveResource | undefined {
   const found = valueIn(variables, slot);
-  return found && { ...variableResource(slot, found), ...(found.of.updated_at ? { changedAt: Date.parse(found.of.updated_at) } : {}) };
+  return (
+    found && {
+      ...variableResource(slot, found),
+      ...(found.of.updated_at ? { changedAt: Date.parse(found.of.updated_at) } : {}),
+    }
+  );
 }
 
-const valueBody = ({ context, branch, text }: SlotWrite) => ({ context, ...(context === 'branch' && { context_parameter: branch }), value: text });
+const valueBody = ({ context, branch, text }: SlotWrite) => ({
+  context,
+  ...(context === 'branch' && { context_parameter: branch }),
+  value: text,
+});
 
 /** Sends no `scopes`, which the free plan refuses. */
-export function createVariables(call: OpCall, { account, id }: Site, writes: readonly SlotWrite[]): Promise<Variable[]> {
+export function createVariables(
+  call: OpCall,
+  { account, id }: Site,
+  writes: readonly SlotWrite[],
+): Promise<Variable[]> {
   const body = writes.map((write) => ({ key: write.name, values: [valueBody(write)] }));
-  return call.http.send({ method: 'POST', path: path`/accounts/${account}/env`, query: { site_id: id }, body, answer: z.array(variable) });
+  return call.http.send({
+    method: 'POST',
+    path: path`/accounts/${account}/env`,
+    query: { site_id: id },
+    body,
+    answer: z.array(variable),
+  });
 }
 
 export const setValue = (call: OpCall, { account, id }: Site, write: SlotWrite): Promise<Variable> =>
@@ -81,6 +120,8 @@ export async function deleteValue(call: OpCall, { site, variables }: SiteVariabl
   if (!found) return;
   const { values, is_secret, scopes } = found.of;
   const stays = values.length > 1 || is_secret || (scopes?.length ?? scopeCount) < scopeCount;
-  const target = stays ? path`/accounts/${site.account}/env/${slot.name}/value/${found.id}` : path`/accounts/${site.account}/env/${slot.name}`;
+  const target = stays
+    ? path`/accounts/${site.account}/env/${slot.name}/value/${found.id}`
+    : path`/accounts/${site.account}/env/${slot.name}`;
   await orAbsent(call.http.send({ method: 'DELETE', path: target, query: { site_id: site.id }, answer: z.unknown() }));
 }

@@ -6,5 +6,7 @@ import { oneValue } from './param.ts';
 export const createdFields = (params: ResolvedParams, names: readonly string[]): FieldChange[] =>
   names.flatMap((path): FieldChange[] => {
     const wanted = oneValue(params, path);
-    return wanted ? [{ path, before: { state: 'absent' }, after: sideOf(wanted), ...fieldHashes(undefined, wanted) }] : [];
+    return wanted
+      ? [{ path, before: { state: 'absent' }, after: sideOf(wanted), ...fieldHashes(undefined, wanted) }]
+      : [];
   });

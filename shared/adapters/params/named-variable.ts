@@ -7,9 +7,9 @@ import { scalar, value } from '../../plan/value-forms.ts';
 import { sha256, stateDigest } from './digest.ts';
 import { invalid } from './param.ts';
 
-export const variableName = z
-  .string()
-  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: 'a variable name must contain only letters, digits and underscores, and cannot start with a digit' });
+export const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, {
+  error: 'a variable name must contain only letters, digits and underscores, and cannot start with a digit',
+});
 export const variableMap = z.record(variableName, value(scalar));
 
 export interface NamedVariable {
@@ -34,25 +34,47 @@ export interface StoredValue {
 export const keptHash = stateDigest({ kept: 'true' });
 const hiddenHash = stateDigest({ hidden: 'true' });
 
-export function variableResource({ key, name, label, value }: NamedVariable & { readonly value?: Value }, { text }: StoredValue): LiveResource {
+export function variableResource(
+  { key, name, label, value }: NamedVariable & { readonly value?: Value },
+  { text }: StoredValue,
+): LiveResource {
   const base = { key, id: name, label };
   if (value?.kind === 'keep') return { ...base, hash: keptHash, kept: true };
-  return text === undefined ? { ...base, hash: hiddenHash, writeOnly: true, opaque: true } : { ...base, hash: sha256(text) };
+  return text === undefined
+    ? { ...base, hash: hiddenHash, writeOnly: true, opaque: true }
+    : { ...base, hash: sha256(text) };
 }
 
 /** @throws LockkeeperError PARAM_INVALID for `keep` on a missing variable. */
-export function diffVariable({ key, label, path, value, secret }: PlannedVariable, stored: StoredValue | undefined): ResourceChange {
+export function diffVariable(
+  { key, label, path, value, secret }: PlannedVariable,
+  stored: StoredValue | undefined,
+): ResourceChange {
   if (value.kind === 'keep') {
     if (!stored) throw invalid(`\`${path}\` is \`keep\`, but ${label} does not exist. Create it, or set a value.`);
     return { key, label, kind: 'unchanged', hash: keptHash, fields: [] };
   }
   const text = value.kind === 'known' ? String(value.value) : undefined;
-  const base = { key, label, ...(text !== undefined && { hash: secret ? stateDigest({ secret: text }) : sha256(text) }) };
-  const fields = [{ path, before: { state: stored ? 'sensitive' : 'absent' }, after: sideOf(value), ...fieldHashes(stored?.text, value) }] as const;
+  const base = {
+    key,
+    label,
+    ...(text !== undefined && { hash: secret ? stateDigest({ secret: text }) : sha256(text) }),
+  };
+  const fields = [
+    {
+      path,
+      before: { state: stored ? 'sensitive' : 'absent' },
+      after: sideOf(value),
+      ...fieldHashes(stored?.text, value),
+    },
+  ] as const;
   if (!stored) return { ...base, kind: 'create', fields };
   if (stored.text === undefined) return { ...base, kind: 'update', unreadable: true, fields };
-  return stored.text === text && !secret ? { ...base, kind: 'unchanged', fields: [] } : { ...base, kind: 'update', fields };
+  return stored.text === text && !secret
+    ? { ...base, kind: 'unchanged', fields: [] }
+    : { ...base, kind: 'update', fields };
 }
 
 /** The map of an adopted line. */
-export const keepAll = (variables: readonly Pick<NamedVariable, 'name'>[]): Params => Object.fromEntries(variables.map(({ name }) => [name, { keep: true }]));
+export const keepAll = (variables: readonly Pick<NamedVariable, 'name'>[]): Params =>
+  Object.fromEntries(variables.map(({ name }) => [name, { keep: true }]));

@@ -2,7 +2,10 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { Op } from '../../model/op/op.ts';
 
 const never = (): never => {
-  throw new LockkeeperError({ code: 'INTERNAL', message: 'This op manages no resources, so it cannot be applied directly.' });
+  throw new LockkeeperError({
+    code: 'INTERNAL',
+    message: 'This op manages no resources, so it cannot be applied directly.',
+  });
 };
 
 /** Default implementations for ops that manage no resources. */

@@ -42,7 +42,10 @@ export function keyText(params: ResolvedParams, name: string): string {
 /** Returns the value as a string. Safe in `apply`, which the engine calls only when all values are known. */
 export function known(value: Value, name: string): string {
   if (value.kind === 'known') return String(value.value satisfies Scalar);
-  throw new LockkeeperError({ code: 'INTERNAL', message: `\`${name}\` was used before its value was known (${value.kind}).` });
+  throw new LockkeeperError({
+    code: 'INTERNAL',
+    message: `\`${name}\` was used before its value was known (${value.kind}).`,
+  });
 }
 
 export const invalid = (message: string): LockkeeperError => new LockkeeperError({ code: 'PARAM_INVALID', message });

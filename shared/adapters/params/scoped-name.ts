@@ -10,5 +10,7 @@ export function scopedName({ environment, scope }: ReleaseContext): string {
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-')
     .replace(/-$/, '');
-  return dashed === exact && exact.length <= maxLength ? exact : `${dashed.slice(0, maxLength - 9).replace(/-$/, '')}-${sha256(exact).slice(0, 8)}`;
+  return dashed === exact && exact.length <= maxLength
+    ? exact
+    : `${dashed.slice(0, maxLength - 9).replace(/-$/, '')}-${sha256(exact).slice(0, 8)}`;
 }

@@ -39,7 +39,9 @@ export function textAt(params: ResolvedParams, ...names: readonly string[]): str
 
 export function numbersAt(params: ResolvedParams, name: string): readonly number[] {
   const part = partAt(params, name);
-  return Array.isArray(part) ? part.flatMap((item: Resolved) => (isValue(item) && item.kind === 'known' ? [Number(item.value)] : [])) : [];
+  return Array.isArray(part)
+    ? part.flatMap((item: Resolved) => (isValue(item) && item.kind === 'known' ? [Number(item.value)] : []))
+    : [];
 }
 
 export function entriesAt(params: ResolvedParams, ...names: readonly string[]): readonly [string, Resolved][] {
@@ -50,8 +52,12 @@ export function entriesAt(params: ResolvedParams, ...names: readonly string[]): 
 /** Converts a resolved tree to JSON. @throws LockkeeperError PARAM_INVALID for a nested `keep`; INTERNAL for a value that is not yet known. */
 export function toJsonValue(tree: Resolved, name: string): unknown {
   if (Array.isArray(tree)) return tree.map((item: Resolved) => toJsonValue(item, name));
-  if (!isValue(tree)) return Object.fromEntries(Object.entries(tree).map(([key, inside]) => [key, toJsonValue(inside as Resolved, name)]));
-  if (tree.kind === 'keep') throw invalid(`\`${name}\` contains a nested \`keep\`. Only a whole field can be \`keep\`.`);
+  if (!isValue(tree))
+    return Object.fromEntries(
+      Object.entries(tree).map(([key, inside]) => [key, toJsonValue(inside as Resolved, name)]),
+    );
+  if (tree.kind === 'keep')
+    throw invalid(`\`${name}\` contains a nested \`keep\`. Only a whole field can be \`keep\`.`);
   if (tree.kind !== 'known') known(tree, name);
   return tree.kind === 'known' ? tree.value : undefined;
 }
@@ -75,4 +81,5 @@ function leavesOf(tree: Resolved): readonly Value[] {
 export const asScalar = (json: unknown): Scalar =>
   typeof json === 'string' || typeof json === 'number' || typeof json === 'boolean' ? json : canonicalJson(json);
 
-export const sameJson = (one: unknown, other: unknown): boolean => one !== undefined && other !== undefined && canonicalJson(one) === canonicalJson(other);
+export const sameJson = (one: unknown, other: unknown): boolean =>
+  one !== undefined && other !== undefined && canonicalJson(one) === canonicalJson(other);

@@ -13,7 +13,14 @@ import { ignoredParent } from '../params/ignored-parent.ts';
 import { invalid, keyText, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { planetscale, slug, slugRule } from './provider.ts';
-import { type Branch, createBranch, deleteBranch, findBranch, listBranches, listRemainingBranches } from './requests.ts';
+import {
+  type Branch,
+  createBranch,
+  deleteBranch,
+  findBranch,
+  listBranches,
+  listRemainingBranches,
+} from './requests.ts';
 
 interface Live {
   /** Created by an earlier attempt of this line, and not recorded yet. */
@@ -31,7 +38,9 @@ export const planetscaleBranch: Op<Live> = {
   version: 1,
   params: z.strictObject({
     name: value(slug).optional().describe('Branch name. Default: `lockkeeper-<environment>-<scope>`.'),
-    parent: value(slug).optional().describe('Name of the parent branch, used only on creation. Default: `main`, or else the default branch.'),
+    parent: value(slug)
+      .optional()
+      .describe('Name of the parent branch, used only on creation. Default: `main`, or else the default branch.'),
   }),
   outputs: {
     name: { available: 'immediate', about: 'Name of the branch, for `planetscale.password`.' },
@@ -47,19 +56,35 @@ export const planetscaleBranch: Op<Live> = {
   destroy,
   listParams: [],
   list: async (_params, call) => (await listBranches(call)).filter((one) => !one.production).map(resourceOf),
-  adopt: (keys) => keys.map((key) => ({ id: `branch-${key.slice(keyPrefix.length)}`, params: { name: key.slice(keyPrefix.length) }, keys: [key] })),
+  adopt: (keys) =>
+    keys.map((key) => ({
+      id: `branch-${key.slice(keyPrefix.length)}`,
+      params: { name: key.slice(keyPrefix.length) },
+      keys: [key],
+    })),
 };
 
 async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
   const name = keyText(params, 'name');
   if (!slug.safeParse(name).success) throw invalid(`\`name\` is \`${name}\`: ${slugRule}. Omit it to use the default.`);
   const found = await findBranch(call, name);
-  if (found === undefined) return { resources: [], outputs: {}, live: { parent: parentOf(params, await listBranches(call)) } };
-  if (call.begun?.has(keyPrefix + name) && !found.production) return { resources: [], outputs: {}, live: { unfinished: found } };
+  if (found === undefined)
+    return { resources: [], outputs: {}, live: { parent: parentOf(params, await listBranches(call)) } };
+  if (call.begun?.has(keyPrefix + name) && !found.production)
+    return { resources: [], outputs: {}, live: { unfinished: found } };
   const resource = resourceOf(found);
   const parent = oneValue(params, 'parent');
-  const isIgnored = parent?.kind === 'known' && !parent.sensitive && found.parent_branch && found.parent_branch !== String(parent.value);
-  return { resources: [resource], outputs: outputsOf(found), live: {}, ...(isIgnored && { warnings: [ignoredParent(resource.label, String(parent.value))] }) };
+  const isIgnored =
+    parent?.kind === 'known' &&
+    !parent.sensitive &&
+    found.parent_branch &&
+    found.parent_branch !== String(parent.value);
+  return {
+    resources: [resource],
+    outputs: outputsOf(found),
+    live: {},
+    ...(isIgnored && { warnings: [ignoredParent(resource.label, String(parent.value))] }),
+  };
 }
 
 /** Checked here because PlanetScale reports an unknown parent with the same 404 as an unknown database. */
@@ -70,18 +95,34 @@ function parentOf(params: ResolvedParams, branches: readonly Branch[]): string |
   if (wanted.kind === 'pending') return undefined;
   const parent = keyText(params, 'parent');
   if (names.includes(parent)) return parent;
-  throw invalid(`\`parent\`: the PlanetScale database has no branch \`${parent}\`. Its branches: ${names.slice(0, 20).join(', ')}.`);
+  throw invalid(
+    `\`parent\`: the PlanetScale database has no branch \`${parent}\`. Its branches: ${names.slice(0, 20).join(', ')}.`,
+  );
 }
 
 function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly ResourceChange[] {
   const base = describe(keyText(params, 'name'));
-  return [resources.length > 0 ? { ...base, kind: 'unchanged', fields: [] } : { ...base, kind: 'create', fields: createdFields(params, ['name', 'parent']) }];
+  return [
+    resources.length > 0
+      ? { ...base, kind: 'unchanged', fields: [] }
+      : { ...base, kind: 'create', fields: createdFields(params, ['name', 'parent']) },
+  ];
 }
 
-async function apply(params: ResolvedParams, { live, resources, outputs }: Reading<Live>, _changes: unknown, call: OpCall): Promise<Applied> {
+async function apply(
+  params: ResolvedParams,
+  { live, resources, outputs }: Reading<Live>,
+  _changes: unknown,
+  call: OpCall,
+): Promise<Applied> {
   if (resources.length > 0) return { done: true, resources, created: [], outputs };
   const name = keyText(params, 'name');
-  const branch = live.unfinished ?? (await refusedIfExists(createBranch(call, name, live.parent), async () => (await findBranch(call, name)) !== undefined));
+  const branch =
+    live.unfinished ??
+    (await refusedIfExists(
+      createBranch(call, name, live.parent),
+      async () => (await findBranch(call, name)) !== undefined,
+    ));
   const resource = resourceOf(branch);
   if (!branch.ready) return stillProvisioning(`${resource.label} is not ready`, call.now() - branch.created_at);
   return { done: true, resources: [resource], created: [resource.key], outputs: outputsOf(branch) };
@@ -111,5 +152,9 @@ const describe = (name: string): Pick<LiveResource, 'key' | 'hash' | 'label'> =>
   hash: sha256(name),
   label: `PlanetScale branch ${name}`,
 });
-const resourceOf = (branch: Branch): LiveResource => ({ ...describe(branch.name), id: branch.id, createdAt: branch.created_at });
+const resourceOf = (branch: Branch): LiveResource => ({
+  ...describe(branch.name),
+  id: branch.id,
+  createdAt: branch.created_at,
+});
 const outputsOf = ({ id, name }: Branch): Outputs => ({ name, branch_id: id });

@@ -13,7 +13,15 @@ import { stateDigest } from '../params/digest.ts';
 import { invalid, keyText, known, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { planetscale, slug, slugRule } from './provider.ts';
-import { type Branch, createPassword, deletePassword, findBranch, listPasswords, listRemainingPasswords, type Password } from './requests.ts';
+import {
+  type Branch,
+  createPassword,
+  deletePassword,
+  findBranch,
+  listPasswords,
+  listRemainingPasswords,
+  type Password,
+} from './requests.ts';
 
 interface Live {
   readonly branch?: Branch;
@@ -35,7 +43,9 @@ export const planetscalePassword: Op<Live> = {
     role: value(roles).optional().describe('Database role, fixed on creation. Default: `admin`.'),
     connection_params: value(z.string())
       .optional()
-      .describe('Query of `connection_string`, used only on creation. Default: `ssl={"rejectUnauthorized":true}`. For Prisma: `sslaccept=strict`.'),
+      .describe(
+        'Query of `connection_string`, used only on creation. Default: `ssl={"rejectUnauthorized":true}`. For Prisma: `sslaccept=strict`.',
+      ),
   }),
   outputs: {
     id: { available: 'immediate', about: 'ID of the password.' },
@@ -43,13 +53,23 @@ export const planetscalePassword: Op<Live> = {
     host: { available: 'immediate', about: 'Host to connect to.' },
     role: { available: 'immediate', about: 'The database role.' },
     password: { available: 'immediate', sensitive: true, once: true, about: 'The plain text.' },
-    connection_string: { available: 'immediate', sensitive: true, once: true, about: 'A `mysql://` URI with the password.' },
+    connection_string: {
+      available: 'immediate',
+      sensitive: true,
+      once: true,
+      about: 'A `mysql://` URI with the password.',
+    },
   },
   keyParams: ['branch', 'name', 'role'],
   // It is the end of `connection_string`, so it would otherwise be masked only once that exists.
   hiddenParams: () => ['connection_params'],
   nothingLive: {},
-  defaults: (params, context) => ({ name: scopedName(context), role: 'admin', connection_params: 'ssl={"rejectUnauthorized":true}', ...params }),
+  defaults: (params, context) => ({
+    name: scopedName(context),
+    role: 'admin',
+    connection_params: 'ssl={"rejectUnauthorized":true}',
+    ...params,
+  }),
   read,
   diff,
   apply,
@@ -61,11 +81,15 @@ async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>
   const wanted = wantedOf(params);
   if (!slug.safeParse(wanted.branch).success) throw invalid(`\`branch\` is \`${wanted.branch}\`: ${slugRule}.`);
   if (!roles.safeParse(wanted.role).success) throw invalid(`\`role\` must be one of ${roles.options.join(', ')}.`);
-  if (oneValue(params, 'connection_params')?.kind === 'keep') throw invalid('`connection_params` cannot be `keep`: omit it to use the default.');
+  if (oneValue(params, 'connection_params')?.kind === 'keep')
+    throw invalid('`connection_params` cannot be `keep`: omit it to use the default.');
   const branch = await findBranch(call, wanted.branch);
   // While planning, an earlier line may not have created the branch yet.
   if (branch === undefined) return { resources: [], outputs: {}, live: {} };
-  if (branch.kind === 'postgresql') throw invalid('`planetscale.password` supports only MySQL (Vitess) databases. Use `http.resource` for a Postgres role.');
+  if (branch.kind === 'postgresql')
+    throw invalid(
+      '`planetscale.password` supports only MySQL (Vitess) databases. Use `http.resource` for a Postgres role.',
+    );
   const absent = { resources: [], outputs: {}, live: { branch }, warnings: warningsOf(branch, call) };
   const found = await findByName(call, wanted);
   if (found === undefined) return absent;
@@ -74,13 +98,21 @@ async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>
     throw invalid(
       `${resource.label} has the role ${found.role}, which cannot be changed to ${wanted.role}. Give the line a new \`name\`, apply, then run \`lockkeeper prune\`.`,
     );
-  return call.begun?.has(resource.key) ? { ...absent, live: { branch, lost: found } } : { ...absent, resources: [resource], outputs: outputsOf(found) };
+  return call.begun?.has(resource.key)
+    ? { ...absent, live: { branch, lost: found } }
+    : { ...absent, resources: [resource], outputs: outputsOf(found) };
 }
 
 function warningsOf({ name, production }: Branch, { context }: OpCall): Problem[] {
   if (!production || (context.scope === mainScope && context.environment !== 'preview')) return [];
   const message = `PlanetScale branch ${name} is a production branch, and this preview gets a password for it.`;
-  return [{ code: 'PASSWORD_SHARED', message, hint: 'Add a `planetscale.branch` line and use its `name` output as `branch`.' }];
+  return [
+    {
+      code: 'PASSWORD_SHARED',
+      message,
+      hint: 'Add a `planetscale.branch` line and use its `name` output as `branch`.',
+    },
+  ];
 }
 
 function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly ResourceChange[] {
@@ -90,7 +122,12 @@ function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly Re
   return [{ ...base, kind: 'create', fields: createdFields(params, ['branch', 'name', 'role', 'connection_params']) }];
 }
 
-async function apply(params: ResolvedParams, { live, resources, outputs }: Reading<Live>, _changes: unknown, call: OpCall): Promise<Applied> {
+async function apply(
+  params: ResolvedParams,
+  { live, resources, outputs }: Reading<Live>,
+  _changes: unknown,
+  call: OpCall,
+): Promise<Applied> {
   if (resources.length > 0) return { done: true, resources, created: [], outputs };
   const wanted = wantedOf(params);
   const { branch, ...body } = wanted;
@@ -98,7 +135,8 @@ async function apply(params: ResolvedParams, { live, resources, outputs }: Readi
     throw invalid(
       `\`branch\`: PlanetScale database \`${call.identity['database']}\` has no branch \`${branch}\`. Create it with a \`planetscale.branch\` line.`,
     );
-  if (!live.branch.ready) return stillProvisioning(`PlanetScale branch ${branch} is not ready`, call.now() - live.branch.created_at);
+  if (!live.branch.ready)
+    return stillProvisioning(`PlanetScale branch ${branch} is not ready`, call.now() - live.branch.created_at);
   if (live.lost) await deletePassword(call, branch, live.lost.id);
   else if (await findByName(call, wanted)) throw createdMeanwhile(describe(wanted).label);
   const created = await createPassword(call, branch, body);
@@ -129,7 +167,11 @@ async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResour
 }
 
 /** @throws LockkeeperError PROVIDER_CONFLICT if several passwords share the name. */
-async function findByName(call: OpCall, { branch, name }: Address, list: typeof listPasswords = listPasswords): Promise<Password | undefined> {
+async function findByName(
+  call: OpCall,
+  { branch, name }: Address,
+  list: typeof listPasswords = listPasswords,
+): Promise<Password | undefined> {
   const found = (await list(call, branch)).filter((one) => one.name === name);
   if (found.length <= 1) return found[0];
   throw new LockkeeperError({

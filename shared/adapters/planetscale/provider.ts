@@ -15,7 +15,13 @@ export const planetscale = {
   credentials: [token, tokenId],
   authorization: (credential) => `${credential(tokenId)}:${credential(token)}`,
   baseUrl: { variable: 'PLANETSCALE_API_URL', default: 'https://api.planetscale.com/v1' },
-  provider: z.strictObject({ organization: slug.describe('Organization name, as in the dashboard URL.'), database: slug.describe('Database name.') }),
-  identity: async ({ provider }) => ({ organization: String(provider['organization']), database: String(provider['database']) }),
+  provider: z.strictObject({
+    organization: slug.describe('Organization name, as in the dashboard URL.'),
+    database: slug.describe('Database name.'),
+  }),
+  identity: async ({ provider }) => ({
+    organization: String(provider['organization']),
+    database: String(provider['database']),
+  }),
   writesEnvironment: () => undefined,
 } satisfies Partial<Op>;

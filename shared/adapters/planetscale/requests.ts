@@ -44,7 +44,14 @@ export async function listRemainingBranches(call: OpCall): Promise<Branch[]> {
   const branches = await orAbsent(listBranches(call));
   if (branches) return branches;
   const { organization = '', database = '' } = call.identity;
-  const databases = await orAbsent(listAll(call, 'databases', path`/organizations/${organization}/databases`, z.object({ id: z.string(), name: z.string() })));
+  const databases = await orAbsent(
+    listAll(
+      call,
+      'databases',
+      path`/organizations/${organization}/databases`,
+      z.object({ id: z.string(), name: z.string() }),
+    ),
+  );
   if (databases?.every(({ name }) => name !== database)) return [];
   throw goneOrHidden(`PlanetScale database ${organization}/${database}`);
 }
@@ -53,7 +60,12 @@ export const findBranch = (call: OpCall, name: string): Promise<Branch | undefin
   orAbsent(call.http.send({ method: 'GET', path: branchPath(call, name), answer: branch }));
 
 export const createBranch = (call: OpCall, name: string, parent: string | undefined): Promise<Branch> =>
-  call.http.send({ method: 'POST', path: branchesPath(call), body: { name, ...(parent === undefined ? {} : { parent_branch: parent }) }, answer: branch });
+  call.http.send({
+    method: 'POST',
+    path: branchesPath(call),
+    body: { name, ...(parent === undefined ? {} : { parent_branch: parent }) },
+    answer: branch,
+  });
 
 export const deleteBranch = (call: OpCall, name: string): Promise<void> => remove(call, branchPath(call, name));
 
@@ -64,20 +76,31 @@ export const listPasswords = async (call: OpCall, branchName: string): Promise<P
 /** Like {@link listPasswords}. @throws LockkeeperError PROVIDER_AUTH if the passwords may only be hidden from the token. */
 export async function listRemainingPasswords(call: OpCall, branchName: string): Promise<Password[]> {
   const passwords = await orAbsent(listAll(call, 'passwords', passwordsPath(call, branchName), password));
-  if (!passwords && (await listRemainingBranches(call)).some(({ name }) => name === branchName)) throw goneOrHidden(`PlanetScale branch ${branchName}`);
+  if (!passwords && (await listRemainingBranches(call)).some(({ name }) => name === branchName))
+    throw goneOrHidden(`PlanetScale branch ${branchName}`);
   return passwords ?? [];
 }
 
-export const createPassword = (call: OpCall, branchName: string, body: { name: string; role: string }): Promise<z.infer<typeof newPassword>> =>
+export const createPassword = (
+  call: OpCall,
+  branchName: string,
+  body: { name: string; role: string },
+): Promise<z.infer<typeof newPassword>> =>
   call.http.send({ method: 'POST', path: passwordsPath(call, branchName), body, answer: newPassword });
 
-export const deletePassword = (call: OpCall, branchName: string, id: string): Promise<void> => remove(call, passwordsPath(call, branchName) + path`/${id}`);
+export const deletePassword = (call: OpCall, branchName: string, id: string): Promise<void> =>
+  remove(call, passwordsPath(call, branchName) + path`/${id}`);
 
 async function remove(call: OpCall, target: string): Promise<void> {
   await orAbsent(call.http.send({ method: 'DELETE', path: target, answer: z.unknown() }));
 }
 
-function listAll<T extends { id: string }>(call: OpCall, what: string, target: string, item: z.ZodType<T>): Promise<T[]> {
+function listAll<T extends { id: string }>(
+  call: OpCall,
+  what: string,
+  target: string,
+  item: z.ZodType<T>,
+): Promise<T[]> {
   const answer = z.object({ data: z.array(item), next_page: z.number().nullish() });
   return fetchAllPages<T>(
     `PlanetScale ${what}`,

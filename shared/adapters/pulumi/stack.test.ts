@@ -3,12 +3,22 @@ import type { ResolvedParams, Value } from '../../model/op/value.ts';
 import { stack } from './stack.ts';
 
 const known = (value: string | number | boolean, sensitive = false): Value => ({ kind: 'known', value, sensitive });
-const of = (more: ResolvedParams = {}) => stack.stack?.of({ path: known('infra/net'), stack: known('acme/shop/dev.v2'), ...more });
+const of = (more: ResolvedParams = {}) =>
+  stack.stack?.of({ path: known('infra/net'), stack: known('acme/shop/dev.v2'), ...more });
 
 describe('a Pulumi line', () => {
   it('describes its stack and config, omitting pending values', () => {
-    expect(of()).toEqual({ tool: 'pulumi', root: { path: 'infra/net', stack: 'acme/shop/dev.v2', varFiles: [] }, variables: {}, secretVariables: [] });
-    const config = { size: known(5), 'aws:secretKey': known('x', true), later: { kind: 'unresolved', reference: 'a.b' } as unknown as Value };
+    expect(of()).toEqual({
+      tool: 'pulumi',
+      root: { path: 'infra/net', stack: 'acme/shop/dev.v2', varFiles: [] },
+      variables: {},
+      secretVariables: [],
+    });
+    const config = {
+      size: known(5),
+      'aws:secretKey': known('x', true),
+      later: { kind: 'unresolved', reference: 'a.b' } as unknown as Value,
+    };
     expect(of({ version: known('3.259.0'), config })).toMatchObject({
       version: '3.259.0',
       variables: { size: 5, 'aws:secretKey': 'x' },
@@ -41,6 +51,9 @@ describe('a Pulumi line', () => {
   });
 
   it('declares the outputs that it names', () => {
-    expect(Object.keys(stack.outputsFor?.({ path: 'x', stack: 'dev', outputs: ['url', 'db.host'] }) ?? {})).toEqual(['url', 'db.host']);
+    expect(Object.keys(stack.outputsFor?.({ path: 'x', stack: 'dev', outputs: ['url', 'db.host'] }) ?? {})).toEqual([
+      'url',
+      'db.host',
+    ]);
   });
 });

@@ -5,31 +5,55 @@ import type { ResolvedParams } from '../../model/op/value.ts';
 import { templated } from '../../plan/value-forms.ts';
 import { noResource } from '../params/no-resource.ts';
 import { keyText } from '../params/param.ts';
-import { declaredOutputs, exactVersion, invalidName, optionalText, repositoryPath, stackVariables, whenChangedParam } from '../params/stack-params.ts';
+import {
+  declaredOutputs,
+  exactVersion,
+  invalidName,
+  optionalText,
+  repositoryPath,
+  stackVariables,
+  whenChangedParam,
+} from '../params/stack-params.ts';
 import { valueTree } from '../params/value-tree.ts';
 
 const stackName = z
   .string()
   .regex(
     /^(?:[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}\/){0,2}[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}$/,
-    invalidName('a stack name must look like `dev`, `acme/dev` or `acme/shop/dev` and use only letters, digits, `.`, `_` and `-`'),
+    invalidName(
+      'a stack name must look like `dev`, `acme/dev` or `acme/shop/dev` and use only letters, digits, `.`, `_` and `-`',
+    ),
   );
 /** Pulumi would parse a leading dash as an option. Keys without a colon belong to the project's namespace. */
 const configName = z
   .string()
-  .regex(/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,199}(?::[A-Za-z0-9_][A-Za-z0-9_.-]{0,199})?$/, 'expected a config key such as `size` or `aws:region`');
-const outputName = z.string().regex(/^[^\s\p{Cc}]{1,200}$/u, 'an output name must be 1 to 200 characters without whitespace');
+  .regex(
+    /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,199}(?::[A-Za-z0-9_][A-Za-z0-9_.-]{0,199})?$/,
+    'expected a config key such as `size` or `aws:region`',
+  );
+const outputName = z
+  .string()
+  .regex(/^[^\s\p{Cc}]{1,200}$/u, 'an output name must be 1 to 200 characters without whitespace');
 
 const params = z.strictObject({
-  path: repositoryPath.describe('Directory containing `Pulumi.yaml`, relative to the repository root. Use `.` for the root.'),
+  path: repositoryPath.describe(
+    'Directory containing `Pulumi.yaml`, relative to the repository root. Use `.` for the root.',
+  ),
   stack: templated(stackName).describe('Name of an existing Pulumi stack. Part of the stack’s identity.'),
   config: z
     .record(configName, valueTree)
     .optional()
-    .describe('Config values, set in a private copy of the stack’s settings file. Lists and maps are set as JSON for `getObject`. Secrets are encrypted.'),
-  version: exactVersion('3.259.0').optional().describe('Exact Pulumi version. Default: the installed version, or else the one Lockkeeper was tested with.'),
+    .describe(
+      'Config values, set in a private copy of the stack’s settings file. Lists and maps are set as JSON for `getObject`. Secrets are encrypted.',
+    ),
+  version: exactVersion('3.259.0')
+    .optional()
+    .describe('Exact Pulumi version. Default: the installed version, or else the one Lockkeeper was tested with.'),
   when_changed: whenChangedParam,
-  outputs: z.array(outputName).optional().describe('Stack outputs that other lines may use. Secret outputs stay sensitive.'),
+  outputs: z
+    .array(outputName)
+    .optional()
+    .describe('Stack outputs that other lines may use. Secret outputs stay sensitive.'),
 });
 
 /**

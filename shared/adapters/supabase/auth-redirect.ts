@@ -29,13 +29,16 @@ export const authRedirect: Op<Live> = {
   version: 1,
   params: z.strictObject({
     url: value(z.string().regex(oneUrl, urlRule)).describe('The URL or wildcard pattern to allow.'),
-    project: value(projectRef).optional().describe("Project ref of one of the project's branches. Default: the project itself."),
+    project: value(projectRef)
+      .optional()
+      .describe("Project ref of one of the project's branches. Default: the project itself."),
   }),
   outputs: { url: { available: 'immediate', about: 'The allowed URL.' } },
   keyParams: ['url', 'project'],
   nothingLive: {},
   defaults: (params) => params,
-  lockOn: (params, call) => `supabase:${oneValue(params, 'project')?.kind === 'known' ? keyText(params, 'project') : projectOf(call)}:auth-uri-allow-list`,
+  lockOn: (params, call) =>
+    `supabase:${oneValue(params, 'project')?.kind === 'known' ? keyText(params, 'project') : projectOf(call)}:auth-uri-allow-list`,
   read,
   diff,
   apply,
@@ -62,10 +65,19 @@ async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>
 
 function diff(params: ResolvedParams, { live, resources }: Reading<Live>): readonly ResourceChange[] {
   const { id: _id, ...base } = resourceOf(redirectOf(params, live));
-  return [resources.length > 0 ? { ...base, kind: 'unchanged', fields: [] } : { ...base, kind: 'create', fields: createdFields(params, ['url']) }];
+  return [
+    resources.length > 0
+      ? { ...base, kind: 'unchanged', fields: [] }
+      : { ...base, kind: 'create', fields: createdFields(params, ['url']) },
+  ];
 }
 
-async function apply(params: ResolvedParams, { live, resources, outputs }: Reading<Live>, _changes: unknown, call: OpCall): Promise<Applied> {
+async function apply(
+  params: ResolvedParams,
+  { live, resources, outputs }: Reading<Live>,
+  _changes: unknown,
+  call: OpCall,
+): Promise<Applied> {
   if (resources.length > 0) return { done: true, resources, created: [], outputs };
   const redirect = redirectOf(params, live);
   const resource = resourceOf(redirect);
@@ -75,7 +87,8 @@ async function apply(params: ResolvedParams, { live, resources, outputs }: Readi
 
 async function lookup(resource: Remembered, call: OpCall): Promise<LiveResource | undefined> {
   const redirect = recalled(resource);
-  if ((resource.id ?? redirect.url) !== redirect.url || !(await orAbsent(isInProject(redirect, call)))) return undefined;
+  if ((resource.id ?? redirect.url) !== redirect.url || !(await orAbsent(isInProject(redirect, call))))
+    return undefined;
   return contains((await orAbsent(entriesOf(redirect, call))) ?? [], redirect) ? resourceOf(redirect) : undefined;
 }
 
@@ -101,13 +114,16 @@ async function editList(redirect: Redirect, edit: 'add' | 'remove', call: OpCall
         code: 'PROVIDER_CONFLICT',
         message: `Cannot ${edit} ${resourceOf(redirect).label}: something else overwrote the allow list ${maxWrites} times.`,
       });
-    const edited = edit === 'add' ? [...entries, redirect.url] : entries.filter((entry) => entry.trim() !== redirect.url);
+    const edited =
+      edit === 'add' ? [...entries, redirect.url] : entries.filter((entry) => entry.trim() !== redirect.url);
     await writeAllowList(call, redirect.project ?? projectOf(call), edited);
   }
 }
 
-const entriesOf = ({ project }: Redirect, call: OpCall): Promise<string[]> => readAllowList(call, project ?? projectOf(call));
-const contains = (entries: readonly string[], { url }: Redirect): boolean => entries.some((entry) => entry.trim() === url);
+const entriesOf = ({ project }: Redirect, call: OpCall): Promise<string[]> =>
+  readAllowList(call, project ?? projectOf(call));
+const contains = (entries: readonly string[], { url }: Redirect): boolean =>
+  entries.some((entry) => entry.trim() === url);
 const isInProject = async ({ project }: Redirect, call: OpCall): Promise<boolean> =>
   project === undefined || (await listBranches(call)).some((branch) => branch.project_ref === project);
 
@@ -120,12 +136,19 @@ function redirectOf(params: ResolvedParams, { providerProject }: Live): Redirect
 /** The key alone is ambiguous, because a URL scheme can look like a project ref. */
 function recalled({ key, recall }: Remembered): Redirect {
   const project = recall?.['project'];
-  return typeof project === 'string' ? { project, url: key.slice(`${keyPrefix}${project}:`.length) } : { url: key.slice(keyPrefix.length) };
+  return typeof project === 'string'
+    ? { project, url: key.slice(`${keyPrefix}${project}:`.length) }
+    : { url: key.slice(keyPrefix.length) };
 }
 
 function resourceOf({ url, project }: Redirect): LiveResource {
   const resource = { key: keyPrefix + url, id: url, hash: sha256(url), label: `Supabase redirect ${url}` };
   return project === undefined
     ? resource
-    : { ...resource, key: `${keyPrefix}${project}:${url}`, label: `${resource.label} in ${project}`, recall: { project } };
+    : {
+        ...resource,
+        key: `${keyPrefix}${project}:${url}`,
+        label: `${resource.label} in ${project}`,
+        recall: { project },
+      };
 }

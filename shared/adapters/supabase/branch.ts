@@ -14,7 +14,15 @@ import { invalid, keyText } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { notRunning, readOutputs } from './outputs.ts';
 import { projectOf, supabase } from './provider.ts';
-import { type Branch, createBranch, type Database, deleteBranch, findDatabase, findUnreadyService, listBranches } from './requests.ts';
+import {
+  type Branch,
+  createBranch,
+  type Database,
+  deleteBranch,
+  findDatabase,
+  findUnreadyService,
+  listBranches,
+} from './requests.ts';
 
 interface Live {
   /** Created by an earlier attempt of this line, and not recorded yet. */
@@ -32,16 +40,38 @@ export const supabaseBranch: Op<Live> = {
   ...supabase,
   name: 'branch',
   version: 1,
-  params: z.strictObject({ name: value(z.string().min(1)).optional().describe('Branch name. Default: `lockkeeper-<environment>-<scope>`.') }),
+  params: z.strictObject({
+    name: value(z.string().min(1)).optional().describe('Branch name. Default: `lockkeeper-<environment>-<scope>`.'),
+  }),
   outputs: {
     project_ref: { available: 'immediate', about: "The branch's own project ref." },
     api_url: { available: 'immediate', about: 'URL for Supabase clients.' },
     db_host: { available: 'immediate', about: 'Host of the database.' },
-    connection_string: { available: 'immediate', sensitive: true, about: 'Direct Postgres URI. It needs IPv6, which GitHub Actions and Vercel lack.' },
-    session_connection_string: { available: 'immediate', sensitive: true, about: 'The URI through the pooler in session mode, for migrations.' },
-    pooled_connection_string: { available: 'immediate', sensitive: true, about: 'The URI through the pooler in transaction mode, for serverless functions.' },
-    publishable_key: { available: 'immediate', sensitive: true, about: 'The default publishable key, or else the `anon` key.' },
-    secret_key: { available: 'immediate', sensitive: true, about: 'The default secret key, or else the `service_role` key.' },
+    connection_string: {
+      available: 'immediate',
+      sensitive: true,
+      about: 'Direct Postgres URI. It needs IPv6, which GitHub Actions and Vercel lack.',
+    },
+    session_connection_string: {
+      available: 'immediate',
+      sensitive: true,
+      about: 'The URI through the pooler in session mode, for migrations.',
+    },
+    pooled_connection_string: {
+      available: 'immediate',
+      sensitive: true,
+      about: 'The URI through the pooler in transaction mode, for serverless functions.',
+    },
+    publishable_key: {
+      available: 'immediate',
+      sensitive: true,
+      about: 'The default publishable key, or else the `anon` key.',
+    },
+    secret_key: {
+      available: 'immediate',
+      sensitive: true,
+      about: 'The default secret key, or else the `service_role` key.',
+    },
   },
   keyParams: ['name'],
   nothingLive: {},
@@ -54,7 +84,12 @@ export const supabaseBranch: Op<Live> = {
   destroy,
   listParams: [],
   list: async (_params, call) => (await listPreviews(call)).map(resourceOf),
-  adopt: (keys) => keys.map((key) => ({ id: `branch-${key.slice(keyPrefix.length)}`, params: { name: key.slice(keyPrefix.length) }, keys: [key] })),
+  adopt: (keys) =>
+    keys.map((key) => ({
+      id: `branch-${key.slice(keyPrefix.length)}`,
+      params: { name: key.slice(keyPrefix.length) },
+      keys: [key],
+    })),
 };
 
 async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
@@ -67,7 +102,12 @@ async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>
   if (call.begun?.has(keyPrefix + name)) return { resources: [], outputs: {}, live: { unfinished: found }, warnings };
   const database = await findDatabase(call, found.project_ref);
   const outputs = await readOutputs(call, found.project_ref, database);
-  return { resources: [resourceOf(found)], ...outputs, live: {}, warnings: [...warnings, ...readinessWarnings(found, database)] };
+  return {
+    resources: [resourceOf(found)],
+    ...outputs,
+    live: {},
+    warnings: [...warnings, ...readinessWarnings(found, database)],
+  };
 }
 
 /** An existing branch is not waited for: it may stay paused, and nothing about it is to be written. */
@@ -93,29 +133,50 @@ function warningsOf(branch: Branch): Problem[] {
 
 function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly ResourceChange[] {
   const base = describe(keyText(params, 'name'));
-  return [resources.length > 0 ? { ...base, kind: 'unchanged', fields: [] } : { ...base, kind: 'create', fields: createdFields(params, ['name']) }];
+  return [
+    resources.length > 0
+      ? { ...base, kind: 'unchanged', fields: [] }
+      : { ...base, kind: 'create', fields: createdFields(params, ['name']) },
+  ];
 }
 
-async function apply(params: ResolvedParams, { live, resources, outputs }: Reading<Live>, _changes: unknown, call: OpCall): Promise<Applied> {
+async function apply(
+  params: ResolvedParams,
+  { live, resources, outputs }: Reading<Live>,
+  _changes: unknown,
+  call: OpCall,
+): Promise<Applied> {
   if (resources.length > 0) return { done: true, resources, created: [], outputs };
   const branch = live.unfinished ?? (await create(keyText(params, 'name'), live, call));
   const resource = resourceOf(branch);
   const database = await findDatabase(call, branch.project_ref);
   const status = database?.status ?? 'COMING_UP';
   if (failedStatuses.includes(status))
-    throw new LockkeeperError({ code: 'PROVIDER_INVALID', message: `${resource.label} failed to start: its status is ${status}.` });
+    throw new LockkeeperError({
+      code: 'PROVIDER_INVALID',
+      message: `${resource.label} failed to start: its status is ${status}.`,
+    });
   const ageMs = call.now() - branch.created_at;
   if (status !== 'ACTIVE_HEALTHY') return stillProvisioning(`${resource.label} has the status ${status}`, ageMs);
-  if (unmigratedStatuses.has(branch.status)) return stillProvisioning(`${resource.label} has not finished its migrations (${branch.status})`, ageMs);
+  if (unmigratedStatuses.has(branch.status))
+    return stillProvisioning(`${resource.label} has not finished its migrations (${branch.status})`, ageMs);
   // After a failed setup a service may never start, and a timeout would delete the branch with its logs.
   const service = hasFailed(branch) ? undefined : await findUnreadyService(call, branch.project_ref);
-  if (service) return stillProvisioning(`Service ${service.name} of ${resource.label} has the status ${service.status}`, ageMs);
-  return { done: true, resources: [resource], created: [resource.key], ...(await readOutputs(call, branch.project_ref, database)) };
+  if (service)
+    return stillProvisioning(`Service ${service.name} of ${resource.label} has the status ${service.status}`, ageMs);
+  return {
+    done: true,
+    resources: [resource],
+    created: [resource.key],
+    ...(await readOutputs(call, branch.project_ref, database)),
+  };
 }
 
 async function create(name: string, { isFirstBranch }: Live, call: OpCall): Promise<Branch> {
   if (isFirstBranch) await enableBranching(call);
-  const branch = await refusedIfExists(createBranch(call, { branch_name: name }), async () => (await listBranches(call)).some((one) => one.name === name));
+  const branch = await refusedIfExists(createBranch(call, { branch_name: name }), async () =>
+    (await listBranches(call)).some((one) => one.name === name),
+  );
   requirePreview(branch, call);
   return branch;
 }
@@ -131,7 +192,9 @@ async function enableBranching(call: OpCall): Promise<void> {
 }
 
 async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
-  const found = (await orAbsent(listPreviews(call)))?.map(resourceOf).find((one) => (id === undefined ? one.key === key : one.id === id));
+  const found = (await orAbsent(listPreviews(call)))
+    ?.map(resourceOf)
+    .find((one) => (id === undefined ? one.key === key : one.id === id));
   return found && (found.key === key ? found : { ...found, key, moved: true });
 }
 
@@ -147,12 +210,16 @@ async function destroy({ id }: LiveResource, call: OpCall): Promise<void> {
   });
 }
 
-const isPreview = (branch: Branch, call: OpCall): boolean => !branch.is_default && branch.project_ref !== projectOf(call);
-const listPreviews = async (call: OpCall): Promise<Branch[]> => (await listBranches(call)).filter((one) => isPreview(one, call));
+const isPreview = (branch: Branch, call: OpCall): boolean =>
+  !branch.is_default && branch.project_ref !== projectOf(call);
+const listPreviews = async (call: OpCall): Promise<Branch[]> =>
+  (await listBranches(call)).filter((one) => isPreview(one, call));
 
 function requirePreview(branch: Branch, call: OpCall): void {
   if (!isPreview(branch, call))
-    throw invalid(`Supabase branch \`${branch.name}\` is the default branch, which is the project itself. Choose another \`name\`.`);
+    throw invalid(
+      `Supabase branch \`${branch.name}\` is the default branch, which is the project itself. Choose another \`name\`.`,
+    );
 }
 
 const describe = (name: string): Pick<LiveResource, 'key' | 'hash' | 'label'> => ({
@@ -160,4 +227,8 @@ const describe = (name: string): Pick<LiveResource, 'key' | 'hash' | 'label'> =>
   hash: sha256(name),
   label: `Supabase branch ${name}`,
 });
-const resourceOf = (branch: Branch): LiveResource => ({ ...describe(branch.name), id: branch.project_ref, createdAt: branch.created_at });
+const resourceOf = (branch: Branch): LiveResource => ({
+  ...describe(branch.name),
+  id: branch.project_ref,
+  createdAt: branch.created_at,
+});

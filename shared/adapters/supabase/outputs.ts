@@ -6,20 +6,32 @@ import { path } from '../http/path.ts';
 import { type Database, orRefusal } from './requests.ts';
 
 const apiKeys = z.array(z.object({ name: z.string(), type: z.string().nullish(), api_key: z.string().nullish() }));
-const poolers = z.array(z.object({ database_type: z.string(), db_user: z.string(), db_host: z.string(), db_port: z.number() }));
+const poolers = z.array(
+  z.object({ database_type: z.string(), db_user: z.string(), db_host: z.string(), db_port: z.number() }),
+);
 
 /** A value, or why there is none. */
 type Output = string | OutputReasons[string];
 
 /** The pooler serves session mode on this port, and transaction mode on the one that it reports. */
 const sessionPort = 5432;
-const tokenHint = 'Use a SUPABASE_ACCESS_TOKEN that may read it. Supabase can refuse scoped tokens even with full access; a classic token works.';
+const tokenHint =
+  'Use a SUPABASE_ACCESS_TOKEN that may read it. Supabase can refuse scoped tokens even with full access; a classic token works.';
 
 /** Reads a branch's outputs, and explains those that Supabase withholds from this token or in this state. */
-export async function readOutputs(call: OpCall, ref: string, database: Database | undefined): Promise<Pick<Reading<never>, 'outputs' | 'unavailable'>> {
+export async function readOutputs(
+  call: OpCall,
+  ref: string,
+  database: Database | undefined,
+): Promise<Pick<Reading<never>, 'outputs' | 'unavailable'>> {
   const address = { project_ref: ref, api_url: `https://${ref}.supabase.co` };
   if (database === undefined) return { outputs: address };
-  const all: Record<string, Output> = { ...address, db_host: database.db_host, ...(await readKeys(call, ref)), ...(await readUris(call, ref, database)) };
+  const all: Record<string, Output> = {
+    ...address,
+    db_host: database.db_host,
+    ...(await readKeys(call, ref)),
+    ...(await readUris(call, ref, database)),
+  };
   const outputs: Record<string, string> = {};
   const unavailable: Record<string, OutputReasons[string]> = {};
   for (const [name, output] of Object.entries(all)) {
@@ -32,7 +44,10 @@ export async function readOutputs(call: OpCall, ref: string, database: Database 
 export const notRunning = ({ status }: Database): OutputReasons[string] & { hint: string } =>
   status === 'INACTIVE' || status === 'PAUSING'
     ? { message: 'The branch is paused.', hint: 'Restore it under Branches in the Supabase dashboard.' }
-    : { message: `The branch’s database has the status ${status}.`, hint: 'Check it under Branches in the Supabase dashboard.' };
+    : {
+        message: `The branch’s database has the status ${status}.`,
+        hint: 'Check it under Branches in the Supabase dashboard.',
+      };
 
 const withheld = (what: string, refusal: unknown): Output => ({
   message: refusal instanceof LockkeeperError ? refusal.message : `Supabase did not return the branch’s ${what}.`,
@@ -48,7 +63,8 @@ async function readKeys(call: OpCall, ref: string): Promise<Record<string, Outpu
   const keys = Array.isArray(listed) ? listed : [];
   function keyOf(type: string, legacyName: string): Output {
     const key =
-      keys.find((one) => one.type === type && one.name === 'default') ?? keys.find((one) => one.name === legacyName && (one.type ?? 'legacy') === 'legacy');
+      keys.find((one) => one.type === type && one.name === 'default') ??
+      keys.find((one) => one.name === legacyName && (one.type ?? 'legacy') === 'legacy');
     const isMasked = (key?.type === 'secret' && listed !== revealed) || /[·•*]/.test(key?.api_key ?? '');
     return key?.api_key && !isMasked ? key.api_key : withheld(`${type} key`, revealed);
   }
@@ -56,10 +72,17 @@ async function readKeys(call: OpCall, ref: string): Promise<Record<string, Outpu
 }
 
 async function readUris(call: OpCall, ref: string, database: Database): Promise<Record<string, Output>> {
-  const pools = await orRefusal(call.http.send({ method: 'GET', path: path`/projects/${ref}/config/database/pooler`, answer: poolers }));
+  const pools = await orRefusal(
+    call.http.send({ method: 'GET', path: path`/projects/${ref}/config/database/pooler`, answer: poolers }),
+  );
   const pooler = Array.isArray(pools) ? pools.find((one) => one.database_type === 'PRIMARY') : undefined;
-  const pooled = (port?: number): Output => (pooler ? uriOf({ ...database, ...pooler, db_port: port ?? pooler.db_port }) : withheld('pooler settings', pools));
-  return { connection_string: uriOf(database), pooled_connection_string: pooled(), session_connection_string: pooled(sessionPort) };
+  const pooled = (port?: number): Output =>
+    pooler ? uriOf({ ...database, ...pooler, db_port: port ?? pooler.db_port }) : withheld('pooler settings', pools);
+  return {
+    connection_string: uriOf(database),
+    pooled_connection_string: pooled(),
+    session_connection_string: pooled(sessionPort),
+  };
 }
 
 const uriOf = ({ db_user: user, db_pass: password, db_host: host, db_port: port }: Database): Output =>

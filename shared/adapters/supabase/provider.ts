@@ -2,7 +2,9 @@ import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 
-export const projectRef = z.string().regex(/^[\w-]+$/, 'expected a project ref: the `<ref>` in `https://<ref>.supabase.co`');
+export const projectRef = z
+  .string()
+  .regex(/^[\w-]+$/, 'expected a project ref: the `<ref>` in `https://<ref>.supabase.co`');
 
 /** What all Supabase ops share. A project ref has no aliases, so it serves as the identity. */
 export const supabase = {

@@ -17,13 +17,23 @@ const branch = z.object({
 });
 export type Branch = z.infer<typeof branch>;
 
-const database = z.object({ status: z.string(), db_host: z.string(), db_port: z.number(), db_user: z.string().nullish(), db_pass: z.string().nullish() });
+const database = z.object({
+  status: z.string(),
+  db_host: z.string(),
+  db_port: z.number(),
+  db_user: z.string().nullish(),
+  db_pass: z.string().nullish(),
+});
 export type Database = z.infer<typeof database>;
 
 /** Not paged. Supabase responds with 422 for a project that has never had a branch. */
 export async function listBranches(call: OpCall): Promise<Branch[]> {
   try {
-    return await call.http.send({ method: 'GET', path: path`/projects/${projectOf(call)}/branches`, answer: z.array(branch) });
+    return await call.http.send({
+      method: 'GET',
+      path: path`/projects/${projectOf(call)}/branches`,
+      answer: z.array(branch),
+    });
   } catch (error) {
     if (error instanceof LockkeeperError && error.problem.details?.['status'] === 422) return [];
     throw error;
@@ -39,10 +49,17 @@ export const findDatabase = (call: OpCall, ref: string): Promise<Database | unde
 const health = z.array(z.object({ name: z.string(), status: z.string() }));
 
 /** A service that is not usable yet. Undefined also if the token may not ask. The Data API counts only while starting, because it can be turned off. */
-export async function findUnreadyService(call: OpCall, ref: string): Promise<z.infer<typeof health>[number] | undefined> {
+export async function findUnreadyService(
+  call: OpCall,
+  ref: string,
+): Promise<z.infer<typeof health>[number] | undefined> {
   const query = { services: 'auth,db,pooler,rest' };
-  const services = await orRefusal(call.http.send({ method: 'GET', path: path`/projects/${ref}/health`, query, answer: health }));
-  return Array.isArray(services) ? services.find(({ name, status }) => (name === 'rest' ? status === 'COMING_UP' : status !== 'ACTIVE_HEALTHY')) : undefined;
+  const services = await orRefusal(
+    call.http.send({ method: 'GET', path: path`/projects/${ref}/health`, query, answer: health }),
+  );
+  return Array.isArray(services)
+    ? services.find(({ name, status }) => (name === 'rest' ? status === 'COMING_UP' : status !== 'ACTIVE_HEALTHY'))
+    : undefined;
 }
 
 /** Returns the error if Supabase refuses a request that a line can do without. */
@@ -50,7 +67,11 @@ export async function orRefusal<T>(response: Promise<T>): Promise<T | Lockkeeper
   try {
     return await response;
   } catch (error) {
-    if (error instanceof LockkeeperError && ['PROVIDER_AUTH', 'PROVIDER_NOT_FOUND', 'PROVIDER_INVALID'].includes(error.code)) return error;
+    if (
+      error instanceof LockkeeperError &&
+      ['PROVIDER_AUTH', 'PROVIDER_NOT_FOUND', 'PROVIDER_INVALID'].includes(error.code)
+    )
+      return error;
     throw error;
   }
 }
@@ -70,5 +91,10 @@ export async function readAllowList(call: OpCall, ref: string): Promise<string[]
 
 /** Sends only this field, because Supabase rejects some settings that it returns, such as hooks on smaller plans. */
 export async function writeAllowList(call: OpCall, ref: string, entries: readonly string[]): Promise<void> {
-  await call.http.send({ method: 'PATCH', path: path`/projects/${ref}/config/auth`, body: { uri_allow_list: entries.join(',') }, answer: authConfig });
+  await call.http.send({
+    method: 'PATCH',
+    path: path`/projects/${ref}/config/auth`,
+    body: { uri_allow_list: entries.join(',') },
+    answer: authConfig,
+  });
 }

@@ -8,7 +8,10 @@ import { invalid } from '../params/param.ts';
 import { mapLeaves, relativeFile, secretsIn } from '../params/stack-params.ts';
 import { valueTree } from '../params/value-tree.ts';
 
-const settings = z.record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'expected a backend setting name, such as `bucket`'), valueTree);
+const settings = z.record(
+  z.string().regex(/^[a-z][a-z0-9_]*$/, 'expected a backend setting name, such as `bucket`'),
+  valueTree,
+);
 
 export const backendConfigParam = z.union([relativeFile, settings, z.array(z.union([relativeFile, settings]))]);
 
@@ -22,12 +25,18 @@ export function parseBackendConfig(given: ResolvedParams): Pick<StackLine, 'back
   if (node === undefined) return {};
   for (const { path, value } of leaves({ backend_config: node })) {
     if (value.kind === 'keep' || outputsOf(value).length > 0)
-      throw invalid(`\`${path}\` identifies the stack, so it cannot be \`keep\` or another line’s output. Use a literal, \`\${ctx.…}\` or a secret.`);
+      throw invalid(
+        `\`${path}\` identifies the stack, so it cannot be \`keep\` or another line’s output. Use a literal, \`\${ctx.…}\` or a secret.`,
+      );
   }
   const parts: readonly Resolved[] = Array.isArray(node) ? node : [node];
   if (parts.some((part) => isValue(part) && part.ref !== undefined))
-    throw invalid('`backend_config` takes secrets as the values of settings, as in `{ password: { secret: env://NAME } }`.');
-  const id = backendId(mapLeaves(parts, (leaf) => leaf.ref ?? (leaf.kind === 'known' ? String(leaf.value) : '')) as BackendConfig);
+    throw invalid(
+      '`backend_config` takes secrets as the values of settings, as in `{ password: { secret: env://NAME } }`.',
+    );
+  const id = backendId(
+    mapLeaves(parts, (leaf) => leaf.ref ?? (leaf.kind === 'known' ? String(leaf.value) : '')) as BackendConfig,
+  );
   const config = mapLeaves(parts, (leaf) => (leaf.kind === 'known' ? leaf.value : null)) as BackendConfig;
   return { backend: { config, secrets: secretsIn(node) }, ...(id === undefined ? {} : { id }) };
 }

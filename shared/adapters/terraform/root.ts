@@ -19,34 +19,61 @@ import { backendConfigParam, parseBackendConfig } from './backend-config.ts';
 
 const outputName = z
   .string()
-  .regex(/^[A-Za-z_][A-Za-z0-9_-]*$/, 'an output name must start with a letter or `_` and contain only letters, digits, `_` and `-`');
+  .regex(
+    /^[A-Za-z_][A-Za-z0-9_-]*$/,
+    'an output name must start with a letter or `_` and contain only letters, digits, `_` and `-`',
+  );
 
 const params = z.strictObject({
-  path: repositoryPath.meta({ description: 'Root module directory, relative to the repository root. Use `.` for the root.' }),
-  tool: z.enum(['terraform', 'tofu', 'terragrunt']).optional().meta({ description: 'Tool to run. Terragrunt supports a single unit. Default: `terraform`.' }),
+  path: repositoryPath.meta({
+    description: 'Root module directory, relative to the repository root. Use `.` for the root.',
+  }),
+  tool: z
+    .enum(['terraform', 'tofu', 'terragrunt'])
+    .optional()
+    .meta({ description: 'Tool to run. Terragrunt supports a single unit. Default: `terraform`.' }),
   version: exactVersion('1.11.4').optional().meta({
     description:
       'Exact tool version. Default: locally, the version on `PATH`; in AWS, the one in a file such as `.terraform-version`, or else a built-in default.',
   }),
   workspace: templated(
-    z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,89}$/, invalidName('a workspace name may contain up to 90 letters, digits, `.`, `_` and `-`')),
+    z
+      .string()
+      .regex(
+        /^[A-Za-z0-9][A-Za-z0-9._-]{0,89}$/,
+        invalidName('a workspace name may contain up to 90 letters, digits, `.`, `_` and `-`'),
+      ),
   )
     .optional()
-    .meta({ description: 'Workspace, created by the first apply and deleted on destroy. Part of the stack’s identity. Default: `default`.' }),
+    .meta({
+      description:
+        'Workspace, created by the first apply and deleted on destroy. Part of the stack’s identity. Default: `default`.',
+    }),
   backend_config: backendConfigParam.optional().meta({
     description:
       'Completes the backend block: a file relative to `path`, a map of settings, or a list of both. File paths and settings that select the state are part of the stack’s identity.',
   }),
-  var_files: z.array(relativeFile).optional().meta({ description: 'Variable files relative to `path`, loaded in order.' }),
+  var_files: z
+    .array(relativeFile)
+    .optional()
+    .meta({ description: 'Variable files relative to `path`, loaded in order.' }),
   variables: z
     .record(
-      z.string().regex(/^[A-Za-z_][A-Za-z0-9_-]*$/, 'a variable name must start with a letter or `_` and contain only letters, digits, `_` and `-`'),
+      z
+        .string()
+        .regex(
+          /^[A-Za-z_][A-Za-z0-9_-]*$/,
+          'a variable name must start with a letter or `_` and contain only letters, digits, `_` and `-`',
+        ),
       valueTree,
     )
     .optional()
     .meta({ description: 'Input variables, including lists, maps and objects. They override `var_files`.' }),
   when_changed: whenChangedParam,
-  outputs: z.array(outputName).optional().meta({ description: 'Root module outputs that other lines may use. Sensitive outputs stay sensitive.' }),
+  outputs: z
+    .array(outputName)
+    .optional()
+    .meta({ description: 'Root module outputs that other lines may use. Sensitive outputs stay sensitive.' }),
 });
 
 /** `terraform.root`: one Terraform or OpenTofu root module, using the backend it declares. This op only describes the stack; a tool job runs the tool. */
@@ -68,7 +95,11 @@ export const root: Op<undefined> = {
 };
 
 function of(given: ResolvedParams): StackLine {
-  const [tool, version, workspace] = [optionalText(given, 'tool'), optionalText(given, 'version'), optionalText(given, 'workspace')];
+  const [tool, version, workspace] = [
+    optionalText(given, 'tool'),
+    optionalText(given, 'version'),
+    optionalText(given, 'workspace'),
+  ];
   const { id, ...backend } = parseBackendConfig(given);
   return {
     tool: tool === 'tofu' || tool === 'terragrunt' ? tool : 'terraform',
@@ -86,5 +117,7 @@ function of(given: ResolvedParams): StackLine {
 
 function texts(given: ResolvedParams, name: string): string[] {
   const node = given[name];
-  return Array.isArray(node) ? node.flatMap((one) => (isValue(one) && one.kind === 'known' ? [String(one.value)] : [])) : [];
+  return Array.isArray(node)
+    ? node.flatMap((one) => (isValue(one) && one.kind === 'known' ? [String(one.value)] : []))
+    : [];
 }

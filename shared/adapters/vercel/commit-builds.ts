@@ -21,6 +21,8 @@ export async function commitBuilds(call: OpCall, target: string): Promise<Commit
 
 /** Commits are ordered by their first build, so that a late rebuild of old code does not count as the newest. */
 async function lastBuiltCommit(call: OpCall, target: string, before: number): Promise<string | undefined> {
-  const earlier = (await deploymentsOfBranch(call, call.context.branch, target)).filter(({ createdAt }) => createdAt < before);
+  const earlier = (await deploymentsOfBranch(call, call.context.branch, target)).filter(
+    ({ createdAt }) => createdAt < before,
+  );
   return [...new Set(earlier.toReversed().flatMap(({ sha }) => sha ?? []))].at(-1);
 }

@@ -14,7 +14,12 @@ const listed = new WeakMap<VercelCall, Listing>();
 async function customEnvironments(call: VercelCall): Promise<Listing['environments']> {
   const found =
     listed.get(call) ??
-    (await call.http.send({ method: 'GET', path: path`/v9/projects/${projectOf(call)}/custom-environments`, query: teamQuery(call), answer: listing }));
+    (await call.http.send({
+      method: 'GET',
+      path: path`/v9/projects/${projectOf(call)}/custom-environments`,
+      query: teamQuery(call),
+      answer: listing,
+    }));
   listed.set(call, found);
   return found.environments;
 }

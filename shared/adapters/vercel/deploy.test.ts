@@ -83,7 +83,10 @@ describe('vercel.deploy', () => {
     const [project] = state.vercel.projects;
     if (project === undefined) throw new Error('the seed has no project');
     world.sim.control.reset({ ...state, vercel: { ...state.vercel, projects: [{ ...project, link: undefined }] } });
-    await expect(visit()).rejects.toMatchObject({ code: 'PROVIDER_INVALID', message: expect.stringContaining('no linked Git repository') });
+    await expect(visit()).rejects.toMatchObject({
+      code: 'PROVIDER_INVALID',
+      message: expect.stringContaining('no linked Git repository'),
+    });
   });
 
   it('forgets a deployment that failed when it is looked up', async () => {

@@ -47,7 +47,8 @@ export const deploy: Op<Live> = {
   },
   keyParams: ['custom_environment'],
   nothingLive: {},
-  defaults: (params, context) => (params['custom_environment'] === undefined ? params : { custom_environment: targetOf(params, context) }),
+  defaults: (params, context) =>
+    params['custom_environment'] === undefined ? params : { custom_environment: targetOf(params, context) },
   writesEnvironment: (params, _provider, context) => targetOf(params, context),
   identity,
   preflight: checkPromotion,
@@ -56,14 +57,19 @@ export const deploy: Op<Live> = {
   apply: (params, reading, changes, call) => apply(targetIn(params, call.context), reading, changes, call),
   lookup: async (resource, call) => {
     const [target, sha] = partsOf(resource.key);
-    const found = resource.id === undefined ? await findBuild(call, sha, target) : await findDeployment(call, resource.id);
-    return found === undefined || isFailed(found) ? undefined : { ...resourceOf(found, target, sha), key: resource.key };
+    const found =
+      resource.id === undefined ? await findBuild(call, sha, target) : await findDeployment(call, resource.id);
+    return found === undefined || isFailed(found)
+      ? undefined
+      : { ...resourceOf(found, target, sha), key: resource.key };
   },
   destroy: async () => {},
 };
 
 const findBuild = async (call: OpCall, sha: string, target: string): Promise<Deployment | undefined> =>
-  (await hasTarget(call, target)) ? (await orAbsent(deploymentsOf(call, sha, target)))?.find((one) => !isFailed(one)) : undefined;
+  (await hasTarget(call, target))
+    ? (await orAbsent(deploymentsOf(call, sha, target)))?.find((one) => !isFailed(one))
+    : undefined;
 
 const targetIn = (params: ResolvedParams, context: ReleaseContext): string =>
   params['custom_environment'] === undefined ? defaultTarget(context) : keyText(params, 'custom_environment');
@@ -77,13 +83,30 @@ async function read(target: string, call: OpCall): Promise<Reading<Live>> {
 }
 
 function diff(target: string, { live }: Reading<Live>, context: ReleaseContext): readonly ResourceChange[] {
-  const base = { key: keyOf(target, context.sha), label: labelOf(target, context.sha), hash: hashOf(target, context.sha) };
+  const base = {
+    key: keyOf(target, context.sha),
+    label: labelOf(target, context.sha),
+    hash: hashOf(target, context.sha),
+  };
   if (live.newest !== undefined && isReady(live.newest)) return [{ ...base, kind: 'unchanged', fields: [] }];
   const commit: Value = { kind: 'known', value: context.sha, sensitive: false };
-  return [{ ...base, kind: 'create', fields: [{ path: 'commit', before: { state: 'absent' }, after: sideOf(commit), ...fieldHashes(undefined, commit) }] }];
+  return [
+    {
+      ...base,
+      kind: 'create',
+      fields: [
+        { path: 'commit', before: { state: 'absent' }, after: sideOf(commit), ...fieldHashes(undefined, commit) },
+      ],
+    },
+  ];
 }
 
-async function apply(target: string, { live, resources, outputs }: Reading<Live>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied> {
+async function apply(
+  target: string,
+  { live, resources, outputs }: Reading<Live>,
+  changes: readonly ResourceChange[],
+  call: OpCall,
+): Promise<Applied> {
   const { newest } = live;
   if (newest !== undefined && isReady(newest)) {
     const ours = startedByLockkeeper(newest, call) && changes.some((change) => change.kind === 'create');

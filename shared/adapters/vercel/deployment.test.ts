@@ -33,11 +33,17 @@ describe('the deployments of a commit', () => {
   });
 
   it('are trusted to match the filter if they have no commit metadata', async () => {
-    const found = await deploymentsOf(callWith([{ uid: 'plain', created: 1, readyState: 'QUEUED' }]), 'ours', 'preview');
+    const found = await deploymentsOf(
+      callWith([{ uid: 'plain', created: 1, readyState: 'QUEUED' }]),
+      'ours',
+      'preview',
+    );
     expect(found).toMatchObject([{ id: 'plain', state: 'QUEUED', target: 'preview', url: undefined }]);
   });
 
   it('are invalid without an id, time or state', async () => {
-    await expect(deploymentsOf(callWith([{ url: 'a.vercel.app' }]), 'ours', 'preview')).rejects.toThrow('id, a creation time and a state');
+    await expect(deploymentsOf(callWith([{ url: 'a.vercel.app' }]), 'ours', 'preview')).rejects.toThrow(
+      'id, a creation time and a state',
+    );
   });
 });

@@ -60,7 +60,8 @@ const failedStates = new Set(['ERROR', 'CANCELED', 'BLOCKED', 'DELETED']);
 export const isReady = (deployment: Deployment): boolean => deployment.state === 'READY';
 export const isCanceled = (deployment: Deployment): boolean => deployment.state === 'CANCELED';
 /** Canceled by the Ignored Build Step or as an unaffected monorepo project, as far as Vercel gives a reason. */
-export const isSkipped = (deployment: Deployment): boolean => isCanceled(deployment) && /ignored build|affect/i.test(deployment.reason ?? '');
+export const isSkipped = (deployment: Deployment): boolean =>
+  isCanceled(deployment) && /ignored build|affect/i.test(deployment.reason ?? '');
 export const isFailed = (deployment: Deployment): boolean => failedStates.has(deployment.state);
 
 export const outputsOf = (deployment: Deployment): Outputs => ({
@@ -69,7 +70,8 @@ export const outputsOf = (deployment: Deployment): Outputs => ({
 });
 
 /** Whether Lockkeeper started the build for the run's commit. Vercel's `source` field is only a guess (V16). */
-export const startedByLockkeeper = (deployment: Deployment, call: OpCall): boolean => deployment.startedFor === call.context.sha;
+export const startedByLockkeeper = (deployment: Deployment, call: OpCall): boolean =>
+  deployment.startedFor === call.context.sha;
 
 /** Adds the branch's stable URL, if it has one (V15). Fetches the deployment when the list response omits the alias. */
 export async function withBranchUrl(outputs: Outputs, listed: Deployment, call: VercelCall): Promise<Outputs> {
@@ -95,9 +97,19 @@ export async function deploymentsOfBranch(call: VercelCall, branch: string, targ
   return found.filter((one) => (one.branch ?? branch) === branch && !isFailed(one));
 }
 
-async function listDeployments(call: VercelCall, target: string, filter: Readonly<Record<string, string>>): Promise<Deployment[]> {
+async function listDeployments(
+  call: VercelCall,
+  target: string,
+  filter: Readonly<Record<string, string>>,
+): Promise<Deployment[]> {
   const custom = await requireCustomEnvironment(call, target);
-  const query = { ...teamQuery(call), projectId: projectOf(call), ...filter, ...(custom === undefined ? { target } : {}), limit: listLimit };
+  const query = {
+    ...teamQuery(call),
+    projectId: projectOf(call),
+    ...filter,
+    ...(custom === undefined ? { target } : {}),
+    limit: listLimit,
+  };
   const { deployments } = await call.http.send({ method: 'GET', path: path`/v7/deployments`, query, answer: listing });
   const sorted = deployments.toSorted((a, b) => b.createdAt - a.createdAt);
   if (custom !== undefined) return sorted.filter((one) => one.customEnvironment === custom);
@@ -108,7 +120,14 @@ async function listDeployments(call: VercelCall, target: string, filter: Readonl
 }
 
 export function findDeployment(call: Pick<OpCall, 'http' | 'provider'>, id: string): Promise<Deployment | undefined> {
-  return orAbsent(call.http.send({ method: 'GET', path: path`/v13/deployments/${id}`, query: teamQuery(call), answer: deploymentRecord }));
+  return orAbsent(
+    call.http.send({
+      method: 'GET',
+      path: path`/v13/deployments/${id}`,
+      query: teamQuery(call),
+      answer: deploymentRecord,
+    }),
+  );
 }
 
 /** Starts a build. Not safe to resend, because each request creates a deployment. */
@@ -123,13 +142,24 @@ export function createDeployment(call: OpCall, body: Readonly<Record<string, unk
 }
 
 /** Prefers the alias in the deployment metadata, and falls back to the generated `-git-` alias. */
-function branchAliasOf(meta: Readonly<Record<string, unknown>>, project: string | undefined, aliases: readonly string[]): string | undefined {
+function branchAliasOf(
+  meta: Readonly<Record<string, unknown>>,
+  project: string | undefined,
+  aliases: readonly string[],
+): string | undefined {
   const named = meta['branchAlias'];
-  return typeof named === 'string' && named !== '' ? named : aliases.find((alias) => alias.startsWith(`${project}-git-`));
+  return typeof named === 'string' && named !== ''
+    ? named
+    : aliases.find((alias) => alias.startsWith(`${project}-git-`));
 }
 
-function commitField(meta: Readonly<Record<string, unknown>> | null | undefined, field: 'Sha' | 'Ref'): string | undefined {
-  return ['github', 'gitlab', 'bitbucket'].map((host) => meta?.[`${host}Commit${field}`]).find((text) => typeof text === 'string');
+function commitField(
+  meta: Readonly<Record<string, unknown>> | null | undefined,
+  field: 'Sha' | 'Ref',
+): string | undefined {
+  return ['github', 'gitlab', 'bitbucket']
+    .map((host) => meta?.[`${host}Commit${field}`])
+    .find((text) => typeof text === 'string');
 }
 
 /** Schedules the next poll. The interval grows from 2 to 15 seconds with the build's age. */

@@ -9,7 +9,13 @@ import { known } from '../params/param.ts';
 import { branchHint } from './preflight.ts';
 import { isPublicName } from './sensitive.ts';
 import { isAt, keyOf, type LiveVariables, parseVariableKey, resourceAt, type VariableRecord } from './variable.ts';
-import { createVariables, type RefusedVariable, updateVariable, type VariableWrite, withCustomTarget } from './variable-requests.ts';
+import {
+  createVariables,
+  type RefusedVariable,
+  updateVariable,
+  type VariableWrite,
+  withCustomTarget,
+} from './variable-requests.ts';
 
 type WrittenVariable = { readonly write: VariableWrite; readonly record: VariableRecord };
 
@@ -28,7 +34,9 @@ export async function applyVariables(
   const creates = writesOf('create', values, sensitive, changes);
   const updates = writesOf('update', values, sensitive, changes);
   const written = await update(updates, reading.live, call, await create(creates, call));
-  const resources = [...new Map([...reading.resources, ...written.map(resourceOf)].map((resource) => [resource.key, resource])).values()];
+  const resources = [
+    ...new Map([...reading.resources, ...written.map(resourceOf)].map((resource) => [resource.key, resource])).values(),
+  ];
   return { done: true, resources, created: creates.map(({ place }) => keyOf(place)), outputs: {} };
 }
 
@@ -42,7 +50,9 @@ function writesOf(
   return changes.flatMap((change) => {
     const place = change.kind === kind ? parseVariableKey(change.key) : undefined;
     const value = place && byName.get(place.name);
-    return place === undefined || value === undefined ? [] : [{ place, value: known(value, `values.${place.name}`), sensitive: sensitive.has(place.name) }];
+    return place === undefined || value === undefined
+      ? []
+      : [{ place, value: known(value, `values.${place.name}`), sensitive: sensitive.has(place.name) }];
   });
 }
 
@@ -58,11 +68,17 @@ async function create(writes: readonly VariableWrite[], call: OpCall): Promise<W
     return [...written, ...(await create(left.map(asSensitive), call))];
   if (refused.length > 0 && refused.every(({ error }) => isBusy(400, error.code))) {
     const message = 'vercel: another update of the project’s variables is in progress.';
-    throwWithProgress(new LockkeeperError({ code: 'PROVIDER_AGAIN', message, details: { adapter: 'vercel', busy: true } }), written);
+    throwWithProgress(
+      new LockkeeperError({ code: 'PROVIDER_AGAIN', message, details: { adapter: 'vercel', busy: true } }),
+      written,
+    );
   }
   if (refused.length > 0) throw rejectionError(refused, written);
   if (written.length === writes.length) return written;
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: 'vercel: the response lists some variables as neither created nor rejected.' });
+  throw new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: 'vercel: the response lists some variables as neither created nor rejected.',
+  });
 }
 
 /** A rejected batch may still have created some variables, so `details.exists` is set only for a batch of one. */
@@ -71,11 +87,16 @@ async function sendCreates(writes: readonly VariableWrite[], call: OpCall): Retu
     return await createVariables(call, writes);
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError)) throw thrown;
-    if (isRejection(thrown) && needsSensitive(thrown.message, writes)) return sendCreates(writes.map(asSensitive), call);
-    if (isRejection(thrown) && refusesBranch(thrown.message)) throw new LockkeeperError({ ...thrown.problem, hint: branchHint }, { cause: thrown });
+    if (isRejection(thrown) && needsSensitive(thrown.message, writes))
+      return sendCreates(writes.map(asSensitive), call);
+    if (isRejection(thrown) && refusesBranch(thrown.message))
+      throw new LockkeeperError({ ...thrown.problem, hint: branchHint }, { cause: thrown });
     if (thrown.code !== 'PROVIDER_CONFLICT') throw thrown;
     const { exists: _, ...details } = thrown.problem.details ?? {};
-    throw new LockkeeperError({ ...thrown.problem, details: writes.length === 1 ? { ...details, exists: true } : details }, { cause: thrown });
+    throw new LockkeeperError(
+      { ...thrown.problem, details: writes.length === 1 ? { ...details, exists: true } : details },
+      { cause: thrown },
+    );
   }
 }
 
@@ -90,21 +111,40 @@ const asSensitive = (write: VariableWrite): VariableWrite => ({ ...write, sensit
 /** Reports variable names and error codes only, because Vercel's messages can quote values. */
 function rejectionError(refused: readonly RefusedVariable[], written: readonly WrittenVariable[]): LockkeeperError {
   const taken = refused.every(({ error }) => mentionsExisting(`${error.code} ${error.message ?? ''}`));
-  const named = refused.map(({ error }) => `${error.envVarKey ?? error.key ?? 'a variable'} (${/^\w{1,60}$/.test(error.code) ? error.code : 'refused'})`);
+  const named = refused.map(
+    ({ error }) =>
+      `${error.envVarKey ?? error.key ?? 'a variable'} (${/^\w{1,60}$/.test(error.code) ? error.code : 'refused'})`,
+  );
   return new LockkeeperError({
     code: taken ? 'PROVIDER_CONFLICT' : 'PROVIDER_INVALID',
     message: `vercel: POST of ${refused.length + written.length} variables was refused for ${named.join(', ')}.`,
     ...(refused.some(({ error }) => refusesBranch(`${error.code} ${error.message}`)) ? { hint: branchHint } : {}),
-    details: { adapter: 'vercel', created: written.map(({ write }) => keyOf(write.place)), ...(taken && written.length === 0 ? { exists: true } : {}) },
+    details: {
+      adapter: 'vercel',
+      created: written.map(({ write }) => keyOf(write.place)),
+      ...(taken && written.length === 0 ? { exists: true } : {}),
+    },
   });
 }
 
-async function update(writes: readonly VariableWrite[], live: LiveVariables, call: OpCall, created: readonly WrittenVariable[]): Promise<WrittenVariable[]> {
+async function update(
+  writes: readonly VariableWrite[],
+  live: LiveVariables,
+  call: OpCall,
+  created: readonly WrittenVariable[],
+): Promise<WrittenVariable[]> {
   const written = [...created];
   for (const write of writes) {
     const record = live[write.place.name];
-    if (record === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `vercel: cannot update ${write.place.name} before reading it.` });
-    written.push({ write, record: await patchVariable(record, write, call).catch((error: unknown) => throwWithProgress(error, written)) });
+    if (record === undefined)
+      throw new LockkeeperError({
+        code: 'INTERNAL',
+        message: `vercel: cannot update ${write.place.name} before reading it.`,
+      });
+    written.push({
+      write,
+      record: await patchVariable(record, write, call).catch((error: unknown) => throwWithProgress(error, written)),
+    });
   }
   return written;
 }

@@ -26,26 +26,44 @@ export function diffVariables(
 ): readonly ResourceChange[] {
   return values.map(([name, value]) => {
     const record = live[name];
-    return value.kind === 'keep' ? keep(placeFor(name), record) : change(placeFor(name), value, record, sensitive.has(name));
+    return value.kind === 'keep'
+      ? keep(placeFor(name), record)
+      : change(placeFor(name), value, record, sensitive.has(name));
   });
 }
 
 function keep(place: VariableLocation, record: VariableRecord | undefined): ResourceChange {
-  if (record !== undefined) return { key: keyOf(place), kind: 'unchanged', label: labelOf(place), hash: keptHash, fields: [] };
-  throw invalid(`\`values.${place.name}\` is \`keep\`, but the variable does not exist for ${place.target}. Create it in Vercel, or set a value.`);
+  if (record !== undefined)
+    return { key: keyOf(place), kind: 'unchanged', label: labelOf(place), hash: keptHash, fields: [] };
+  throw invalid(
+    `\`values.${place.name}\` is \`keep\`, but the variable does not exist for ${place.target}. Create it in Vercel, or set a value.`,
+  );
 }
 
-function change(place: VariableLocation, value: Value, record: VariableRecord | undefined, sensitive: boolean): ResourceChange {
+function change(
+  place: VariableLocation,
+  value: Value,
+  record: VariableRecord | undefined,
+  sensitive: boolean,
+): ResourceChange {
   const hash = value.kind === 'known' ? { hash: sha256(String(value.value)) } : {};
   const base = { key: keyOf(place), label: labelOf(place), ...hash };
   const path = `values.${place.name}`;
   if (record === undefined)
-    return { ...base, kind: 'create', fields: [{ path, before: { state: 'absent' }, after: sideOf(value), ...fieldHashes(undefined, value) }] };
+    return {
+      ...base,
+      kind: 'create',
+      fields: [{ path, before: { state: 'absent' }, after: sideOf(value), ...fieldHashes(undefined, value) }],
+    };
   if (isShared(record)) throw sharedVariableError(place);
   const present = plaintextOf(record);
   const converts = sensitive && record.type !== 'sensitive';
-  if (!converts && present !== undefined && value.kind === 'known' && String(value.value) === present) return { ...base, kind: 'unchanged', fields: [] };
-  const label = present === undefined ? `${base.label}, written again because Vercel does not show its present value (type ${record.type})` : base.label;
+  if (!converts && present !== undefined && value.kind === 'known' && String(value.value) === present)
+    return { ...base, kind: 'unchanged', fields: [] };
+  const label =
+    present === undefined
+      ? `${base.label}, written again because Vercel does not show its present value (type ${record.type})`
+      : base.label;
   const hidden = present === undefined ? { unreadable: true as const } : {};
   return {
     ...base,

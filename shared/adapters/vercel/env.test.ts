@@ -17,7 +17,9 @@ const known = (value: string, sensitive = false): Resolved => ({ kind: 'known', 
 let world: Awaited<ReturnType<typeof simWorld>>;
 let call: OpCall;
 beforeEach(async () => {
-  world = await simWorld(env, { project: demo.vercelProject, team: demo.vercelTeam }, (sim) => sim.control.set({ vercel: { builds: 'never' } }));
+  world = await simWorld(env, { project: demo.vercelProject, team: demo.vercelTeam }, (sim) =>
+    sim.control.set({ vercel: { builds: 'never' } }),
+  );
   call = { ...world.call, identity: await env.identity(world.call) };
 });
 afterEach(() => world.stop());
@@ -64,12 +66,16 @@ describe('vercel.env: target', () => {
   });
 
   it('cannot be a reference, because policy is checked first', () => {
-    expect(() => env.defaults({ target: { from: 'a.b' } }, context)).toThrow(expect.objectContaining({ code: 'PARAM_INVALID' }));
+    expect(() => env.defaults({ target: { from: 'a.b' } }, context)).toThrow(
+      expect.objectContaining({ code: 'PARAM_INVALID' }),
+    );
     expect(env.params.safeParse({ target: { from: 'a.b' } }).success).toBe(false);
   });
 
   it('has a branch with target preview only', () => {
-    expect(() => env.defaults({ target: 'production', branch: 'x' }, context)).toThrow(expect.objectContaining({ code: 'PARAM_INVALID' }));
+    expect(() => env.defaults({ target: 'production', branch: 'x' }, context)).toThrow(
+      expect.objectContaining({ code: 'PARAM_INVALID' }),
+    );
   });
 
   it('has the same identity by project id or name, with or without a team', async () => {
@@ -86,7 +92,9 @@ describe('vercel.env: reading', () => {
   it('names each variable by target, branch and name, and hashes its value (R1.75)', async () => {
     console('A', 'one');
     const { reading } = await inspect(lineOf({ A: known('one'), B: known('two') }));
-    expect(reading.resources).toMatchObject([{ key: `env:preview:${branch}:A`, id: variable('A')?.id, hash: sha256('one') }]);
+    expect(reading.resources).toMatchObject([
+      { key: `env:preview:${branch}:A`, id: variable('A')?.id, hash: sha256('one') },
+    ]);
   });
 
   it('fetches encrypted values individually, only for managed variables', async () => {
@@ -96,7 +104,9 @@ describe('vercel.env: reading', () => {
     world.sim.control.set({ vercel: { decryptLists: false } });
     const { changes } = await inspect(lineOf({ A: known('one'), KEPT: keep }));
     expect(changes.map((change) => change.kind)).toEqual(['unchanged', 'unchanged']);
-    expect(world.sim.requests({ provider: 'vercel' }).filter((request) => request.path.includes('/v1/projects/'))).toHaveLength(1);
+    expect(
+      world.sim.requests({ provider: 'vercel' }).filter((request) => request.path.includes('/v1/projects/')),
+    ).toHaveLength(1);
   });
 
   it('finds a variable on a later page', async () => {
@@ -113,8 +123,12 @@ describe('vercel.env: reading', () => {
   });
 
   it('has no expected hash for a pending value', async () => {
-    const [change] = (await inspect(lineOf({ A: { kind: 'pending', ref: 'db.connection_string', sensitive: true } }))).changes;
-    expect(change).toMatchObject({ kind: 'create', fields: [{ after: { state: 'pending', ref: 'db.connection_string' } }] });
+    const [change] = (await inspect(lineOf({ A: { kind: 'pending', ref: 'db.connection_string', sensitive: true } })))
+      .changes;
+    expect(change).toMatchObject({
+      kind: 'create',
+      fields: [{ after: { state: 'pending', ref: 'db.connection_string' } }],
+    });
     expect(change).not.toHaveProperty('hash');
   });
 
@@ -122,7 +136,10 @@ describe('vercel.env: reading', () => {
     console('A', 'from-the-console');
     const { changes } = await inspect(lineOf({ A: known('literal') }));
     expect(changes).toMatchObject([
-      { kind: 'update', fields: [{ path: 'values.A', before: { state: 'sensitive' }, after: { state: 'literal', value: 'literal' } }] },
+      {
+        kind: 'update',
+        fields: [{ path: 'values.A', before: { state: 'sensitive' }, after: { state: 'literal', value: 'literal' } }],
+      },
     ]);
     expect(JSON.stringify(changes)).not.toContain('from-the-console');
   });
@@ -130,7 +147,9 @@ describe('vercel.env: reading', () => {
   it('rewrites an unreadable value and explains why', async () => {
     console('A', 'one', 'sensitive');
     const params = lineOf({ A: known('one') });
-    expect((await inspect(params)).changes).toMatchObject([{ kind: 'update', label: expect.stringContaining('does not show its present value') }]);
+    expect((await inspect(params)).changes).toMatchObject([
+      { kind: 'update', label: expect.stringContaining('does not show its present value') },
+    ]);
     await apply(params);
     expect(variable('A')).toMatchObject({ value: 'one', type: 'sensitive' });
   });
@@ -155,16 +174,22 @@ describe('vercel.env: a record that covers several targets', () => {
   const shared = { target: 'production' };
 
   it('is not changed for one of them', async () => {
-    await expect(inspect(lineOf({ NEXT_PUBLIC_SITE_NAME: known('x') }, shared))).rejects.toMatchObject({ code: 'PROVIDER_CONFLICT' });
+    await expect(inspect(lineOf({ NEXT_PUBLIC_SITE_NAME: known('x') }, shared))).rejects.toMatchObject({
+      code: 'PROVIDER_CONFLICT',
+    });
   });
 
   it('may be kept', async () => {
-    expect((await inspect(lineOf({ NEXT_PUBLIC_SITE_NAME: keep }, shared))).changes).toMatchObject([{ kind: 'unchanged' }]);
+    expect((await inspect(lineOf({ NEXT_PUBLIC_SITE_NAME: keep }, shared))).changes).toMatchObject([
+      { kind: 'unchanged' },
+    ]);
   });
 
   it('cannot be deleted', async () => {
     const id = variable('NEXT_PUBLIC_SITE_NAME')?.id ?? '';
-    await expect(env.lookup({ key: 'env:production:*:NEXT_PUBLIC_SITE_NAME', id }, call)).rejects.toMatchObject({ code: 'PROVIDER_CONFLICT' });
+    await expect(env.lookup({ key: 'env:production:*:NEXT_PUBLIC_SITE_NAME', id }, call)).rejects.toMatchObject({
+      code: 'PROVIDER_CONFLICT',
+    });
   });
 });
 
@@ -181,7 +206,9 @@ describe('vercel.env: writing', () => {
     console('B', 'old');
     const id = variable('B')?.id;
     const { resources, created } = await apply(lineOf({ A: known('one'), B: known('new') }));
-    expect(world.sim.writes().map(({ method, path }) => [method, path])).toEqual([['PATCH', expect.stringContaining(id ?? '?')]]);
+    expect(world.sim.writes().map(({ method, path }) => [method, path])).toEqual([
+      ['PATCH', expect.stringContaining(id ?? '?')],
+    ]);
     expect(variable('B')?.value).toBe('new');
     expect(created).toEqual([]);
     expect(resources.map((resource) => resource.hash).sort()).toEqual([sha256('new'), sha256('one')].sort());
@@ -191,7 +218,9 @@ describe('vercel.env: writing', () => {
     const params = lineOf({ A: known('ours') });
     const { reading, changes } = await inspect(params);
     console('A', 'theirs');
-    await expect(env.apply(params, reading, changes, call)).rejects.toMatchObject({ problem: { code: 'PROVIDER_CONFLICT', details: { exists: true } } });
+    await expect(env.apply(params, reading, changes, call)).rejects.toMatchObject({
+      problem: { code: 'PROVIDER_CONFLICT', details: { exists: true } },
+    });
     expect(variable('A')?.value).toBe('theirs');
   });
 
@@ -295,12 +324,16 @@ describe('vercel.env: redeploy', () => {
   });
 
   it('applies to every target except development', () => {
-    expect([env.redeploy?.group({ target: 'preview' }, context), env.redeploy?.group({ target: 'development' }, context)]).toEqual(['preview', undefined]);
+    expect([
+      env.redeploy?.group({ target: 'preview' }, context),
+      env.redeploy?.group({ target: 'development' }, context),
+    ]).toEqual(['preview', undefined]);
   });
 
   it.each(['none', 'a failed one', 'another commit’s'])('builds nothing where there is %s', async (which) => {
     if (which === 'a failed one') world.sim.control.edit('vercel.build', { sha, branch, state: 'ERROR' });
-    if (which === 'another commit’s') world.sim.control.edit('vercel.build', { sha: demo.mainCommit, branch, state: 'READY' });
+    if (which === 'another commit’s')
+      world.sim.control.edit('vercel.build', { sha: demo.mainCommit, branch, state: 'READY' });
     expect(await redeploy(await changed())).toBe(false);
     expect(world.writes()).toBe(1);
   });
@@ -321,7 +354,11 @@ describe('vercel.env: waiting for the deployment', () => {
     const { id, url } = world.sim.control.edit('vercel.build', { sha, branch });
     expect(await wait()).toBeUndefined();
     world.sim.control.edit('vercel.finish', { sha });
-    expect(await wait()).toEqual({ preview_url: `https://${url}`, branch_url: 'https://storefront-git-feat-login-acme.vercel.app', deployment_id: id });
+    expect(await wait()).toEqual({
+      preview_url: `https://${url}`,
+      branch_url: 'https://storefront-git-feat-login-acme.vercel.app',
+      deployment_id: id,
+    });
   });
 
   it('waits for the newest rebuild', async () => {
@@ -341,7 +378,8 @@ describe('vercel.env: waiting for the deployment', () => {
   });
 
   it('falls back to the last built commit of the branch after a skipped build, not to a rebuild of older code', async () => {
-    const build = (commit: string, on: string = branch) => world.sim.control.edit('vercel.build', { sha: commit, branch: on, state: 'READY' });
+    const build = (commit: string, on: string = branch) =>
+      world.sim.control.edit('vercel.build', { sha: commit, branch: on, state: 'READY' });
     build('old');
     const { id } = build('last');
     build('old');
@@ -352,7 +390,9 @@ describe('vercel.env: waiting for the deployment', () => {
   });
 
   it('has nothing to wait for in development', async () => {
-    await expect(env.awaitExternal?.(lineOf({}, { target: 'development' }), call)).rejects.toMatchObject({ code: 'PARAM_INVALID' });
+    await expect(env.awaitExternal?.(lineOf({}, { target: 'development' }), call)).rejects.toMatchObject({
+      code: 'PARAM_INVALID',
+    });
   });
 
   it('writes nothing', async () => {
@@ -367,14 +407,22 @@ describe('vercel.env: listing', () => {
     world.sim.control.edit('vercel.add', { key: 'B', value: 'x', branch: 'other' });
     world.sim.control.edit('vercel.add', { key: 'C', value: 'x', target: 'production' });
     const found = await env.list?.(lineOf({}), call);
-    expect(found?.map((resource) => resource.key).sort()).toEqual(['env:preview:*:NEXT_PUBLIC_SITE_NAME', `env:preview:${branch}:A`]);
+    expect(found?.map((resource) => resource.key).sort()).toEqual([
+      'env:preview:*:NEXT_PUBLIC_SITE_NAME',
+      `env:preview:${branch}:A`,
+    ]);
   });
 });
 
 describe('vercel.env: project and team settings', () => {
   it('stores the named variables as sensitive, and converts one that exists', async () => {
     console('A', 'one');
-    await apply(lineOf({ A: known('one'), B: known('two'), C: known('three') }, { sensitive: ['A', 'B'], values: { A: '', B: '' } }));
+    await apply(
+      lineOf(
+        { A: known('one'), B: known('two'), C: known('three') },
+        { sensitive: ['A', 'B'], values: { A: '', B: '' } },
+      ),
+    );
     expect(['A', 'B', 'C'].map((name) => variable(name)?.type)).toEqual(['sensitive', 'sensitive', 'encrypted']);
   });
 
@@ -388,12 +436,15 @@ describe('vercel.env: project and team settings', () => {
     expect(() => env.defaults(params, context)).toThrow(text);
   });
 
-  it.each(['refuse', 'convert'] as const)('writes for a team that would %s variables that are not sensitive', async (enforceSensitive) => {
-    console('A', 'old');
-    world.sim.control.set({ vercel: { enforceSensitive } });
-    await apply(lineOf({ A: known('one'), B: known('two') }));
-    expect([variable('A'), variable('B')]).toMatchObject([{ value: 'one' }, { value: 'two', type: 'sensitive' }]);
-  });
+  it.each(['refuse', 'convert'] as const)(
+    'writes for a team that would %s variables that are not sensitive',
+    async (enforceSensitive) => {
+      console('A', 'old');
+      world.sim.control.set({ vercel: { enforceSensitive } });
+      await apply(lineOf({ A: known('one'), B: known('two') }));
+      expect([variable('A'), variable('B')]).toMatchObject([{ value: 'one' }, { value: 'two', type: 'sensitive' }]);
+    },
+  );
 
   it('does not take a hidden production variable for a missing one', async () => {
     const params = lineOf({ A: known('one') }, { target: 'production' });
@@ -406,7 +457,8 @@ describe('vercel.env: project and team settings', () => {
 
   it('refuses an unpushed branch in the preflight, unless Vercel has built it', async () => {
     const lines = [{ id: 'env', params: env.defaults({ values: { A: 'one' } }, context) }];
-    const check = () => env.preflight?.({ lines, promoted: false, isProtected: () => false, isUnpushed: async () => true }, call);
+    const check = () =>
+      env.preflight?.({ lines, promoted: false, isProtected: () => false, isUnpushed: async () => true }, call);
     expect(await check()).toMatchObject([{ line: 'env', refusal: { hint: expect.stringContaining('git push') } }]);
     world.sim.control.edit('vercel.build', { sha, branch });
     expect(await check()).toEqual([]);
@@ -414,6 +466,8 @@ describe('vercel.env: project and team settings', () => {
 
   it('names a way forward when only Vercel knows that the branch is missing', async () => {
     world.sim.control.set({ vercel: { unpushedBranches: [branch] } });
-    await expect(apply(lineOf({ A: known('one') }))).rejects.toMatchObject({ problem: { hint: expect.stringContaining('--branch') } });
+    await expect(apply(lineOf({ A: known('one') }))).rejects.toMatchObject({
+      problem: { hint: expect.stringContaining('--branch') },
+    });
   });
 });

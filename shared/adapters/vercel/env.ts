@@ -54,7 +54,9 @@ export const env: Op<LiveVariables> = {
       .describe('Vercel target. Default: `production` in the production environment, otherwise `preview`.'),
     custom_environment: customEnvironment,
     sensitive: sensitiveParam,
-    branch: value(z.string()).optional().describe('Git branch, or `*` for all branches. Preview target only. Default: the current branch.'),
+    branch: value(z.string())
+      .optional()
+      .describe('Git branch, or `*` for all branches. Preview target only. Default: the current branch.'),
     values: variableMap.default({}).describe('Variable values by name.'),
   }),
   outputs: {
@@ -72,10 +74,15 @@ export const env: Op<LiveVariables> = {
   writesEnvironment: (params, _provider, context) => targetOf(params, context),
   hiddenParams,
   identity,
-  preflight: async (preflight, call) => [...(await checkBranches(preflight, call)), ...(await checkPromotion(preflight, call))],
+  preflight: async (preflight, call) => [
+    ...(await checkBranches(preflight, call)),
+    ...(await checkPromotion(preflight, call)),
+  ],
   read,
-  diff: (params, reading) => diffVariables(placesOf(params), manyValues(params, 'values'), sensitiveNames(params), reading.live),
-  apply: (params, reading, changes, call) => applyVariables(manyValues(params, 'values'), sensitiveNames(params), reading, changes, call),
+  diff: (params, reading) =>
+    diffVariables(placesOf(params), manyValues(params, 'values'), sensitiveNames(params), reading.live),
+  apply: (params, reading, changes, call) =>
+    applyVariables(manyValues(params, 'values'), sensitiveNames(params), reading, changes, call),
   lookup: (resource, call) => orAbsent(lookup(resource, call)),
   destroy: (resource, call) => deleteVariable(call, resource.id),
   capture,
@@ -134,13 +141,20 @@ async function read(params: ResolvedParams, call: VercelCall): Promise<Reading<L
     live[name] = record;
     resources.push(wanted.kind === 'keep' ? keptAt(record, placeFor(name)) : resourceAt(record, placeFor(name)));
   }
-  const overrides = (name: string): boolean => !live[name] && listed.some((record) => isAt(record, { target, branch: everyBranch, name }));
-  const fallbacks = values.flatMap(([name, wanted]) => (overrides(name) ? fallbackWarnings(labelOf(placeFor(name)), wanted) : []));
+  const overrides = (name: string): boolean =>
+    !live[name] && listed.some((record) => isAt(record, { target, branch: everyBranch, name }));
+  const fallbacks = values.flatMap(([name, wanted]) =>
+    overrides(name) ? fallbackWarnings(labelOf(placeFor(name)), wanted) : [],
+  );
   const warnings = [...exposureWarnings(params), ...fallbacks];
   return { resources, outputs: {}, live, ...(warnings.length > 0 && { warnings }) };
 }
 
-async function withPlaintext(record: VariableRecord, target: string, call: VercelCall): Promise<VariableRecord | undefined> {
+async function withPlaintext(
+  record: VariableRecord,
+  target: string,
+  call: VercelCall,
+): Promise<VariableRecord | undefined> {
   return isCiphertext(record) ? fetchDecrypted(record.id, target, call) : record;
 }
 
@@ -159,11 +173,17 @@ async function lookup(resource: Remembered, call: VercelCall): Promise<LiveResou
   const place = parseVariableKey(resource.key);
   if (place === undefined) return undefined;
   const filter = { ...place, unfiltered: place.target === 'production' };
-  const listed = resource.id === undefined ? (await listVariables(call, filter, [place.name])).find((record) => isAt(record, place)) : undefined;
+  const listed =
+    resource.id === undefined
+      ? (await listVariables(call, filter, [place.name])).find((record) => isAt(record, place))
+      : undefined;
   const record =
-    resource.id === undefined ? listed && (await withPlaintext(listed, place.target, call)) : await fetchDecrypted(resource.id, place.target, call);
+    resource.id === undefined
+      ? listed && (await withPlaintext(listed, place.target, call))
+      : await fetchDecrypted(resource.id, place.target, call);
   // A 404 may mean hidden rather than gone. The list throws in that case.
-  if (record === undefined && resource.id !== undefined && place.target === 'production') await listVariables(call, filter, [place.name]);
+  if (record === undefined && resource.id !== undefined && place.target === 'production')
+    await listVariables(call, filter, [place.name]);
   if (record === undefined) return undefined;
   if (isAt(record, place) && isShared(record)) throw sharedVariableError(place);
   return resourceAt(record, place);
@@ -191,9 +211,13 @@ async function list(params: ResolvedParams, call: VercelCall): Promise<readonly 
   const { target, branch } = placesOf(params)('');
   const filtered = await listVariables(call, { target, branch });
   // That a branch's list includes the variables for all branches is unverified (V24), so it counts only if it shows one.
-  const isComplete = branch === everyBranch || filtered.some((record) => isAt(record, { target, branch: everyBranch, name: record.key }));
+  const isComplete =
+    branch === everyBranch ||
+    filtered.some((record) => isAt(record, { target, branch: everyBranch, name: record.key }));
   return (isComplete ? filtered : await listVariables(call, { target })).flatMap((record) => {
-    const found = [everyBranch, branch].map((each) => ({ target, branch: each, name: record.key })).find((place) => isAt(record, place));
+    const found = [everyBranch, branch]
+      .map((each) => ({ target, branch: each, name: record.key }))
+      .find((place) => isAt(record, place));
     return found === undefined || record.type === 'system' ? [] : [resourceAt(record, found)];
   });
 }
@@ -206,6 +230,7 @@ function groupOf(params: Params, context: ReleaseContext): string | undefined {
 
 async function awaitExternal(params: ResolvedParams, call: OpCall): Promise<Outputs | undefined> {
   const target = keyText(params, 'target');
-  if (target === 'development') throw invalid('The development target has no deployments, so its URL and `deployment_id` outputs are unavailable.');
+  if (target === 'development')
+    throw invalid('The development target has no deployments, so its URL and `deployment_id` outputs are unavailable.');
   return deploymentOutputs(target, call);
 }

@@ -23,12 +23,24 @@ const projectRecord = z.object({
   /** Set if promotions go through rolling releases. */
   rollingRelease: z.object({}).nullish().catch(undefined),
   /** The last promotion or rollback. Only returned with `rollbackInfo`. */
-  lastAliasRequest: z.object({ jobStatus: z.string(), requestedAt: z.number(), toDeploymentId: z.string() }).nullish().catch(undefined),
+  lastAliasRequest: z
+    .object({ jobStatus: z.string(), requestedAt: z.number(), toDeploymentId: z.string() })
+    .nullish()
+    .catch(undefined),
 });
 export type ProjectRecord = z.infer<typeof projectRecord>;
 
-export function findProject(call: Pick<OpCall, 'http' | 'provider'>, idOrName: string, query: { readonly rollbackInfo?: true } = {}): Promise<ProjectRecord> {
-  return call.http.send({ method: 'GET', path: path`/v9/projects/${idOrName}`, query: { ...teamQuery(call), ...query }, answer: projectRecord });
+export function findProject(
+  call: Pick<OpCall, 'http' | 'provider'>,
+  idOrName: string,
+  query: { readonly rollbackInfo?: true } = {},
+): Promise<ProjectRecord> {
+  return call.http.send({
+    method: 'GET',
+    path: path`/v9/projects/${idOrName}`,
+    query: { ...teamQuery(call), ...query },
+    answer: projectRecord,
+  });
 }
 
 /** Resolves the project and owner ids, so that the identity is the same whether the plan uses names or ids. */

@@ -9,7 +9,17 @@ import { stateDigest } from '../params/digest.ts';
 import { invalid } from '../params/param.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
-import { type Deployment, deploymentFailed, isCanceled, isFailed, isReady, isSkipped, outputsOf, startedByLockkeeper, stillBuilding } from './deployment.ts';
+import {
+  type Deployment,
+  deploymentFailed,
+  isCanceled,
+  isFailed,
+  isReady,
+  isSkipped,
+  outputsOf,
+  startedByLockkeeper,
+  stillBuilding,
+} from './deployment.ts';
 import { checkPromotion } from './preflight.ts';
 import { findProject, identity, type ProjectRecord, promotesAutomatically } from './project.ts';
 import { disableAutomaticPromotion, liveCommit, requestPromotion, wasPromoted } from './promotion.ts';
@@ -30,7 +40,11 @@ interface Release {
 }
 
 const target = 'production';
-const production = { key: 'promotion:production', label: 'Vercel production deployment', hash: stateDigest({ target }) };
+const production = {
+  key: 'promotion:production',
+  label: 'Vercel production deployment',
+  hash: stateDigest({ target }),
+};
 const resource: LiveResource = { ...production, id: target };
 
 /**
@@ -60,14 +74,17 @@ export const promote: Op<Release | undefined> = {
   preflight: checkPromotion,
   read: (_params, call) => read(call),
   diff: (_params, { live }, context) => [changeOf(live, context)],
-  apply: async (_params, { live }, _changes, call) => advance(live ?? (await read(call)).live, call).catch(pollAfterLostResponse),
+  apply: async (_params, { live }, _changes, call) =>
+    advance(live ?? (await read(call)).live, call).catch(pollAfterLostResponse),
   lookup: async () => resource,
   destroy: async () => {},
 };
 
 function defaults(params: Params, { environment }: ReleaseContext): Params {
   if (environment === 'preview')
-    throw invalid('`vercel.promote` releases to production and cannot run in a preview. Add `environments: [production]` to the line.');
+    throw invalid(
+      '`vercel.promote` releases to production and cannot run in a preview. Add `environments: [production]` to the line.',
+    );
   return params;
 }
 
@@ -79,11 +96,18 @@ async function read(call: OpCall): Promise<Reading<Release>> {
   // Fall back to an earlier commit only if Vercel skipped this one, not if a user canceled its build.
   const builds = found.own.some(isSkipped) ? found.builds : found.own;
   const candidate = builds.find((one) => !isCanceled(one));
-  const done = candidate !== undefined && wasPromoted(candidate, project, rolling) && !promotesAutomatically(project) && !call.redeployPlanned;
+  const done =
+    candidate !== undefined &&
+    wasPromoted(candidate, project, rolling) &&
+    !promotesAutomatically(project) &&
+    !call.redeployPlanned;
   return {
     resources: [resource],
     outputs: done ? outputsOf(candidate) : {},
-    ...(done && rolling?.queued === candidate.id && { warnings: [{ code: 'RESOURCE_NOT_READY', message: `${queuedText(candidate)}.` }] }),
+    ...(done &&
+      rolling?.queued === candidate.id && {
+        warnings: [{ code: 'RESOURCE_NOT_READY', message: `${queuedText(candidate)}.` }],
+      }),
     live: { project, rolling, builds, candidate, done, liveCommit: done ? undefined : await liveCommit(project, call) },
   };
 }
@@ -91,17 +115,27 @@ async function read(call: OpCall): Promise<Reading<Release>> {
 /** The change names the commit and no deployment, so an approval survives the rebuild that follows it. */
 function changeOf(release: Release | undefined, { sha }: ReleaseContext): ResourceChange {
   if (release?.done) return { ...production, kind: 'unchanged', fields: [] };
-  const label = release && promotesAutomatically(release.project) ? `${production.label}, turning automatic promotion off` : production.label;
+  const label =
+    release && promotesAutomatically(release.project)
+      ? `${production.label}, turning automatic promotion off`
+      : production.label;
   // Shown but not hashed: the live commit changes while the line polls.
-  const before: Side = release?.liveCommit === undefined ? { state: 'absent' } : { state: 'literal', value: release.liveCommit };
+  const before: Side =
+    release?.liveCommit === undefined ? { state: 'absent' } : { state: 'literal', value: release.liveCommit };
   const after: Value = { kind: 'known', value: sha, sensitive: false };
-  return { ...production, label, kind: 'update', fields: [{ path: 'commit', before, after: sideOf(after), ...fieldHashes(undefined, after) }] };
+  return {
+    ...production,
+    label,
+    kind: 'update',
+    fields: [{ path: 'commit', before, after: sideOf(after), ...fieldHashes(undefined, after) }],
+  };
 }
 
 async function advance(release: Release, call: OpCall): Promise<Applied> {
   const { project, rolling, candidate } = release;
   if (promotesAutomatically(project)) await disableAutomaticPromotion(call);
-  if (candidate && wasPromoted(candidate, project, rolling)) return promoted(candidate, rolling?.queued === candidate.id);
+  if (candidate && wasPromoted(candidate, project, rolling))
+    return promoted(candidate, rolling?.queued === candidate.id);
   const build = await freshBuild(release, call);
   if (!isReady(build)) return stillBuilding(build, call.now());
   const { state, conflict } = await requestPromotion(build, project, call);
@@ -110,7 +144,8 @@ async function advance(release: Release, call: OpCall): Promise<Applied> {
   return { done: false, seconds: 3, why: `Vercel has not finished promoting deployment ${build.id}` };
 }
 
-const queuedText = ({ id }: Deployment): string => `Deployment ${id} is not live yet: Vercel starts it when the active rolling release completes`;
+const queuedText = ({ id }: Deployment): string =>
+  `Deployment ${id} is not live yet: Vercel starts it when the active rolling release completes`;
 
 /** A queued promotion counts as done. It can wait for days and cannot be withdrawn, so a timeout would roll back the variables of code that still goes live. */
 const promoted = (deployment: Deployment, isQueued: boolean): Applied => ({
@@ -134,6 +169,10 @@ async function freshBuild({ builds, candidate }: Release, call: OpCall): Promise
 
 /** The request may have taken effect. Failing would roll back the variables of code that is going live. */
 function pollAfterLostResponse(thrown: unknown): Applied {
-  if (!(thrown instanceof LockkeeperError) || !['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'PROVIDER_RESPONSE'].includes(thrown.code)) throw thrown;
+  if (
+    !(thrown instanceof LockkeeperError) ||
+    !['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'PROVIDER_RESPONSE'].includes(thrown.code)
+  )
+    throw thrown;
   return { done: false, seconds: 10, why: thrown.message.replace(/\.$/, '') };
 }

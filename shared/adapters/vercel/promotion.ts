@@ -16,9 +16,17 @@ const isRunning = ({ lastAliasRequest, rollingRelease }: ProjectRecord): boolean
   !rollingRelease && ['pending', 'in-progress'].includes(lastAliasRequest?.jobStatus ?? '');
 
 /** Stays true after a rollback at Vercel, so that a later run of the same commit does not undo that rollback. */
-export function wasPromoted(deployment: Deployment, { lastAliasRequest: last }: ProjectRecord, rolling: RollingRelease | undefined): boolean {
+export function wasPromoted(
+  deployment: Deployment,
+  { lastAliasRequest: last }: ProjectRecord,
+  rolling: RollingRelease | undefined,
+): boolean {
   if (!isReady(deployment)) return false;
-  if (rolling && (rolling.canary === deployment.id || rolling.queued === deployment.id || deployment.substate === 'ROLLING')) return true;
+  if (
+    rolling &&
+    (rolling.canary === deployment.id || rolling.queued === deployment.id || deployment.substate === 'ROLLING')
+  )
+    return true;
   if (last?.toDeploymentId === deployment.id && last.jobStatus !== 'skipped') return last.jobStatus === 'succeeded';
   return deployment.substate === 'PROMOTED' || deployment.substate === 'ROLLING';
 }
@@ -57,18 +65,36 @@ export async function requestPromotion({ id }: Deployment, project: ProjectRecor
     return { state };
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_CONFLICT') throw thrown;
-    return /already the current production/i.test(thrown.message) ? { state: 'live' } : { state: 'running', conflict: thrown.message };
+    return /already the current production/i.test(thrown.message)
+      ? { state: 'live' }
+      : { state: 'running', conflict: thrown.message };
   }
 }
 
 export async function disableAutomaticPromotion(call: OpCall): Promise<void> {
   const body = { autoAssignCustomDomains: false };
-  await call.http.send({ method: 'PATCH', path: path`/v9/projects/${projectOf(call)}`, query: teamQuery(call), body, idempotent: true, answer: z.unknown() });
+  await call.http.send({
+    method: 'PATCH',
+    path: path`/v9/projects/${projectOf(call)}`,
+    query: teamQuery(call),
+    body,
+    idempotent: true,
+    answer: z.unknown(),
+  });
 }
 
 /** The commit that serves production, for display: that of the last promotion or rollback, unless a later build went live by itself. */
-export async function liveCommit({ lastAliasRequest: last, link }: ProjectRecord, call: OpCall): Promise<string | undefined> {
-  const newest = (await deploymentsOfBranch(call, link?.productionBranch || call.context.branch, 'production')).find(({ substate }) => substate === 'PROMOTED');
-  if (last?.jobStatus !== 'succeeded' || (newest && (newest.id === last.toDeploymentId || newest.createdAt > last.requestedAt))) return newest?.sha;
+export async function liveCommit(
+  { lastAliasRequest: last, link }: ProjectRecord,
+  call: OpCall,
+): Promise<string | undefined> {
+  const newest = (await deploymentsOfBranch(call, link?.productionBranch || call.context.branch, 'production')).find(
+    ({ substate }) => substate === 'PROMOTED',
+  );
+  if (
+    last?.jobStatus !== 'succeeded' ||
+    (newest && (newest.id === last.toDeploymentId || newest.createdAt > last.requestedAt))
+  )
+    return newest?.sha;
   return (await findDeployment(call, last.toDeploymentId))?.sha;
 }

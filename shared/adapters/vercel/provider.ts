@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import type { CredentialSpec, OpCall } from '../../model/op/call.ts';
 
-export const credential: CredentialSpec = { variable: 'VERCEL_TOKEN', createAt: 'https://vercel.com/account/settings/tokens' };
+export const credential: CredentialSpec = {
+  variable: 'VERCEL_TOKEN',
+  createAt: 'https://vercel.com/account/settings/tokens',
+};
 export const baseUrl = { variable: 'VERCEL_API_URL', default: 'https://api.vercel.com' };
 
 export const provider = z.strictObject({

@@ -11,17 +11,31 @@ import { orAbsent } from '../http/absent.ts';
 import { startBuild } from './build.ts';
 import { type CommitBuilds, commitBuilds } from './commit-builds.ts';
 import { hasTarget } from './custom-environment.ts';
-import { type Deployment, deploymentFailed, deploymentsOfBranch, isFailed, isReady, outputsOf, startedByLockkeeper, withBranchUrl } from './deployment.ts';
+import {
+  type Deployment,
+  deploymentFailed,
+  deploymentsOfBranch,
+  isFailed,
+  isReady,
+  outputsOf,
+  startedByLockkeeper,
+  withBranchUrl,
+} from './deployment.ts';
 import { isAt, parseVariableKey } from './variable.ts';
 import { findVariable, listVariables } from './variable-requests.ts';
 
 /** Checks whether a deployment includes the written values. Read-only. */
-export async function redeployStatus(written: readonly Remembered[], target: string, call: OpCall): Promise<RedeployStatus> {
+export async function redeployStatus(
+  written: readonly Remembered[],
+  target: string,
+  call: OpCall,
+): Promise<RedeployStatus> {
   const due = await orAbsent(readDue(written, target, call));
   if (!due) return 'deployed';
   const { since, own, builds, current } = due;
   // If the rebuild was canceled while the older build still runs, Vercel may yet skip the whole commit.
-  if (current && !isFailed(current) && current.createdAt <= since) return !isReady(current) && startedSince(builds, since, call) ? 'pending' : 'outdated';
+  if (current && !isFailed(current) && current.createdAt <= since)
+    return !isReady(current) && startedSince(builds, since, call) ? 'pending' : 'outdated';
   if (current && isReady(current)) return 'deployed';
   // The values may have been written for an earlier commit, whose build took them.
   const ofBranch = await deploymentsOfBranch(call, call.context.branch, target);
@@ -58,9 +72,15 @@ export const rebuildCanceled = (rebuild: Deployment, outdated: Deployment): Lock
   });
 
 /** Undefined if the variables or their environment are gone. @throws LockkeeperError PROVIDER_NOT_FOUND if the project is. */
-async function readDue(written: readonly Remembered[], target: string, call: OpCall): Promise<(CommitBuilds & { readonly since: number }) | undefined> {
+async function readDue(
+  written: readonly Remembered[],
+  target: string,
+  call: OpCall,
+): Promise<(CommitBuilds & { readonly since: number }) | undefined> {
   const since = await lastWrite(written, call);
-  return since === undefined || !(await hasTarget(call, target)) ? undefined : { since, ...(await commitBuilds(call, target)) };
+  return since === undefined || !(await hasTarget(call, target))
+    ? undefined
+    : { since, ...(await commitBuilds(call, target)) };
 }
 
 /** Epoch ms; undefined if every variable is gone. */
@@ -77,7 +97,10 @@ async function lastWrite(written: readonly Remembered[], call: OpCall): Promise<
 async function readWriteTime({ id, key }: Remembered, call: OpCall): Promise<number | undefined> {
   const place = parseVariableKey(key);
   if (place === undefined) return undefined;
-  const record = id === undefined ? (await listVariables(call, place)).find((one) => isAt(one, place)) : await findVariable(call, id);
+  const record =
+    id === undefined
+      ? (await listVariables(call, place)).find((one) => isAt(one, place))
+      : await findVariable(call, id);
   return record && (record.updatedAt ?? record.createdAt ?? call.now());
 }
 

@@ -23,7 +23,14 @@ export interface RollingRelease {
 export async function readRollingRelease(project: ProjectRecord, call: OpCall): Promise<RollingRelease | undefined> {
   if (!project.rollingRelease) return undefined;
   const answer = z.object({ rollingRelease: rollout.nullish() });
-  const found = await orAbsent(call.http.send({ method: 'GET', path: path`/v1/projects/${projectOf(call)}/rolling-release`, query: teamQuery(call), answer }));
+  const found = await orAbsent(
+    call.http.send({
+      method: 'GET',
+      path: path`/v1/projects/${projectOf(call)}/rolling-release`,
+      query: teamQuery(call),
+      answer,
+    }),
+  );
   const { state, canaryDeployment, queuedDeploymentId } = found?.rollingRelease ?? {};
   return { canary: canaryDeployment?.id, queued: state === 'ABORTED' ? undefined : (queuedDeploymentId ?? undefined) };
 }

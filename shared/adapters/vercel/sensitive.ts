@@ -37,12 +37,20 @@ export function exposureWarnings(params: ResolvedParams): Problem[] {
     }
     if (value.kind !== 'known' || value.ref !== undefined) return [];
     const message = `\`values.${name}\` is a literal, which anyone who can read the plan file can see.`;
-    return [{ code: 'SECRET_READABLE', message, hint: 'Write `{ secret: env://NAME }`, or remove the name from `sensitive`.' }];
+    return [
+      {
+        code: 'SECRET_READABLE',
+        message,
+        hint: 'Write `{ secret: env://NAME }`, or remove the name from `sensitive`.',
+      },
+    ];
   });
 }
 
 const sensitiveEntries = (params: ResolvedParams): Scalar[] =>
-  leaves({ sensitive: params['sensitive'] ?? [] }).flatMap(({ value }) => (value.kind === 'known' ? [value.value] : []));
+  leaves({ sensitive: params['sensitive'] ?? [] }).flatMap(({ value }) =>
+    value.kind === 'known' ? [value.value] : [],
+  );
 
 /** The names that the line stores as `sensitive`. */
 export function sensitiveNames(params: ResolvedParams): ReadonlySet<string> {
@@ -52,4 +60,5 @@ export function sensitiveNames(params: ResolvedParams): ReadonlySet<string> {
 }
 
 /** `sensitive: true` also covers ordinary settings, which approvers need to see. Only a listed name marks its value as a secret. */
-export const hiddenParams = ({ sensitive }: Params): string[] => (Array.isArray(sensitive) ? sensitive.map((name) => `values.${name}`) : []);
+export const hiddenParams = ({ sensitive }: Params): string[] =>
+  Array.isArray(sensitive) ? sensitive.map((name) => `values.${name}`) : [];

@@ -7,7 +7,8 @@ export type Target = (typeof targets)[number];
 
 export const isTarget = (text: unknown): text is Target => targets.some((target) => target === text);
 
-export const defaultTarget = (context: ReleaseContext): 'production' | 'preview' => (context.environment === 'production' ? 'production' : 'preview');
+export const defaultTarget = (context: ReleaseContext): 'production' | 'preview' =>
+  context.environment === 'production' ? 'production' : 'preview';
 
 export const everyBranch = '*';
 
@@ -19,7 +20,9 @@ export function targetOf(params: Params, context: ReleaseContext): string {
   if (params['custom_environment'] !== undefined) return customTarget(params);
   const written = params['target'] ?? defaultTarget(context);
   if (isTarget(written)) return written;
-  throw invalid(`\`target\` must be one of ${targets.join(', ')}, and cannot be a reference or secret. For a custom environment use \`custom_environment\`.`);
+  throw invalid(
+    `\`target\` must be one of ${targets.join(', ')}, and cannot be a reference or secret. For a custom environment use \`custom_environment\`.`,
+  );
 }
 
 /** Returns the line's branch, which defaults to the current one for previews. @throws LockkeeperError PARAM_INVALID if a branch is set for another target. */
@@ -30,11 +33,17 @@ export function branchDefault(params: Params, target: string, context: ReleaseCo
   throw invalid(`\`branch\` applies only to target preview. Remove it for target ${target}.`);
 }
 
-export const customEnvironment = z.string().min(1).optional().describe('Name of a custom environment of the project, such as `staging`.');
+export const customEnvironment = z
+  .string()
+  .min(1)
+  .optional()
+  .describe('Name of a custom environment of the project, such as `staging`.');
 
 function customTarget({ custom_environment: name, target = name }: Params): string {
-  if (typeof name !== 'string' || !/^[\w.-]+$/.test(name)) throw invalid('`custom_environment` must be a literal name, such as `staging`.');
-  if (isTarget(name.toLowerCase())) throw invalid(`\`${name}\` is a built-in Vercel environment. Remove \`custom_environment\`.`);
+  if (typeof name !== 'string' || !/^[\w.-]+$/.test(name))
+    throw invalid('`custom_environment` must be a literal name, such as `staging`.');
+  if (isTarget(name.toLowerCase()))
+    throw invalid(`\`${name}\` is a built-in Vercel environment. Remove \`custom_environment\`.`);
   if (target !== name) throw invalid('Set either `target` or `custom_environment`, not both.');
   return name;
 }

@@ -16,7 +16,12 @@ const listing = z.object({
 
 /** An entry in the response's `failed` list. */
 const refusedVariable = z.object({
-  error: z.object({ code: z.string(), message: z.string().optional(), key: z.string().optional(), envVarKey: z.string().optional() }),
+  error: z.object({
+    code: z.string(),
+    message: z.string().optional(),
+    key: z.string().optional(),
+    envVarKey: z.string().optional(),
+  }),
 });
 export type RefusedVariable = z.infer<typeof refusedVariable>;
 
@@ -42,7 +47,10 @@ interface VariableFilter {
 const maxBranchLength = 250;
 
 /** The filters that Vercel's CLI uses (V24). There is none for names. */
-async function filterQuery(call: VercelCall, { target, branch = everyBranch, unfiltered }: VariableFilter): Promise<Record<string, string | undefined>> {
+async function filterQuery(
+  call: VercelCall,
+  { target, branch = everyBranch, unfiltered }: VariableFilter,
+): Promise<Record<string, string | undefined>> {
   if (unfiltered) return {};
   if (!isTarget(target)) return { customEnvironmentId: await findCustomEnvironment(call, target) };
   return { target, gitBranch: branch === everyBranch || branch.length > maxBranchLength ? undefined : branch };
@@ -54,7 +62,11 @@ async function filterQuery(call: VercelCall, { target, branch = everyBranch, unf
  * @param wanted names in `target` whose absence the caller acts on.
  * @throws LockkeeperError PROVIDER_AUTH when one of those may be hidden from the token.
  */
-export async function listVariables(call: VercelCall, filter: VariableFilter, wanted: readonly string[] = []): Promise<VariableRecord[]> {
+export async function listVariables(
+  call: VercelCall,
+  filter: VariableFilter,
+  wanted: readonly string[] = [],
+): Promise<VariableRecord[]> {
   const { target } = filter;
   const filters = await filterQuery(call, filter);
   let hidden = false;
@@ -63,13 +75,20 @@ export async function listVariables(call: VercelCall, filter: VariableFilter, wa
     (record) => record.id,
     async (until) => {
       const query = { ...teamQuery(call), ...filters, until };
-      const page = await call.http.send({ method: 'GET', path: path`/v10/projects/${projectOf(call)}/env`, query, answer: listing });
+      const page = await call.http.send({
+        method: 'GET',
+        path: path`/v10/projects/${projectOf(call)}/env`,
+        query,
+        answer: listing,
+      });
       if (page.hiddenProductionEnvCount) hidden = true;
       return { items: page.envs, next: page.pagination?.next == null ? undefined : String(page.pagination.next) };
     },
   );
   const unseen =
-    hidden && target === 'production' ? wanted.find((name) => !records.some((one) => isAt(one, { target, branch: everyBranch, name }))) : undefined;
+    hidden && target === 'production'
+      ? wanted.find((name) => !records.some((one) => isAt(one, { target, branch: everyBranch, name })))
+      : undefined;
   if (unseen === undefined) return withCustomTarget(call, target, records);
   throw new LockkeeperError({
     code: 'PROVIDER_AUTH',
@@ -80,21 +99,39 @@ export async function listVariables(call: VercelCall, filter: VariableFilter, wa
 }
 
 /** Vercel lists custom environments apart from targets, by id. This moves the one named `target` among the targets. */
-export async function withCustomTarget(call: VercelCall, target: string, records: readonly VariableRecord[]): Promise<VariableRecord[]> {
+export async function withCustomTarget(
+  call: VercelCall,
+  target: string,
+  records: readonly VariableRecord[],
+): Promise<VariableRecord[]> {
   const id = await findCustomEnvironment(call, target);
   return records.map((record) =>
     id !== undefined && record.customEnvironmentIds?.includes(id)
-      ? { ...record, target: [...targetsOf(record), target], customEnvironmentIds: record.customEnvironmentIds.filter((other) => other !== id) }
+      ? {
+          ...record,
+          target: [...targetsOf(record), target],
+          customEnvironmentIds: record.customEnvironmentIds.filter((other) => other !== id),
+        }
       : record,
   );
 }
 
 export function findVariable(call: VercelCall, id: string): Promise<VariableRecord | undefined> {
-  return orAbsent(call.http.send({ method: 'GET', path: path`/v1/projects/${projectOf(call)}/env/${id}`, query: teamQuery(call), answer: variableRecord }));
+  return orAbsent(
+    call.http.send({
+      method: 'GET',
+      path: path`/v1/projects/${projectOf(call)}/env/${id}`,
+      query: teamQuery(call),
+      answer: variableRecord,
+    }),
+  );
 }
 
 /** Creates variables of one target in one request. Existing names are returned in `refused`, not overwritten. */
-export async function createVariables(call: VercelCall, writes: readonly VariableWrite[]): Promise<{ records: VariableRecord[]; refused: RefusedVariable[] }> {
+export async function createVariables(
+  call: VercelCall,
+  writes: readonly VariableWrite[],
+): Promise<{ records: VariableRecord[]; refused: RefusedVariable[] }> {
   const target = writes[0]?.place.target ?? 'preview';
   const custom = await requireCustomEnvironment(call, target);
   const body = writes.map(({ place, value, sensitive }) => ({
@@ -104,7 +141,13 @@ export async function createVariables(call: VercelCall, writes: readonly Variabl
     ...(custom === undefined ? { target: [target] } : { customEnvironmentIds: [custom] }),
     ...(place.branch === everyBranch ? {} : { gitBranch: place.branch }),
   }));
-  const answer = await call.http.send({ method: 'POST', path: path`/v10/projects/${projectOf(call)}/env`, query: teamQuery(call), body, answer: created });
+  const answer = await call.http.send({
+    method: 'POST',
+    path: path`/v10/projects/${projectOf(call)}/env`,
+    query: teamQuery(call),
+    body,
+    answer: created,
+  });
   const records = answer.created ?? [];
   return { records: await withCustomTarget(call, target, [records].flat()), refused: answer.failed };
 }
@@ -129,5 +172,12 @@ export function updateVariable(
 
 /** Succeeds if the variable is already deleted. */
 export async function deleteVariable(call: VercelCall, id: string): Promise<void> {
-  await orAbsent(call.http.send({ method: 'DELETE', path: path`/v9/projects/${projectOf(call)}/env/${id}`, query: teamQuery(call), answer: z.unknown() }));
+  await orAbsent(
+    call.http.send({
+      method: 'DELETE',
+      path: path`/v9/projects/${projectOf(call)}/env/${id}`,
+      query: teamQuery(call),
+      answer: z.unknown(),
+    }),
+  );
 }

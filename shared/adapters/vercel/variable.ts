@@ -23,7 +23,9 @@ const listedVariable = z.object({
 });
 
 /** `visibility: secret` makes a variable write-only whatever its type (V27). */
-export const variableRecord = listedVariable.transform(({ visibility, ...record }) => (visibility === 'secret' ? { ...record, type: 'sensitive' } : record));
+export const variableRecord = listedVariable.transform(({ visibility, ...record }) =>
+  visibility === 'secret' ? { ...record, type: 'sensitive' } : record,
+);
 export type VariableRecord = z.infer<typeof variableRecord>;
 
 /** Live variables by name. */
@@ -50,9 +52,11 @@ export const isAt = (record: VariableRecord, place: VariableLocation): boolean =
   record.key === place.name && targetsOf(record).includes(place.target) && branchOf(record) === place.branch;
 
 /** True when a change of the record would change other environments too. */
-export const isShared = (record: VariableRecord): boolean => targetsOf(record).length + (record.customEnvironmentIds ?? []).length > 1;
+export const isShared = (record: VariableRecord): boolean =>
+  targetsOf(record).length + (record.customEnvironmentIds ?? []).length > 1;
 
-export const targetsOf = ({ target }: VariableRecord): readonly string[] => (typeof target === 'string' ? [target] : (target ?? []));
+export const targetsOf = ({ target }: VariableRecord): readonly string[] =>
+  typeof target === 'string' ? [target] : (target ?? []);
 export const branchOf = (record: VariableRecord): string => record.gitBranch || everyBranch;
 
 export const sharedVariableError = (place: VariableLocation): LockkeeperError =>
@@ -64,17 +68,26 @@ export const sharedVariableError = (place: VariableLocation): LockkeeperError =>
 
 /** Returns undefined if the value is encrypted in this response or has type `sensitive`. */
 export function plaintextOf(record: VariableRecord): string | undefined {
-  return record.type === 'plain' || (record.decrypted === true && record.type === 'encrypted') ? record.value : undefined;
+  return record.type === 'plain' || (record.decrypted === true && record.type === 'encrypted')
+    ? record.value
+    : undefined;
 }
 
 /** True if the variable must be fetched individually to get its plaintext. */
-export const isCiphertext = (record: VariableRecord): boolean => record.type === 'encrypted' && record.decrypted !== true;
+export const isCiphertext = (record: VariableRecord): boolean =>
+  record.type === 'encrypted' && record.decrypted !== true;
 
 /** Converts a variable to a resource. The hash covers its value or, if it is unreadable or has moved, its metadata and update time. */
 export function resourceAt(record: VariableRecord, place: VariableLocation): LiveResource {
   const value = plaintextOf(record);
   const atLocation = isAt(record, place);
-  const metadata = { id: record.id, changed: String(record.updatedAt ?? ''), targets: targetsOf(record).join(','), branch: branchOf(record), name: record.key };
+  const metadata = {
+    id: record.id,
+    changed: String(record.updatedAt ?? ''),
+    targets: targetsOf(record).join(','),
+    branch: branchOf(record),
+    name: record.key,
+  };
   return {
     key: keyOf(place),
     id: record.id,
@@ -109,7 +122,11 @@ function lineOf({ target, branch }: VariableLocation, group: readonly VariableLo
   const values: Params = Object.fromEntries(group.map(({ name }) => [name, { keep: true }]));
   return {
     id: branch === everyBranch ? `env-${target}` : `env-${target}-${branch}`,
-    params: { [isTarget(target) ? 'target' : 'custom_environment']: target, ...(target === 'preview' ? { branch } : {}), values },
+    params: {
+      [isTarget(target) ? 'target' : 'custom_environment']: target,
+      ...(target === 'preview' ? { branch } : {}),
+      values,
+    },
     keys: group.map(keyOf),
   };
 }

@@ -14,7 +14,9 @@ const ownReasons: ReadonlySet<UnobservedReason> = new Set(['cannot-read', 'in-mo
  */
 export function chantDocument(document: ReadDocument, engine: Engine): ReadDocument {
   const { records, error } = document;
-  if (records.length === 0 ? engine === 'lockkeeper' && !error : records.some((record) => record.engine === 'lockkeeper'))
+  if (
+    records.length === 0 ? engine === 'lockkeeper' && !error : records.some((record) => record.engine === 'lockkeeper')
+  )
     throw new LockkeeperError({
       code: 'USAGE',
       message: 'chant’s schema has no engine for Lockkeeper’s own lines, so --format chant cannot describe this read.',
@@ -24,7 +26,8 @@ export function chantDocument(document: ReadDocument, engine: Engine): ReadDocum
 }
 
 function chantRecord(record: DriftRecord): DriftRecord {
-  const { engine, resourceType, observedAt, unobserved, attributes, attributesUnobserved, ownership, evidence } = record;
+  const { engine, resourceType, observedAt, unobserved, attributes, attributesUnobserved, ownership, evidence } =
+    record;
   const { adopt, ...verdict } = ownership ?? {};
   return driftRecord({
     ...record,
@@ -32,15 +35,26 @@ function chantRecord(record: DriftRecord): DriftRecord {
     // A record without a type stands for a whole read, such as one whose tool is missing.
     ...(unobserved && { unobserved: chantReason(unobserved, resourceType !== undefined) }),
     ...(attributesUnobserved && { attributesUnobserved: chantReason(attributesUnobserved, true) }),
-    ...(attributes && { attributes: attributes.map(({ sensitive, ...rest }) => ({ ...rest, ...(sensitive && { sensitive }) })) }),
-    ...(ownership && { ownership: { ...verdict, verdict: ownership.verdict, ...(typeof adopt === 'string' && { adopt }) } }),
+    ...(attributes && {
+      attributes: attributes.map(({ sensitive, ...rest }) => ({ ...rest, ...(sensitive && { sensitive }) })),
+    }),
+    ...(ownership && {
+      ownership: { ...verdict, verdict: ownership.verdict, ...(typeof adopt === 'string' && { adopt }) },
+    }),
     evidence: { ...evidence, tool: evidence?.tool || engine },
   });
 }
 
 /** Keeps our reason beside the nearest one that the schema has. */
-function chantReason(unobserved: Unobserved, isResource: boolean): Unobserved & { readonly lockkeeperReason?: UnobservedReason } {
+function chantReason(
+  unobserved: Unobserved,
+  isResource: boolean,
+): Unobserved & { readonly lockkeeperReason?: UnobservedReason } {
   const { reason } = unobserved;
   if (!ownReasons.has(reason)) return unobserved;
-  return { ...unobserved, reason: reason === 'cannot-read' && isResource ? 'unsupported-kind' : 'read-failed', lockkeeperReason: reason };
+  return {
+    ...unobserved,
+    reason: reason === 'cannot-read' && isResource ? 'unsupported-kind' : 'read-failed',
+    lockkeeperReason: reason,
+  };
 }

@@ -6,7 +6,16 @@ import { driftRecord } from './drift-record.ts';
 import { type DriftFields, statuses } from './record.ts';
 
 const record = (more: Partial<DriftFields> = {}) =>
-  driftRecord({ member: 'shop', engine: 'tofu', address: 'a', node: null, observedAt: '2026-11-30T10:00:00Z', read: 'plan', status: 'in-sync', ...more });
+  driftRecord({
+    member: 'shop',
+    engine: 'tofu',
+    address: 'a',
+    node: null,
+    observedAt: '2026-11-30T10:00:00Z',
+    read: 'plan',
+    status: 'in-sync',
+    ...more,
+  });
 
 describe('driftDocument (R3.13)', () => {
   it('sorts records by member, address and read, and keeps the last duplicate', () => {
@@ -40,7 +49,11 @@ describe('driftDocument (R3.13)', () => {
   });
 
   it('distinguishes addresses that contain separators', () => {
-    expect(countsOf(driftDocument([record({ member: 'a","b', address: 'c' }), record({ member: 'a', address: 'b","c' })]).records)['in-sync']).toBe(2);
+    expect(
+      countsOf(
+        driftDocument([record({ member: 'a","b', address: 'c' }), record({ member: 'a', address: 'b","c' })]).records,
+      )['in-sync'],
+    ).toBe(2);
   });
 });
 
@@ -71,7 +84,8 @@ describe('driftDocumentDigest (R3.15)', () => {
 });
 
 describe('parseDriftDocument', () => {
-  const text = (more: object = {}) => JSON.stringify({ ...driftDocument([record(), record({ address: 'b' })]), ...more });
+  const text = (more: object = {}) =>
+    JSON.stringify({ ...driftDocument([record(), record({ address: 'b' })]), ...more });
   const refused = (given: string): unknown => {
     try {
       parseDriftDocument(given);
@@ -85,7 +99,11 @@ describe('parseDriftDocument', () => {
   const at = (pointer: string) => ({ code: 'DRIFT_INPUT_INVALID', pointer });
 
   it('round-trips a document, including unknown fields (R3.14)', () => {
-    const later = { summary: { lines: 2 }, records: [{ ...record(), confidence: 1 }], counts: { ...driftDocument([record()]).counts, later: 9 } };
+    const later = {
+      summary: { lines: 2 },
+      records: [{ ...record(), confidence: 1 }],
+      counts: { ...driftDocument([record()]).counts, later: 9 },
+    };
     expect(parseDriftDocument(text())).toEqual(driftDocument([record(), record({ address: 'b' })]));
     expect(parseDriftDocument(text(later))).toMatchObject({ summary: { lines: 2 }, records: [{ confidence: 1 }] });
   });
@@ -105,13 +123,20 @@ describe('parseDriftDocument', () => {
   it('throws only DRIFT_INPUT_INVALID for corrupted documents', () => {
     const whole = text({ later: { a: [1] } });
     fc.assert(
-      fc.property(fc.nat(whole.length), fc.nat(whole.length), fc.oneof(fc.string(), fc.json(), fc.constant('['.repeat(5000))), (from, to, put) => {
-        try {
-          JSON.stringify(parseDriftDocument(whole.slice(0, Math.min(from, to)) + put + whole.slice(Math.max(from, to))));
-        } catch (thrown) {
-          expect(thrown).toMatchObject({ code: 'DRIFT_INPUT_INVALID' });
-        }
-      }),
+      fc.property(
+        fc.nat(whole.length),
+        fc.nat(whole.length),
+        fc.oneof(fc.string(), fc.json(), fc.constant('['.repeat(5000))),
+        (from, to, put) => {
+          try {
+            JSON.stringify(
+              parseDriftDocument(whole.slice(0, Math.min(from, to)) + put + whole.slice(Math.max(from, to))),
+            );
+          } catch (thrown) {
+            expect(thrown).toMatchObject({ code: 'DRIFT_INPUT_INVALID' });
+          }
+        },
+      ),
       { numRuns: 300 },
     );
     const deep = `${'['.repeat(50_000)}${']'.repeat(50_000)}`;

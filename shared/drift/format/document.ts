@@ -36,13 +36,16 @@ export function countsOf(records: Iterable<DriftRecord>): Counts {
   return counts;
 }
 
-const recordKey = ({ member, address, read }: Pick<DriftFields, 'member' | 'address' | 'read'>): string => JSON.stringify([member, address, read]);
+const recordKey = ({ member, address, read }: Pick<DriftFields, 'member' | 'address' | 'read'>): string =>
+  JSON.stringify([member, address, read]);
 
 /** Keeps the last record per key and sorts by member, address and read. */
 export function sortUniqueRecords(records: Iterable<DriftRecord>): DriftRecord[] {
   const last = new Map<string, DriftRecord>();
   for (const record of records) last.set(recordKey(record), record);
-  return [...last.values()].sort((a, b) => order(a.member, b.member) || order(a.address, b.address) || order(a.read, b.read));
+  return [...last.values()].sort(
+    (a, b) => order(a.member, b.member) || order(a.address, b.address) || order(a.read, b.read),
+  );
 }
 
 const order = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
@@ -64,7 +67,8 @@ export function parseDriftDocument(text: string, onMiscount?: () => void): Drift
   const fields = input as Readonly<Record<string, unknown>>;
   if (fields['drift'] !== 'v1') throw invalid('/drift', 'only version `v1` is supported');
   if (!Array.isArray(fields['records'])) throw invalid('/records', 'expected a list');
-  if (!isJson(Object.fromEntries(Object.entries(fields).filter(([name]) => name !== 'records')))) throw invalid('', 'a value is nested too deeply');
+  if (!isJson(Object.fromEntries(Object.entries(fields).filter(([name]) => name !== 'records'))))
+    throw invalid('', 'a value is nested too deeply');
   const records = fields['records'].map(readRecord);
   const document = driftDocument(records);
   if (!isCountOf(fields['counts'], document.counts)) {
@@ -87,13 +91,16 @@ function readRecord(input: unknown, index: number): DriftRecord {
     // The cast is safe because `driftRecord` validates its input.
     return driftRecord(normalizedFields(input) as DriftFields);
   } catch (thrown) {
-    if (thrown instanceof DriftRecordError) throw invalid(`/records/${index}`, `the record breaks the rule ${thrown.rule}: ${thrown.says}`);
+    if (thrown instanceof DriftRecordError)
+      throw invalid(`/records/${index}`, `the record breaks the rule ${thrown.rule}: ${thrown.says}`);
     throw thrown;
   }
 }
 
 const isCountOf = (input: unknown, counts: Counts): boolean =>
-  typeof input === 'object' && input !== null && statuses.every((status) => (input as Readonly<Record<string, unknown>>)[status] === counts[status]);
+  typeof input === 'object' &&
+  input !== null &&
+  statuses.every((status) => (input as Readonly<Record<string, unknown>>)[status] === counts[status]);
 
 function invalid(pointer: string, why: string): DriftInputError {
   const at = pointer === '' ? 'the top level' : pointer;

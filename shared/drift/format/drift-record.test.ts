@@ -29,7 +29,16 @@ describe('driftRecord', () => {
   it('orders fields and sorts attributes by path (R3.2, R3.12)', () => {
     const attributes = [{ path: 'a[10]', before: 1, after: 2 }, { path: 'Z' }, { path: 'a' }];
     const record = driftRecord({ attributes, ...fields, status: 'drifted' });
-    expect(Object.keys(record)).toEqual(['member', 'engine', 'address', 'node', 'observedAt', 'read', 'status', 'attributes']);
+    expect(Object.keys(record)).toEqual([
+      'member',
+      'engine',
+      'address',
+      'node',
+      'observedAt',
+      'read',
+      'status',
+      'attributes',
+    ]);
     expect(record.attributes?.map(({ path }) => path)).toEqual(['Z', 'a', 'a[10]']);
   });
 
@@ -38,8 +47,10 @@ describe('driftRecord', () => {
     expect(statuses).toHaveLength(9);
     for (const engine of engines) expect(broken({ engine })).toBeUndefined();
     for (const read of reads) expect(broken({ read, status: 'pending' })).toBeUndefined();
-    for (const status of statuses) expect(broken({ status, ...(status === 'not-observed' ? { unobserved } : {}) })).toBeUndefined();
-    for (const reason of unobservedReasons) expect(broken({ status: 'not-observed', unobserved: { reason } })).toBeUndefined();
+    for (const status of statuses)
+      expect(broken({ status, ...(status === 'not-observed' ? { unobserved } : {}) })).toBeUndefined();
+    for (const reason of unobservedReasons)
+      expect(broken({ status: 'not-observed', unobserved: { reason } })).toBeUndefined();
   });
 
   it('validates ownership and keeps the engine’s code (R3.6, R3.7)', () => {
@@ -51,7 +62,12 @@ describe('driftRecord', () => {
   });
 
   it('preserves unknown fields at any level (R3.14)', () => {
-    const later = { confidence: 0.5, evidence: { tool: 'x', region: 'eu' }, attributes: [{ path: 'a', why: 'rounded' }], status: 'drifted' };
+    const later = {
+      confidence: 0.5,
+      evidence: { tool: 'x', region: 'eu' },
+      attributes: [{ path: 'a', why: 'rounded' }],
+      status: 'drifted',
+    };
     expect(driftRecord({ ...fields, ...(later as object) })).toMatchObject(later);
   });
 
@@ -61,9 +77,12 @@ describe('driftRecord', () => {
 });
 
 describe('driftRecord rejects', () => {
-  it.each(['in-sync', 'drifted', 'missing', 'unclaimed', 'undeclared', 'runtime'] as const)('a state read with status %s (R3.9)', (status) => {
-    expect(broken({ read: 'state', status })).toBe('state-read');
-  });
+  it.each(['in-sync', 'drifted', 'missing', 'unclaimed', 'undeclared', 'runtime'] as const)(
+    'a state read with status %s (R3.9)',
+    (status) => {
+      expect(broken({ read: 'state', status })).toBe('state-read');
+    },
+  );
 
   it('not-observed without a reason, and a reason with another status (R3.5, R3.9)', () => {
     expect(broken({ status: 'not-observed' })).toBe('reason');
@@ -112,7 +131,8 @@ describe('driftRecord rejects', () => {
   });
 
   it('input that is not a map', () => {
-    for (const odd of [null, undefined, 7, 'record', [], [fields]]) expect(() => driftRecord(odd as never)).toThrow(DriftRecordError);
+    for (const odd of [null, undefined, 7, 'record', [], [fields]])
+      expect(() => driftRecord(odd as never)).toThrow(DriftRecordError);
   });
 
   it('with an error that names member, address, read, status and rule, and none of the values (R3.10, I1)', () => {
@@ -124,27 +144,44 @@ describe('driftRecord rejects', () => {
       if (thrown instanceof DriftRecordError) error = thrown;
     }
     expect(error?.code).toBe('DRIFT_RECORD_INVALID');
-    expect(error?.problem.details).toEqual({ member: 'shop', address: 'aws_eip.pool[0]', read: 'state', status: 'drifted', rule: 'state-read' });
-    for (const word of ['shop', 'aws_eip.pool[0]', 'state', 'drifted', 'state-read']) expect(error?.message).toContain(word);
+    expect(error?.problem.details).toEqual({
+      member: 'shop',
+      address: 'aws_eip.pool[0]',
+      read: 'state',
+      status: 'drifted',
+      rule: 'state-read',
+    });
+    for (const word of ['shop', 'aws_eip.pool[0]', 'state', 'drifted', 'state-read'])
+      expect(error?.message).toContain(word);
     expect(JSON.stringify(error?.problem)).not.toContain('CANARY');
   });
 });
 
 describe('a sensitive attribute (R3.9, R3.11, I1)', () => {
   const drifted = (...attributes: object[]) =>
-    driftRecord({ ...fields, status: 'drifted', attributes: attributes as never }).attributes?.map(({ path, ...rest }) => [path, rest]);
+    driftRecord({ ...fields, status: 'drifted', attributes: attributes as never }).attributes?.map(
+      ({ path, ...rest }) => [path, rest],
+    );
 
   it('loses both values when the planner marked it, and keeps its path and its fingerprints', () => {
     const fingerprints = { key: 'k1', before: 'aa', after: 'bb' };
-    expect(drifted({ path: 'a', before: 'x', after: 'y', sensitive: true, fingerprints })).toEqual([['a', { fingerprints, sensitive: true }]]);
+    expect(drifted({ path: 'a', before: 'x', after: 'y', sensitive: true, fingerprints })).toEqual([
+      ['a', { fingerprints, sensitive: true }],
+    ]);
   });
 
-  it.each(['db_password', 'tags["api_token"]', "tags['api_token']", 'clientSecret', 'env[0].API-KEY', 'users[2].password2', 'headers.Authorization', 'dsn'])(
-    'loses both values at %s',
-    (path) => {
-      expect(drifted({ path, before: 'CANARY-1', after: 'CANARY-2' })).toEqual([[path, { sensitive: true }]]);
-    },
-  );
+  it.each([
+    'db_password',
+    'tags["api_token"]',
+    "tags['api_token']",
+    'clientSecret',
+    'env[0].API-KEY',
+    'users[2].password2',
+    'headers.Authorization',
+    'dsn',
+  ])('loses both values at %s', (path) => {
+    expect(drifted({ path, before: 'CANARY-1', after: 'CANARY-2' })).toEqual([[path, { sensitive: true }]]);
+  });
 
   it.each([
     ['a map with such a key', { nested: [{ db_password: 'CANARY' }] }],
@@ -156,13 +193,18 @@ describe('a sensitive attribute (R3.9, R3.11, I1)', () => {
     expect(drifted({ path: 'config', before: after })).toEqual([['config', { sensitive: true }]]);
   });
 
-  it.each(['name', 'size', 'partition', 'keys', 'monkey', 'tags["team"]', 'compass', 'passengers'])('is not assumed at %s', (path) => {
-    expect(drifted({ path, before: 'a', after: 'b' })).toEqual([[path, { before: 'a', after: 'b' }]]);
-  });
+  it.each(['name', 'size', 'partition', 'keys', 'monkey', 'tags["team"]', 'compass', 'passengers'])(
+    'is not assumed at %s',
+    (path) => {
+      expect(drifted({ path, before: 'a', after: 'b' })).toEqual([[path, { before: 'a', after: 'b' }]]);
+    },
+  );
 
   it('is also removed from unknown fields', () => {
     const later = { later: { db_password: 'CANARY', text: '{"token":"CANARY"}', size: 3 }, apiToken: 'CANARY' };
-    expect(driftRecord({ ...fields, ...(later as object) })).toMatchObject({ later: { db_password: '(sensitive)', text: '(sensitive)', size: 3 } });
+    expect(driftRecord({ ...fields, ...(later as object) })).toMatchObject({
+      later: { db_password: '(sensitive)', text: '(sensitive)', size: 3 },
+    });
     expect(JSON.stringify(driftRecord({ ...fields, ...(later as object) }))).not.toContain('CANARY');
   });
 });

@@ -1,6 +1,12 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Attribute, DriftFields, DriftRecord } from './record.ts';
-import { holdsSensitive, isSensitiveKey, isSensitivePath, sensitivePlaceholder, withoutSensitive } from './sensitive-key.ts';
+import {
+  holdsSensitive,
+  isSensitiveKey,
+  isSensitivePath,
+  sensitivePlaceholder,
+  withoutSensitive,
+} from './sensitive-key.ts';
 import { type BrokenRule, fieldOrder, findBrokenRule } from './validate-record.ts';
 
 /** An invalid drift record. The message identifies the record and the rule but includes no attribute values. */
@@ -11,7 +17,11 @@ export class DriftRecordError extends LockkeeperError {
   constructor(fields: unknown, { rule, says }: BrokenRule) {
     const of = identifyRecord(fields);
     const identity = `of member ${of.member}, address ${of.address}, read ${of.read}, status ${of.status}`;
-    super({ code: 'DRIFT_RECORD_INVALID', message: `The drift record ${identity} breaks the rule ${rule}: ${says}.`, details: { ...of, rule } });
+    super({
+      code: 'DRIFT_RECORD_INVALID',
+      message: `The drift record ${identity} breaks the rule ${rule}: ${says}.`,
+      details: { ...of, rule },
+    });
     this.rule = rule;
     this.says = says;
   }
@@ -31,7 +41,9 @@ export function driftRecord(fields: DriftFields): DriftRecord {
   const known = fieldOrder.map((name) => [name, name === 'attributes' ? attributes : input[name]] as const);
   const unknownFields = Object.entries(input).filter(([name]) => !fieldOrder.includes(name));
   unknownFields.sort(([a], [b]) => (a < b ? -1 : 1));
-  const kept = unknownFields.map(([name, value]) => [name, isSensitiveKey(name) ? sensitivePlaceholder : withoutSensitive(value)] as const);
+  const kept = unknownFields.map(
+    ([name, value]) => [name, isSensitiveKey(name) ? sensitivePlaceholder : withoutSensitive(value)] as const,
+  );
   const record: unknown = Object.fromEntries([...known, ...kept].filter(([, value]) => value !== undefined));
   // The brand marks the record as validated.
   return record as DriftRecord;
@@ -39,7 +51,8 @@ export function driftRecord(fields: DriftFields): DriftRecord {
 
 function redactAttribute(attribute: Attribute): Attribute {
   const { before, after, sensitive, ...rest } = attribute;
-  if (sensitive === true || isSensitivePath(attribute.path) || holdsSensitive(before) || holdsSensitive(after)) return { ...rest, sensitive: true };
+  if (sensitive === true || isSensitivePath(attribute.path) || holdsSensitive(before) || holdsSensitive(after))
+    return { ...rest, sensitive: true };
   return attribute;
 }
 

@@ -1,7 +1,15 @@
 import { sortUniqueRecords } from './document.ts';
 import { driftRecord } from './drift-record.ts';
 import { type DriftRecord, statuses } from './record.ts';
-import { type DriftSettle, type DriftStart, driftStart, type ExpectedAddress, invalidLine, type NumberedLine, type ReadIdentity } from './stream.ts';
+import {
+  type DriftSettle,
+  type DriftStart,
+  driftStart,
+  type ExpectedAddress,
+  invalidLine,
+  type NumberedLine,
+  type ReadIdentity,
+} from './stream.ts';
 
 /** The signs that a stream is incomplete. */
 export const streamDefects = {
@@ -64,7 +72,10 @@ export function foldDriftLines(lines: Iterable<NumberedLine>, at: string): Folde
       open.set(readKey(line), { start: { ...line, expected }, records: unfinished?.records ?? new Map() });
     } else if (line.type === 'drift-record') {
       const { record } = line;
-      (readOf(open, record) ?? openWithoutStart(record, line.number)).records.set(JSON.stringify([record.address, record.read]), record);
+      (readOf(open, record) ?? openWithoutStart(record, line.number)).records.set(
+        JSON.stringify([record.address, record.read]),
+        record,
+      );
     } else {
       const { start, records: received } = open.get(readKey(line)) ?? openWithoutStart(line, line.number);
       // An address that the start line lists too comes last, so that it keeps its node and type.
@@ -90,11 +101,18 @@ function readOf(open: ReadonlyMap<string, OpenRead>, record: DriftRecord): OpenR
 /** Creates records for expected addresses that no earlier or concurrent read of the member has reported. */
 function notReached({ start, records }: OpenRead, others: Iterable<DriftRecord>, observedAt: string): DriftRecord[] {
   const reported = new Set([...records.values()].map(({ address }) => address));
-  for (const { member, read, address } of others) if (member === start.member && read !== start.read) reported.add(address);
-  return start.expected.filter(({ address }) => !reported.has(address)).map((expected) => notReachedRecord(start, expected, observedAt));
+  for (const { member, read, address } of others)
+    if (member === start.member && read !== start.read) reported.add(address);
+  return start.expected
+    .filter(({ address }) => !reported.has(address))
+    .map((expected) => notReachedRecord(start, expected, observedAt));
 }
 
-function notReachedRecord({ member, engine, read, fellBackFrom, evidence }: DriftStart, expected: ExpectedAddress, observedAt: string): DriftRecord {
+function notReachedRecord(
+  { member, engine, read, fellBackFrom, evidence }: DriftStart,
+  expected: ExpectedAddress,
+  observedAt: string,
+): DriftRecord {
   const { address, node = null, instanceOf, resourceType } = expected;
   return driftRecord({
     member,

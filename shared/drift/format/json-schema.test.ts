@@ -36,7 +36,12 @@ describe('the JSON Schema of the document (R3.13)', () => {
 
   it('accepts plain, read, error and extended documents', () => {
     const error = { code: 'env-required', message: 'name one' };
-    for (const one of [document, { ...document, contract: 1, member: 'shop' }, { ...driftDocument([]), error }, { ...document, later: [1] }])
+    for (const one of [
+      document,
+      { ...document, contract: 1, member: 'shop' },
+      { ...driftDocument([]), error },
+      { ...document, later: [1] },
+    ])
       expect(validator.safeParse(one).error?.issues).toBeUndefined();
   });
 

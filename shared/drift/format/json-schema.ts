@@ -7,12 +7,23 @@ const text = { type: 'string', minLength: 1 };
 const anyText = { type: 'string' };
 const time = { type: 'string', format: 'date-time' };
 const count = { type: 'integer', minimum: 0 };
-const map = (properties: Json, required: readonly string[] = []): Json => ({ type: 'object', properties, required, additionalProperties: true });
+const map = (properties: Json, required: readonly string[] = []): Json => ({
+  type: 'object',
+  properties,
+  required,
+  additionalProperties: true,
+});
 
 const unobserved = map({ reason: { enum: unobservedReasons }, detail: anyText, queried: anyText }, ['reason']);
 
 const attribute = map(
-  { path: text, before: {}, after: {}, sensitive: { type: 'boolean' }, fingerprints: map({ key: text, before: text, after: text }, ['key']) },
+  {
+    path: text,
+    before: {},
+    after: {},
+    sensitive: { type: 'boolean' },
+    fingerprints: map({ key: text, before: text, after: text }, ['key']),
+  },
   ['path'],
 );
 

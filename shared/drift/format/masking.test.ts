@@ -31,7 +31,11 @@ describe('a sensitive value is masked (R3.9, I1)', () => {
     ['as the name of a field', canary, { [canary]: 1 }],
     ['as a leaf of a marked map', { a: [{ b: canary }] }, `x${canary}`],
     ['as a leaf of marked JSON text', JSON.stringify({ a: [{ b: canary }] }), canary],
-    ['as a leaf of JSON text in marked JSON text', JSON.stringify({ body: JSON.stringify([canary]) }), { api_response: canary }],
+    [
+      'as a leaf of JSON text in marked JSON text',
+      JSON.stringify({ body: JSON.stringify([canary]) }),
+      { api_response: canary },
+    ],
     ['as a short text of its own', 'ab', 'ab'],
     ['as a number', { port: 5432 }, 5432],
     ['as a number written as text', 5432, '5432'],
@@ -46,8 +50,16 @@ describe('a sensitive value is masked (R3.9, I1)', () => {
   });
 
   it('while other values are kept', () => {
-    expect(afterMasking([canary, true, null, ''], { path: 'enabled', before: true, after: null })).toEqual({ path: 'enabled', before: true, after: null });
-    expect(afterMasking(canary, { path: 'size', before: 'small', after: 'large' })).toEqual({ path: 'size', before: 'small', after: 'large' });
+    expect(afterMasking([canary, true, null, ''], { path: 'enabled', before: true, after: null })).toEqual({
+      path: 'enabled',
+      before: true,
+      after: null,
+    });
+    expect(afterMasking(canary, { path: 'size', before: 'small', after: 'large' })).toEqual({
+      path: 'size',
+      before: 'small',
+      after: 'large',
+    });
   });
 });
 
@@ -73,18 +85,26 @@ describe('masking a record', () => {
     );
     const text = JSON.stringify(record);
     expect(spellingsOf(canary).filter((spelling) => text.includes(spelling))).toEqual([]);
-    expect(record).toMatchObject({ status: 'drifted', ownership: { verdict: 'foreign', by: 'label' }, attributesUnobserved: { reason: 'read-failed' } });
+    expect(record).toMatchObject({
+      status: 'drifted',
+      ownership: { verdict: 'foreign', by: 'label' },
+      attributesUnobserved: { reason: 'read-failed' },
+    });
     expect(masking.maskText(`no such object: ${canary}`)).toBe('no such object: [REDACTED]');
   });
 
   it('keeps plain and short names, so that addresses stay stable', () => {
-    expect(masking.mask({ ...fields, address: 'restapi_object.service["ab"]' }).address).toBe('restapi_object.service["ab"]');
+    expect(masking.mask({ ...fields, address: 'restapi_object.service["ab"]' }).address).toBe(
+      'restapi_object.service["ab"]',
+    );
   });
 
   it('keeps distinct addresses distinct and equal ones equal', () => {
     const two = createMasking();
     two.mark([`${canary}1`, `${canary}2`]);
-    const masked = [`a["${canary}1"]`, `a["${canary}2"]`, `a["${canary}1"]`].map((address) => two.mask({ ...fields, address }).address);
+    const masked = [`a["${canary}1"]`, `a["${canary}2"]`, `a["${canary}1"]`].map(
+      (address) => two.mask({ ...fields, address }).address,
+    );
     expect(new Set(masked).size).toBe(2);
     expect(masked[2]).toBe(masked[0]);
   });
@@ -105,20 +125,29 @@ describe('everything except plain names is redacted', () => {
       }),
     );
     expect(JSON.stringify(masked)).not.toContain('CANARY');
-    expect(masked).toMatchObject({ address: 'a_b.service["[REDACTED]"]', attributes: [{ path: 'x', sensitive: true }] });
+    expect(masked).toMatchObject({
+      address: 'a_b.service["[REDACTED]"]',
+      attributes: [{ path: 'x', sensitive: true }],
+    });
     expect(masking.maskText('CANARY-19996')).toBe('[REDACTED]');
   });
 
   it('when a secret is nested too deeply', () => {
     const deep = createMasking();
     deep.mark(JSON.parse(`${'['.repeat(80)}"CANARY-deep"${']'.repeat(80)}`));
-    expect(deep.mask({ ...fields, attributes: [{ path: 'x', after: 'CANARY-deep' }] }).attributes).toEqual([{ path: 'x', sensitive: true }]);
+    expect(deep.mask({ ...fields, attributes: [{ path: 'x', after: 'CANARY-deep' }] }).attributes).toEqual([
+      { path: 'x', sensitive: true },
+    ]);
   });
 });
 
 it('no sensitive leaf of four or more characters survives in a record (I1)', () => {
   const leaf = fc.string({ minLength: 4, maxLength: 24, unit: 'grapheme' }).filter((text) => text.trim().length >= 4);
-  const marked = fc.oneof(leaf, fc.array(leaf, { maxLength: 3 }), fc.dictionary(fc.constantFrom('a', 'b'), leaf, { maxKeys: 2 }));
+  const marked = fc.oneof(
+    leaf,
+    fc.array(leaf, { maxLength: 3 }),
+    fc.dictionary(fc.constantFrom('a', 'b'), leaf, { maxKeys: 2 }),
+  );
   const wrapped = fc.constantFrom<(text: string) => unknown>(
     (text) => text,
     (text) => `around ${text} it`,
@@ -143,7 +172,11 @@ it('no sensitive leaf of four or more characters survives in a record (I1)', () 
           }),
         );
         expect(record.attributes).toEqual([{ path: 'data', sensitive: true }]);
-        expect([record.attributesUnobserved?.detail, record.evidence?.command].filter((afterMasking) => afterMasking?.includes(one))).toEqual([]);
+        expect(
+          [record.attributesUnobserved?.detail, record.evidence?.command].filter((afterMasking) =>
+            afterMasking?.includes(one),
+          ),
+        ).toEqual([]);
       }
     }),
     { numRuns: 150 },

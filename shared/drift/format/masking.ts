@@ -75,15 +75,21 @@ export function createMasking(): Masking {
 
   function containsSecret(value: unknown): boolean {
     if (cost > maxCost) return value !== undefined;
-    if (typeof value === 'string' || typeof value === 'number') return leaves.has(String(value)) || texts.contains(String(value));
+    if (typeof value === 'string' || typeof value === 'number')
+      return leaves.has(String(value)) || texts.contains(String(value));
     if (typeof value !== 'object' || value === null) return false;
     if (!isJson(value)) return true;
-    return Object.entries(value).some(([key, child]) => texts.contains(key) || containsSecret(child)) || texts.contains(JSON.stringify(value));
+    return (
+      Object.entries(value).some(([key, child]) => texts.contains(key) || containsSecret(child)) ||
+      texts.contains(JSON.stringify(value))
+    );
   }
 
   function maskAttribute({ path, before, after, ...rest }: Attribute): Attribute {
     const hidden = containsSecret(before) || containsSecret(after);
-    const values = hidden ? { sensitive: true } : { ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) };
+    const values = hidden
+      ? { sensitive: true }
+      : { ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) };
     return { ...rest, path: maskUniquely('path', path), ...values };
   }
 
@@ -97,8 +103,20 @@ export function createMasking(): Masking {
 
   function mask(fields: DriftFields): DriftFields {
     const unknownFields = Object.entries(fields).filter(([name, value]) => !fieldOrder.includes(name) && isJson(value));
-    const { address, node, instanceOf, resourceType, unobserved, attributes, attributesUnobserved, ownership, evidence } = fields;
-    const known = Object.fromEntries(Object.entries(fields).filter(([name]) => fieldOrder.includes(name))) as unknown as DriftFields;
+    const {
+      address,
+      node,
+      instanceOf,
+      resourceType,
+      unobserved,
+      attributes,
+      attributesUnobserved,
+      ownership,
+      evidence,
+    } = fields;
+    const known = Object.fromEntries(
+      Object.entries(fields).filter(([name]) => fieldOrder.includes(name)),
+    ) as unknown as DriftFields;
     return {
       ...known,
       ...(maskLeaves(Object.fromEntries(unknownFields)) as object),
@@ -108,7 +126,9 @@ export function createMasking(): Masking {
       ...(resourceType === undefined ? {} : { resourceType: maskName(resourceType) }),
       ...(unobserved === undefined ? {} : { unobserved: maskFreeText(unobserved, maskText) }),
       ...(attributes === undefined ? {} : { attributes: attributes.map(maskAttribute) }),
-      ...(attributesUnobserved === undefined ? {} : { attributesUnobserved: maskFreeText(attributesUnobserved, maskText) }),
+      ...(attributesUnobserved === undefined
+        ? {}
+        : { attributesUnobserved: maskFreeText(attributesUnobserved, maskText) }),
       ...(ownership === undefined ? {} : { ownership: maskFreeText(ownership, maskText) }),
       ...(evidence === undefined ? {} : { evidence: maskFreeText(evidence, maskText) }),
     };
@@ -125,6 +145,9 @@ const enumFields: ReadonlySet<string> = new Set(['reason', 'verdict', 'by']);
 function maskFreeText<T extends object>(part: T, maskText: (text: string) => string): T {
   // The cast is safe because only string values change.
   return Object.fromEntries(
-    Object.entries(part).map(([name, value]) => [name, typeof value === 'string' && !enumFields.has(name) ? maskText(value) : value]),
+    Object.entries(part).map(([name, value]) => [
+      name,
+      typeof value === 'string' && !enumFields.has(name) ? maskText(value) : value,
+    ]),
   ) as T;
 }

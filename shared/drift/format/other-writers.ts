@@ -8,17 +8,23 @@ export function parseJsonText(text: string): unknown {
   if (!/\\ud[89a-f]|\d{16}|\de\+?\d{3}/i.test(text)) return JSON.parse(text);
   return JSON.parse(text, (_key, value: unknown, { source = '' }: { source?: string } = {}) => {
     if (typeof value === 'string') return value.toWellFormed();
-    if (typeof value === 'number') return Number.isFinite(value) && (Number.isSafeInteger(value) || !/^-?\d+$/.test(source)) ? value : source;
-    return isMap(value) ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key.toWellFormed(), child])) : value;
+    if (typeof value === 'number')
+      return Number.isFinite(value) && (Number.isSafeInteger(value) || !/^-?\d+$/.test(source)) ? value : source;
+    return isMap(value)
+      ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key.toWellFormed(), child]))
+      : value;
   });
 }
 
 /** JavaScript's dates have no leap second. */
-export const withoutLeapSecond = (time: unknown): unknown => (typeof time === 'string' ? time.replace(/(?<=[Tt ]\d\d:\d\d):60/, ':59') : time);
+export const withoutLeapSecond = (time: unknown): unknown =>
+  typeof time === 'string' ? time.replace(/(?<=[Tt ]\d\d:\d\d):60/, ':59') : time;
 
 /** Leaves out those of the named fields that are empty or null. */
 export const withoutEmpty = (fields: Fields, ...names: readonly string[]): Fields =>
-  Object.fromEntries(Object.entries(fields).filter(([name, value]) => !names.includes(name) || (value !== '' && value !== null)));
+  Object.fromEntries(
+    Object.entries(fields).filter(([name, value]) => !names.includes(name) || (value !== '' && value !== null)),
+  );
 
 /** Brings another writer's record into our form. Anything invalid is left for `driftRecord` to refuse. */
 export function normalizedFields(input: unknown): unknown {
@@ -27,7 +33,10 @@ export function normalizedFields(input: unknown): unknown {
   return {
     ...input,
     observedAt: withoutLeapSecond(observedAt),
-    ...((node === '' || node === null) && { node: null, instanceOf: typeof instanceOf === 'string' ? undefined : instanceOf }),
+    ...((node === '' || node === null) && {
+      node: null,
+      instanceOf: typeof instanceOf === 'string' ? undefined : instanceOf,
+    }),
     ...(Array.isArray(attributes) && attributes.every(isMap) && { attributes: uniqueAttributes(attributes) }),
   };
 }

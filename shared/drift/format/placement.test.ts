@@ -18,21 +18,35 @@ describe('the node of an address (R3.17)', () => {
     ['module.app.aws_eip.one', 'shop/shop/module.app/aws_eip.one', undefined],
     ['module.app[0].aws_eip.pool[1]', 'shop/shop/module.app[0]/aws_eip.pool[1]', 'shop/shop/module.app/aws_eip.pool'],
     ['module.app[0].aws_eip.one', 'shop/shop/module.app[0]/aws_eip.one', 'shop/shop/module.app/aws_eip.one'],
-    ['module.a["x.y"].module.b.data.t.n', 'shop/shop/module.a["x.y"]/module.b/data.t.n', 'shop/shop/module.a/module.b/data.t.n'],
+    [
+      'module.a["x.y"].module.b.data.t.n',
+      'shop/shop/module.a["x.y"]/module.b/data.t.n',
+      'shop/shop/module.a/module.b/data.t.n',
+    ],
   ])('%s', (address, node, instanceOf) => {
     expect(at(address)).toEqual(instanceOf === undefined ? { node } : { node, instanceOf });
   });
 
-  it.each(['', '.', 'a..b', 'aws_eip.pool[', 'aws_eip.pool[0]x', 'aws_eip[0].pool', 'module.app[0]', 'module[0].app.b.c', 'a.b[0]['])(
-    'is null for an invalid address: %s',
-    (address) => {
-      expect(at(address)).toEqual({ node: null });
-    },
-  );
+  it.each([
+    '',
+    '.',
+    'a..b',
+    'aws_eip.pool[',
+    'aws_eip.pool[0]x',
+    'aws_eip[0].pool',
+    'module.app[0]',
+    'module[0].app.b.c',
+    'a.b[0][',
+  ])('is null for an invalid address: %s', (address) => {
+    expect(at(address)).toEqual({ node: null });
+  });
 
   it('is null if the graph lacks the block', () => {
     const graph = { root: 'shop', has: (node: string) => node === 'shop/shop/aws_eip.pool' };
-    expect(at('aws_eip.pool[0]', graph)).toEqual({ node: 'shop/shop/aws_eip.pool[0]', instanceOf: 'shop/shop/aws_eip.pool' });
+    expect(at('aws_eip.pool[0]', graph)).toEqual({
+      node: 'shop/shop/aws_eip.pool[0]',
+      instanceOf: 'shop/shop/aws_eip.pool',
+    });
     expect(at('aws_eip.other[0]', graph)).toEqual({ node: null });
   });
 
@@ -46,7 +60,10 @@ describe('the node of an address (R3.17)', () => {
 describe('the node of a URN (R3.17)', () => {
   it.each([
     ['urn:pulumi:dev.eu::shop::aws:s3/bucket:Bucket::site', 'shop/aws:s3/bucket:Bucket::site'],
-    ['urn:pulumi:dev::shop::my:web:Site$aws:s3/bucket:Bucket::site.example', 'shop/my:web:Site$aws:s3/bucket:Bucket::site.example'],
+    [
+      'urn:pulumi:dev::shop::my:web:Site$aws:s3/bucket:Bucket::site.example',
+      'shop/my:web:Site$aws:s3/bucket:Bucket::site.example',
+    ],
     ['urn:pulumi:dev::shop::aws:s3/bucket:Bucket::a::b', 'shop/aws:s3/bucket:Bucket::a::b'],
     ['urn:pulumi:dev::shop::pulumi:pulumi:Stack::shop-dev', null],
     ['urn:pulumi:dev::shop::pulumi:providers:aws::default', null],

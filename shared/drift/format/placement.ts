@@ -23,7 +23,10 @@ export function mapDriftToGraph(records: Iterable<DriftRecord>, graph: MemberGra
 }
 
 /** Maps an address or URN to its graph node. */
-export function nodeOf({ member, address }: Pick<DriftFields, 'member' | 'address'>, graph: MemberGraph): Pick<DriftFields, 'node' | 'instanceOf'> {
+export function nodeOf(
+  { member, address }: Pick<DriftFields, 'member' | 'address'>,
+  graph: MemberGraph,
+): Pick<DriftFields, 'node' | 'instanceOf'> {
   if (address.startsWith('urn:')) {
     const node = urnNode(member, address);
     return { node: node !== undefined && graph.has(node) ? node : null };

@@ -37,12 +37,20 @@ export interface Reader {
 }
 
 /** @param about extra top-level fields, such as the environment. */
-export function readDocument({ member, lockkeeper }: Reader, records: Iterable<DriftRecord>, about: Readonly<Record<string, unknown>> = {}): ReadDocument {
+export function readDocument(
+  { member, lockkeeper }: Reader,
+  records: Iterable<DriftRecord>,
+  about: Readonly<Record<string, unknown>> = {},
+): ReadDocument {
   const { $schema, drift, ...document } = driftDocument(records, lockkeeper);
   return { $schema, drift, contract: 1, ...(member === undefined ? {} : { member }), ...about, ...document };
 }
 
-export const failedRead = (by: Reader, code: ReadError, message: string): ReadDocument => ({ ...readDocument(by, []), error: { code, message } });
+export const failedRead = (by: Reader, code: ReadError, message: string): ReadDocument => ({
+  ...readDocument(by, []),
+  error: { code, message },
+});
 
 /** The condition for `--fail-on-drift`. Pending, undeclared and unobserved resources do not count as drift. */
-export const hasDrift = ({ counts }: Pick<DriftDocument, 'counts'>): boolean => counts.drifted + counts.missing + counts.unclaimed > 0;
+export const hasDrift = ({ counts }: Pick<DriftDocument, 'counts'>): boolean =>
+  counts.drifted + counts.missing + counts.unclaimed > 0;

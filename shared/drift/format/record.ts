@@ -4,7 +4,17 @@
  */
 
 /** Engines that produce drift records. `lockkeeper` stands for lines managed by Lockkeeper's own adapters. */
-export const engines = ['terraform', 'tofu', 'choudoufu', 'chant', 'warden', 'sql', 'pulumi', 'plunge', 'lockkeeper'] as const;
+export const engines = [
+  'terraform',
+  'tofu',
+  'choudoufu',
+  'chant',
+  'warden',
+  'sql',
+  'pulumi',
+  'plunge',
+  'lockkeeper',
+] as const;
 export type Engine = (typeof engines)[number];
 
 /** How a result was obtained. `state` uses the state from the last apply and does not read live resources. */
@@ -16,7 +26,17 @@ export type Read = (typeof reads)[number];
  * `undeclared`: exists without a declaration. `runtime`: undeclared but expected. `recorded`: known only from the state. `not-observed`:
  * unknown, which does not imply absent.
  */
-export const statuses = ['in-sync', 'drifted', 'pending', 'missing', 'unclaimed', 'undeclared', 'runtime', 'recorded', 'not-observed'] as const;
+export const statuses = [
+  'in-sync',
+  'drifted',
+  'pending',
+  'missing',
+  'unclaimed',
+  'undeclared',
+  'runtime',
+  'recorded',
+  'not-observed',
+] as const;
 export type Status = (typeof statuses)[number];
 
 /**

@@ -19,7 +19,17 @@ const record = (node: string | null, status: Status, instanceOf?: string) =>
 describe('the roll-up by block (R3.18)', () => {
   it('ranks every status once and picks the higher of any two', () => {
     expect([...rollUpOrder].sort()).toEqual([...statuses].sort());
-    expect(rollUpOrder).toEqual(['not-observed', 'drifted', 'missing', 'unclaimed', 'undeclared', 'pending', 'in-sync', 'recorded', 'runtime']);
+    expect(rollUpOrder).toEqual([
+      'not-observed',
+      'drifted',
+      'missing',
+      'unclaimed',
+      'undeclared',
+      'pending',
+      'in-sync',
+      'recorded',
+      'runtime',
+    ]);
     for (const [first, a] of rollUpOrder.entries()) {
       for (const b of rollUpOrder.slice(first)) expect([rollUpStatus([a, b]), rollUpStatus([b, a])]).toEqual([a, a]);
     }

@@ -2,7 +2,17 @@ import { type Counts, countsOf } from './document.ts';
 import type { DriftRecord, Status } from './record.ts';
 
 /** A block takes the first of these statuses that any of its instances has. */
-export const rollUpOrder: readonly Status[] = ['not-observed', 'drifted', 'missing', 'unclaimed', 'undeclared', 'pending', 'in-sync', 'recorded', 'runtime'];
+export const rollUpOrder: readonly Status[] = [
+  'not-observed',
+  'drifted',
+  'missing',
+  'unclaimed',
+  'undeclared',
+  'pending',
+  'in-sync',
+  'recorded',
+  'runtime',
+];
 
 /** One block of the graph, or one resource that has no instances. */
 export interface Block {
@@ -22,8 +32,14 @@ export function rollUpByBlock(records: Iterable<DriftRecord>): Block[] {
     if (group === undefined) groups.set(node, [record]);
     else group.push(record);
   }
-  return [...groups].map(([node, group]) => ({ node, status: rollUpStatus(group.map(({ status }) => status)), counts: countsOf(group), records: group }));
+  return [...groups].map(([node, group]) => ({
+    node,
+    status: rollUpStatus(group.map(({ status }) => status)),
+    counts: countsOf(group),
+    records: group,
+  }));
 }
 
 /** A block without instances is in sync. */
-export const rollUpStatus = (found: readonly Status[]): Status => rollUpOrder.find((status) => found.includes(status)) ?? 'in-sync';
+export const rollUpStatus = (found: readonly Status[]): Status =>
+  rollUpOrder.find((status) => found.includes(status)) ?? 'in-sync';

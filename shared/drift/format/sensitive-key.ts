@@ -35,10 +35,13 @@ export function holdsSensitive(value: unknown, depth = 0): boolean {
   }
   if (Array.isArray(value)) return value.some((item) => holdsSensitive(item, depth + 1));
   if (typeof value !== 'object' || value === null) return false;
-  return Object.entries(value).some(([key, child]) => (isSensitiveKey(key) && !isEmpty(child)) || holdsSensitive(child, depth + 1));
+  return Object.entries(value).some(
+    ([key, child]) => (isSensitiveKey(key) && !isEmpty(child)) || holdsSensitive(child, depth + 1),
+  );
 }
 
-const isEmpty = (value: unknown): boolean => value === null || value === undefined || value === '' || typeof value === 'boolean';
+const isEmpty = (value: unknown): boolean =>
+  value === null || value === undefined || value === '' || typeof value === 'boolean';
 
 /** Parses a string that holds a JSON list, object or string. Returns undefined for other text. */
 export function parseEmbeddedJson(text: string): unknown {
@@ -57,5 +60,10 @@ export function withoutSensitive(value: unknown): unknown {
   if (typeof value === 'string') return holdsSensitive(value) ? sensitivePlaceholder : value;
   if (Array.isArray(value)) return value.map(withoutSensitive);
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, child]) => [key, isSensitiveKey(key) ? sensitivePlaceholder : withoutSensitive(child)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, child]) => [
+      key,
+      isSensitiveKey(key) ? sensitivePlaceholder : withoutSensitive(child),
+    ]),
+  );
 }

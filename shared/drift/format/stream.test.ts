@@ -40,13 +40,21 @@ const refusedAt = (text: string): unknown => {
 describe('a complete stream (R3.25)', () => {
   it('yields sorted records, with later lines replacing earlier ones', () => {
     const text =
-      start('a', 'b') + recordLine('b') + recordLine('a') + recordLine('b', { status: 'missing' }) + settle(record('a'), record('b', { status: 'missing' }));
+      start('a', 'b') +
+      recordLine('b') +
+      recordLine('a') +
+      recordLine('b', { status: 'missing' }) +
+      settle(record('a'), record('b', { status: 'missing' }));
     expect(fold(text)).toEqual({ found: ['a refresh in-sync', 'b refresh missing'], doubts: [] });
   });
 
   it('reports an expected address without a record as not-reached', () => {
     const expected = [{ address: 'a', node: 'shop/a["x"]', instanceOf: 'shop/a', resourceType: 't' }, { address: 'b' }];
-    const first = driftStart(of, expected, { at: '2026-11-30T11:00:00Z', fellBackFrom: 'live-read', evidence: { tool: 'plunge' } });
+    const first = driftStart(of, expected, {
+      at: '2026-11-30T11:00:00Z',
+      fellBackFrom: 'live-read',
+      evidence: { tool: 'plunge' },
+    });
     const text = encodeDriftLine(first) + recordLine('b') + settle(record('b'));
     expect(foldDriftLines(decodeDriftLines(text), now).records[0]).toEqual({
       ...of,
@@ -67,14 +75,23 @@ describe('a complete stream (R3.25)', () => {
     const recorded = () => recordLine('a', { read: 'state', status: 'recorded' });
     const ofState = encodeDriftLine(driftStart(state, []));
     const settled = (counts: object) => lines({ type: 'drift-settle', drift: 'v1', ...state, counts });
-    expect(fold(start('a') + recorded() + settle(record('a', { read: 'state', status: 'recorded' }))).found).toEqual(['a state recorded']);
-    expect(fold(ofState + start('a') + recorded() + settle() + settled({ recorded: 1 })).found).toEqual(['a state recorded']);
-    expect(fold(ofState + recorded() + settled({ recorded: 1 }) + start('a') + settle()).found).toEqual(['a state recorded']);
+    expect(fold(start('a') + recorded() + settle(record('a', { read: 'state', status: 'recorded' }))).found).toEqual([
+      'a state recorded',
+    ]);
+    expect(fold(ofState + start('a') + recorded() + settle() + settled({ recorded: 1 })).found).toEqual([
+      'a state recorded',
+    ]);
+    expect(fold(ofState + recorded() + settled({ recorded: 1 }) + start('a') + settle()).found).toEqual([
+      'a state recorded',
+    ]);
   });
 
   it('allows consecutive and repeated reads', () => {
     const second = start('a', 'b') + recordLine('b') + settle(record('b'));
-    expect(fold(start('a') + recordLine('a') + settle(record('a')) + second).found).toEqual(['a refresh not-observed', 'b refresh in-sync']);
+    expect(fold(start('a') + recordLine('a') + settle(record('a')) + second).found).toEqual([
+      'a refresh not-observed',
+      'b refresh in-sync',
+    ]);
   });
 
   it('accepts bare addresses, CRLF, blank lines and a byte order mark', () => {
@@ -84,7 +101,9 @@ describe('a complete stream (R3.25)', () => {
 
   it('preserves unknown fields and cost statistics (R3.14, R3.26)', () => {
     const text = recordLine('a').replace('{', '{"confidence":0.5,');
-    expect(foldDriftLines(decodeDriftLines(start() + text + settle(record('a'))), now).records[0]).toMatchObject({ confidence: 0.5 });
+    expect(foldDriftLines(decodeDriftLines(start() + text + settle(record('a'))), now).records[0]).toMatchObject({
+      confidence: 0.5,
+    });
     const end = { type: 'drift-settle', drift: 'v1', ...of, counts: {}, reads: { calls: 7 }, later: true };
     expect(decodeDriftLine(JSON.stringify(end), 1)).toMatchObject({ reads: { calls: 7 }, later: true });
   });
@@ -98,20 +117,30 @@ describe('a complete stream (R3.25)', () => {
 
 describe('an incomplete stream', () => {
   it('marks the rest as not-reached when truncated between lines', () => {
-    expect(fold(start('a', 'b') + recordLine('a'))).toEqual({ found: ['a refresh in-sync', 'b refresh not-observed'], doubts: [{ what: 'cut', line: 2 }] });
+    expect(fold(start('a', 'b') + recordLine('a'))).toEqual({
+      found: ['a refresh in-sync', 'b refresh not-observed'],
+      doubts: [{ what: 'cut', line: 2 }],
+    });
   });
 
   it('keeps earlier records when truncated within a line', () => {
     const text = start('a', 'b') + recordLine('a') + recordLine('b').slice(0, 30);
-    expect(fold(text)).toEqual({ found: ['a refresh in-sync', 'b refresh not-observed'], doubts: [{ what: 'cut', line: 3 }] });
+    expect(fold(text)).toEqual({
+      found: ['a refresh in-sync', 'b refresh not-observed'],
+      doubts: [{ what: 'cut', line: 3 }],
+    });
   });
 
   it('reports wrong counts', () => {
-    expect(fold(start('a', 'b') + recordLine('a') + settle(record('a'), record('b')))).toMatchObject({ doubts: [{ what: 'miscounted', line: 3 }] });
+    expect(fold(start('a', 'b') + recordLine('a') + settle(record('a'), record('b')))).toMatchObject({
+      doubts: [{ what: 'miscounted', line: 3 }],
+    });
   });
 
   it('skips and reports unknown line types', () => {
-    expect(fold(start('a') + lines({ type: 'drift-progress', at: 'CANARY' }) + recordLine('a') + settle(record('a')))).toEqual({
+    expect(
+      fold(start('a') + lines({ type: 'drift-progress', at: 'CANARY' }) + recordLine('a') + settle(record('a'))),
+    ).toEqual({
       found: ['a refresh in-sync'],
       doubts: [{ what: 'unknown-type', line: 2 }],
     });
@@ -124,7 +153,10 @@ describe('an incomplete stream', () => {
     ['a second settle', start('a') + recordLine('a') + settle(record('a')) + settle(), 'unstarted', 4],
     ['two starts of one read', start('a') + start('a') + recordLine('a'), 'restarted', 2],
   ])('keeps the records and reports %s', (_, text, what, line) => {
-    expect(fold(text)).toMatchObject({ found: ['a refresh in-sync'], doubts: expect.arrayContaining([{ what, line }]) });
+    expect(fold(text)).toMatchObject({
+      found: ['a refresh in-sync'],
+      doubts: expect.arrayContaining([{ what, line }]),
+    });
   });
 
   it.each([
@@ -135,7 +167,11 @@ describe('an incomplete stream', () => {
     ['a record that breaks a rule', start('a') + lines({ type: 'drift-record', ...record('a'), status: 'CANARY' }), 2],
     ['another version', lines({ type: 'drift-start', drift: 'v2', ...of, expected: [] }), 1],
     ['a missing list of expected addresses', lines({ type: 'drift-start', drift: 'v1', ...of, expected: 'CANARY' }), 1],
-    ['something expected without an address', lines({ type: 'drift-start', drift: 'v1', ...of, expected: [{ node: 'CANARY' }] }), 1],
+    [
+      'something expected without an address',
+      lines({ type: 'drift-start', drift: 'v1', ...of, expected: [{ node: 'CANARY' }] }),
+      1,
+    ],
     ['an unknown engine', lines({ type: 'drift-start', drift: 'v1', ...of, engine: 'CANARY', expected: [] }), 1],
     ['no member', lines({ type: 'drift-start', drift: 'v1', ...of, member: '', expected: [] }), 1],
     ['an invalid timestamp', lines({ type: 'drift-start', drift: 'v1', ...of, expected: ['a'], at: '2026' }), 1],
@@ -152,21 +188,33 @@ it('encoding and decoding round-trips', () => {
   fc.assert(
     fc.property(found, (pairs) => {
       const records = [...new Map(pairs).entries()].map(([address, one]) => record(address, { status: one }));
-      const text = start(...records.map(({ address }) => address)) + records.map((one) => encodeDriftLine(driftLine(one))).join('') + settle(...records);
+      const text =
+        start(...records.map(({ address }) => address)) +
+        records.map((one) => encodeDriftLine(driftLine(one))).join('') +
+        settle(...records);
       const folded = foldDriftLines(decodeDriftLines(text), now);
       expect(folded.doubts).toEqual([]);
-      expect(new Set(folded.records.map((one) => JSON.stringify(one)))).toEqual(new Set(records.map((one) => JSON.stringify(one))));
+      expect(new Set(folded.records.map((one) => JSON.stringify(one)))).toEqual(
+        new Set(records.map((one) => JSON.stringify(one))),
+      );
     }),
     { numRuns: 50 },
   );
 });
 
 it('a corrupted stream is folded or rejected without other errors', () => {
-  const whole = start('a', 'b') + recordLine('a') + recordLine('b', { status: 'drifted', attributes: [{ path: 'x', after: 1 }] }) + settle(record('a'));
+  const whole =
+    start('a', 'b') +
+    recordLine('a') +
+    recordLine('b', { status: 'drifted', attributes: [{ path: 'x', after: 1 }] }) +
+    settle(record('a'));
   fc.assert(
     fc.property(fc.nat(whole.length), fc.nat(whole.length), fc.string(), (from, to, put) => {
       try {
-        foldDriftLines(decodeDriftLines(whole.slice(0, Math.min(from, to)) + put + whole.slice(Math.max(from, to))), now);
+        foldDriftLines(
+          decodeDriftLines(whole.slice(0, Math.min(from, to)) + put + whole.slice(Math.max(from, to))),
+          now,
+        );
       } catch (thrown) {
         expect(thrown).toBeInstanceOf(LockkeeperError);
       }

@@ -4,7 +4,16 @@ import { type Counts, countsOf } from './document.ts';
 import { DriftRecordError, driftRecord } from './drift-record.ts';
 import { DriftInputError } from './input-error.ts';
 import { normalizedFields, parseJsonText, withoutEmpty, withoutLeapSecond } from './other-writers.ts';
-import { type DriftFields, type DriftRecord, type Engine, type Evidence, engines, type Read, reads, statuses } from './record.ts';
+import {
+  type DriftFields,
+  type DriftRecord,
+  type Engine,
+  type Evidence,
+  engines,
+  type Read,
+  reads,
+  statuses,
+} from './record.ts';
 import { hasValidSharedFields, isJson, isMap, isTime } from './validate-record.ts';
 
 /** An address that a read is going to report. */
@@ -48,7 +57,11 @@ export interface DriftSettle extends ReadIdentity {
 export type DriftLine = DriftStart | { readonly type: 'drift-record'; readonly record: DriftRecord } | DriftSettle;
 
 /** A line with its 1-based number. `unknown`: an unrecognized line type. `cut`: a truncated last line. */
-export type NumberedLine = { readonly number: number } & (DriftLine | { readonly type: 'unknown' } | { readonly type: 'cut' });
+export type NumberedLine = { readonly number: number } & (
+  | DriftLine
+  | { readonly type: 'unknown' }
+  | { readonly type: 'cut' }
+);
 
 /** The first line of a read. */
 export const driftStart = (
@@ -66,7 +79,11 @@ export const driftStart = (
 });
 
 /** The last line of a read, with record counts per status. */
-export const driftSettle = (of: ReadIdentity, records: Iterable<DriftRecord>, more: Pick<DriftSettle, 'reads' | 'at' | 'notReached'> = {}): DriftSettle => ({
+export const driftSettle = (
+  of: ReadIdentity,
+  records: Iterable<DriftRecord>,
+  more: Pick<DriftSettle, 'reads' | 'at' | 'notReached'> = {},
+): DriftSettle => ({
   type: 'drift-settle',
   drift: 'v1',
   member: of.member,
@@ -86,12 +103,16 @@ export function encodeDriftLine(line: DriftLine): string {
 /** @param number the 1-based line number. Errors give it instead of the content, which may include secrets. @throws LockkeeperError DRIFT_INPUT_INVALID */
 export function decodeDriftLine(text: string, number: number): NumberedLine {
   const input = jsonOf(text, number);
-  if (typeof input !== 'object' || input === null || Array.isArray(input)) throw invalidLine(number, 'expected a JSON object');
+  if (typeof input !== 'object' || input === null || Array.isArray(input))
+    throw invalidLine(number, 'expected a JSON object');
   const { type, ...fields } = input as Readonly<Record<string, unknown>>;
   if (typeof type !== 'string') throw invalidLine(number, '`type` is missing');
   if (type === 'drift-record') return { number, type, record: readRecord(fields, number) };
   if (type !== 'drift-start' && type !== 'drift-settle') return { number, type: 'unknown' };
-  const given = { ...withoutEmpty(fields, 'fellBackFrom'), ...('at' in fields && { at: withoutLeapSecond(fields['at']) }) };
+  const given = {
+    ...withoutEmpty(fields, 'fellBackFrom'),
+    ...('at' in fields && { at: withoutLeapSecond(fields['at']) }),
+  };
   return { ...(type === 'drift-start' ? readStart(given, number) : readSettle(given, number)), number };
 }
 
@@ -131,7 +152,8 @@ function readRecord(fields: unknown, number: number): DriftRecord {
     // The cast is safe because `driftRecord` validates its input.
     return driftRecord(normalizedFields(fields) as DriftFields);
   } catch (thrown) {
-    if (thrown instanceof DriftRecordError) throw invalidLine(number, `its record breaks the rule ${thrown.rule}: ${thrown.says}`);
+    if (thrown instanceof DriftRecordError)
+      throw invalidLine(number, `its record breaks the rule ${thrown.rule}: ${thrown.says}`);
     throw thrown;
   }
 }
@@ -140,7 +162,9 @@ type Fields = Readonly<Record<string, unknown>>;
 
 function readStart(fields: Fields, number: number): DriftStart {
   const listed = fields['expected'];
-  const expected = Array.isArray(listed) ? listed.map((one) => (isMap(one) ? withoutEmpty(one, 'instanceOf', 'resourceType') : one)) : undefined;
+  const expected = Array.isArray(listed)
+    ? listed.map((one) => (isMap(one) ? withoutEmpty(one, 'instanceOf', 'resourceType') : one))
+    : undefined;
   if (!expected?.every(isExpected)) throw invalidLine(number, '`expected` must be a list of addresses');
   if (!hasValidSharedFields(fields)) throw invalidLine(number, '`fellBackFrom` or `evidence` is invalid');
   const addresses = expected.map((one: string | ExpectedAddress) =>
@@ -162,11 +186,15 @@ function isExpected(one: unknown): boolean {
 
 function readSettle(fields: Fields, number: number): DriftSettle {
   const { counts, notReached: listed } = fields;
-  const notReached = listed === undefined ? undefined : [listed].flat().filter((one): one is string => typeof one === 'string' && one !== '');
+  const notReached =
+    listed === undefined
+      ? undefined
+      : [listed].flat().filter((one): one is string => typeof one === 'string' && one !== '');
   if (typeof counts !== 'object' || counts === null) throw invalidLine(number, '`counts` is missing');
   const input = counts as Fields;
   const numbers = statuses.flatMap((status) => (input[status] === undefined ? [] : [[status, input[status]] as const]));
-  if (!numbers.every(([, count]) => Number.isInteger(count) && Number(count) >= 0)) throw invalidLine(number, '`counts` must contain non-negative integers');
+  if (!numbers.every(([, count]) => Number.isInteger(count) && Number(count) >= 0))
+    throw invalidLine(number, '`counts` must contain non-negative integers');
   return {
     ...fields,
     ...readHead(fields, number),

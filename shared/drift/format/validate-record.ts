@@ -10,7 +10,8 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Returns the unmet requirement, or undefined if the value is valid. */
 type Check = (value: unknown) => string | undefined;
 
-export const isMap = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value);
+export const isMap = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
 const isText = (value: unknown): value is string => typeof value === 'string' && value.isWellFormed();
 
 const text: Check = (value) => (isText(value) && value !== '' ? undefined : 'must be a non-empty string');
@@ -28,7 +29,8 @@ const none: Check = (value) => (value === null ? undefined : 'must be null');
 
 const timeForm = /^\d{4}-\d\d-\d\d[Tt ]\d\d:\d\d:\d\d(?:\.\d+)?(?:[Zz]|[+-]\d\d:\d\d)$/;
 /** Whether the value is an RFC 3339 timestamp. */
-export const isTime = (value: unknown): value is string => isText(value) && timeForm.test(value) && !Number.isNaN(Date.parse(value));
+export const isTime = (value: unknown): value is string =>
+  isText(value) && timeForm.test(value) && !Number.isNaN(Date.parse(value));
 const time: Check = (value) => (isTime(value) ? undefined : 'must be an RFC 3339 timestamp');
 
 /** Checks a map's required and optional fields. Other fields may hold any JSON. */
@@ -37,7 +39,11 @@ const map =
   (value) =>
     isMap(value) ? checkFields(value, required, optional) : 'must be a map';
 
-function checkFields(value: Fields, required: Readonly<Record<string, Check>>, optional: Readonly<Record<string, Check>>): string | undefined {
+function checkFields(
+  value: Fields,
+  required: Readonly<Record<string, Check>>,
+  optional: Readonly<Record<string, Check>>,
+): string | undefined {
   for (const [name, check] of Object.entries(required)) {
     const broken = check(value[name]);
     if (broken !== undefined) return `${name} ${broken}`;
@@ -47,7 +53,8 @@ function checkFields(value: Fields, required: Readonly<Record<string, Check>>, o
     if (broken !== undefined) return `${name} ${broken}`;
   }
   const unknown = Object.entries(value).find(
-    ([name, child]) => !Object.hasOwn(required, name) && !Object.hasOwn(optional, name) && child !== undefined && !isJson(child),
+    ([name, child]) =>
+      !Object.hasOwn(required, name) && !Object.hasOwn(optional, name) && child !== undefined && !isJson(child),
   );
   return unknown === undefined ? undefined : 'additional fields must be JSON values';
 }
@@ -61,7 +68,12 @@ export function isJson(value: unknown, depth = 0): boolean {
   if (typeof value === 'string') return value.isWellFormed();
   if (typeof value === 'number') return Number.isFinite(value);
   if (Array.isArray(value)) return value.every((item) => isJson(item, depth + 1));
-  return isMap(value) && Object.entries(value).every(([key, child]) => key.isWellFormed() && (child === undefined || isJson(child, depth + 1)));
+  return (
+    isMap(value) &&
+    Object.entries(value).every(
+      ([key, child]) => key.isWellFormed() && (child === undefined || isJson(child, depth + 1)),
+    )
+  );
 }
 const json: Check = (value) => (isJson(value) ? undefined : `must be JSON of at most ${maxDepth} levels`);
 
@@ -93,7 +105,10 @@ const optional: Readonly<Record<string, Check>> = {
   unobserved,
   attributes,
   attributesUnobserved: unobserved,
-  ownership: map({ verdict: oneOf(verdicts) }, { by: oneOf(verdictSources), markerOnObject: flag, ownedBy: anyText, adopt: either(flag, anyText) }),
+  ownership: map(
+    { verdict: oneOf(verdicts) },
+    { by: oneOf(verdictSources), markerOnObject: flag, ownedBy: anyText, adopt: either(flag, anyText) },
+  ),
   evidence,
 };
 
@@ -128,12 +143,23 @@ export function findBrokenRule(fields: unknown): BrokenRule | undefined {
 
 const stateStatuses: readonly unknown[] = ['recorded', 'pending', 'not-observed'];
 
-function checkCrossFieldRules({ read, status, node, instanceOf, unobserved, attributes, attributesUnobserved }: Fields): BrokenRule | undefined {
+function checkCrossFieldRules({
+  read,
+  status,
+  node,
+  instanceOf,
+  unobserved,
+  attributes,
+  attributesUnobserved,
+}: Fields): BrokenRule | undefined {
   if (read === 'state' && !stateStatuses.includes(status))
     return { rule: 'state-read', says: 'a state read must have status recorded, pending or not-observed' };
-  if (status === 'not-observed' && unobserved === undefined) return { rule: 'reason', says: 'status not-observed requires a reason' };
-  if (status !== 'not-observed' && unobserved !== undefined) return { rule: 'observed', says: '`unobserved` requires status not-observed' };
-  if (status !== 'drifted' && attributes !== undefined) return { rule: 'attributes', says: '`attributes` requires status drifted' };
+  if (status === 'not-observed' && unobserved === undefined)
+    return { rule: 'reason', says: 'status not-observed requires a reason' };
+  if (status !== 'not-observed' && unobserved !== undefined)
+    return { rule: 'observed', says: '`unobserved` requires status not-observed' };
+  if (status !== 'drifted' && attributes !== undefined)
+    return { rule: 'attributes', says: '`attributes` requires status drifted' };
   if (attributesUnobserved !== undefined && status !== 'in-sync' && status !== 'drifted')
     return { rule: 'presence', says: '`attributesUnobserved` requires status in-sync or drifted' };
   if (instanceOf !== undefined && node === null) return { rule: 'node', says: '`instanceOf` requires a node' };

@@ -57,7 +57,12 @@ const modes = [{ show: [] }, { show: everything }, { show: [], key }, { show: ev
 function outputsOf(input: Uint8Array, mode: (typeof modes)[number]): string[] {
   try {
     const { reading, kind } = read(input, mode);
-    return [JSON.stringify(driftDocument(reading.records)), ...reading.records.map((record) => encodeDriftLine(driftLine(record))), ...reading.notes, kind];
+    return [
+      JSON.stringify(driftDocument(reading.records)),
+      ...reading.records.map((record) => encodeDriftLine(driftLine(record))),
+      ...reading.notes,
+      kind,
+    ];
   } catch (thrown) {
     return [JSON.stringify(problemOf(thrown)), String(thrown)];
   }
@@ -74,19 +79,37 @@ describe('no secret leaks (I1, R2.15, R3.9)', () => {
   it('while listed, non-sensitive values are shown', () => {
     const shown = outputsOf(recording('terraform-drift/plan-drift.json'), { show: everything }).join('');
     expect(shown).toContain('edited-by-hand');
-    expect(outputsOf(recording('terraform-drift/plan-drift.json'), { show: [], key }).join('')).not.toContain('edited-by-hand');
-    expect(outputsOf(recording('pulumi/refresh-drift.ndjson'), { show: everything }).join('')).toContain('edited-by-hand');
+    expect(outputsOf(recording('terraform-drift/plan-drift.json'), { show: [], key }).join('')).not.toContain(
+      'edited-by-hand',
+    );
+    expect(outputsOf(recording('pulumi/refresh-drift.ndjson'), { show: everything }).join('')).toContain(
+      'edited-by-hand',
+    );
   });
 });
 
 /** Fields that hold attribute values. */
-const holders = new Set(['before', 'after', 'values', 'value', 'outputs', 'inputs', 'config', 'default', 'constant_value', 'message', 'importing', 'id']);
+const holders = new Set([
+  'before',
+  'after',
+  'values',
+  'value',
+  'outputs',
+  'inputs',
+  'config',
+  'default',
+  'constant_value',
+  'message',
+  'importing',
+  'id',
+]);
 
 function planted(value: Json, plant: () => string, within = false): Json {
   if (isList(value)) return value.map((item) => planted(item, plant, within));
   if (isMap(value)) {
     // A state's root `values` holds modules, so only leaves below an attribute get a canary.
-    const inside = (name: string) => within || (holders.has(name) && !(isMap(value[name]) && 'root_module' in value[name]));
+    const inside = (name: string) =>
+      within || (holders.has(name) && !(isMap(value[name]) && 'root_module' in value[name]));
     return Object.fromEntries(Object.entries(value).map(([name, held]) => [name, planted(held, plant, inside(name))]));
   }
   return within && typeof value === 'string' ? plant() : value;
@@ -108,38 +131,54 @@ describe('a canary in every attribute', () => {
     expect(search.look(path, outputsOf(bytesOf(document as object), { show: [], key }))).toEqual([]);
   });
 
-  it.each(canaries.filter(({ isWord }) => isWord !== true))('$name is masked everywhere once it is marked in one place', ({ value }) => {
-    const search = openSearch();
-    search.learn('it', value);
-    const change = (before: object, after: object, before_sensitive: object, after_sensitive: object) => ({
-      actions: ['update'],
-      before,
-      after,
-      before_sensitive,
-      after_sensitive,
-    });
-    const row = (name: string, change_: object) => ({ address: `terraform_data.${name}`, mode: 'managed', type: 'terraform_data', name, change: change_ });
-    const document = {
-      format_version: '1.2',
-      resource_drift: [
-        // As in Terraform, `output` repeats `input`, but only `input` is marked.
-        row(
-          'tenant',
-          change({ input: { note: value }, output: { note: 'was' } }, { input: { note: 'is' }, output: { note: value } }, { input: { note: true } }, {}),
-        ),
-        row('other', change({ input: `around ${value} it`, output: 'x' }, { input: 'y', output: [value] }, {}, {})),
-        // Short values are not masked in names (see masking.ts).
-        ...(value.length < 8 ? [] : [row('keys', change({ input: {} }, { input: { [value]: 1, plain: 1 } }, {}, {}))]),
-      ],
-    };
-    const show = [
-      { type: 'terraform_data', segments: ['input'] },
-      { type: 'terraform_data', segments: ['output'] },
-    ];
-    const output = outputsOf(bytesOf(document), { show, key } as (typeof modes)[number]);
-    expect(search.look('output', output)).toEqual([]);
-    expect(output.join('')).toContain('"path":"output.note"');
-  });
+  it.each(canaries.filter(({ isWord }) => isWord !== true))(
+    '$name is masked everywhere once it is marked in one place',
+    ({ value }) => {
+      const search = openSearch();
+      search.learn('it', value);
+      const change = (before: object, after: object, before_sensitive: object, after_sensitive: object) => ({
+        actions: ['update'],
+        before,
+        after,
+        before_sensitive,
+        after_sensitive,
+      });
+      const row = (name: string, change_: object) => ({
+        address: `terraform_data.${name}`,
+        mode: 'managed',
+        type: 'terraform_data',
+        name,
+        change: change_,
+      });
+      const document = {
+        format_version: '1.2',
+        resource_drift: [
+          // As in Terraform, `output` repeats `input`, but only `input` is marked.
+          row(
+            'tenant',
+            change(
+              { input: { note: value }, output: { note: 'was' } },
+              { input: { note: 'is' }, output: { note: value } },
+              { input: { note: true } },
+              {},
+            ),
+          ),
+          row('other', change({ input: `around ${value} it`, output: 'x' }, { input: 'y', output: [value] }, {}, {})),
+          // Short values are not masked in names (see masking.ts).
+          ...(value.length < 8
+            ? []
+            : [row('keys', change({ input: {} }, { input: { [value]: 1, plain: 1 } }, {}, {}))]),
+        ],
+      };
+      const show = [
+        { type: 'terraform_data', segments: ['input'] },
+        { type: 'terraform_data', segments: ['output'] },
+      ];
+      const output = outputsOf(bytesOf(document), { show, key } as (typeof modes)[number]);
+      expect(search.look('output', output)).toEqual([]);
+      expect(output.join('')).toContain('"path":"output.note"');
+    },
+  );
 
   it('masks the leaves of a marked value that is itself JSON (terraform-drift)', () => {
     const change = {
@@ -149,8 +188,13 @@ describe('a canary in every attribute', () => {
       before_sensitive: { data: true },
       after_sensitive: {},
     };
-    const document = { format_version: '1.2', resource_drift: [{ address: 'x.y', mode: 'managed', type: 'x', change }] };
-    const { records } = read(document, { show: ['data', 'copy', 'pin'].map((name) => ({ type: 'x', segments: [name] })) }).reading;
+    const document = {
+      format_version: '1.2',
+      resource_drift: [{ address: 'x.y', mode: 'managed', type: 'x', change }],
+    };
+    const { records } = read(document, {
+      show: ['data', 'copy', 'pin'].map((name) => ({ type: 'x', segments: [name] })),
+    }).reading;
     expect(records[0]?.attributes).toEqual([
       { path: 'copy', sensitive: true },
       { path: 'data', sensitive: true },
@@ -167,9 +211,16 @@ describe('a canary in every attribute', () => {
       change: { actions: ['delete'], before: {}, after: null },
     });
     const outputs = Object.fromEntries(
-      secrets.map((before, index) => [`o${index}`, { actions: ['no-op'], before, after: before, before_sensitive: true, after_sensitive: true }]),
+      secrets.map((before, index) => [
+        `o${index}`,
+        { actions: ['no-op'], before, after: before, before_sensitive: true, after_sensitive: true },
+      ]),
     );
-    const { records } = read({ format_version: '1.2', resource_drift: secrets.map(row), output_changes: outputs }).reading;
+    const { records } = read({
+      format_version: '1.2',
+      resource_drift: secrets.map(row),
+      output_changes: outputs,
+    }).reading;
     expect(JSON.stringify(records)).not.toContain('CANARY');
     expect(new Set(records.map(({ address }) => address)).size).toBe(2);
     expect(driftDocument(records).counts.missing).toBe(2);
@@ -187,7 +238,9 @@ describe('a canary in every attribute', () => {
       format_version: '1.2',
       variables: { password: { value: 'CANARY-of-a-variable' }, title: { value: 'y' } },
       resource_drift: [{ address: 'x.y', mode: 'managed', type: 'x', change }],
-      configuration: { root_module: { variables: { password: { sensitive: true, default: 'CANARY-of-a-default' }, title: {} } } },
+      configuration: {
+        root_module: { variables: { password: { sensitive: true, default: 'CANARY-of-a-default' }, title: {} } },
+      },
     };
     const show = [
       { type: 'x', segments: ['a'] },
@@ -201,9 +254,17 @@ describe('a canary in every attribute', () => {
 
   it('reveals only by fingerprint that a hidden value changed', () => {
     const attributesWith = (after: string) => {
-      const change = { actions: ['update'], before: { note: 'a' }, after: { note: after }, before_sensitive: {}, after_sensitive: {} };
-      return read({ format_version: '1.2', resource_drift: [{ address: 'x.y', mode: 'managed', type: 'x', change }] }, { key }).reading.records[0]
-        ?.attributes?.[0];
+      const change = {
+        actions: ['update'],
+        before: { note: 'a' },
+        after: { note: after },
+        before_sensitive: {},
+        after_sensitive: {},
+      };
+      return read(
+        { format_version: '1.2', resource_drift: [{ address: 'x.y', mode: 'managed', type: 'x', change }] },
+        { key },
+      ).reading.records[0]?.attributes?.[0];
     };
     const [one, again, other] = [attributesWith('b'), attributesWith('b'), attributesWith('c')];
     expect(one).toEqual(again);

@@ -1,7 +1,18 @@
 import { createMasking } from '../format/masking.ts';
 import { unobservedOf } from './chant-live-diff.ts';
 import type { Json } from './parsing/json.ts';
-import { childNode, flagIn, hasValue, itemsIn, type JsonNode, namePattern, rootNode, textOf, tokenPattern, unreadable } from './parsing/json-node.ts';
+import {
+  childNode,
+  flagIn,
+  hasValue,
+  itemsIn,
+  type JsonNode,
+  namePattern,
+  rootNode,
+  textOf,
+  tokenPattern,
+  unreadable,
+} from './parsing/json-node.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 
 /**
@@ -22,7 +33,10 @@ export function readComponentStatus(document: Json, context: ReaderContext): Dri
   return buildReading(findings, { engine: 'chant', read: 'live-read', evidence, masking: createMasking() }, context);
 }
 
-const noAttributes = { reason: 'cannot-read', detail: 'chant reports whether a component exists, but not its attributes.' } as const;
+const noAttributes = {
+  reason: 'cannot-read',
+  detail: 'chant reports whether a component exists, but not its attributes.',
+} as const;
 const notRequested = { reason: 'filtered', detail: 'Live state was not requested.' } as const;
 
 function componentOf(row: JsonNode): Finding {
@@ -33,8 +47,15 @@ function componentOf(row: JsonNode): Finding {
   if (engineCode === 'reconciled') return { address, status: 'in-sync', evidence };
   if (engineCode === 'drifted') return drifted;
   if (engineCode === 'stale') return { address, status: 'missing', evidence };
-  if (engineCode === 'unrecorded') return flagIn(childNode(row, 'live')) ? drifted : { address, status: 'pending', evidence };
-  if (engineCode !== 'unknown') throw unreadable(childNode(row, 'reconciliation'), 'expected reconciled, drifted, stale, unrecorded or unknown');
+  if (engineCode === 'unrecorded')
+    return flagIn(childNode(row, 'live')) ? drifted : { address, status: 'pending', evidence };
+  if (engineCode !== 'unknown')
+    throw unreadable(childNode(row, 'reconciliation'), 'expected reconciled, drifted, stale, unrecorded or unknown');
   const reason = childNode(row, 'unobserved');
-  return { address, status: 'not-observed', unobserved: hasValue(reason) ? unobservedOf(reason).unobserved : notRequested, evidence };
+  return {
+    address,
+    status: 'not-observed',
+    unobserved: hasValue(reason) ? unobservedOf(reason).unobserved : notRequested,
+    evidence,
+  };
 }

@@ -29,15 +29,23 @@ export function readLiveDiff(document: Json, context: ReaderContext): DriftReadi
   const root = rootNode(document);
   const findings = new Map<string, Finding>();
   for (const [, lexicon] of membersIn(childNode(root, 'lexicons'))) {
-    const shallow = hasValue(childNode(lexicon, 'resources')) ? resourceFindings(lexicon, context) : new Map<string, Finding>();
-    const merged = hasValue(childNode(lexicon, 'deep')) ? mergeDeepRead(shallow, childNode(lexicon, 'deep'), context) : shallow;
+    const shallow = hasValue(childNode(lexicon, 'resources'))
+      ? resourceFindings(lexicon, context)
+      : new Map<string, Finding>();
+    const merged = hasValue(childNode(lexicon, 'deep'))
+      ? mergeDeepRead(shallow, childNode(lexicon, 'deep'), context)
+      : shallow;
     for (const [address, finding] of merged) {
       if (findings.has(address)) throw unreadable(lexicon, 'the same entity name appears in two lexicons');
       findings.set(address, finding);
     }
   }
   const evidence = { tool: 'chant', command: 'chant lifecycle diff --live --json' };
-  return buildReading([...findings.values()], { engine: 'chant', read: 'live-read', evidence, masking: createMasking() }, context);
+  return buildReading(
+    [...findings.values()],
+    { engine: 'chant', read: 'live-read', evidence, masking: createMasking() },
+    context,
+  );
 }
 
 /** If an entity appears in several of a lexicon's lists, the first list below determines its status. */
@@ -46,7 +54,10 @@ function resourceFindings(lexicon: JsonNode, disclosure: Disclosure): Map<string
   const observed = childNode(lexicon, 'observed');
   const typeOf = (entity: string): { readonly resourceType?: string } => {
     const one = hasValue(observed) ? memberOf(mapIn(observed), entity) : undefined;
-    const type = one === undefined ? undefined : textOrNone(childNode({ value: one, pointer: `${observed.pointer}/(member)` }, 'type'), typeForm, 'a type');
+    const type =
+      one === undefined
+        ? undefined
+        : textOrNone(childNode({ value: one, pointer: `${observed.pointer}/(member)` }, 'type'), typeForm, 'a type');
     return type === undefined ? {} : { resourceType: type };
   };
   const found = new Map<string, Finding>();
@@ -58,7 +69,8 @@ function resourceFindings(lexicon: JsonNode, disclosure: Disclosure): Map<string
   for (const address of names('disappeared')) put({ address, status: 'missing' });
   for (const address of names('missing')) put({ address, status: 'pending' });
   for (const row of itemsIn(childNode(lists, 'driftedSinceSnapshot'))) put(driftedRow(row, disclosure));
-  for (const address of [...names('newlyObserved'), ...names('unchanged')]) put({ address, ...typeOf(address), status: 'in-sync' });
+  for (const address of [...names('newlyObserved'), ...names('unchanged')])
+    put({ address, ...typeOf(address), status: 'in-sync' });
   return found;
 }
 
@@ -83,9 +95,15 @@ const reasons: Readonly<Record<string, UnobservedReason>> = {
 };
 
 /** Drops chant's free-text detail, which may contain secrets. */
-export function unobservedOf(place: JsonNode): { readonly unobserved: Unobserved; readonly evidence: { readonly engineCode: string } } {
+export function unobservedOf(place: JsonNode): {
+  readonly unobserved: Unobserved;
+  readonly evidence: { readonly engineCode: string };
+} {
   const engineCode = textOf(childNode(place, 'reason'), tokenPattern, 'a reason');
-  return { unobserved: { reason: (Object.hasOwn(reasons, engineCode) ? reasons[engineCode] : undefined) ?? 'read-failed' }, evidence: { engineCode } };
+  return {
+    unobserved: { reason: (Object.hasOwn(reasons, engineCode) ? reasons[engineCode] : undefined) ?? 'read-failed' },
+    evidence: { engineCode },
+  };
 }
 
 const unobservedRow = (row: JsonNode): Finding => ({ ...entityRow(row), status: 'not-observed', ...unobservedOf(row) });
@@ -98,22 +116,40 @@ function driftedRow(row: JsonNode, disclosure: Disclosure): Finding {
 
 function differs(change: JsonNode, before: string, after: string): MarkedDifference {
   const path = textIn(childNode(change, 'path'));
-  return { segments: parseAttributePath(path) ?? [path], before: childNode(change, before).value, after: childNode(change, after).value };
+  return {
+    segments: parseAttributePath(path) ?? [path],
+    before: childNode(change, before).value,
+    after: childNode(change, after).value,
+  };
 }
 
-function drifted(entity: { readonly address: string; readonly resourceType?: string }, changes: readonly MarkedDifference[], disclosure: Disclosure): Finding {
+function drifted(
+  entity: { readonly address: string; readonly resourceType?: string },
+  changes: readonly MarkedDifference[],
+  disclosure: Disclosure,
+): Finding {
   const attributes = attributesOf(changes, entity.resourceType, disclosure);
   const noAttributes = { reason: 'cannot-read', detail: 'chant reports drift but names no changed property.' } as const;
-  return { ...entity, status: 'drifted', ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes }) };
+  return {
+    ...entity,
+    status: 'drifted',
+    ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes }),
+  };
 }
 
 /** A changed or missing property marks a present resource as drifted. Unreadable properties leave its status unchanged. */
-function mergeDeepRead(shallow: ReadonlyMap<string, Finding>, deep: JsonNode, disclosure: Disclosure): Map<string, Finding> {
+function mergeDeepRead(
+  shallow: ReadonlyMap<string, Finding>,
+  deep: JsonNode,
+  disclosure: Disclosure,
+): Map<string, Finding> {
   const merged = new Map(shallow);
   for (const row of itemsIn(childNode(deep, 'drifted'))) {
     const entity = entityRow(row);
     // Undeclared properties are managed by the cloud provider and are not drift.
-    const changes = itemsIn(childNode(row, 'changes')).filter((change) => childNode(change, 'kind').value !== 'undeclared');
+    const changes = itemsIn(childNode(row, 'changes')).filter(
+      (change) => childNode(change, 'kind').value !== 'undeclared',
+    );
     const existing = merged.get(entity.address);
     const isPresent = existing === undefined || existing.status === 'in-sync' || existing.status === 'drifted';
     if (changes.length > 0 && isPresent)
@@ -130,8 +166,10 @@ function mergeDeepRead(shallow: ReadonlyMap<string, Finding>, deep: JsonNode, di
     const { address } = entityRow(row);
     const existing = merged.get(address);
     const { unobserved, evidence } = unobservedOf(row);
-    if (existing?.status === 'in-sync' || existing?.status === 'drifted') merged.set(address, { ...existing, attributesUnobserved: unobserved });
-    else if (existing === undefined) merged.set(address, { ...entityRow(row), status: 'not-observed', unobserved, evidence });
+    if (existing?.status === 'in-sync' || existing?.status === 'drifted')
+      merged.set(address, { ...existing, attributesUnobserved: unobserved });
+    else if (existing === undefined)
+      merged.set(address, { ...entityRow(row), status: 'not-observed', unobserved, evidence });
   }
   return merged;
 }

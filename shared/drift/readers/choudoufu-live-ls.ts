@@ -1,7 +1,17 @@
 import { createMasking } from '../format/masking.ts';
 import { liveAddress, livePlanEvidence, livePlanFindings } from './choudoufu-live-plan.ts';
 import type { Json } from './parsing/json.ts';
-import { childNode, flagIn, hasValue, itemsIn, type JsonNode, rootNode, textOf, tokenPattern, unreadable } from './parsing/json-node.ts';
+import {
+  childNode,
+  flagIn,
+  hasValue,
+  itemsIn,
+  type JsonNode,
+  rootNode,
+  textOf,
+  tokenPattern,
+  unreadable,
+} from './parsing/json-node.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { addressIn } from './terraform.ts';
 
@@ -14,7 +24,8 @@ import { addressIn } from './terraform.ts';
 export function readLiveListing(document: Json, context: ReaderContext, plan?: Json): DriftReading {
   const root = rootNode(document);
   const findings = new Map<string, Finding>();
-  for (const finding of plan === undefined ? [] : livePlanFindings(rootNode(plan))) findings.set(finding.address, finding);
+  for (const finding of plan === undefined ? [] : livePlanFindings(rootNode(plan)))
+    findings.set(finding.address, finding);
   const covered = new Set(findings.keys());
   for (const [row, finding] of listed(root)) {
     if (covered.has(finding.address)) continue;
@@ -24,15 +35,25 @@ export function readLiveListing(document: Json, context: ReaderContext, plan?: J
   const notes = hasValue(childNode(root, 'gaps_skipped'))
     ? ['The listing was not compared with the declared instances, so missing resources are not reported.']
     : [];
-  const evidence = livePlanEvidence(plan === undefined ? root : rootNode(plan), plan === undefined ? 'live-ls -json' : 'live-plan -json, live-ls -json');
-  return buildReading([...findings.values()], { engine: 'choudoufu', read: 'ownership', evidence, masking: createMasking(), notes }, context);
+  const evidence = livePlanEvidence(
+    plan === undefined ? root : rootNode(plan),
+    plan === undefined ? 'live-ls -json' : 'live-plan -json, live-ls -json',
+  );
+  return buildReading(
+    [...findings.values()],
+    { engine: 'choudoufu', read: 'ownership', evidence, masking: createMasking(), notes },
+    context,
+  );
 }
 
 function listed(root: JsonNode): (readonly [JsonNode, Finding])[] {
   const items = itemsIn(childNode(root, 'items'));
   const compared = hasValue(childNode(root, 'config_dir')) && childNode(root, 'config_dir').value !== '';
   if (!compared && items.length > 0)
-    throw unreadable(childNode(root, 'config_dir'), 'the listing was created without a configuration directory, so declared resources are unknown');
+    throw unreadable(
+      childNode(root, 'config_dir'),
+      'the listing was created without a configuration directory, so declared resources are unknown',
+    );
   return [...items.flatMap(itemRow), ...itemsIn(childNode(root, 'gaps')).map(gapRow)];
 }
 
@@ -41,12 +62,29 @@ function itemRow(row: JsonNode): (readonly [JsonNode, Finding])[] {
   if (flagIn(childNode(row, 'declared'))) return [];
   const held = hasValue(childNode(row, 'held_by')) || hasValue(childNode(row, 'controller_held'));
   const address = liveAddress(row, type, ['address'], ['id']);
-  if (held) return [[row, { address, resourceType: type, status: 'runtime', ownership: { verdict: 'foreign', by: 'label' } }]];
-  return [[row, { address, resourceType: type, status: 'undeclared', ownership: { verdict: 'owned', by: 'marker', markerOnObject: true } }]];
+  if (held)
+    return [[row, { address, resourceType: type, status: 'runtime', ownership: { verdict: 'foreign', by: 'label' } }]];
+  return [
+    [
+      row,
+      {
+        address,
+        resourceType: type,
+        status: 'undeclared',
+        ownership: { verdict: 'owned', by: 'marker', markerOnObject: true },
+      },
+    ],
+  ];
 }
 
 function gapRow(row: JsonNode): readonly [JsonNode, Finding] {
   const engineCode = textOf(childNode(row, 'rung'), tokenPattern, 'a rung');
-  const unobserved = { reason: 'cannot-read', detail: 'The listing finds resources by their ownership marker, and this resource has none.' } as const;
-  return [row, { address: addressIn(childNode(row, 'address')), status: 'not-observed', unobserved, evidence: { engineCode } }];
+  const unobserved = {
+    reason: 'cannot-read',
+    detail: 'The listing finds resources by their ownership marker, and this resource has none.',
+  } as const;
+  return [
+    row,
+    { address: addressIn(childNode(row, 'address')), status: 'not-observed', unobserved, evidence: { engineCode } },
+  ];
 }

@@ -27,7 +27,12 @@ export function readLivePlan(document: Json, context: ReaderContext): DriftReadi
   const root = rootNode(document);
   return buildReading(
     livePlanFindings(root),
-    { engine: 'choudoufu', read: 'ownership', evidence: livePlanEvidence(root, 'live-plan -json'), masking: createMasking() },
+    {
+      engine: 'choudoufu',
+      read: 'ownership',
+      evidence: livePlanEvidence(root, 'live-plan -json'),
+      masking: createMasking(),
+    },
     context,
   );
 }
@@ -43,10 +48,14 @@ export function livePlanEvidence(root: JsonNode, command: string): { tool: strin
 /** Returns one finding per address. `unowned` and `adoptable` rows take precedence over `omissions`. */
 export function livePlanFindings(root: JsonNode): Finding[] {
   for (const section of ['bound', 'omissions', 'unowned']) {
-    if (!Object.hasOwn(mapIn(root), section)) throw unreadable(childNode(root, section), 'a required section of the live plan is missing');
+    if (!Object.hasOwn(mapIn(root), section))
+      throw unreadable(childNode(root, section), 'a required section of the live plan is missing');
   }
   const findings = new Map<string, Finding>();
-  const unclaimed = [...itemsIn(childNode(root, 'unowned')).map(unownedRow), ...itemsIn(childNode(root, 'adoptable')).map(adoptableRow)];
+  const unclaimed = [
+    ...itemsIn(childNode(root, 'unowned')).map(unownedRow),
+    ...itemsIn(childNode(root, 'adoptable')).map(adoptableRow),
+  ];
   for (const [place, finding] of unclaimed) addOnce(findings, place, finding);
   for (const row of itemsIn(childNode(root, 'bound'))) addOnce(findings, row, boundRow(row));
   const seen = new Set<string>();
@@ -56,8 +65,10 @@ export function livePlanFindings(root: JsonNode): Finding[] {
     seen.add(address);
     if (!findings.has(address)) findings.set(address, omission(row, address));
   }
-  for (const row of itemsIn(childNode(root, 'foreign'))) addOnce(findings, row, undeclaredFinding(row, 'undeclared', { verdict: 'foreign', by: 'marker' }));
-  for (const row of itemsIn(childNode(root, 'controller_held'))) addOnce(findings, row, undeclaredFinding(row, 'runtime', { verdict: 'foreign', by: 'label' }));
+  for (const row of itemsIn(childNode(root, 'foreign')))
+    addOnce(findings, row, undeclaredFinding(row, 'undeclared', { verdict: 'foreign', by: 'marker' }));
+  for (const row of itemsIn(childNode(root, 'controller_held')))
+    addOnce(findings, row, undeclaredFinding(row, 'runtime', { verdict: 'foreign', by: 'label' }));
   return [...findings.values()];
 }
 
@@ -84,13 +95,25 @@ function unownedRow(row: JsonNode): readonly [JsonNode, Finding] {
     holder !== undefined
       ? { verdict: 'foreign', by: 'marker', markerOnObject: true, ownedBy: holder }
       : { verdict: adoptable ? 'adoptable' : 'unknown', by: 'marker', markerOnObject: false, adopt: adoptable };
-  return [row, { address: addressIn(childNode(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership, evidence: { engineCode: 'UNOWNED' } }];
+  return [
+    row,
+    {
+      address: addressIn(childNode(row, 'addr')),
+      resourceType: typeIn(row),
+      status: 'unclaimed',
+      ownership,
+      evidence: { engineCode: 'UNOWNED' },
+    },
+  ];
 }
 
 /** A live object that choudoufu matched by content to a declaration without an identity. */
 function adoptableRow(row: JsonNode): readonly [JsonNode, Finding] {
   const ownership: Ownership = { verdict: 'adoptable', by: 'derived', markerOnObject: false, adopt: true };
-  return [row, { address: addressIn(childNode(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership }];
+  return [
+    row,
+    { address: addressIn(childNode(row, 'addr')), resourceType: typeIn(row), status: 'unclaimed', ownership },
+  ];
 }
 
 /** Maps omission reasons to `not-observed` reasons. Only `ABSENT` means that the resource does not exist. */
@@ -108,18 +131,34 @@ function omission(row: JsonNode, address: string): Finding {
     engineCode === 'UNOWNED'
       ? 'The resource exists, but the live plan does not name its owner.'
       : 'choudoufu omitted this resource. See `evidence.engineCode` for the reason.';
-  return { address, status: 'not-observed', unobserved: { reason: memberOfReasons(engineCode), detail }, evidence: { engineCode } };
+  return {
+    address,
+    status: 'not-observed',
+    unobserved: { reason: memberOfReasons(engineCode), detail },
+    evidence: { engineCode },
+  };
 }
 
-const memberOfReasons = (code: string): UnobservedReason => (Object.hasOwn(reasons, code) ? reasons[code] : undefined) ?? 'read-failed';
+const memberOfReasons = (code: string): UnobservedReason =>
+  (Object.hasOwn(reasons, code) ? reasons[code] : undefined) ?? 'read-failed';
 
 function undeclaredFinding(row: JsonNode, status: 'undeclared' | 'runtime', ownership: Ownership): Finding {
   const type = typeIn(row);
-  return { address: liveAddress(row, type, ['addr'], ['identity', 'live_id', 'id']), resourceType: type, status, ownership };
+  return {
+    address: liveAddress(row, type, ['addr'], ['identity', 'live_id', 'id']),
+    resourceType: type,
+    status,
+    ownership,
+  };
 }
 
 /** Returns the address in a live object's marker, or else `<type>["<identity>"]`. */
-export function liveAddress(row: JsonNode, type: string, addresses: readonly string[], identities: readonly string[]): string {
+export function liveAddress(
+  row: JsonNode,
+  type: string,
+  addresses: readonly string[],
+  identities: readonly string[],
+): string {
   const marked = addresses.map((field) => childNode(row, field)).find((place) => hasValue(place) && place.value !== '');
   if (marked !== undefined) return addressIn(marked);
   const field = identities.find((one) => memberOf(mapIn(row), one) !== undefined) ?? identities[0] ?? '';

@@ -17,14 +17,23 @@ export function readLivePlanWithPlan(livePlan: Json, plan: Json, context: Reader
   const rows = childNode(planned, 'resource_changes');
   const masking = createMasking();
   for (const row of itemsIn(rows)) markChange(childNode(row, 'change'), masking);
-  const changes = new Map(objectsIn(rows, 'deposed').map(({ address, at, type }) => [address, { change: childNode(at, 'change'), type }]));
+  const changes = new Map(
+    objectsIn(rows, 'deposed').map(({ address, at, type }) => [address, { change: childNode(at, 'change'), type }]),
+  );
   const findings = livePlanFindings(live).map((finding) => {
     const row = finding.status === 'in-sync' ? changes.get(finding.address) : undefined;
-    return row !== undefined && updatesOrReplaces(row.change) ? driftOf(finding, row.change, row.type, context) : finding;
+    return row !== undefined && updatesOrReplaces(row.change)
+      ? driftOf(finding, row.change, row.type, context)
+      : finding;
   });
   return buildReading(
     findings,
-    { engine: 'choudoufu', read: 'plan', evidence: livePlanEvidence(live, 'live-plan -json, show -json <plan>'), masking },
+    {
+      engine: 'choudoufu',
+      read: 'plan',
+      evidence: livePlanEvidence(live, 'live-plan -json, show -json <plan>'),
+      masking,
+    },
     context,
   );
 }
@@ -37,6 +46,13 @@ function updatesOrReplaces(change: JsonNode): boolean {
 /** The plan goes from live to declared state, so `after` is the expected value. */
 function driftOf(finding: Finding, change: JsonNode, type: string, disclosure: Disclosure): Finding {
   const attributes = attributesOf(differsIn(change, ['after', 'before']), type, disclosure);
-  const noAttributes = { reason: 'cannot-read', detail: 'The plan changes this resource but shows no changed attribute.' } as const;
-  return { ...finding, status: 'drifted', ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes }) };
+  const noAttributes = {
+    reason: 'cannot-read',
+    detail: 'The plan changes this resource but shows no changed attribute.',
+  } as const;
+  return {
+    ...finding,
+    status: 'drifted',
+    ...(attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes }),
+  };
 }

@@ -5,7 +5,12 @@ import { readPlungeResource } from './plunge-stream.ts';
 import { bytesOf, context, line, lines, read } from './reader.fixture.ts';
 
 /** These tools have no recordings. The examples follow their documented field names. */
-const bound = (addr: string, source: string, type = addr.split('.')[0]) => ({ addr, type, identity: `id-of-${addr}`, source });
+const bound = (addr: string, source: string, type = addr.split('.')[0]) => ({
+  addr,
+  type,
+  identity: `id-of-${addr}`,
+  source,
+});
 const omitted = (addr: string, reason: string) => ({ addr, reason, detail: 'CANARY-detail-of-an-omission' });
 const livePlan = (more: object = {}) => ({
   estate: 'shop-production',
@@ -39,7 +44,13 @@ describe('choudoufu live-plan (R3.19)', () => {
       {
         omissions: [omitted('aws_log.free', 'UNOWNED'), omitted('aws_log.held', 'UNOWNED')],
         unowned: [
-          { addr: 'aws_log.free', type: 'aws_log', identity: '/free', adopt_tofu_estate: 'shop-production', adopt_tofu_address: 'aws_log.free' },
+          {
+            addr: 'aws_log.free',
+            type: 'aws_log',
+            identity: '/free',
+            adopt_tofu_estate: 'shop-production',
+            adopt_tofu_address: 'aws_log.free',
+          },
           { addr: 'aws_log.held', type: 'aws_log', identity: '/held', tofu_estate: 'other' },
         ],
       },
@@ -66,7 +77,10 @@ describe('choudoufu live-plan (R3.19)', () => {
     ],
     [
       'resources matched only by content',
-      { omissions: [omitted('aws_vpc.main', 'NEEDS_DISCOVERY')], adoptable: [{ addr: 'aws_vpc.main', type: 'aws_vpc', identity: 'vpc-1', matched: [] }] },
+      {
+        omissions: [omitted('aws_vpc.main', 'NEEDS_DISCOVERY')],
+        adoptable: [{ addr: 'aws_vpc.main', type: 'aws_vpc', identity: 'vpc-1', matched: [] }],
+      },
       ['unclaimed aws_vpc.main'],
     ],
     [
@@ -78,12 +92,19 @@ describe('choudoufu live-plan (R3.19)', () => {
           { addr: 'aws_s3_bucket.gone', type: 'aws_s3_bucket', identity: 'x' },
         ],
       },
-      ['runtime aws_s3_bucket.gone', 'runtime aws_s3_bucket["made-by-ack"]', 'undeclared aws_s3_bucket["somebody-elses"]'],
+      [
+        'runtime aws_s3_bucket.gone',
+        'runtime aws_s3_bucket["made-by-ack"]',
+        'undeclared aws_s3_bucket["somebody-elses"]',
+      ],
     ],
   ])('%s', (_, more, expected) => {
     const output = read(livePlan(more));
     expect(lines(output)).toEqual(expected);
-    expect(output).toMatchObject({ kind: 'a choudoufu live plan', reading: { engine: 'choudoufu', read: 'ownership' } });
+    expect(output).toMatchObject({
+      kind: 'a choudoufu live plan',
+      reading: { engine: 'choudoufu', read: 'ownership' },
+    });
     expect(JSON.stringify(output)).not.toContain('CANARY');
   });
 
@@ -93,7 +114,9 @@ describe('choudoufu live-plan (R3.19)', () => {
       { addr: 'aws_log.held', type: 'aws_log', identity: '/held', tofu_estate: 'other' },
       { addr: 'aws_log.odd', type: 'aws_log', identity: '/odd' },
     ];
-    const { records } = read(livePlan({ bound: [bound('aws_vpc.main', 'marker'), bound('aws_vpc.old', 'record')], unowned })).reading;
+    const { records } = read(
+      livePlan({ bound: [bound('aws_vpc.main', 'marker'), bound('aws_vpc.old', 'record')], unowned }),
+    ).reading;
     expect(Object.fromEntries(records.map(({ address, ownership }) => [address, ownership]))).toEqual({
       'aws_vpc.main': { verdict: 'owned', by: 'marker', markerOnObject: true },
       'aws_vpc.old': { verdict: 'owned', by: 'record', markerOnObject: false },
@@ -101,21 +124,41 @@ describe('choudoufu live-plan (R3.19)', () => {
       'aws_log.held': { verdict: 'foreign', by: 'marker', markerOnObject: true, ownedBy: 'other' },
       'aws_log.odd': { verdict: 'unknown', by: 'marker', markerOnObject: false, adopt: false },
     });
-    expect(records.find(({ address }) => address === 'aws_log.odd')?.evidence).toMatchObject({ tool: 'choudoufu', version: '0.15.0', engineCode: 'UNOWNED' });
+    expect(records.find(({ address }) => address === 'aws_log.odd')?.evidence).toMatchObject({
+      tool: 'choudoufu',
+      version: '0.15.0',
+      engineCode: 'UNOWNED',
+    });
   });
 
   it('reports an UNOWNED omission without an owner as not-observed (R3.21)', () => {
     const [record] = read(livePlan({ omissions: [omitted('aws_log.lost', 'UNOWNED')] })).reading.records;
-    expect(record).toMatchObject({ status: 'not-observed', unobserved: { reason: 'read-failed' }, evidence: { engineCode: 'UNOWNED' } });
+    expect(record).toMatchObject({
+      status: 'not-observed',
+      unobserved: { reason: 'read-failed' },
+      evidence: { engineCode: 'UNOWNED' },
+    });
   });
 
   it.each([
     ['a section that is missing', { bound: undefined, omissions: [] }, 'unknown JSON document format'],
-    ['two rows of one address', { bound: [bound('aws_vpc.main', 'marker'), bound('aws_vpc.main', 'record')] }, '/bound/1'],
-    ['an instance that is bound and left out', { bound: [bound('aws_vpc.main', 'marker')], omissions: [omitted('aws_vpc.main', 'ABSENT')] }, '/omissions/0'],
+    [
+      'two rows of one address',
+      { bound: [bound('aws_vpc.main', 'marker'), bound('aws_vpc.main', 'record')] },
+      '/bound/1',
+    ],
+    [
+      'an instance that is bound and left out',
+      { bound: [bound('aws_vpc.main', 'marker')], omissions: [omitted('aws_vpc.main', 'ABSENT')] },
+      '/omissions/0',
+    ],
     ['an unknown source', { bound: [bound('aws_vpc.main', 'guessed')] }, '/bound/0/source'],
     ['an invalid address', { bound: [bound('aws_vpc.main[', 'marker')] }, '/bound/0/addr'],
-    ['a reason that is a sentence', { omissions: [omitted('aws_vpc.main', 'CANARY because of it')] }, '/omissions/0/reason'],
+    [
+      'a reason that is a sentence',
+      { omissions: [omitted('aws_vpc.main', 'CANARY because of it')] },
+      '/omissions/0/reason',
+    ],
   ])('rejects %s with its position', (_, more, where) => {
     const refused = () => read(JSON.parse(JSON.stringify(livePlan(more))) as object);
     expect(refused).toThrow(where);
@@ -148,9 +191,17 @@ describe('choudoufu live-ls (R3.19)', () => {
   it.each([
     ['nothing', {}, []],
     ['declared resources, which get no record', { items: [item('aws_s3_bucket.a', true)] }, []],
-    ['undeclared resources', { items: [item('aws_s3_bucket.a', true), item('aws_s3_bucket.old[0]', false)] }, ['undeclared aws_s3_bucket.old[0]']],
+    [
+      'undeclared resources',
+      { items: [item('aws_s3_bucket.a', true), item('aws_s3_bucket.old[0]', false)] },
+      ['undeclared aws_s3_bucket.old[0]'],
+    ],
     ['resources without an address', { items: [item('', false)] }, ['undeclared aws_s3_bucket["arn:aws:x:::"]']],
-    ['controller-held resources', { items: [item('', false, { held_by: 'Helm release' })] }, ['runtime aws_s3_bucket["arn:aws:x:::"]']],
+    [
+      'controller-held resources',
+      { items: [item('', false, { held_by: 'Helm release' })] },
+      ['runtime aws_s3_bucket["arn:aws:x:::"]'],
+    ],
     [
       'gaps',
       { gaps: [gap('aws_rule.https', 'declaration-carried'), gap('aws_rule.ssh', 'record')] },
@@ -164,27 +215,45 @@ describe('choudoufu live-ls (R3.19)', () => {
   });
 
   it('prefers a live plan’s findings and reports the remaining gaps', () => {
-    const plan = livePlan({ bound: [bound('aws_s3_bucket.a', 'marker')], omissions: [omitted('aws_rule.https', 'ABSENT')] });
+    const plan = livePlan({
+      bound: [bound('aws_s3_bucket.a', 'marker')],
+      omissions: [omitted('aws_rule.https', 'ABSENT')],
+    });
     const list = listing({
       items: [item('aws_s3_bucket.a', true), item('aws_s3_bucket.old', false)],
       gaps: [gap('aws_rule.https', 'record'), gap('aws_rule.ssh', 'record')],
     });
-    const expected = ['in-sync aws_s3_bucket.a', 'not-observed aws_rule.ssh (cannot-read)', 'pending aws_rule.https', 'undeclared aws_s3_bucket.old'];
+    const expected = [
+      'in-sync aws_s3_bucket.a',
+      'not-observed aws_rule.ssh (cannot-read)',
+      'pending aws_rule.https',
+      'undeclared aws_s3_bucket.old',
+    ];
     expect(lines(read(plan, { beside: bytesOf(list) }))).toEqual(expected);
     expect(lines(read(list, { beside: bytesOf(plan) }))).toEqual(expected);
   });
 
   it('cannot report undeclared resources without the configuration', () => {
-    expect(() => read(listing({ config_dir: undefined, items: [item('aws_s3_bucket.a', false)] }))).toThrow('/config_dir');
+    expect(() => read(listing({ config_dir: undefined, items: [item('aws_s3_bucket.a', false)] }))).toThrow(
+      '/config_dir',
+    );
   });
 
   it('notes when it was not compared with the configuration', () => {
-    expect(read(listing({ gaps_skipped: 'CANARY-why' })).reading.notes).toEqual([expect.not.stringContaining('CANARY')]);
+    expect(read(listing({ gaps_skipped: 'CANARY-why' })).reading.notes).toEqual([
+      expect.not.stringContaining('CANARY'),
+    ]);
   });
 });
 
 describe('choudoufu live-plan combined with a plan (R3.19)', () => {
-  const change = (address: string, actions: readonly string[], before: object | null, after: object | null, more: object = {}) => ({
+  const change = (
+    address: string,
+    actions: readonly string[],
+    before: object | null,
+    after: object | null,
+    more: object = {},
+  ) => ({
     address,
     mode: 'managed',
     type: 'aws_vpc',
@@ -199,9 +268,20 @@ describe('choudoufu live-plan combined with a plan (R3.19)', () => {
     format_version: '1.2',
     resource_changes: [
       change('aws_vpc.a', ['no-op'], { cidr: 'x' }, { cidr: 'x' }),
-      change('aws_vpc.b', ['update'], { cidr: 'live', secret: 'CANARY-live' }, { cidr: 'wanted', secret: 'CANARY-wanted' }),
+      change(
+        'aws_vpc.b',
+        ['update'],
+        { cidr: 'live', secret: 'CANARY-live' },
+        { cidr: 'wanted', secret: 'CANARY-wanted' },
+      ),
       change('aws_vpc.c', ['delete', 'create'], { cidr: 'live' }, { cidr: 'wanted' }),
-      change('aws_vpc.d', ['update'], { note: 'CANARY-marked' }, { note: 'CANARY-other' }, { before_sensitive: { note: true } }),
+      change(
+        'aws_vpc.d',
+        ['update'],
+        { note: 'CANARY-marked' },
+        { note: 'CANARY-other' },
+        { before_sensitive: { note: true } },
+      ),
       change('aws_vpc.e', ['create'], null, { cidr: 'x' }),
     ],
   });
@@ -255,7 +335,11 @@ const drift = (name: string, ...paths: readonly string[]) => ({
 describe('chant lifecycle diff --live (R3.19)', () => {
   it.each([
     ['no lexicon', { environment: 'production', lexicons: {} }, []],
-    ['unchanged and new resources', lexicon({ unchanged: ['site'], newlyObserved: ['logs'] }), ['in-sync logs', 'in-sync site']],
+    [
+      'unchanged and new resources',
+      lexicon({ unchanged: ['site'], newlyObserved: ['logs'] }),
+      ['in-sync logs', 'in-sync site'],
+    ],
     [
       'changes since the snapshot',
       lexicon({ driftedSinceSnapshot: [drift('site', 'status', 'attributes.tags["a.b"]')] }),
@@ -269,7 +353,11 @@ describe('chant lifecycle diff --live (R3.19)', () => {
     ],
     [
       'orphans and runtime children',
-      lexicon({ orphan: ['stray'], unchanged: ['stray'], runtimeChildren: [{ name: 'pod-1', type: 'Pod', owner: 'web' }] }),
+      lexicon({
+        orphan: ['stray'],
+        unchanged: ['stray'],
+        runtimeChildren: [{ name: 'pod-1', type: 'Pod', owner: 'web' }],
+      }),
       ['runtime pod-1', 'undeclared stray'],
     ],
     [
@@ -285,7 +373,10 @@ describe('chant lifecycle diff --live (R3.19)', () => {
     ],
     [
       'only undeclared artifacts',
-      { environment: 'production', lexicons: { helm: { artifacts: { added: [], removed: [], changed: [], unchanged: ['x'] } } } },
+      {
+        environment: 'production',
+        lexicons: { helm: { artifacts: { added: [], removed: [], changed: [], unchanged: ['x'] } } },
+      },
       [],
     ],
   ])('%s', (_, document, expected) => {
@@ -296,14 +387,19 @@ describe('chant lifecycle diff --live (R3.19)', () => {
   });
 
   it('refuses one name in two lexicons', () => {
-    const both = { environment: 'p', lexicons: { a: { resources: { unchanged: ['CANARY-x'] } }, b: { resources: { unchanged: ['CANARY-x'] } } } };
+    const both = {
+      environment: 'p',
+      lexicons: { a: { resources: { unchanged: ['CANARY-x'] } }, b: { resources: { unchanged: ['CANARY-x'] } } },
+    };
     expect(() => read(both)).toThrow(/two lexicons.*\/lexicons\/\(member 2\)/);
     expect(() => read(both)).not.toThrow('CANARY');
   });
 });
 
 describe('chant’s deep read (R3.20)', () => {
-  const deep = (more: object) => ({ deep: { drifted: [], accepted: [], unchanged: [], unobserved: [], undeclaredEntities: [], ...more } });
+  const deep = (more: object) => ({
+    deep: { drifted: [], accepted: [], unchanged: [], unobserved: [], undeclaredEntities: [], ...more },
+  });
   const property = (path: string, kind: string) => ({ path, kind, declared: 'CANARY-declared', live: 'CANARY-live' });
   const entity = (name: string, ...changes: readonly object[]) => ({ name, type: 'AWS::S3::Bucket', changes });
 
@@ -313,9 +409,21 @@ describe('chant’s deep read (R3.20)', () => {
       deep({ drifted: [entity('site', property('Tags[0].Value', 'changed'), property('Acl', 'absent'))] }),
       ['drifted site Acl Tags[0].Value'],
     ],
-    ['an undeclared property is not drift', deep({ drifted: [entity('site', property('Arn', 'undeclared'))] }), ['in-sync site']],
-    ['a hole leaves the status alone', deep({ unobserved: [{ name: 'site', reason: 'no-reader' }] }), ['in-sync site [cannot-read]']],
-    ['an accepted difference is not drift', deep({ accepted: [entity('site', property('Acl', 'changed'))] }), ['in-sync site']],
+    [
+      'an undeclared property is not drift',
+      deep({ drifted: [entity('site', property('Arn', 'undeclared'))] }),
+      ['in-sync site'],
+    ],
+    [
+      'a hole leaves the status alone',
+      deep({ unobserved: [{ name: 'site', reason: 'no-reader' }] }),
+      ['in-sync site [cannot-read]'],
+    ],
+    [
+      'an accepted difference is not drift',
+      deep({ accepted: [entity('site', property('Acl', 'changed'))] }),
+      ['in-sync site'],
+    ],
   ])('%s', (_, more, expected) => {
     const output = read(lexicon({ unchanged: ['site'] }, more));
     expect(lines(output)).toEqual(expected);
@@ -330,7 +438,10 @@ describe('chant’s deep read (R3.20)', () => {
         { name: 'other', reason: 'no-reader' },
       ],
     });
-    expect(lines(read(lexicon({ disappeared: ['gone'] }, more)))).toEqual(['missing gone', 'not-observed other (cannot-read)']);
+    expect(lines(read(lexicon({ disappeared: ['gone'] }, more)))).toEqual([
+      'missing gone',
+      'not-observed other (cannot-read)',
+    ]);
   });
 });
 
@@ -385,7 +496,9 @@ describe('plunge’s stream (R3.19, R3.25)', () => {
       node: 'their/node',
       observedAt: '2026-11-30T10:00:00Z',
       status,
-      ...(status === 'drifted' ? { attributes: [{ path: 'acl', before: 'CANARY-before', after: 'CANARY-after' }, { path: 'password' }] } : {}),
+      ...(status === 'drifted'
+        ? { attributes: [{ path: 'acl', before: 'CANARY-before', after: 'CANARY-after' }, { path: 'password' }] }
+        : {}),
       evidence: { tool: 'plunge', command: 'CANARY-command', engineCode: 'update' },
     });
   const stream = (...records: readonly ReturnType<typeof record>[]) =>
@@ -403,16 +516,32 @@ describe('plunge’s stream (R3.19, R3.25)', () => {
 
   it.each([
     ['nothing', stream(), []],
-    ['as it is', whole, ['drifted aws:s3/bucket:Bucket::b acl password!', 'in-sync aws:s3/bucket:Bucket::a', 'missing aws:s3/bucket:Bucket::c']],
+    [
+      'as it is',
+      whole,
+      [
+        'drifted aws:s3/bucket:Bucket::b acl password!',
+        'in-sync aws:s3/bucket:Bucket::a',
+        'missing aws:s3/bucket:Bucket::c',
+      ],
+    ],
     [
       'a truncated stream',
       whole.split('\n').slice(0, 2).join('\n'),
-      ['in-sync aws:s3/bucket:Bucket::a', 'not-observed aws:s3/bucket:Bucket::b (not-reached)', 'not-observed aws:s3/bucket:Bucket::c (not-reached)'],
+      [
+        'in-sync aws:s3/bucket:Bucket::a',
+        'not-observed aws:s3/bucket:Bucket::b (not-reached)',
+        'not-observed aws:s3/bucket:Bucket::c (not-reached)',
+      ],
     ],
     [
       'with lines of a later version',
       whole.replace('\n', '\n{"type":"drift-progress","note":"CANARY"}\n'),
-      ['drifted aws:s3/bucket:Bucket::b acl password!', 'in-sync aws:s3/bucket:Bucket::a', 'missing aws:s3/bucket:Bucket::c'],
+      [
+        'drifted aws:s3/bucket:Bucket::b acl password!',
+        'in-sync aws:s3/bucket:Bucket::a',
+        'missing aws:s3/bucket:Bucket::c',
+      ],
     ],
   ])('%s', (_, text, expected) => {
     const output = read(text);
@@ -422,7 +551,11 @@ describe('plunge’s stream (R3.19, R3.25)', () => {
   });
 
   it('sets the member and the graph node', () => {
-    expect(read(whole).reading.records[0]).toMatchObject({ member: 'shop', node: 'shop/aws:s3/bucket:Bucket::a', evidence: { engineCode: 'update' } });
+    expect(read(whole).reading.records[0]).toMatchObject({
+      member: 'shop',
+      node: 'shop/aws:s3/bucket:Bucket::a',
+      evidence: { engineCode: 'update' },
+    });
   });
 
   it('shows listed values', () => {

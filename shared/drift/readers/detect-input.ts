@@ -5,7 +5,9 @@ import { UnreadableError } from './parsing/unreadable.ts';
 import { refreshHint } from './pulumi.ts';
 
 /** Input of a supported kind. Streams and drift documents are left for their readers to parse. */
-export type Input = { readonly kind: DocumentKind; readonly document: Json } | { readonly kind: UnparsedKind; readonly bytes: Uint8Array };
+export type Input =
+  | { readonly kind: DocumentKind; readonly document: Json }
+  | { readonly kind: UnparsedKind; readonly bytes: Uint8Array };
 
 type StreamKind = 'a Pulumi event stream' | 'a plunge stream' | 'a drift stream';
 type UnparsedKind = StreamKind | 'a drift document';
@@ -45,7 +47,8 @@ function driftKind(bytes: Uint8Array): UnparsedKind | undefined {
   };
   const line = inputLines(bytes).next().value?.bytes;
   const first = buffer.includes('"drift-') ? fieldsOf(line) : {};
-  if (/^drift-(start|record|settle)$/.test(String(first['type']))) return first['engine'] === 'plunge' ? 'a plunge stream' : 'a drift stream';
+  if (/^drift-(start|record|settle)$/.test(String(first['type'])))
+    return first['engine'] === 'plunge' ? 'a plunge stream' : 'a drift stream';
   const whole = buffer.includes('"drift"') && buffer.includes('"records"') ? fieldsOf(bytes) : {};
   return 'drift' in Object(whole) && 'records' in Object(whole) ? 'a drift document' : undefined;
 }
@@ -73,7 +76,10 @@ function streamKind(first: JsonMap): StreamKind {
   const type = first['type'];
   if (typeof type === 'string' && type.startsWith('drift-')) return 'a drift stream';
   if (Object.hasOwn(first, '@level'))
-    throw wrongInput('it is the log of a plan or an apply', 'Save the plan with `-out=plan.bin`, then pass the output of `show -json plan.bin`.');
+    throw wrongInput(
+      'it is the log of a plan or an apply',
+      'Save the plan with `-out=plan.bin`, then pass the output of `show -json plan.bin`.',
+    );
   throw new UnreadableError('unknown stream format', { line: 1 });
 }
 
@@ -94,9 +100,12 @@ const planKeys = ['planned_values', 'resource_changes', 'resource_drift', 'prior
 function documentKind(map: JsonMap): DocumentKind {
   const kind = kinds.find(([, is]) => is(map))?.[0];
   if (kind !== undefined) return kind;
-  if (has(map, 'version', 'lineage')) throw wrongInput('it is a raw state file', 'Pass the output of `show -json` instead.');
-  if (has(map, 'resourcePlans')) throw wrongInput('it is a saved Pulumi plan, which does not describe live resources', refreshHint);
-  if (has(map, 'version', 'deployment')) throw wrongInput('it is a Pulumi stack export, which does not describe live resources', refreshHint);
+  if (has(map, 'version', 'lineage'))
+    throw wrongInput('it is a raw state file', 'Pass the output of `show -json` instead.');
+  if (has(map, 'resourcePlans'))
+    throw wrongInput('it is a saved Pulumi plan, which does not describe live resources', refreshHint);
+  if (has(map, 'version', 'deployment'))
+    throw wrongInput('it is a Pulumi stack export, which does not describe live resources', refreshHint);
   throw new UnreadableError('unknown JSON document format', { pointer: '' });
 }
 

@@ -18,7 +18,9 @@ import { UnreadableError } from './parsing/unreadable.ts';
 /** @throws UnreadableError */
 export function readDriftStream(bytes: Uint8Array, context: ReaderContext): DriftReading {
   const lines = asUnreadable(() => [...decodeDriftLines(new TextDecoder().decode(bytes))]);
-  const [first] = lines.flatMap((line): ReadIdentity | [] => (line.type === 'drift-record' ? line.record : 'engine' in line ? line : []));
+  const [first] = lines.flatMap((line): ReadIdentity | [] =>
+    line.type === 'drift-record' ? line.record : 'engine' in line ? line : [],
+  );
   if (!first) throw new UnreadableError('the stream has no `drift-start` line', { line: lines.length + 1 });
   const { records, doubts } = foldDriftLines(lines, context.observedAt);
   const notes = doubts.flatMap(({ what, line }) => {
@@ -31,8 +33,11 @@ export function readDriftStream(bytes: Uint8Array, context: ReaderContext): Drif
 /** @throws UnreadableError */
 export function readDriftDocument(bytes: Uint8Array, context: ReaderContext, engine: Engine = 'chant'): DriftReading {
   const notes: string[] = [];
-  const recount = (): void => void notes.push('The document’s counts do not match its records, so some may be missing. They were counted again.');
-  const { records, error }: Pick<ReadDocument, 'records' | 'error'> = asUnreadable(() => parseDriftDocument(new TextDecoder().decode(bytes), recount));
+  const recount = (): void =>
+    void notes.push('The document’s counts do not match its records, so some may be missing. They were counted again.');
+  const { records, error }: Pick<ReadDocument, 'records' | 'error'> = asUnreadable(() =>
+    parseDriftDocument(new TextDecoder().decode(bytes), recount),
+  );
   const reading = readingOf(records[0] ?? { engine, read: 'live-read' }, records, notes, context);
   return error ? { ...reading, failure: readErrors.find((code) => code === error.code) ?? 'command-failed' } : reading;
 }
@@ -46,7 +51,12 @@ function asUnreadable<T>(parse: () => T): T {
 }
 
 /** The records of one member get the caller's member. Several members keep their names, because their addresses can repeat. */
-function readingOf({ engine, read }: Omit<ReadIdentity, 'member'>, records: readonly DriftRecord[], notes: string[], context: ReaderContext): DriftReading {
+function readingOf(
+  { engine, read }: Omit<ReadIdentity, 'member'>,
+  records: readonly DriftRecord[],
+  notes: string[],
+  context: ReaderContext,
+): DriftReading {
   const isOneMember = records.every(({ member }) => member === records[0]?.member);
   const memberOf = (record: DriftRecord): string => (isOneMember ? context.member : record.member);
   return { engine, read, notes, records: records.map((record) => copyRecord(record, memberOf(record), context)) };
@@ -57,8 +67,21 @@ const token = <Name extends string>(name: Name, text: string | undefined): Parti
 
 /** Copies only known fields and the values listed in `show`. Free text is left out, because it can quote a secret. */
 function copyRecord(record: DriftRecord, member: string, context: ReaderContext): DriftRecord {
-  const { engine, address, resourceType, node, instanceOf, observedAt, read, status, unobserved, attributes, attributesUnobserved, ownership, evidence } =
-    record;
+  const {
+    engine,
+    address,
+    resourceType,
+    node,
+    instanceOf,
+    observedAt,
+    read,
+    status,
+    unobserved,
+    attributes,
+    attributesUnobserved,
+    ownership,
+    evidence,
+  } = record;
   const isPlaced = member === record.member && node !== null;
   return driftRecord({
     member,
@@ -78,9 +101,18 @@ function copyRecord(record: DriftRecord, member: string, context: ReaderContext)
   });
 }
 
-function shownOnly({ path, sensitive, before, after }: Attribute, type: string | undefined, { show, key }: ReaderContext): Attribute {
+function shownOnly(
+  { path, sensitive, before, after }: Attribute,
+  type: string | undefined,
+  { show, key }: ReaderContext,
+): Attribute {
   const segments = parseAttributePath(path);
   const hasValues = before !== undefined || after !== undefined;
-  const difference = { segments: segments ?? [], before: before as Json | undefined, after: after as Json | undefined, sensitive: sensitive === true };
+  const difference = {
+    segments: segments ?? [],
+    before: before as Json | undefined,
+    after: after as Json | undefined,
+    sensitive: sensitive === true,
+  };
   return { path, ...valuesOf(difference, type, { show: segments ? show : [], ...(key && hasValues && { key }) }) };
 }

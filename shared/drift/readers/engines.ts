@@ -1,4 +1,11 @@
 import type { Engine } from '../format/record.ts';
 
 /** Engines whose output Lockkeeper can read. */
-export const readEngines = ['terraform', 'tofu', 'choudoufu', 'chant', 'pulumi', 'plunge'] as const satisfies readonly Engine[];
+export const readEngines = [
+  'terraform',
+  'tofu',
+  'choudoufu',
+  'chant',
+  'pulumi',
+  'plunge',
+] as const satisfies readonly Engine[];

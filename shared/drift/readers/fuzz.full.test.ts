@@ -13,7 +13,12 @@ const all = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   .filter((path) => /\.(?:json|ndjson)$/.test(path))
   .sort();
 /** One recording of each kind, mutated at every position. */
-const oneOfEach = ['terraform-drift/plan-drift.json', 'terraform/state.json', 'pulumi/refresh-drift.json', 'pulumi/refresh-drift.ndjson'];
+const oneOfEach = [
+  'terraform-drift/plan-drift.json',
+  'terraform/state.json',
+  'pulumi/refresh-drift.json',
+  'pulumi/refresh-drift.ndjson',
+];
 
 /** Examples of the kinds without a recording, with a row in every section. */
 const described: Readonly<Record<string, Json>> = {
@@ -33,7 +38,16 @@ const described: Readonly<Record<string, Json>> = {
   'a choudoufu listing': {
     estate: 'shop',
     config_dir: '.',
-    items: [{ id: 'arn:x', type: 'aws_vpc', address: 'aws_vpc.a', declared: false, source: 'tagging', tags: { a: 'CANARY-1' } }],
+    items: [
+      {
+        id: 'arn:x',
+        type: 'aws_vpc',
+        address: 'aws_vpc.a',
+        declared: false,
+        source: 'tagging',
+        tags: { a: 'CANARY-1' },
+      },
+    ],
     gaps: [{ address: 'aws_vpc.b', type: 'aws_vpc', rung: 'record', detail: 'CANARY-2' }],
   },
   'a chant live diff': {
@@ -46,7 +60,9 @@ const described: Readonly<Record<string, Json>> = {
           disappeared: ['c'],
           unchanged: ['d'],
           runtimeChildren: [{ name: 'e', type: 'Pod', owner: 'd' }],
-          driftedSinceSnapshot: [{ name: 'f', type: 'T', changes: [{ path: 'x.y', oldValue: 'CANARY-1', newValue: { z: ['CANARY-2'] } }] }],
+          driftedSinceSnapshot: [
+            { name: 'f', type: 'T', changes: [{ path: 'x.y', oldValue: 'CANARY-1', newValue: { z: ['CANARY-2'] } }] },
+          ],
           unobserved: [{ name: 'g', reason: 'no-reader', detail: 'CANARY-3' }],
         },
         observed: { d: { type: 'T', attributes: { x: 'CANARY-4' } } },
@@ -59,7 +75,15 @@ const described: Readonly<Record<string, Json>> = {
   },
   'a chant component status': {
     env: 'p',
-    rows: [{ component: 'web', reconciliation: 'unknown', live: true, detail: 'CANARY-1', unobserved: { reason: 'no-reader' } }],
+    rows: [
+      {
+        component: 'web',
+        reconciliation: 'unknown',
+        live: true,
+        detail: 'CANARY-1',
+        unobserved: { reason: 'no-reader' },
+      },
+    ],
   },
 };
 
@@ -89,11 +113,28 @@ function withAt(value: Json, segments: readonly (string | number)[], change: (he
   const [step, ...rest] = segments;
   if (step === undefined) return change(value);
   if (isList(value)) return value.map((item, index) => (index === step ? withAt(item, rest, change) : item));
-  return Object.fromEntries(Object.entries(value as JsonMap).map(([name, held]) => [name, name === step ? withAt(held, rest, change) : held]));
+  return Object.fromEntries(
+    Object.entries(value as JsonMap).map(([name, held]) => [name, name === step ? withAt(held, rest, change) : held]),
+  );
 }
 
 /** Replacement values of every JSON type, plus edge cases. */
-const swaps: readonly unknown[] = [null, true, 0, -1, 2 ** 53, 1.5, '', 'CANARY-swapped', '\0', '__proto__', [], [null], {}, { a: { b: [] } }];
+const swaps: readonly unknown[] = [
+  null,
+  true,
+  0,
+  -1,
+  2 ** 53,
+  1.5,
+  '',
+  'CANARY-swapped',
+  '\0',
+  '__proto__',
+  [],
+  [null],
+  {},
+  { a: { b: [] } },
+];
 
 const documentOf = (path: string): Json =>
   path.endsWith('.ndjson')
@@ -104,7 +145,11 @@ const documentOf = (path: string): Json =>
         .map((one) => JSON.parse(one) as Json)
     : recorded(path);
 const written = (path: string, document: unknown): Uint8Array =>
-  bytesOf(path.endsWith('.ndjson') && Array.isArray(document) ? document.map((event) => JSON.stringify(event)).join('\n') : (JSON.stringify(document) ?? ''));
+  bytesOf(
+    path.endsWith('.ndjson') && Array.isArray(document)
+      ? document.map((event) => JSON.stringify(event)).join('\n')
+      : (JSON.stringify(document) ?? ''),
+  );
 
 describe('a malformed recording is read correctly or rejected', () => {
   it.each(all)('%s, truncated anywhere', (path) => {
@@ -175,7 +220,9 @@ describe.each(Object.entries(described))('%s, malformed', (kind, document) => {
     for (const [index, segments] of places.entries()) {
       for (const swap of swaps) outcome(bytesOf(JSON.stringify(withAt(document, segments, () => swap)) ?? ''));
       outcome(bytesOf(JSON.stringify(withAt(document, segments, () => undefined)) ?? ''));
-      outcome(bytesOf(JSON.stringify(withAt(document, segments, (held) => (isList(held) ? [...held, ...held] : held))) ?? ''));
+      outcome(
+        bytesOf(JSON.stringify(withAt(document, segments, (held) => (isList(held) ? [...held, ...held] : held))) ?? ''),
+      );
       expect(outcome(bytesOf(text.slice(0, Math.floor((text.length * index) / places.length))))).toBe('refused');
     }
   });
@@ -201,7 +248,9 @@ it('a truncated, reordered or duplicated plunge stream is read correctly or reje
       const order = text.toSpliced(first, 1, text[second] ?? '');
       if (outcome(bytesOf(order.join(''))) !== 'read') continue;
       // An expected address without a record must never be in sync.
-      const reported = new Set(order.flatMap((one) => /::([abc])"/.exec(one.startsWith('{"type":"drift-record"') ? one : '')?.[1] ?? []));
+      const reported = new Set(
+        order.flatMap((one) => /::([abc])"/.exec(one.startsWith('{"type":"drift-record"') ? one : '')?.[1] ?? []),
+      );
       for (const { address, status } of read(order.join('')).reading.records)
         expect(status).toBe(reported.has(address.at(-1) ?? '') ? 'in-sync' : 'not-observed');
     }
@@ -213,14 +262,19 @@ describe('number precision', () => {
     `{"format_version":"1.2","resource_drift":[{"address":"x.y","mode":"managed","type":"x","change":{"actions":["update"],"before":{"n":${before}},"after":{"n":${after}}}}]}`;
 
   it('keeps numbers beyond 2^53 apart, and shows every digit', () => {
-    const { records } = read(drift('9007199254740992', '9007199254740993'), { show: [{ type: 'x', segments: ['n'] }] }).reading;
+    const { records } = read(drift('9007199254740992', '9007199254740993'), {
+      show: [{ type: 'x', segments: ['n'] }],
+    }).reading;
     expect(records[0]?.attributes).toEqual([{ path: 'n', before: 9007199254740992, after: '9007199254740993' }]);
     const huge = read(drift('1e999', '2e999')).reading.records[0];
     expect(huge?.attributes).toEqual([{ path: 'n' }]);
   });
 
   it('treats two notations of a small number as equal', () => {
-    expect(read(drift('1.0', '1')).reading.records[0]).toMatchObject({ status: 'drifted', attributesUnobserved: { reason: 'cannot-read' } });
+    expect(read(drift('1.0', '1')).reading.records[0]).toMatchObject({
+      status: 'drifted',
+      attributesUnobserved: { reason: 'cannot-read' },
+    });
   });
 });
 
@@ -260,6 +314,8 @@ describe('syntax errors', () => {
 
   it('accepts a byte order mark and CRLF', () => {
     expect(read('\ufeff{\r\n"format_version": "1.0",\r\n"values": null}\r\n').reading.records).toEqual([]);
-    expect(read(recording('pulumi/refresh-clean.ndjson').toString().replaceAll('\n', '\r\n')).reading.records).toHaveLength(6);
+    expect(
+      read(recording('pulumi/refresh-clean.ndjson').toString().replaceAll('\n', '\r\n')).reading.records,
+    ).toHaveLength(6);
   });
 });

@@ -13,15 +13,27 @@ import { UnreadableError } from './parsing/unreadable.ts';
  */
 export function readPlungeStream(bytes: Uint8Array, context: ReaderContext): DriftReading {
   const reading = readDriftStream(bytes, context);
-  if (reading.records.some(({ engine }) => engine !== 'plunge')) throw new UnreadableError('it is a drift stream from an engine other than plunge');
+  if (reading.records.some(({ engine }) => engine !== 'plunge'))
+    throw new UnreadableError('it is a drift stream from an engine other than plunge');
   return reading;
 }
 
 /** Reads `plunge drift --resource <urn> --stream`. Reports `not-reached` if the stream omits the URN and `read-failed` if the stream is invalid. */
 export function readPlungeResource(bytes: Uint8Array, urn: string, context: ReaderContext): DriftRecord {
-  const of = { member: context.member, engine: 'plunge', read: 'refresh', address: urn, observedAt: context.observedAt } as const;
+  const of = {
+    member: context.member,
+    engine: 'plunge',
+    read: 'refresh',
+    address: urn,
+    observedAt: context.observedAt,
+  } as const;
   const none = (reason: 'not-reached' | 'read-failed'): DriftRecord =>
-    driftRecord({ ...of, ...nodeOf({ member: context.member, address: urn }, context.graph), status: 'not-observed', unobserved: { reason } });
+    driftRecord({
+      ...of,
+      ...nodeOf({ member: context.member, address: urn }, context.graph),
+      status: 'not-observed',
+      unobserved: { reason },
+    });
   try {
     return readPlungeStream(bytes, context).records.find(({ address }) => address === urn) ?? none('not-reached');
   } catch (thrown) {

@@ -1,7 +1,19 @@
 import { createMasking } from '../format/masking.ts';
 import type { Disclosure } from './parsing/disclose.ts';
 import { type Json, jsonEquals } from './parsing/json.ts';
-import { childNode, countIn, flagIn, hasValue, itemsIn, type JsonNode, membersIn, rootNode, textOf, tokenPattern, unreadable } from './parsing/json-node.ts';
+import {
+  childNode,
+  countIn,
+  flagIn,
+  hasValue,
+  itemsIn,
+  type JsonNode,
+  membersIn,
+  rootNode,
+  textOf,
+  tokenPattern,
+  unreadable,
+} from './parsing/json-node.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import {
   corruptNote,
@@ -33,7 +45,10 @@ export function readPulumiDocument(document: Json, context: ReaderContext): Drif
   const seen = new Set<string>();
   const refreshSteps = steps.map((step) => parseStep(step, seen, context));
   if (refreshSteps.length > 0 && !refreshSteps.some(({ op }) => op === 'refresh')) {
-    throw unreadable(childNode(root, 'steps'), 'no step is a refresh, and a preview or update does not describe live resources');
+    throw unreadable(
+      childNode(root, 'steps'),
+      'no step is a refresh, and a preview or update does not describe live resources',
+    );
   }
   const { findings, notes: stepNotes } = classifySteps(refreshSteps, countsIn(root, refreshSteps), failedUrnsIn(root));
   const notes = flagIn(childNode(root, 'maybeCorrupt')) ? [...stepNotes, corruptNote] : stepNotes;
@@ -60,8 +75,16 @@ function parseStep(step: JsonNode, seen: Set<string>, disclosure: Disclosure): R
   if (op !== 'refresh') throw unreadable(childNode(step, 'op'), 'expected a refresh or delete step', refreshHint);
   if (!hasValue(now)) return { op, resource, custom, shown: simpleFinding(resource, 'missing', op) };
   const named = [childNode(step, 'detailedDiff'), childNode(step, 'diffReasons')] as const;
-  const differs = hasValue(old) && jsonEquals(outputsOf(old), outputsOf(now)) && !named.some(hasValue) ? [] : differsIn(old, now, named);
-  return { op, resource, custom, shown: differs.length === 0 ? undefined : driftedFinding(resource, differs, disclosure) };
+  const differs =
+    hasValue(old) && jsonEquals(outputsOf(old), outputsOf(now)) && !named.some(hasValue)
+      ? []
+      : differsIn(old, now, named);
+  return {
+    op,
+    resource,
+    custom,
+    shown: differs.length === 0 ? undefined : driftedFinding(resource, differs, disclosure),
+  };
 }
 
 interface Counts {
@@ -75,8 +98,13 @@ function countsIn(root: JsonNode, refreshSteps: readonly RefreshStep[]): Counts 
   if (!hasValue(summary) && refreshSteps.length > 0) throw unreadable(summary, 'the refresh summary is missing');
   const counts = new Map(membersIn(summary).map(([op, count]) => [op, countIn(count)]));
   for (const op of counts.keys())
-    if (!['same', 'update', 'delete', 'refresh'].includes(op)) throw unreadable(summary, 'a refresh summary may only count same, update and delete');
-  return { update: counts.get('update') ?? 0, delete: counts.get('delete') ?? 0, all: [...counts.values()].reduce((sum, count) => sum + count, 0) };
+    if (!['same', 'update', 'delete', 'refresh'].includes(op))
+      throw unreadable(summary, 'a refresh summary may only count same, update and delete');
+  return {
+    update: counts.get('update') ?? 0,
+    delete: counts.get('delete') ?? 0,
+    all: [...counts.values()].reduce((sum, count) => sum + count, 0),
+  };
 }
 
 /** Returns the URNs that have an error. Error messages are ignored because they may contain secrets. */
@@ -85,23 +113,34 @@ function failedUrnsIn(root: JsonNode): Set<unknown> {
   return new Set(errors.map((one) => childNode(one, 'urn').value));
 }
 
-const hidden = 'The summary counts more changes than the document identifies. Use the event stream to see which resources changed.';
+const hidden =
+  'The summary counts more changes than the document identifies. Use the event stream to see which resources changed.';
 const uncounted = 'The refresh ended early, and the document does not show which resources were read.';
 
-function classifySteps(refreshSteps: readonly RefreshStep[], counts: Counts, failedUrns: ReadonlySet<unknown>): { findings: Finding[]; notes: string[] } {
+function classifySteps(
+  refreshSteps: readonly RefreshStep[],
+  counts: Counts,
+  failedUrns: ReadonlySet<unknown>,
+): { findings: Finding[]; notes: string[] } {
   const failed = refreshSteps.filter(({ resource, shown }) => shown === undefined && failedUrns.has(resource.urn));
   const of = (status: string): number => refreshSteps.filter(({ shown }) => shown?.status === status).length;
   const moreChanged = counts.update > of('drifted') || counts.delete > of('missing');
   const fewerRead = counts.all < refreshSteps.length - failed.length;
   const findings = refreshSteps.map((end): Finding => {
     if (end.shown !== undefined) return end.shown;
-    if (failed.includes(end)) return unobservedFinding(end.resource, 'read-failed', 'Pulumi could not read this resource.');
+    if (failed.includes(end))
+      return unobservedFinding(end.resource, 'read-failed', 'Pulumi could not read this resource.');
     // Components and the root stack exist only in the state, so they cannot drift.
     if (fewerRead && end.custom) return unobservedFinding(end.resource, 'read-failed', uncounted);
-    return moreChanged && end.custom ? unobservedFinding(end.resource, 'cannot-read', hidden) : simpleFinding(end.resource, 'in-sync', end.op);
+    return moreChanged && end.custom
+      ? unobservedFinding(end.resource, 'cannot-read', hidden)
+      : simpleFinding(end.resource, 'in-sync', end.op);
   });
   return {
     findings,
-    notes: [...(moreChanged ? [hidden] : []), ...(fewerRead || failed.length > 0 ? ['The refresh failed. The remaining resources were not observed.'] : [])],
+    notes: [
+      ...(moreChanged ? [hidden] : []),
+      ...(fewerRead || failed.length > 0 ? ['The refresh failed. The remaining resources were not observed.'] : []),
+    ],
   };
 }

@@ -2,7 +2,19 @@ import { createMasking, type Masking } from '../format/masking.ts';
 import type { Disclosure } from './parsing/disclose.ts';
 import { type InputLine, inputLines } from './parsing/input.ts';
 import { isMap, jsonEquals } from './parsing/json.ts';
-import { childNode, countIn, flagIn, hasValue, type JsonNode, membersIn, rootNode, textOf, textOrNone, tokenPattern, unreadable } from './parsing/json-node.ts';
+import {
+  childNode,
+  countIn,
+  flagIn,
+  hasValue,
+  type JsonNode,
+  membersIn,
+  rootNode,
+  textOf,
+  textOrNone,
+  tokenPattern,
+  unreadable,
+} from './parsing/json-node.ts';
 import { parseJson } from './parsing/parse-json.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { UnreadableError } from './parsing/unreadable.ts';
@@ -37,12 +49,20 @@ export function readPulumiStream(bytes: Uint8Array, context: ReaderContext): Dri
     onLine(last, () => handleEvent(stream, parseEvent(line), masking, context));
   }
   const { counts, failed, corrupt, line } = summaryIn(stream, last);
-  const countOf = (status: string): number => [...stream.ended.values()].filter((finding) => finding.status === status).length;
+  const countOf = (status: string): number =>
+    [...stream.ended.values()].filter((finding) => finding.status === status).length;
   if ((counts.get('update') ?? 0) > countOf('drifted') || (counts.get('delete') ?? 0) > countOf('missing'))
     throw new UnreadableError('the summary counts more changes than the events contain', { line });
-  const notes = [...(failed ? ['The refresh failed. The remaining resources were not observed.'] : []), ...(corrupt ? [corruptNote] : [])];
+  const notes = [
+    ...(failed ? ['The refresh failed. The remaining resources were not observed.'] : []),
+    ...(corrupt ? [corruptNote] : []),
+  ];
   const evidence = { tool: 'pulumi', command: 'pulumi refresh --preview-only --json' };
-  return buildReading([...stream.ended.values(), ...unfinishedFindings(stream)], { engine: 'pulumi', read: 'refresh', evidence, masking, notes }, context);
+  return buildReading(
+    [...stream.ended.values(), ...unfinishedFindings(stream)],
+    { engine: 'pulumi', read: 'refresh', evidence, masking, notes },
+    context,
+  );
 }
 
 interface Summary {
@@ -77,7 +97,10 @@ function parseEvent({ line, bytes }: InputLine): Event {
   const [kind = ''] = found;
   if (found.length !== 1) throw unreadable(root, 'expected exactly one event type');
   const seconds = childNode(root, 'timestamp').value;
-  const at = typeof seconds === 'number' && seconds > 0 && seconds < 32_503_680_000 ? new Date(Math.floor(seconds) * 1000).toISOString() : undefined;
+  const at =
+    typeof seconds === 'number' && seconds > 0 && seconds < 32_503_680_000
+      ? new Date(Math.floor(seconds) * 1000).toISOString()
+      : undefined;
   return { line, kind, body: childNode(root, kind), at };
 }
 
@@ -98,26 +121,41 @@ function handleEvent(stream: Stream, { line, kind, body, at }: Event, masking: M
     const urn = childNode(body, 'urn').value;
     if (childNode(body, 'severity').value === 'error' && typeof urn === 'string') stream.complained.add(urn);
   } else if (kind === 'resourcePreEvent') begin(stream, childNode(body, 'metadata'));
-  else if (kind === 'resOpFailedEvent') stream.complained.add(resourceAt(childNode(childNode(body, 'metadata'), 'urn')).urn);
+  else if (kind === 'resOpFailedEvent')
+    stream.complained.add(resourceAt(childNode(childNode(body, 'metadata'), 'urn')).urn);
   else if (kind === 'resOutputsEvent') end(stream, childNode(body, 'metadata'), at, masking, disclosure);
 }
 
 function begin({ begun }: Stream, metadata: JsonNode): void {
   const resource = resourceAt(childNode(metadata, 'urn'));
-  if (childNode(metadata, 'op').value !== 'refresh') throw unreadable(childNode(metadata, 'op'), 'expected a refresh operation', refreshHint);
+  if (childNode(metadata, 'op').value !== 'refresh')
+    throw unreadable(childNode(metadata, 'op'), 'expected a refresh operation', refreshHint);
   begun.set(resource.urn, resource);
 }
 
-function end({ begun, ended }: Stream, metadata: JsonNode, at: string | undefined, masking: Masking, disclosure: Disclosure): void {
+function end(
+  { begun, ended }: Stream,
+  metadata: JsonNode,
+  at: string | undefined,
+  masking: Masking,
+  disclosure: Disclosure,
+): void {
   const resource = resourceAt(childNode(metadata, 'urn'));
-  if (!begun.has(resource.urn)) throw unreadable(childNode(metadata, 'urn'), 'end event without a start event for this resource');
+  if (!begun.has(resource.urn))
+    throw unreadable(childNode(metadata, 'urn'), 'end event without a start event for this resource');
   if (ended.has(resource.urn)) throw unreadable(childNode(metadata, 'urn'), 'duplicate end event for this resource');
   for (const side of ['old', 'new']) markState(childNode(metadata, side), masking);
-  ended.set(resource.urn, { ...endOf(resource, metadata, disclosure), ...(at === undefined ? {} : { observedAt: at }) });
+  ended.set(resource.urn, {
+    ...endOf(resource, metadata, disclosure),
+    ...(at === undefined ? {} : { observedAt: at }),
+  });
 }
 
 function summaryIn({ summary }: Stream, last: number): Summary {
-  if (summary === undefined) throw new UnreadableError('the stream has no summary, so it is truncated or not from a refresh', { line: last + 1 });
+  if (summary === undefined)
+    throw new UnreadableError('the stream has no summary, so it is truncated or not from a refresh', {
+      line: last + 1,
+    });
   return summary;
 }
 
@@ -141,7 +179,9 @@ function endOf(resource: PulumiResource, metadata: JsonNode, disclosure: Disclos
   if (op === 'update') return driftedFinding(resource, differs(), disclosure);
   if (op !== 'refresh') throw unreadable(childNode(metadata, 'op'), 'expected same, update or delete');
   if (!hasValue(now)) return simpleFinding(resource, 'missing', op);
-  return jsonEquals(outputsOf(old), outputsOf(now)) ? simpleFinding(resource, 'in-sync', op) : driftedFinding(resource, differs(), disclosure);
+  return jsonEquals(outputsOf(old), outputsOf(now))
+    ? simpleFinding(resource, 'in-sync', op)
+    : driftedFinding(resource, differs(), disclosure);
 }
 
 function summaryOf(body: JsonNode): Omit<Summary, 'line'> {
@@ -151,5 +191,9 @@ function summaryOf(body: JsonNode): Omit<Summary, 'line'> {
   for (const op of counts.keys())
     if (!['same', 'update', 'delete', 'refresh'].includes(op))
       throw unreadable(childNode(body, 'resourceChanges'), 'a refresh summary may only count same, update and delete');
-  return { counts, corrupt: flagIn(childNode(body, 'maybeCorrupt')), failed: textOrNone(childNode(body, 'result'), tokenPattern, 'a result') === 'failed' };
+  return {
+    counts,
+    corrupt: flagIn(childNode(body, 'maybeCorrupt')),
+    failed: textOrNone(childNode(body, 'result'), tokenPattern, 'a result') === 'failed',
+  };
 }

@@ -3,17 +3,38 @@ import { lines, read, recording } from './reader.fixture.ts';
 
 /** Small refreshes for cases that the recordings lack: named paths, older versions and inconsistent output. */
 const urn = (name: string) => `urn:pulumi:dev::drift-demo::aws:s3/bucket:Bucket::${name}`;
-const state = (name: string, outputs: object) => ({ urn: urn(name), custom: true, type: 'aws:s3/bucket:Bucket', outputs });
-const secret = (ciphertext = '[secret]') => ({ '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270', ciphertext });
+const state = (name: string, outputs: object) => ({
+  urn: urn(name),
+  custom: true,
+  type: 'aws:s3/bucket:Bucket',
+  outputs,
+});
+const secret = (ciphertext = '[secret]') => ({
+  '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270',
+  ciphertext,
+});
 
-const pre = (name: string, op = 'refresh') => ({ resourcePreEvent: { metadata: { op, urn: urn(name), type: 'aws:s3/bucket:Bucket' } } });
+const pre = (name: string, op = 'refresh') => ({
+  resourcePreEvent: { metadata: { op, urn: urn(name), type: 'aws:s3/bucket:Bucket' } },
+});
 const post = (name: string, op: string, old: object | null, now: object | null, more: object = {}) => ({
   resOutputsEvent: {
-    metadata: { op, urn: urn(name), type: 'aws:s3/bucket:Bucket', old: old && state(name, old), new: now && state(name, now), detailedDiff: null, ...more },
+    metadata: {
+      op,
+      urn: urn(name),
+      type: 'aws:s3/bucket:Bucket',
+      old: old && state(name, old),
+      new: now && state(name, now),
+      detailedDiff: null,
+      ...more,
+    },
   },
 });
-const summary = (resourceChanges: object, result = 'succeeded') => ({ summaryEvent: { maybeCorrupt: false, resourceChanges, result } });
-const stream = (...events: readonly object[]) => events.map((event, sequence) => JSON.stringify({ sequence, timestamp: 1796005076, ...event })).join('\n');
+const summary = (resourceChanges: object, result = 'succeeded') => ({
+  summaryEvent: { maybeCorrupt: false, resourceChanges, result },
+});
+const stream = (...events: readonly object[]) =>
+  events.map((event, sequence) => JSON.stringify({ sequence, timestamp: 1796005076, ...event })).join('\n');
 
 describe('an event stream (R2.12, R2.14)', () => {
   it.each([
@@ -39,7 +60,11 @@ describe('an event stream (R2.12, R2.14)', () => {
     ],
     [
       'a secret, whichever side wraps it',
-      [pre('a'), post('a', 'update', { s: secret(), t: 'CANARY' }, { s: 'CANARY-clear', t: secret() }, {}), summary({ update: 1 })],
+      [
+        pre('a'),
+        post('a', 'update', { s: secret(), t: 'CANARY' }, { s: 'CANARY-clear', t: secret() }, {}),
+        summary({ update: 1 }),
+      ],
       ['drifted aws:s3/bucket:Bucket::a s! t!'],
     ],
     [
@@ -76,7 +101,11 @@ describe('an event stream (R2.12, R2.14)', () => {
   });
 
   it.each([
-    ['no summary (R2.13)', [pre('a'), post('a', 'same', {}, {})], 'no summary, so it is truncated or not from a refresh, on line 3'],
+    [
+      'no summary (R2.13)',
+      [pre('a'), post('a', 'same', {}, {})],
+      'no summary, so it is truncated or not from a refresh, on line 3',
+    ],
     [
       'a summary that counts more updates than there are (R2.13)',
       [pre('a'), post('a', 'same', {}, {}), summary({ same: 1, update: 1 })],
@@ -89,19 +118,34 @@ describe('an event stream (R2.12, R2.14)', () => {
     ],
     ['two summaries', [summary({}), summary({})], 'on line 2'],
     ['a summary of something else', [pre('a'), post('a', 'same', {}, {}), summary({ create: 1 })], 'on line 3'],
-    ['an end of another operation', [pre('a'), post('a', 'replace', {}, {}), summary({})], '/resOutputsEvent/metadata/op, on line 2'],
+    [
+      'an end of another operation',
+      [pre('a'), post('a', 'replace', {}, {}), summary({})],
+      '/resOutputsEvent/metadata/op, on line 2',
+    ],
     [
       'an end without a beginning',
       [post('a', 'same', {}, {}), summary({ same: 1 })],
       'without a start event for this resource, at /resOutputsEvent/metadata/urn, on line 1',
     ],
-    ['two ends', [pre('a'), post('a', 'same', {}, {}), post('a', 'update', {}, { x: 1 }), summary({ same: 1, update: 1 })], 'on line 3'],
-    ['an invalid URN', [{ resourcePreEvent: { metadata: { op: 'refresh', urn: 'CANARY' } } }, summary({})], '/resourcePreEvent/metadata/urn, on line 1'],
+    [
+      'two ends',
+      [pre('a'), post('a', 'same', {}, {}), post('a', 'update', {}, { x: 1 }), summary({ same: 1, update: 1 })],
+      'on line 3',
+    ],
+    [
+      'an invalid URN',
+      [{ resourcePreEvent: { metadata: { op: 'refresh', urn: 'CANARY' } } }, summary({})],
+      '/resourcePreEvent/metadata/urn, on line 1',
+    ],
     ['an event of two kinds', [{ newEvent: {}, otherEvent: {} }, summary({})], 'on line 1'],
     ['an event without a type', [{ new: {} }, summary({})], 'on line 1'],
     ['an invalid JSON line', [], 'on line 2'],
   ])('refuses %s', (what, events, where) => {
-    const text = what === 'an invalid JSON line' ? `${stream(pre('a'))}\nwarning: CANARY\n${stream(summary({}))}` : stream(...events);
+    const text =
+      what === 'an invalid JSON line'
+        ? `${stream(pre('a'))}\nwarning: CANARY\n${stream(summary({}))}`
+        : stream(...events);
     expect(() => read(text)).toThrow(where);
     expect(() => read(text)).not.toThrow('CANARY');
   });
@@ -120,11 +164,15 @@ describe('an event stream (R2.12, R2.14)', () => {
 
   it('notes that the state may be corrupt', () => {
     const damaged = { summaryEvent: { ...summary({ same: 1 }).summaryEvent, maybeCorrupt: true } };
-    expect(read(stream(pre('a'), post('a', 'same', {}, {}), damaged)).reading.notes).toEqual([expect.stringContaining('corrupt')]);
+    expect(read(stream(pre('a'), post('a', 'same', {}, {}), damaged)).reading.notes).toEqual([
+      expect.stringContaining('corrupt'),
+    ]);
   });
 
   it('rejects a preview, although it also reports `same`', () => {
-    expect(() => read(stream(pre('a', 'same'), post('a', 'same', {}, {}), summary({ same: 1 })))).toThrow('expected a refresh operation');
+    expect(() => read(stream(pre('a', 'same'), post('a', 'same', {}, {}), summary({ same: 1 })))).toThrow(
+      'expected a refresh operation',
+    );
   });
 });
 
@@ -135,13 +183,22 @@ const step = (name: string, op: string, old: object, now?: object, more: object 
   ...(now && { newState: state(name, now) }),
   ...more,
 });
-const document = (steps: readonly object[], changeSummary: object | null, more: object = {}) => ({ config: {}, steps, duration: 1, changeSummary, ...more });
+const document = (steps: readonly object[], changeSummary: object | null, more: object = {}) => ({
+  config: {},
+  steps,
+  duration: 1,
+  changeSummary,
+  ...more,
+});
 
 describe('one document (R3.19)', () => {
   it.each([
     [
       'an older release whose states differ',
-      document([step('a', 'refresh', { acl: 'x' }, { acl: 'y' }), step('b', 'refresh', {}, {})], { same: 1, update: 1 }),
+      document([step('a', 'refresh', { acl: 'x' }, { acl: 'y' }), step('b', 'refresh', {}, {})], {
+        same: 1,
+        update: 1,
+      }),
       ['drifted aws:s3/bucket:Bucket::a acl', 'in-sync aws:s3/bucket:Bucket::b'],
     ],
     [

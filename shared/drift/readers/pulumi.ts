@@ -8,7 +8,8 @@ import { hasValue, itemsIn, type JsonNode, mapIn, optionalChild, textIn, unreada
 import { type AttributePath, differences, parseAttributePath, valueAt } from './parsing/paths.ts';
 import type { Finding } from './parsing/reading.ts';
 
-export const refreshHint = 'Pass the output of `pulumi refresh --preview-only --json`, run with PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true.';
+export const refreshHint =
+  'Pass the output of `pulumi refresh --preview-only --json`, run with PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true.';
 
 export const corruptNote = 'Pulumi reports that its state may be corrupt.';
 
@@ -20,7 +21,8 @@ export interface PulumiResource {
 export function resourceAt(node: JsonNode): PulumiResource {
   const urn = textIn(node);
   const parts = urnParts(urn);
-  if (parts === undefined || urn.length > 8192 || /\p{Cc}/u.test(urn)) throw unreadable(node, 'expected a resource URN');
+  if (parts === undefined || urn.length > 8192 || /\p{Cc}/u.test(urn))
+    throw unreadable(node, 'expected a resource URN');
   return { urn, type: parts.type };
 }
 
@@ -30,7 +32,8 @@ const secretSignature = '1b47061264138c4ac30d75fd1eb44270';
 
 /** Recognizes both the stream's and the document's encoding of a secret. */
 export const isSecret = (value: Json | undefined): boolean =>
-  value === '[secret]' || (isMap(value) && (memberOf(value, wrapKey) === secretSignature || memberOf(value, 'ciphertext') === '[secret]'));
+  value === '[secret]' ||
+  (isMap(value) && (memberOf(value, wrapKey) === secretSignature || memberOf(value, 'ciphertext') === '[secret]'));
 
 function isSecretAt(value: Json | undefined, segments: AttributePath): boolean {
   let found = value;
@@ -52,7 +55,8 @@ export function markState(state: JsonNode, masking: Pick<Masking, 'mark'>): void
   const walk = (value: Json | undefined): void => {
     if (isList(value)) value.forEach(walk);
     else if (isMap(value)) {
-      if (memberOf(value, wrapKey) === secretSignature) masking.mark(memberOf(value, 'value') ?? memberOf(value, 'plaintext'));
+      if (memberOf(value, wrapKey) === secretSignature)
+        masking.mark(memberOf(value, 'value') ?? memberOf(value, 'plaintext'));
       Object.values(value).forEach(walk);
     }
   };
@@ -72,9 +76,15 @@ export function differsIn(old: JsonNode, now: JsonNode, named: readonly [JsonNod
   const segmentLists = reportedPaths(named);
   const found =
     segmentLists.length > 0
-      ? segmentLists.map((segments) => ({ segments, before: valueAt(before, segments), after: valueAt(after, segments) }))
+      ? segmentLists.map((segments) => ({
+          segments,
+          before: valueAt(before, segments),
+          after: valueAt(after, segments),
+        }))
       : differences(before, after);
-  return found.map((one) => (isSecretAt(before, one.segments) || isSecretAt(after, one.segments) ? { ...one, sensitive: true } : one));
+  return found.map((one) =>
+    isSecretAt(before, one.segments) || isSecretAt(after, one.segments) ? { ...one, sensitive: true } : one,
+  );
 }
 
 export function outputsOf(state: JsonNode): JsonMap {
@@ -88,21 +98,36 @@ function reportedPaths([detailed, names]: readonly [JsonNode, JsonNode]): Attrib
   return [...new Set(texts)].map((text) => parseAttributePath(text) ?? [text]);
 }
 
-export function driftedFinding({ urn, type }: PulumiResource, differs: readonly MarkedDifference[], disclosure: Disclosure): Finding {
+export function driftedFinding(
+  { urn, type }: PulumiResource,
+  differs: readonly MarkedDifference[],
+  disclosure: Disclosure,
+): Finding {
   const attributes = attributesOf(differs, type, disclosure);
-  const noAttributes = { reason: 'cannot-read', detail: 'Pulumi reports drift but shows no changed value. A secret probably changed.' } as const;
+  const noAttributes = {
+    reason: 'cannot-read',
+    detail: 'Pulumi reports drift but shows no changed value. A secret probably changed.',
+  } as const;
   const what = attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes };
   return { address: urn, resourceType: type, status: 'drifted', ...what, evidence: { engineCode: 'update' } };
 }
 
-export const simpleFinding = ({ urn, type }: PulumiResource, status: 'in-sync' | 'missing', engineCode: string): Finding => ({
+export const simpleFinding = (
+  { urn, type }: PulumiResource,
+  status: 'in-sync' | 'missing',
+  engineCode: string,
+): Finding => ({
   address: urn,
   resourceType: type,
   status,
   evidence: { engineCode },
 });
 
-export const unobservedFinding = ({ urn, type }: PulumiResource, reason: 'read-failed' | 'not-reached' | 'cannot-read', detail: string): Finding => ({
+export const unobservedFinding = (
+  { urn, type }: PulumiResource,
+  reason: 'read-failed' | 'not-reached' | 'cannot-read',
+  detail: string,
+): Finding => ({
   address: urn,
   resourceType: type,
   status: 'not-observed',

@@ -38,12 +38,14 @@ export function readToolOutput({ bytes, beside, engine }: ToolOutput, context: R
   const input = detectInput(bytes);
   const second = beside === undefined ? undefined : detectInput(beside);
   const reading = second === undefined ? readSingle(input, engine, context) : readPair(input, second, context);
-  if (engine !== undefined && engine !== reading.engine) throw new UnreadableError(`it is ${input.kind}, not ${engine} output`);
+  if (engine !== undefined && engine !== reading.engine)
+    throw new UnreadableError(`it is ${input.kind}, not ${engine} output`);
   return { kind: input.kind, reading };
 }
 
 function readSingle(input: Input, engine: Engine | undefined, context: ReaderContext): DriftReading {
-  if ('document' in input) return documentReaders[input.kind](input.document, context, engine === undefined ? {} : { engine });
+  if ('document' in input)
+    return documentReaders[input.kind](input.document, context, engine === undefined ? {} : { engine });
   if (input.kind === 'a drift document') return readDriftDocument(input.bytes, context, engine);
   return (input.kind === 'a Pulumi event stream' ? readPulumiStream : readDriftStream)(input.bytes, context);
 }
@@ -64,7 +66,11 @@ const documentReaders: Readonly<Record<DocumentKind, DocumentReader>> = {
 function readPair(one: Input, other: Input, context: ReaderContext): DriftReading {
   const documents = new Map<InputKind, Json>();
   for (const input of [one, other]) if ('document' in input) documents.set(input.kind, input.document);
-  const [live, listing, plan] = [documents.get('a choudoufu live plan'), documents.get('a choudoufu listing'), documents.get('a Terraform or OpenTofu plan')];
+  const [live, listing, plan] = [
+    documents.get('a choudoufu live plan'),
+    documents.get('a choudoufu listing'),
+    documents.get('a Terraform or OpenTofu plan'),
+  ];
   if (live !== undefined && listing !== undefined) return readLiveListing(listing, context, live);
   if (live !== undefined && plan !== undefined) return readLivePlanWithPlan(live, plan, context);
   throw new UnreadableError(`${one.kind} and ${other.kind} cannot be combined`);

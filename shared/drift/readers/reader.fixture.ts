@@ -6,10 +6,16 @@ import { parseJson } from './parsing/parse-json.ts';
 import type { ReaderContext } from './parsing/reading.ts';
 import { type ReadOutput, readToolOutput, type ToolOutput } from './read-output.ts';
 
-export const context: ReaderContext = { member: 'shop', observedAt: '2026-12-01T00:00:00Z', show: [], graph: { root: 'shop', has: () => true } };
+export const context: ReaderContext = {
+  member: 'shop',
+  observedAt: '2026-12-01T00:00:00Z',
+  show: [],
+  graph: { root: 'shop', has: () => true },
+};
 
 /** One of test/recordings, by its path there. */
-export const recording = (path: string): Buffer => readFileSync(new URL(`../../../test/recordings/${path}`, import.meta.url));
+export const recording = (path: string): Buffer =>
+  readFileSync(new URL(`../../../test/recordings/${path}`, import.meta.url));
 
 export const recorded = (path: string): Json => parseJson(recording(path));
 
@@ -18,7 +24,10 @@ export const read = (
   more: Partial<ReaderContext> & { readonly beside?: Uint8Array } & Pick<ToolOutput, 'engine'> = {},
 ): ReadOutput => {
   const { beside, engine, ...of } = more;
-  const rest = { ...(beside === undefined ? {} : { beside: inputBytes(beside) }), ...(engine === undefined ? {} : { engine }) };
+  const rest = {
+    ...(beside === undefined ? {} : { beside: inputBytes(beside) }),
+    ...(engine === undefined ? {} : { engine }),
+  };
   return readToolOutput({ bytes: inputBytes(bytesOf(input)), ...rest }, { ...context, ...of });
 };
 

@@ -117,7 +117,11 @@ const refreshes: readonly (readonly [string, readonly string[]])[] = [
   // The document counts three updates without identifying them.
   [
     'pulumi/refresh-drift.json',
-    [...stackAndGroup, `missing ${obj}::beta.v2`, ...[four[0], four[2], four[3]].map((name) => `not-observed ${name} (cannot-read)`)],
+    [
+      ...stackAndGroup,
+      `missing ${obj}::beta.v2`,
+      ...[four[0], four[2], four[3]].map((name) => `not-observed ${name} (cannot-read)`),
+    ],
   ],
   [
     'pulumi/refresh-drift.ndjson',
@@ -136,18 +140,36 @@ const refreshes: readonly (readonly [string, readonly string[]])[] = [
 
 /** Expectations for the examples built from Pulumi's types (test/recordings/README.md). */
 const shop = (name: string) => `urn:pulumi:dev::shop::${name}`;
-const ofShop = { stack: shop('pulumi:pulumi:Stack::shop-dev'), db: shop('aws:rds/instance:Instance::main'), assets: shop('aws:s3/bucket:Bucket::assets') };
+const ofShop = {
+  stack: shop('pulumi:pulumi:Stack::shop-dev'),
+  db: shop('aws:rds/instance:Instance::main'),
+  assets: shop('aws:s3/bucket:Bucket::assets'),
+};
 const logs = shop('aws:s3/bucket:Bucket::logs');
 const named = `drifted ${ofShop.db} password! ports[0].to replicas tags.owner tags["team.name"]`;
 const documented: readonly (readonly [string, readonly string[]])[] = [
   ['pulumi-documented/refresh-policies.ndjson', [`in-sync ${ofShop.stack}`, `drifted ${ofShop.assets} acl`]],
-  ['pulumi-documented/refresh-detailed.ndjson', [`in-sync ${ofShop.stack}`, `in-sync ${shop('pulumi:providers:aws::default')}`, named, `missing ${logs}`]],
+  [
+    'pulumi-documented/refresh-detailed.ndjson',
+    [`in-sync ${ofShop.stack}`, `in-sync ${shop('pulumi:providers:aws::default')}`, named, `missing ${logs}`],
+  ],
   [
     'pulumi-documented/refresh-failed.ndjson',
-    [`in-sync ${ofShop.stack}`, `in-sync ${ofShop.assets}`, `not-observed ${ofShop.db} (read-failed)`, `not-observed ${logs} (not-reached)`],
+    [
+      `in-sync ${ofShop.stack}`,
+      `in-sync ${ofShop.assets}`,
+      `not-observed ${ofShop.db} (read-failed)`,
+      `not-observed ${logs} (not-reached)`,
+    ],
   ],
-  ['pulumi-documented/refresh-detailed.json', [`in-sync ${ofShop.stack}`, named, `drifted ${ofShop.assets} acl`, `missing ${logs}`]],
-  ['pulumi-documented/refresh-diagnostics.json', [`in-sync ${ofShop.stack}`, `in-sync ${ofShop.assets}`, `not-observed ${ofShop.db} (read-failed)`]],
+  [
+    'pulumi-documented/refresh-detailed.json',
+    [`in-sync ${ofShop.stack}`, named, `drifted ${ofShop.assets} acl`, `missing ${logs}`],
+  ],
+  [
+    'pulumi-documented/refresh-diagnostics.json',
+    [`in-sync ${ofShop.stack}`, `in-sync ${ofShop.assets}`, `not-observed ${ofShop.db} (read-failed)`],
+  ],
 ];
 
 describe('Terraform and OpenTofu (R3.19)', () => {
@@ -165,11 +187,17 @@ describe('Terraform and OpenTofu (R3.19)', () => {
 
   it('records the plan’s timestamp and tool version', () => {
     const [first] = read(recording('opentofu-drift/plan-drift.json')).reading.records;
-    expect(first).toMatchObject({ observedAt: '2026-11-30T02:15:09Z', evidence: { tool: 'tofu', version: '1.12.6-dev', command: 'tofu show -json <plan>' } });
+    expect(first).toMatchObject({
+      observedAt: '2026-11-30T02:15:09Z',
+      evidence: { tool: 'tofu', version: '1.12.6-dev', command: 'tofu show -json <plan>' },
+    });
   });
 
   it('maps each address to its graph node (R3.17)', () => {
-    const nodes = read(recording('terraform-drift/plan-drift.json')).reading.records.map(({ node, instanceOf }) => [node, instanceOf]);
+    const nodes = read(recording('terraform-drift/plan-drift.json')).reading.records.map(({ node, instanceOf }) => [
+      node,
+      instanceOf,
+    ]);
     expect(nodes).toContainEqual(['shop/shop/module.inner/restapi_object.child', undefined]);
     expect(nodes).toContainEqual(['shop/shop/restapi_object.pool[1]', 'shop/shop/restapi_object.pool']);
     expect(nodes).toContainEqual(['shop/shop/restapi_object.member["api.v2"]', 'shop/shop/restapi_object.member']);
@@ -185,17 +213,27 @@ describe('Pulumi (R2.11, R2.12, R2.14)', () => {
 
   it('maps URNs to graph nodes, and the root stack to none (R3.17)', () => {
     const places = read(recording('pulumi/refresh-clean.ndjson')).reading.records.map(({ node }) => node);
-    expect(places).toEqual([null, 'shop/demo:index:Group::grp', ...[four[0], four[1], four[2], four[3]].map((name) => `shop/${name}`)]);
+    expect(places).toEqual([
+      null,
+      'shop/demo:index:Group::grp',
+      ...[four[0], four[1], four[2], four[3]].map((name) => `shop/${name}`),
+    ]);
   });
 
   it('uses each event’s timestamp', () => {
-    const alpha = read(recording('pulumi/refresh-drift.ndjson')).reading.records.find(({ address }) => address.endsWith('::alpha'));
+    const alpha = read(recording('pulumi/refresh-drift.ndjson')).reading.records.find(({ address }) =>
+      address.endsWith('::alpha'),
+    );
     expect(alpha).toMatchObject({ observedAt: '2026-11-30T02:17:56.000Z', evidence: { engineCode: 'update' } });
   });
 
   it('adds notes for incomplete reads', () => {
-    expect(read(recording('pulumi/refresh-drift.json')).reading.notes).toEqual([expect.stringContaining('counts more changes')]);
-    expect(read(recording('pulumi/refresh-provider-down.ndjson')).reading.notes).toEqual([expect.stringContaining('failed')]);
+    expect(read(recording('pulumi/refresh-drift.json')).reading.notes).toEqual([
+      expect.stringContaining('counts more changes'),
+    ]);
+    expect(read(recording('pulumi/refresh-provider-down.ndjson')).reading.notes).toEqual([
+      expect.stringContaining('failed'),
+    ]);
     expect(read(recording('pulumi/refresh-drift.ndjson')).reading.notes).toEqual([]);
     expect(read(recording('pulumi-documented/refresh-diagnostics.json')).reading.notes).toEqual([
       expect.stringContaining('failed'),

@@ -14,7 +14,9 @@ export function declaredBlocks(document: Json): ReadonlySet<string> {
       blocks.add([...above, memberOf(block, 'mode') === 'data' ? `data.${name}` : name].join('/'));
     }
     const calls = memberOf(module, 'module_calls');
-    if (isMap(calls)) for (const [name, call] of Object.entries(calls)) if (isMap(call)) walk(memberOf(call, 'module'), [...above, `module.${name}`]);
+    if (isMap(calls))
+      for (const [name, call] of Object.entries(calls))
+        if (isMap(call)) walk(memberOf(call, 'module'), [...above, `module.${name}`]);
   };
   const configuration = isMap(document) ? memberOf(document, 'configuration') : undefined;
   if (isMap(configuration)) walk(memberOf(configuration, 'root_module'), []);

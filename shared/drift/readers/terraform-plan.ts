@@ -43,7 +43,11 @@ import { declaredBlocks, isDeclared } from './terraform-graph.ts';
  * cannot be detected.
  * @throws UnreadableError
  */
-export function readTerraformPlan(document: Json, context: ReaderContext, { engine: given }: { readonly engine?: Engine } = {}): DriftReading {
+export function readTerraformPlan(
+  document: Json,
+  context: ReaderContext,
+  { engine: given }: { readonly engine?: Engine } = {},
+): DriftReading {
   const root = rootNode(document);
   const [changes, drift] = [childNode(root, 'resource_changes'), childNode(root, 'resource_drift')];
   const state = optionalChild(optionalChild(childNode(root, 'prior_state'), 'values'), 'root_module');
@@ -53,8 +57,14 @@ export function readTerraformPlan(document: Json, context: ReaderContext, { engi
   markPlan(root, masking);
   const findings = findingsIn(root, context);
   const timestamp = textOrNone(childNode(root, 'timestamp'), timeForm, 'a time');
-  const notes = flagIn(childNode(root, 'errored')) ? ['The plan failed partway. The remaining resources were not observed.'] : [];
-  return buildReading(findings, { engine, read: 'plan', evidence, masking, notes }, timestamp === undefined ? context : { ...context, observedAt: timestamp });
+  const notes = flagIn(childNode(root, 'errored'))
+    ? ['The plan failed partway. The remaining resources were not observed.']
+    : [];
+  return buildReading(
+    findings,
+    { engine, read: 'plan', evidence, masking, notes },
+    timestamp === undefined ? context : { ...context, observedAt: timestamp },
+  );
 }
 
 const timeForm = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
@@ -64,12 +74,15 @@ function* walkModules(module: JsonNode): Generator<JsonNode> {
   for (const child of itemsIn(childNode(module, 'child_modules'))) yield* walkModules(child);
 }
 
-const modulesIn = (module: JsonNode): JsonNode[] => (hasValue(module) ? [...walkModules(module)].map((one) => childNode(one, 'resources')) : []);
+const modulesIn = (module: JsonNode): JsonNode[] =>
+  hasValue(module) ? [...walkModules(module)].map((one) => childNode(one, 'resources')) : [];
 
 /** Registers every sensitive value in the plan, because a value marked in one place can appear unmarked in another. */
 export function markPlan(root: JsonNode, masking: Pick<Masking, 'mark'>): void {
-  for (const list of ['resource_drift', 'resource_changes']) for (const row of itemsIn(childNode(root, list))) markChange(childNode(row, 'change'), masking);
-  for (const row of itemsIn(childNode(root, 'deferred_changes'))) markChange(childNode(childNode(row, 'resource_change'), 'change'), masking);
+  for (const list of ['resource_drift', 'resource_changes'])
+    for (const row of itemsIn(childNode(root, list))) markChange(childNode(row, 'change'), masking);
+  for (const row of itemsIn(childNode(root, 'deferred_changes')))
+    markChange(childNode(childNode(row, 'resource_change'), 'change'), masking);
   for (const [, change] of membersIn(childNode(root, 'output_changes'))) markChange(change, masking);
   markVariables(root, masking);
   for (const name of ['planned_values', 'prior_state']) {
@@ -86,13 +99,24 @@ function findingsIn(root: JsonNode, disclosure: Disclosure): Finding[] {
   const planned = objectsIn(rows, 'deposed').map((object) => plannedOf(object, isDeclared(blocks, object.current)));
   const deferred = itemsIn(childNode(root, 'deferred_changes')).flatMap(deferredOf);
   const found = new Map<string, Finding>();
-  for (const finding of [...drifted, ...planned, ...deferred]) if (!found.has(finding.address)) found.set(finding.address, finding);
+  for (const finding of [...drifted, ...planned, ...deferred])
+    if (!found.has(finding.address)) found.set(finding.address, finding);
   const values = optionalChild(childNode(root, 'prior_state'), 'values');
   const rest = hasValue(values) ? objectsOfState(values) : [];
-  return [...found.values(), ...rest.filter(({ address }) => !found.has(address)).map((object) => unplannedFinding(object, root, hasValue(rows)))];
+  return [
+    ...found.values(),
+    ...rest
+      .filter(({ address }) => !found.has(address))
+      .map((object) => unplannedFinding(object, root, hasValue(rows))),
+  ];
 }
 
-const finding = ({ address, type }: TerraformObject, status: Status, engineCode: string | undefined, more: Partial<Finding> = {}): Finding => ({
+const finding = (
+  { address, type }: TerraformObject,
+  status: Status,
+  engineCode: string | undefined,
+  more: Partial<Finding> = {},
+): Finding => ({
   address,
   resourceType: type,
   status,
@@ -106,15 +130,27 @@ function driftOf(object: TerraformObject, disclosure: Disclosure): Finding {
   if (actions === 'delete') return finding(object, 'missing', 'delete');
   // A no-op drift row means that the resource only moved to a new address.
   if (actions === 'no-op') return finding(object, 'in-sync', undefined);
-  if (actions !== 'update') throw unreadable(childNode(change, 'actions'), 'expected update or delete for a drifted resource');
+  if (actions !== 'update')
+    throw unreadable(childNode(change, 'actions'), 'expected update or delete for a drifted resource');
   const attributes = attributesOf(differsIn(change), object.type, disclosure);
-  return finding(object, 'drifted', 'update', attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes });
+  return finding(
+    object,
+    'drifted',
+    'update',
+    attributes.length > 0 ? { attributes } : { attributesUnobserved: noAttributes },
+  );
 }
 
-const noAttributes = { reason: 'cannot-read', detail: 'The tool reports drift but shows no changed attribute.' } as const;
+const noAttributes = {
+  reason: 'cannot-read',
+  detail: 'The tool reports drift but shows no changed attribute.',
+} as const;
 
 /** By default, compares the state after the last apply (`before`) with the refreshed state (`after`). */
-export function differsIn(change: JsonNode, [expected, found]: readonly [string, string] = ['before', 'after']): MarkedDifference[] {
+export function differsIn(
+  change: JsonNode,
+  [expected, found]: readonly [string, string] = ['before', 'after'],
+): MarkedDifference[] {
   const marks = ['before_sensitive', 'after_sensitive'].map((name) => childNode(change, name).value);
   return differences(mapIn(childNode(change, expected)), mapIn(childNode(change, found))).map((one) =>
     marks.some((mark) => isMarked(mark, one.segments)) ? { ...one, sensitive: true } : one,
@@ -126,7 +162,9 @@ function plannedOf(object: TerraformObject, declared: boolean): Finding {
   const reason = textOrNone(childNode(object.at, 'action_reason'), tokenPattern, 'a reason');
   const actions = actionsIn(change);
   if (hasValue(childNode(change, 'importing'))) {
-    return finding(object, 'unclaimed', 'import', { ownership: { verdict: 'adoptable', by: 'state', markerOnObject: false, adopt: true } });
+    return finding(object, 'unclaimed', 'import', {
+      ownership: { verdict: 'adoptable', by: 'state', markerOnObject: false, adopt: true },
+    });
   }
   if (actions === 'create') return finding(object, 'pending', reason);
   if (actions === 'forget' || actions === 'delete') {
@@ -137,7 +175,18 @@ function plannedOf(object: TerraformObject, declared: boolean): Finding {
   return finding(object, 'in-sync', reason);
 }
 
-const knownActions = ['no-op', 'create', 'read', 'update', 'delete', 'forget', 'delete,create', 'create,delete', 'create,forget', 'forget,create'];
+const knownActions = [
+  'no-op',
+  'create',
+  'read',
+  'update',
+  'delete',
+  'forget',
+  'delete,create',
+  'create,delete',
+  'create,forget',
+  'forget,create',
+];
 
 function actionsIn(change: JsonNode): string {
   const place = childNode(change, 'actions');
@@ -151,7 +200,10 @@ function deferredOf(row: JsonNode): Finding[] {
   const object = objectAt(childNode(row, 'resource_change'), 'deposed');
   if (object === undefined) return [];
   const reason = textOf(childNode(row, 'reason'), tokenPattern, 'a reason');
-  const unobserved = { reason: 'not-reached', detail: 'The plan deferred this resource until its dependencies exist.' } as const;
+  const unobserved = {
+    reason: 'not-reached',
+    detail: 'The plan deferred this resource until its dependencies exist.',
+  } as const;
   return [finding(object, 'not-observed', reason, { unobserved })];
 }
 
@@ -160,7 +212,9 @@ function unplannedFinding(object: TerraformObject, root: JsonNode, isWholePlan: 
   if (flagIn(childNode(root, 'errored'))) return finding(object, 'not-observed', undefined, { unobserved: failed });
   // A refresh-only plan omits unchanged resources. Other plans have a row for every resource they examined.
   const leftOut = isWholePlan || childNode(root, 'complete').value === false;
-  return leftOut ? finding(object, 'not-observed', undefined, { unobserved: targeted }) : finding(object, 'in-sync', undefined);
+  return leftOut
+    ? finding(object, 'not-observed', undefined, { unobserved: targeted })
+    : finding(object, 'in-sync', undefined);
 }
 
 const targeted = { reason: 'filtered', detail: 'The plan targets only part of the configuration.' } as const;

@@ -11,7 +11,11 @@ import { engineOf, evidenceOf, markState, objectsOfState } from './terraform.ts'
  * against Terraform 1.11 and OpenTofu 1.12 recordings.
  * @throws UnreadableError
  */
-export function readTerraformState(document: Json, context: ReaderContext, { engine: given }: { readonly engine?: Engine } = {}): DriftReading {
+export function readTerraformState(
+  document: Json,
+  context: ReaderContext,
+  { engine: given }: { readonly engine?: Engine } = {},
+): DriftReading {
   const root = rootNode(document);
   if (hasValue(childNode(root, 'resource_changes')) || hasValue(childNode(root, 'planned_values')))
     throw new UnreadableError('expected a state, but found a plan', { pointer: '' });
@@ -25,4 +29,5 @@ export function readTerraformState(document: Json, context: ReaderContext, { eng
   return buildReading(findings, { engine, read: 'state', evidence, masking }, context);
 }
 
-const providersOf = (names: readonly (Json | undefined)[]): string[] => names.filter((name) => typeof name === 'string');
+const providersOf = (names: readonly (Json | undefined)[]): string[] =>
+  names.filter((name) => typeof name === 'string');

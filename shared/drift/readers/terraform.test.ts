@@ -22,11 +22,19 @@ const plan = (more: object) => ({ format_version: '1.2', terraform_version: '1.1
 const inState = (...addresses: readonly string[]) => ({
   prior_state: {
     format_version: '1.0',
-    values: { root_module: { resources: addresses.map((address) => ({ address, mode: 'managed', type: 'aws_vpc', values: {} })) } },
+    values: {
+      root_module: {
+        resources: addresses.map((address) => ({ address, mode: 'managed', type: 'aws_vpc', values: {} })),
+      },
+    },
   },
 });
 const declares = (...names: readonly string[]) => ({
-  configuration: { root_module: { resources: names.map((name) => ({ address: `aws_vpc.${name}`, mode: 'managed', type: 'aws_vpc', name })) } },
+  configuration: {
+    root_module: {
+      resources: names.map((name) => ({ address: `aws_vpc.${name}`, mode: 'managed', type: 'aws_vpc', name })),
+    },
+  },
 });
 
 describe('a plan (R3.19)', () => {
@@ -40,12 +48,19 @@ describe('a plan (R3.19)', () => {
     [
       'a deposed object that drifted, and one that is gone',
       {
-        resource_drift: [row('aws_vpc.a', ['update'], { deposed: 'ab12cd34' }), row('aws_vpc.a', ['delete'], { deposed: 'ef56' })],
+        resource_drift: [
+          row('aws_vpc.a', ['update'], { deposed: 'ab12cd34' }),
+          row('aws_vpc.a', ['delete'], { deposed: 'ef56' }),
+        ],
         resource_changes: [row('aws_vpc.a', ['no-op'])],
       },
       ['drifted aws_vpc.a (deposed ab12cd34) a', 'in-sync aws_vpc.a', 'missing aws_vpc.a (deposed ef56)'],
     ],
-    ['a deleted resource that is no longer declared', { resource_drift: [row('aws_vpc.a', ['delete'])], resource_changes: [] }, ['missing aws_vpc.a']],
+    [
+      'a deleted resource that is no longer declared',
+      { resource_drift: [row('aws_vpc.a', ['delete'])], resource_changes: [] },
+      ['missing aws_vpc.a'],
+    ],
     [
       'deletes with a reason, of an instance and of a module',
       {
@@ -60,11 +75,17 @@ describe('a plan (R3.19)', () => {
     [
       'a plan that destroys: its blocks are still there, in modules too',
       {
-        resource_changes: [row('aws_vpc.a["x[0]"]', ['delete']), row('module.m[0].module.n.aws_vpc.b', ['delete']), row('aws_vpc.other', ['delete'])],
+        resource_changes: [
+          row('aws_vpc.a["x[0]"]', ['delete']),
+          row('module.m[0].module.n.aws_vpc.b', ['delete']),
+          row('aws_vpc.other', ['delete']),
+        ],
         configuration: {
           root_module: {
             resources: [{ type: 'aws_vpc', name: 'a' }],
-            module_calls: { m: { module: { module_calls: { n: { module: { resources: [{ type: 'aws_vpc', name: 'b' }] } } } } } },
+            module_calls: {
+              m: { module: { module_calls: { n: { module: { resources: [{ type: 'aws_vpc', name: 'b' }] } } } } },
+            },
           },
         },
       },
@@ -75,8 +96,16 @@ describe('a plan (R3.19)', () => {
       { resource_changes: [row('aws_vpc.a', ['delete', 'create']), row('aws_vpc.b', ['create', 'delete'])] },
       ['in-sync aws_vpc.a', 'in-sync aws_vpc.b'],
     ],
-    ['an import with an update', { resource_changes: [row('aws_vpc.a', ['update'], {}, { importing: { id: 'vpc-1' } })] }, ['unclaimed aws_vpc.a']],
-    ['a pure move', { resource_drift: [row('aws_vpc.new', ['no-op'], { previous_address: 'aws_vpc.old' })] }, ['in-sync aws_vpc.new']],
+    [
+      'an import with an update',
+      { resource_changes: [row('aws_vpc.a', ['update'], {}, { importing: { id: 'vpc-1' } })] },
+      ['unclaimed aws_vpc.a'],
+    ],
+    [
+      'a pure move',
+      { resource_drift: [row('aws_vpc.new', ['no-op'], { previous_address: 'aws_vpc.old' })] },
+      ['in-sync aws_vpc.new'],
+    ],
     [
       'data sources and ephemeral resources get no records',
       {
@@ -107,7 +136,12 @@ describe('a plan (R3.19)', () => {
     ],
     [
       'an errored plan',
-      { errored: true, complete: false, resource_changes: [row('aws_vpc.a', ['no-op'])], ...inState('aws_vpc.a', 'aws_vpc.b') },
+      {
+        errored: true,
+        complete: false,
+        resource_changes: [row('aws_vpc.a', ['no-op'])],
+        ...inState('aws_vpc.a', 'aws_vpc.b'),
+      },
       ['in-sync aws_vpc.a', 'not-observed aws_vpc.b (read-failed)'],
     ],
     [
@@ -118,7 +152,10 @@ describe('a plan (R3.19)', () => {
             'aws_vpc.a',
             ['update'],
             {},
-            { before: { tags: { 'a.b': 1, c: 1 }, list: [1, { x: 1 }], gone: 1 }, after: { tags: { 'a.b': 2, c: 1 }, list: [1, { x: 2 }, 3], come: 1 } },
+            {
+              before: { tags: { 'a.b': 1, c: 1 }, list: [1, { x: 1 }], gone: 1 },
+              after: { tags: { 'a.b': 2, c: 1 }, list: [1, { x: 2 }, 3], come: 1 },
+            },
           ),
         ],
       },
@@ -153,20 +190,41 @@ describe('a plan (R3.19)', () => {
   });
 
   it('maps a deposed object to its resource’s node', () => {
-    const [record] = read(plan({ resource_changes: [row('aws_vpc.a[0]', ['delete'], { deposed: 'ab12' })] })).reading.records;
-    expect(record).toMatchObject({ address: 'aws_vpc.a[0] (deposed ab12)', node: 'shop/shop/aws_vpc.a[0]', instanceOf: 'shop/shop/aws_vpc.a' });
+    const [record] = read(plan({ resource_changes: [row('aws_vpc.a[0]', ['delete'], { deposed: 'ab12' })] })).reading
+      .records;
+    expect(record).toMatchObject({
+      address: 'aws_vpc.a[0] (deposed ab12)',
+      node: 'shop/shop/aws_vpc.a[0]',
+      instanceOf: 'shop/shop/aws_vpc.a',
+    });
   });
 
   it.each([
     ['an unknown action', { resource_changes: [row('aws_vpc.a', ['explode'])] }, '/resource_changes/0/change/actions'],
     ['drift that was created', { resource_drift: [row('aws_vpc.a', ['create'])] }, '/resource_drift/0/change/actions'],
-    ['one address twice', { resource_changes: [row('aws_vpc.a', ['no-op']), row('aws_vpc.a', ['no-op'])] }, '/resource_changes/1'],
-    ['an unknown mode', { resource_changes: [{ ...row('aws_vpc.a', ['no-op']), mode: 'CANARY' }] }, '/resource_changes/0/mode'],
+    [
+      'one address twice',
+      { resource_changes: [row('aws_vpc.a', ['no-op']), row('aws_vpc.a', ['no-op'])] },
+      '/resource_changes/1',
+    ],
+    [
+      'an unknown mode',
+      { resource_changes: [{ ...row('aws_vpc.a', ['no-op']), mode: 'CANARY' }] },
+      '/resource_changes/0/mode',
+    ],
     ['an invalid address', { resource_changes: [row('CANARY vpc[', ['no-op'])] }, '/resource_changes/0/address'],
-    ['an update from nothing', { resource_drift: [row('aws_vpc.a', ['update'], {}, { before: null })] }, '/resource_drift/0/change/before'],
+    [
+      'an update from nothing',
+      { resource_drift: [row('aws_vpc.a', ['update'], {}, { before: null })] },
+      '/resource_drift/0/change/before',
+    ],
     ['rows that are no list', { resource_changes: {} }, '/resource_changes'],
     ['a format of another age', { format_version: '2.0', resource_changes: [] }, '/format_version'],
-    ['a version that is a sentence', { terraform_version: 'CANARY version', resource_changes: [] }, '/terraform_version'],
+    [
+      'a version that is a sentence',
+      { terraform_version: 'CANARY version', resource_changes: [] },
+      '/terraform_version',
+    ],
     ['an invalid timestamp', { timestamp: 'CANARY', resource_changes: [] }, '/timestamp'],
   ])('rejects %s with its position', (_, more, where) => {
     const refused = () => read(plan(more));
@@ -175,7 +233,9 @@ describe('a plan (R3.19)', () => {
   });
 
   it('uses the caller’s engine and rejects an incompatible one', () => {
-    const builtIn = plan({ resource_changes: [{ ...row('terraform_data.a', ['no-op']), provider_name: 'terraform.io/builtin/terraform' }] });
+    const builtIn = plan({
+      resource_changes: [{ ...row('terraform_data.a', ['no-op']), provider_name: 'terraform.io/builtin/terraform' }],
+    });
     expect(read(builtIn).reading.engine).toBe('terraform');
     expect(read(builtIn, { engine: 'tofu' }).reading.engine).toBe('tofu');
     expect(() => read(builtIn, { engine: 'pulumi' })).toThrow('not pulumi');
@@ -186,7 +246,10 @@ describe('a state (R3.9, R3.19)', () => {
   const state = { format_version: '1.0', values: inState('aws_vpc.a', 'aws_vpc.b[0]').prior_state.values };
 
   it('reports every resource as recorded', () => {
-    expect(readTerraformState(state, context).records.map(line)).toEqual(['recorded aws_vpc.a', 'recorded aws_vpc.b[0]']);
+    expect(readTerraformState(state, context).records.map(line)).toEqual([
+      'recorded aws_vpc.a',
+      'recorded aws_vpc.b[0]',
+    ]);
   });
 
   it('has no records if empty', () => {
@@ -198,7 +261,11 @@ describe('a state (R3.9, R3.19)', () => {
     const resource = { address: 'aws_vpc.a', mode: 'managed', type: 'aws_vpc', values: {} };
     const both = {
       format_version: '1.0',
-      values: { root_module: { child_modules: [{ address: 'module.m', resources: [resource, { ...resource, deposed_key: 'ab12' }] }] } },
+      values: {
+        root_module: {
+          child_modules: [{ address: 'module.m', resources: [resource, { ...resource, deposed_key: 'ab12' }] }],
+        },
+      },
     };
     expect(lines(read(both))).toEqual(['recorded aws_vpc.a', 'recorded aws_vpc.a (deposed ab12)']);
   });

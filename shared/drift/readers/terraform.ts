@@ -32,7 +32,8 @@ const newerHint = 'The tool is newer than this version of Lockkeeper supports. U
 /** Validates the format version and returns the tool's name and version. */
 export function evidenceOf(root: JsonNode, engine: Engine, command: string): Evidence {
   const format = textIn(childNode(root, 'format_version'));
-  if (!/^(?:0\.[12]|1\.\d{1,4})$/.test(format)) throw unreadable(childNode(root, 'format_version'), 'expected format version 0.1, 0.2 or 1.x', newerHint);
+  if (!/^(?:0\.[12]|1\.\d{1,4})$/.test(format))
+    throw unreadable(childNode(root, 'format_version'), 'expected format version 0.1, 0.2 or 1.x', newerHint);
   const tool = textOrNone(childNode(root, 'terraform_version'), versionPattern, 'a version');
   return { tool: engine, ...(tool === undefined ? {} : { version: tool }), command: `${engine} ${command}` };
 }
@@ -63,7 +64,8 @@ export function objectAt(at: JsonNode, deposed: 'deposed' | 'deposed_key'): Terr
 
 export function addressIn(node: JsonNode): string {
   const address = textIn(node);
-  if (address.length > 4096 || graphPositionOf(address) === undefined || /[\p{Cc}]/u.test(address)) throw unreadable(node, 'expected a resource address');
+  if (address.length > 4096 || graphPositionOf(address) === undefined || /[\p{Cc}]/u.test(address))
+    throw unreadable(node, 'expected a resource address');
   return address;
 }
 
@@ -95,18 +97,21 @@ function requireUnique(objects: TerraformObject[]): TerraformObject[] {
 
 /** Registers the sensitive values of a state's resources and outputs. */
 export function markState(values: JsonNode, masking: Pick<Masking, 'mark'>): void {
-  for (const { at } of objectsOfState(values)) markSensitive(masking, childNode(at, 'values').value, childNode(at, 'sensitive_values').value);
+  for (const { at } of objectsOfState(values))
+    markSensitive(masking, childNode(at, 'values').value, childNode(at, 'sensitive_values').value);
   markOutputs(childNode(values, 'outputs'), masking);
 }
 
 function markOutputs(outputs: JsonNode, masking: Pick<Masking, 'mark'>): void {
-  for (const [, output] of membersIn(outputs)) if (childNode(output, 'sensitive').value === true) masking.mark(childNode(output, 'value').value);
+  for (const [, output] of membersIn(outputs))
+    if (childNode(output, 'sensitive').value === true) masking.mark(childNode(output, 'value').value);
 }
 
 /** Registers the sensitive `before` and `after` values of a change. */
 export function markChange(change: JsonNode, masking: Pick<Masking, 'mark'>): void {
   if (!hasValue(change)) return;
-  for (const side of ['before', 'after']) markSensitive(masking, childNode(change, side).value, childNode(change, `${side}_sensitive`).value);
+  for (const side of ['before', 'after'])
+    markSensitive(masking, childNode(change, side).value, childNode(change, `${side}_sensitive`).value);
 }
 
 /** Registers the values and defaults of sensitive variables. */

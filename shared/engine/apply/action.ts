@@ -35,18 +35,34 @@ export interface ActionEvaluation {
  */
 export async function evaluateAction(job: InspectContext, action: ActionOp): Promise<ActionEvaluation> {
   const { ports, op, call, params } = job;
-  const [bare] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [ResourceChange];
+  const [bare] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [
+    ResourceChange,
+  ];
   const change = hideSecrets(job, bare);
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
   const found = await findOneTimeEntry(job, identity);
   const trigger = fingerprint(ports.keys.fingerprint, change.hash as string);
-  const sent = found.entry?.fingerprint !== undefined && compareFingerprints(found.entry.fingerprint, trigger) !== 'different';
+  const sent =
+    found.entry?.fingerprint !== undefined && compareFingerprints(found.entry.fingerprint, trigger) !== 'different';
   const outputs = (sent && found.entry?.action?.outputs) || {};
-  return { change, identity, ...found, trigger, outputs, undo: undoOf(job, action, outputs, found.entry), is: sent ? 'sent' : 'due' };
+  return {
+    change,
+    identity,
+    ...found,
+    trigger,
+    outputs,
+    undo: undoOf(job, action, outputs, found.entry),
+    is: sent ? 'sent' : 'due',
+  };
 }
 
 /** Keeps the recorded undo request if the line's own cannot be built for lack of an output. */
-function undoOf(job: InspectContext, action: ActionOp, outputs: Outputs, entry: Entry | undefined): StoredRequest | undefined {
+function undoOf(
+  job: InspectContext,
+  action: ActionOp,
+  outputs: Outputs,
+  entry: Entry | undefined,
+): StoredRequest | undefined {
   const isIncomplete = job.params['undo'] !== undefined && missingOutputs(job, outputs).length > 0;
   return action.undo(job.params, outputs) ?? (isIncomplete ? entry?.action?.undo : undefined);
 }
@@ -58,7 +74,10 @@ const withoutSecrets = ({ ports }: InspectContext, outputs: Outputs): Outputs =>
   Object.fromEntries(Object.entries(outputs).filter(([, value]) => !ports.redactor.contains(String(value))));
 
 /** The outputs of a sent action. One that was not recorded will never arrive, so lines that need it must not wait. */
-export function actionOutputs(job: InspectContext, recorded: Outputs): Pick<LineResult, 'outputs' | 'externalFailed' | 'warnings'> {
+export function actionOutputs(
+  job: InspectContext,
+  recorded: Outputs,
+): Pick<LineResult, 'outputs' | 'externalFailed' | 'warnings'> {
   const outputs = withoutSecrets(job, recorded);
   const missing = missingOutputs(job, outputs);
   if (missing.length === 0) return { outputs };
@@ -78,9 +97,17 @@ export async function applyAction(job: ApplyContext, action: ActionOp): Promise<
   const { approved } = job.line.spec;
   if (evaluation.is === 'sent') {
     await refreshEntry(job, evaluation);
-    return { status: 'unchanged', changes: [{ key, label, kind: 'unchanged', fields: [] }], ...actionOutputs(job, evaluation.outputs) };
+    return {
+      status: 'unchanged',
+      changes: [{ key, label, kind: 'unchanged', fields: [] }],
+      ...actionOutputs(job, evaluation.outputs),
+    };
   }
-  if (approved && (problem || !areEffectsApproved([effectOf(job, evaluation.change, 'run')], approved, givenOutputs(job)))) return 'moved';
+  if (
+    approved &&
+    (problem || !areEffectsApproved([effectOf(job, evaluation.change, 'run')], approved, givenOutputs(job)))
+  )
+    return 'moved';
   if (problem) return { status: 'blocked', changes: [], outputs: {}, problem };
   refuseSecretUndo(job, evaluation.undo);
   const outputs = withoutSecrets(job, (await action.send(job.params, job.call, idempotencyKey(job, evaluation))) ?? {});
@@ -112,18 +139,36 @@ async function record(job: ApplyContext, evaluation: ActionEvaluation): Promise<
 async function refreshEntry(job: ApplyContext, evaluation: ActionEvaluation): Promise<void> {
   const { entry, from, trigger, undo } = evaluation;
   const ran = entry?.action as NonNullable<Entry['action']>;
-  const same = entry?.fingerprint && compareFingerprints(entry.fingerprint, trigger) === 'same' && JSON.stringify(ran.undo) === JSON.stringify(undo);
+  const same =
+    entry?.fingerprint &&
+    compareFingerprints(entry.fingerprint, trigger) === 'same' &&
+    JSON.stringify(ran.undo) === JSON.stringify(undo);
   if (same && !entry.orphan && !from) return;
   refuseSecretUndo(job, undo);
   job.guard.beforeWrite(job.ports.timing.storeTimeout * 2);
   await save(job, evaluation, ran);
 }
 
-async function save(job: ApplyContext, evaluation: ActionEvaluation, ran: Pick<NonNullable<Entry['action']>, 'at' | 'run'>): Promise<void> {
+async function save(
+  job: ApplyContext,
+  evaluation: ActionEvaluation,
+  ran: Pick<NonNullable<Entry['action']>, 'at' | 'run'>,
+): Promise<void> {
   const { ports, scope, tenure, run } = job;
   const { identity, change, trigger, undo, outputs, entry, from } = evaluation;
-  const action = { at: ran.at, run: ran.run, ...(undo ? { undo } : {}), ...(Object.keys(outputs).length > 0 ? { outputs } : {}) };
-  const updated = buildOneTimeEntry(job, { identity, label: change.label, fingerprint: trigger, before: entry, action });
+  const action = {
+    at: ran.at,
+    run: ran.run,
+    ...(undo ? { undo } : {}),
+    ...(Object.keys(outputs).length > 0 ? { outputs } : {}),
+  };
+  const updated = buildOneTimeEntry(job, {
+    identity,
+    label: change.label,
+    fingerprint: trigger,
+    before: entry,
+    action,
+  });
   await recordOneTimeEntry({ writer: ports, scope, tenure, run: run.id }, job.ledger, updated, from);
 }
 
@@ -132,6 +177,7 @@ function refuseSecretUndo({ ports }: ApplyContext, undo: StoredRequest | undefin
   if (!undo || !ports.redactor.contains(JSON.stringify(undo))) return;
   throw new LockkeeperError({
     code: 'PARAM_INVALID',
-    message: 'The `undo` request of a one-time action contains a secret. Remove the secret: this request is stored unencrypted.',
+    message:
+      'The `undo` request of a one-time action contains a secret. Remove the secret: this request is stored unencrypted.',
   });
 }

@@ -30,7 +30,13 @@ import { parentOf } from '../inspect/parent.ts';
 import { fingerprintOnceOutputs, storedOnceOutputs } from '../inspect/stored-once.ts';
 import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
 import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
-import { findFailedEvent, findFailedInput, type LineDependency, readDependencies, resolveLine } from '../values/inputs.ts';
+import {
+  findFailedEvent,
+  findFailedInput,
+  type LineDependency,
+  readDependencies,
+  resolveLine,
+} from '../values/inputs.ts';
 import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
@@ -42,23 +48,32 @@ import { applyStep } from './apply-step.ts';
 import { notingFingerprints, renewEntries } from './renew-entries.ts';
 
 /** Applies one claimed line and returns the job's result. */
-export async function runApplyJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+export async function runApplyJob(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  secrets: RunSecrets,
+): Promise<JobOutcome> {
   // mutation-point: apply.stop-check
   if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   // mutation-point: apply.stale-check
-  if (run.gated && (await isStale(ports, run)) && !(await hasPendingCreate(ports, run, line))) return skipInStaleRound(ports, run, line);
+  if (run.gated && (await isStale(ports, run)) && !(await hasPendingCreate(ports, run, line)))
+    return skipInStaleRound(ports, run, line);
   const needs = await readDependencies(ports, run, line);
   if (needs.state === 'dead') return { result: { ...emptyResult, status: 'skipped', problem: needs.problem } };
   const readOnly = isUnselectedLine(run, line);
   if (needs.state === 'waiting')
-    return readOnly ? { result: unselectedResult } : { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
+    return readOnly
+      ? { result: unselectedResult }
+      : { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
 
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
   if (!entry.ours) return leaseLost(entry.lease?.holder);
   const params = resolveLine(ports, run, line, needs.lines, secrets);
   const refused = checkInputsReady(params, secrets.failures, needs.lines);
-  if (refused) return { result: readOnly && refused.status !== 'blocked' ? unselectedResult : { ...emptyResult, ...refused } };
+  if (refused)
+    return { result: readOnly && refused.status !== 'blocked' ? unselectedResult : { ...emptyResult, ...refused } };
 
   // mutation-point: apply.deadline
   const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
@@ -135,7 +150,14 @@ export async function ensureLedgerLine(
   const isProtected = environmentsOf(run, written).some((environment) => run.protects?.includes(environment));
   // mutation-point: apply.insert-deadline
   guard.beforeWrite(ports.timing.storeTimeout);
-  await createLedgerLine(ports, scope, tenure, run.id, { line: id, adapter, op, needs, ...written, ...(isProtected ? { protected: true } : {}) });
+  await createLedgerLine(ports, scope, tenure, run.id, {
+    line: id,
+    adapter,
+    op,
+    needs,
+    ...written,
+    ...(isProtected ? { protected: true } : {}),
+  });
   return (await readLedgerLine(ports.table, scope, line.spec.id)) as ApplyContext['ledger'];
 }
 
@@ -147,7 +169,13 @@ export function checkInputsReady(
 ): Pick<LineResult, 'status' | 'problem' | 'waitingFor' | 'waitingOn'> | undefined {
   for (const { path, value } of leaves(params)) {
     if (value.kind === 'unresolved')
-      return { status: 'blocked', problem: { code: 'SECRET_UNRESOLVED', message: `${path}: ${failures[value.ref] ?? `${value.ref} has no value`}.` } };
+      return {
+        status: 'blocked',
+        problem: {
+          code: 'SECRET_UNRESOLVED',
+          message: `${path}: ${failures[value.ref] ?? `${value.ref} has no value`}.`,
+        },
+      };
     const [first] = pendingIn(value);
     const failed = first === undefined ? undefined : findFailedInput(params, needed);
     if (failed) return { status: failed.code === 'OUTPUT_UNAVAILABLE' ? 'blocked' : 'skipped', problem: failed };
@@ -161,14 +189,23 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
   if (outcome.outcome === 'later') return deferJob(job, outcome);
   if (outcome.outcome === 'moved') return markStale(job);
   const changes = shownChanges(outcome.resources);
-  const seen = { changes, drift: driftOf(outcome.resources), ...(line.spec.account ? {} : { account: job.call.identity }) };
-  if (outcome.outcome === 'refused') return { result: { ...seen, outputs: {}, status: 'blocked', problem: outcome.problem } };
+  const seen = {
+    changes,
+    drift: driftOf(outcome.resources),
+    ...(line.spec.account ? {} : { account: job.call.identity }),
+  };
+  if (outcome.outcome === 'refused')
+    return { result: { ...seen, outputs: {}, status: 'blocked', problem: outcome.problem } };
   if (outcome.outcome === 'failed') {
     const notes = outcome.notes ? { notes: outcome.notes } : {};
     return { result: { ...seen, outputs: {}, status: 'failed', problem: outcome.problem, ...notes } };
   }
 
-  const given = { ...reuseOnceOutputs(job, secrets, outcome.resources), ...(await storedOnceOutputs(job, outcome.resources)), ...outcome.outputs };
+  const given = {
+    ...reuseOnceOutputs(job, secrets, outcome.resources),
+    ...(await storedOnceOutputs(job, outcome.resources)),
+    ...outcome.outputs,
+  };
   // If the line has a redeploy, deployment outputs come from that redeploy instead (P8).
   const pollsOutputs = line.spec.dependants.length > 0 && line.spec.redeployedBy === undefined;
   const awaited: ExternalOutputs = pollsOutputs ? await pollLineOutputs(job, given) : { outputs: given };
@@ -183,7 +220,12 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
     drift: [...seen.drift, ...(await findUnmanagedAfterApply(job, outcome))],
     status: outcome.outcome,
     outputs: stored.outputs,
-    notes: { ...outcome.notes, ...withheldOutputs(stored.withheld), ...ignoredNote(outcome.resources), ...unselectedNote(job, outcome.resources) },
+    notes: {
+      ...outcome.notes,
+      ...withheldOutputs(stored.withheld),
+      ...ignoredNote(outcome.resources),
+      ...unselectedNote(job, outcome.resources),
+    },
     ...external,
     ...unavailableOutputs(op, line.spec, given, outcome.unavailable),
     ...(outcome.warnings ? { warnings: outcome.warnings } : {}),
@@ -193,7 +235,11 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
 }
 
 /** For a run that an older version began: recovers once-only outputs from an earlier round, if their fingerprints still match the ledger. */
-function reuseOnceOutputs({ ports, run, line, op }: ApplyContext, secrets: RunSecrets, resources: readonly EvaluatedResource[]): Outputs {
+function reuseOnceOutputs(
+  { ports, run, line, op }: ApplyContext,
+  secrets: RunSecrets,
+  resources: readonly EvaluatedResource[],
+): Outputs {
   const { sealed } = line as RunLine;
   const carried = Object.entries(recordedOnceOutputs(resources));
   if (sealed === undefined || carried.length === 0) return {};
@@ -201,7 +247,9 @@ function reuseOnceOutputs({ ports, run, line, op }: ApplyContext, secrets: RunSe
   const job = { ports, op, line };
   const now = fingerprintOnceOutputs(job, outputs);
   return Object.fromEntries(
-    carried.flatMap(([name, of]) => (now[name] && compareFingerprints(now[name], of) === 'same' ? [[name, outputs[name] as Scalar]] : [])),
+    carried.flatMap(([name, of]) =>
+      now[name] && compareFingerprints(now[name], of) === 'same' ? [[name, outputs[name] as Scalar]] : [],
+    ),
   );
 }
 
@@ -214,7 +262,8 @@ async function markStale({ ports, run, line }: ApplyContext): Promise<JobOutcome
 /** Requeues the job. Polling has a time limit, and a provider's request to pause is stored so that other jobs respect it too. */
 async function deferJob(job: ApplyContext, outcome: Extract<ApplyOutcome, { outcome: 'later' }>): Promise<JobOutcome> {
   const { ports, line } = job;
-  if (outcome.cause === 'busy') return { later: outcome.seconds, busy: outcome.why, ...(outcome.notes ? { notes: outcome.notes } : {}) };
+  if (outcome.cause === 'busy')
+    return { later: outcome.seconds, busy: outcome.why, ...(outcome.notes ? { notes: outcome.notes } : {}) };
   if (outcome.cause === 'pause') {
     await pauseProvider(ports, line.spec, ports.clock.now() + outcome.seconds * 1000);
     return { later: outcome.seconds };

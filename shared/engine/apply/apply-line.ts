@@ -66,21 +66,41 @@ export async function applyLine(job: ApplyContext): Promise<ApplyOutcome> {
     job.parent === undefined || seen.refusal || !seen.resources.some(isWrite)
       ? undefined
       : { adapter: job.op.adapter, account: job.call.identity, key: job.parent };
-  const outcome = await underParentLock(job.ports, parent, job.attempt, async () => applyInspected(job, parent ? await inspect(job) : seen));
-  return 'again' in outcome ? withTaken(job, await applyLine(outcome.again), seen.resources) : withTaken(job, outcome, []);
+  const outcome = await underParentLock(job.ports, parent, job.attempt, async () =>
+    applyInspected(job, parent ? await inspect(job) : seen),
+  );
+  return 'again' in outcome
+    ? withTaken(job, await applyLine(outcome.again), seen.resources)
+    : withTaken(job, outcome, []);
 }
 
 /** Once taken, a resource reads as unchanged. The report still shows that the run took it. */
 function withTaken(job: ApplyContext, outcome: ApplyOutcome, earlier: readonly EvaluatedResource[]): ApplyOutcome {
   if (outcome.outcome !== 'applied' && outcome.outcome !== 'unchanged') return outcome;
-  const taken = new Map(earlier.filter(({ verdict }) => verdict.do === 'take').map((resource) => [resource.change.key, resource]));
-  const resources = outcome.resources.map((resource) => (!isWrite(resource) && taken.get(resource.change.key)) || resource);
-  return { ...outcome, resources, notes: { ...outcome.notes, ...sharingNotes(job, resources) }, ...(taken.size > 0 && { outcome: 'applied' }) };
+  const taken = new Map(
+    earlier.filter(({ verdict }) => verdict.do === 'take').map((resource) => [resource.change.key, resource]),
+  );
+  const resources = outcome.resources.map(
+    (resource) => (!isWrite(resource) && taken.get(resource.change.key)) || resource,
+  );
+  return {
+    ...outcome,
+    resources,
+    notes: { ...outcome.notes, ...sharingNotes(job, resources) },
+    ...(taken.size > 0 && { outcome: 'applied' }),
+  };
 }
 
-async function applyInspected(job: ApplyContext, inspection: Inspection): Promise<ApplyOutcome | { readonly again: ApplyContext }> {
+async function applyInspected(
+  job: ApplyContext,
+  inspection: Inspection,
+): Promise<ApplyOutcome | { readonly again: ApplyContext }> {
   const approved = job.line.spec.approved;
-  if (approved && (inspection.refusal || !areEffectsApproved(effectsOf(job, inspection.resources), approved, givenOutputs(job)))) return { outcome: 'moved' };
+  if (
+    approved &&
+    (inspection.refusal || !areEffectsApproved(effectsOf(job, inspection.resources), approved, givenOutputs(job)))
+  )
+    return { outcome: 'moved' };
   if (inspection.refusal) return recordRefusal(job, inspection, inspection.refusal);
   const used = await recordUses(job, inspection.resources);
   if (used) return 'again' in used ? used : { outcome: 'later', cause: 'provisioning', seconds: 2, why: used.busy };
@@ -104,7 +124,11 @@ async function updateAcceptance(job: ApplyContext, inspection: Inspection): Prom
 }
 
 /** Deletes the resources to be replaced, inspects the line again, and creates what is missing. */
-async function applyReplacement(job: ApplyContext, inspection: Inspection, ownedElsewhere: ReadonlySet<string>): Promise<ApplyOutcome> {
+async function applyReplacement(
+  job: ApplyContext,
+  inspection: Inspection,
+  ownedElsewhere: ReadonlySet<string>,
+): Promise<ApplyOutcome> {
   let removed: ApplyContext;
   try {
     removed = await removeReplaced(job, inspection.resources);
@@ -115,7 +139,12 @@ async function applyReplacement(job: ApplyContext, inspection: Inspection, owned
   const again = await inspect(removed);
   if (again.refusal) return recordRefusal(removed, again, again.refusal);
   if (again.resources.some(isReplaced))
-    return { outcome: 'later', cause: 'provisioning', seconds: 2, why: 'the resource being replaced is still being deleted' };
+    return {
+      outcome: 'later',
+      cause: 'provisioning',
+      seconds: 2,
+      why: 'the resource being replaced is still being deleted',
+    };
   return writeAndRecord(removed, again, again.resources.filter(isWrite), ownedElsewhere);
 }
 
@@ -125,15 +154,21 @@ async function recordRefusal(job: ApplyContext, inspection: Inspection, problem:
   return { outcome: 'refused', resources: inspection.resources, problem };
 }
 
-const isWrite = (resource: EvaluatedResource): boolean => resource.verdict.do === 'create' || resource.verdict.do === 'update' || isReplaced(resource);
+const isWrite = (resource: EvaluatedResource): boolean =>
+  resource.verdict.do === 'create' || resource.verdict.do === 'update' || isReplaced(resource);
 const needsClaim = (resource: EvaluatedResource): boolean =>
-  isWrite(resource) || resource.verdict.do === 'adopt' || resource.verdict.do === 'own' || resource.verdict.do === 'refresh';
+  isWrite(resource) ||
+  resource.verdict.do === 'adopt' ||
+  resource.verdict.do === 'own' ||
+  resource.verdict.do === 'refresh';
 
 /** Note for a line that was left unchanged because a user accepted its drift. */
 export function acceptedNote({ accepted, resources }: Inspection): Readonly<Record<string, string>> {
   if (!accepted) return {};
   const { until, by, reason } = accepted;
-  const others = resources.filter(({ verdict }) => verdict.do === 'leave' && !verdict.drift?.accepted && !verdict.ignored).map(({ change }) => change.label);
+  const others = resources
+    .filter(({ verdict }) => verdict.do === 'leave' && !verdict.drift?.accepted && !verdict.ignored)
+    .map(({ change }) => change.label);
   const unwritten = others.length === 0 ? '' : `; also not applied until then: ${others.join(', ')}`;
   return { accepted: `left unchanged until ${formatUtc(until ?? '')}, accepted by ${by.name}: ${reason}${unwritten}` };
 }
@@ -144,18 +179,29 @@ export const driftOf = (resources: readonly EvaluatedResource[]): DriftItem[] =>
 async function inheritRenamed(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<ApplyContext> {
   let ledger = job.ledger;
   for (const resource of resources) {
-    if (resource.standing.inherited) ledger = await inheritEntry({ ...job, ledger }, resource, resource.standing.inherited);
+    if (resource.standing.inherited)
+      ledger = await inheritEntry({ ...job, ledger }, resource, resource.standing.inherited);
   }
   return { ...job, ledger };
 }
 
 /** Claims each identity about to be written or recorded. A resource with another owner is refused if it needs a write, and otherwise returned in `relied`. */
-async function claimAll(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<{ relied: ReadonlySet<string>; problem?: Problem }> {
+async function claimAll(
+  job: ApplyContext,
+  resources: readonly EvaluatedResource[],
+): Promise<{ relied: ReadonlySet<string>; problem?: Problem }> {
   const ownedElsewhere = new Set<string>();
   const writing = { run: job.run.id, until: job.attempt.until };
   for (const resource of resources.filter(needsClaim)) {
     job.guard.beforeWrite(job.ports.timing.storeTimeout);
-    const claim = await takeClaim(job.ports, resource.identity, job.scope, job.line.spec.id, idleLines(job), isWrite(resource) ? writing : undefined);
+    const claim = await takeClaim(
+      job.ports,
+      resource.identity,
+      job.scope,
+      job.line.spec.id,
+      idleLines(job),
+      isWrite(resource) ? writing : undefined,
+    );
     // mutation-point: use.joined-meanwhile
     if (claim.ours && isWrite(resource) && claim.users?.some((user) => !isUser(resource.standing.claim, user)))
       throw new LedgerConflict(`another scope started to use ${resource.change.key}`);
@@ -165,16 +211,25 @@ async function claimAll(job: ApplyContext, resources: readonly EvaluatedResource
       continue;
     }
     const { scope, line } = claim.owner;
-    return { relied: ownedElsewhere, problem: ownedByOther(job.op, resource.change, { scope, line }, { scope: job.scope, line: job.line.spec.id }) };
+    return {
+      relied: ownedElsewhere,
+      problem: ownedByOther(job.op, resource.change, { scope, line }, { scope: job.scope, line: job.line.spec.id }),
+    };
   }
   return { relied: ownedElsewhere };
 }
 
 /** Records resources that already match the plan but whose ledger entries are missing or outdated. */
-async function recordWithoutWrites(job: ApplyContext, inspection: Inspection, ownedElsewhere: ReadonlySet<string>): Promise<ApplyOutcome> {
+async function recordWithoutWrites(
+  job: ApplyContext,
+  inspection: Inspection,
+  ownedElsewhere: ReadonlySet<string>,
+): Promise<ApplyOutcome> {
   const seen = inspection.resources.flatMap((resource) => observedEntry(job, resource, ownedElsewhere) ?? []);
   if (seen.length > 0) await saveEntries(job, seen);
-  const finished = inspection.resources.some((resource) => resource.verdict.do === 'own' || isSentUpdate(job, resource));
+  const finished = inspection.resources.some(
+    (resource) => resource.verdict.do === 'own' || isSentUpdate(job, resource),
+  );
   const outcome = finished ? 'applied' : 'unchanged';
   return {
     outcome,
@@ -187,7 +242,11 @@ async function recordWithoutWrites(job: ApplyContext, inspection: Inspection, ow
 }
 
 /** Builds the entry for a resource that matches the plan and is newly found, left by an interrupted create, or recorded differently. */
-function observedEntry(job: ApplyContext, resource: EvaluatedResource, ownedElsewhere: ReadonlySet<string>): Entry | undefined {
+function observedEntry(
+  job: ApplyContext,
+  resource: EvaluatedResource,
+  ownedElsewhere: ReadonlySet<string>,
+): Entry | undefined {
   const { verdict, live, standing, change } = resource;
   if (!live || ownedElsewhere.has(change.key)) return undefined;
   if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.tenure.fence);
@@ -235,17 +294,33 @@ async function writeAndRecord(
     outputs: { ...inspection.reading.outputs, ...applied.outputs },
     unavailable: { ...inspection.reading.unavailable, ...applied.unavailable },
     warnings: inspection.reading.warnings,
-    notes: { ...notesOf(job, writes, applied), ...rotationNote(job.ports, writes), ...withheldIds(job.ports, applied.resources) },
+    notes: {
+      ...notesOf(job, writes, applied),
+      ...rotationNote(job.ports, writes),
+      ...withheldIds(job.ports, applied.resources),
+    },
   };
 }
 
 /** Labels of the resources that this run deleted in order to recreate them. */
 const labelsBeingReplaced = (job: ApplyContext, writes: readonly EvaluatedResource[]): string[] =>
-  writes.filter(({ standing, verdict }) => verdict.do === 'create' && pendingReplacement(job, standing.entry)).map(({ change }) => change.label);
+  writes
+    .filter(({ standing, verdict }) => verdict.do === 'create' && pendingReplacement(job, standing.entry))
+    .map(({ change }) => change.label);
 
-function recordPart(job: ApplyContext, inspection: Inspection, { written }: PartlyApplied, ownedElsewhere: ReadonlySet<string>): Promise<void> {
+function recordPart(
+  job: ApplyContext,
+  inspection: Inspection,
+  { written }: PartlyApplied,
+  ownedElsewhere: ReadonlySet<string>,
+): Promise<void> {
   const resources = inspection.resources.filter(({ change }) => written.some(({ key }) => key === change.key));
-  return record(job, { ...inspection, resources }, { done: true, resources: written, created: [], outputs: {} }, ownedElsewhere);
+  return record(
+    job,
+    { ...inspection, resources },
+    { done: true, resources: written, created: [], outputs: {} },
+    ownedElsewhere,
+  );
 }
 
 /** Warns the user that a failed replacement left resources deleted. */
@@ -253,9 +328,15 @@ const deletedNote = (labels: readonly string[]): Record<string, string> => ({
   deleted: `${labels.join(', ')} (not recreated); run \`lockkeeper apply\` to create ${labels.length === 1 ? 'it' : 'them'}`,
 });
 
-function notesOf(job: ApplyContext, writes: readonly EvaluatedResource[], applied: Extract<Applied, { done: true }>): Record<string, string> {
+function notesOf(
+  job: ApplyContext,
+  writes: readonly EvaluatedResource[],
+  applied: Extract<Applied, { done: true }>,
+): Record<string, string> {
   const reconciled = writes.some(({ verdict }) => 'drift' in verdict && verdict.drift?.kind === 'changed');
-  const adopted = writes.filter(({ verdict }) => verdict.do === 'update' && verdict.adopts).map(({ change }) => change.label);
+  const adopted = writes
+    .filter(({ verdict }) => verdict.do === 'update' && verdict.adopts)
+    .map(({ change }) => change.label);
   const replacedLabels = labelsBeingReplaced(job, writes);
   return {
     ...applied.notes,
@@ -279,7 +360,11 @@ async function record(
     if (!isWrite(resource)) return observedEntry(job, resource, ownedElsewhere) ?? [];
     // mutation-point: apply.record-entry
     const entry = entryFor(job, resource, now, creatorOf(resource), job.tenure.fence);
-    return [resource.verdict.do === 'create' ? { ...entry, ...onceOutputFields(job, entry, { id: now.id, outputs: applied.outputs }) } : entry];
+    return [
+      resource.verdict.do === 'create'
+        ? { ...entry, ...onceOutputFields(job, entry, { id: now.id, outputs: applied.outputs }) }
+        : entry,
+    ];
   });
   await saveEntries(job, entries);
 }
@@ -295,7 +380,11 @@ function creatorOf({ verdict, standing }: EvaluatedResource): Entry['createdBy']
  * Maps a provider error to an outcome. If a single create failed because the resource exists, it is not ours and its intent is dropped. With
  * several creates the failing one is unknown, so rollback resolves their intents.
  */
-async function handleFailure(job: ApplyContext, resources: readonly EvaluatedResource[], problem: Problem): Promise<ApplyOutcome> {
+async function handleFailure(
+  job: ApplyContext,
+  resources: readonly EvaluatedResource[],
+  problem: Problem,
+): Promise<ApplyOutcome> {
   if (problem.code === 'PROVIDER_AGAIN') {
     const at = typeof problem.details?.['at'] === 'number' ? problem.details['at'] : job.ports.clock.now();
     return {

@@ -25,9 +25,15 @@ export async function applyStep(job: ApplyContext, manual: ManualOp): Promise<St
     if (approved && !areEffectsApproved([effect], approved, givenOutputs(job))) return 'moved';
     return waitForConfirmation(job, evaluation);
   }
-  const { kind, notes } = evaluation.is === 'recorded' ? await refreshEntry(job, evaluation) : await record(job, evaluation, evaluation.is);
+  const { kind, notes } =
+    evaluation.is === 'recorded' ? await refreshEntry(job, evaluation) : await record(job, evaluation, evaluation.is);
   const { key, label } = evaluation.change;
-  return { status: kind === 'create' ? 'applied' : 'unchanged', changes: [{ key, label, kind, fields: [] }], outputs: {}, notes };
+  return {
+    status: kind === 'create' ? 'applied' : 'unchanged',
+    changes: [{ key, label, kind, fields: [] }],
+    outputs: {},
+    notes,
+  };
 }
 
 /** Does not block: the run ends its round, and the confirmation starts the next one. */
@@ -56,7 +62,11 @@ interface StepRecord {
 }
 
 /** Records who completed the step, and when. */
-async function record(job: ApplyContext, evaluation: StepEvaluation, how: 'confirmed' | 'verified'): Promise<StepRecord> {
+async function record(
+  job: ApplyContext,
+  evaluation: StepEvaluation,
+  how: 'confirmed' | 'verified',
+): Promise<StepRecord> {
   const { ports, scope, run } = job;
   const { confirmation } = evaluation;
   const used = how === 'confirmed' ? confirmation : undefined;
@@ -71,18 +81,29 @@ async function refreshEntry(job: ApplyContext, evaluation: StepEvaluation): Prom
   const { entry, from, step, shown } = evaluation;
   const manual = entry?.manual as NonNullable<Entry['manual']>;
   const same =
-    entry?.fingerprint && compareFingerprints(entry.fingerprint, shown) === 'same' && undoOf(job, step.undo) === manual.undo && !entry.orphan && !from;
+    entry?.fingerprint &&
+    compareFingerprints(entry.fingerprint, shown) === 'same' &&
+    undoOf(job, step.undo) === manual.undo &&
+    !entry.orphan &&
+    !from;
   if (!same) await save(job, evaluation, manual);
   await consumeLeftoverConfirmation(job, evaluation);
   return { kind: 'unchanged', notes: {} };
 }
 
 /** Consumes a duplicate confirmation, or one left behind by a crash. */
-async function consumeLeftoverConfirmation({ ports, scope, run }: ApplyContext, { confirmation }: StepEvaluation): Promise<void> {
+async function consumeLeftoverConfirmation(
+  { ports, scope, run }: ApplyContext,
+  { confirmation }: StepEvaluation,
+): Promise<void> {
   if (confirmation) await consumeOverride(ports, scope, run.id, confirmation);
 }
 
-async function save(job: ApplyContext, evaluation: StepEvaluation, completion: Pick<NonNullable<Entry['manual']>, 'how' | 'by' | 'at'>): Promise<void> {
+async function save(
+  job: ApplyContext,
+  evaluation: StepEvaluation,
+  completion: Pick<NonNullable<Entry['manual']>, 'how' | 'by' | 'at'>,
+): Promise<void> {
   const { ports, scope, tenure, run, guard } = job;
   const { step, identity, entry, from, shown, change } = evaluation;
   const undo = undoOf(job, step.undo);
@@ -98,4 +119,5 @@ async function save(job: ApplyContext, evaluation: StepEvaluation, completion: P
   await recordOneTimeEntry({ writer: ports, scope, tenure, run: run.id }, job.ledger, updated, from);
 }
 
-const undoOf = ({ ports }: ApplyContext, undo: string | undefined): string | undefined => (undo === undefined ? undefined : ports.redactor.mask(undo));
+const undoOf = ({ ports }: ApplyContext, undo: string | undefined): string | undefined =>
+  undo === undefined ? undefined : ports.redactor.mask(undo);

@@ -7,10 +7,22 @@ import type { SecretSet } from '../../secrets/secret-set.ts';
 import type { LedgerContext } from './intents.ts';
 
 /** Binds ops to the provider block and account recorded in a ledger entry, so no plan file is needed. */
-export function entryCalls(ports: Pick<Ports, 'registry' | 'bindOp'>, run: Run, line: string, secrets: SecretSet, guard: WriteGuard): LedgerContext['callOf'] {
+export function entryCalls(
+  ports: Pick<Ports, 'registry' | 'bindOp'>,
+  run: Run,
+  line: string,
+  secrets: SecretSet,
+  guard: WriteGuard,
+): LedgerContext['callOf'] {
   return async (entry: Entry) => {
     const op = opOf(ports, entry);
-    const bound = ports.bindOp(op, { line, credentials: secrets.credentials, provider: entry.provider, context: contextOf(run), guard });
+    const bound = ports.bindOp(op, {
+      line,
+      credentials: secrets.credentials,
+      provider: entry.provider,
+      context: contextOf(run),
+      guard,
+    });
     return { op, call: { ...bound, identity: entry.account } };
   };
 }

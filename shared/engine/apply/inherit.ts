@@ -10,11 +10,18 @@ import type { OwnershipState } from '../inspect/ownership.ts';
  * destroyed, so a crash at any point leaves one owner, and `takenFrom` lets a retry finish. The old line's written environments carry over.
  * Returns the updated ledger line.
  */
-export const inheritEntry = (job: ApplyContext, resource: EvaluatedResource, inherited: NonNullable<OwnershipState['inherited']>): Promise<LedgerLine> =>
-  inheritIdentity(job, resource.identity, inherited);
+export const inheritEntry = (
+  job: ApplyContext,
+  resource: EvaluatedResource,
+  inherited: NonNullable<OwnershipState['inherited']>,
+): Promise<LedgerLine> => inheritIdentity(job, resource.identity, inherited);
 
 /** Like {@link inheritEntry}, for any identity. */
-export async function inheritIdentity(job: ApplyContext, identity: Identity, inherited: NonNullable<OwnershipState['inherited']>): Promise<LedgerLine> {
+export async function inheritIdentity(
+  job: ApplyContext,
+  identity: Identity,
+  inherited: NonNullable<OwnershipState['inherited']>,
+): Promise<LedgerLine> {
   const { ports, scope, tenure, run, line, guard } = job;
   const { claim } = inherited;
   const from = await readLedgerLine(ports.table, scope, inherited.from.line); // Reread: another entry may just have moved.
@@ -36,7 +43,10 @@ export async function inheritIdentity(job: ApplyContext, identity: Identity, inh
 }
 
 /** Carries the old line's written environments and protected flag over to the inheriting line. */
-export function mergeWrittenEnvironments(to: Pick<LedgerLine, 'writes' | 'wrote'>, from: LedgerLine): Pick<LedgerLine, 'wrote' | 'protected'> {
+export function mergeWrittenEnvironments(
+  to: Pick<LedgerLine, 'writes' | 'wrote'>,
+  from: LedgerLine,
+): Pick<LedgerLine, 'wrote' | 'protected'> {
   const wrote = writtenEnvironments(from, { wrote: to.wrote ?? [] }).filter((environment) => environment !== to.writes);
   return { ...(wrote.length > 0 ? { wrote } : {}), ...(from.protected ? { protected: true } : {}) };
 }

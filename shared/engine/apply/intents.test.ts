@@ -31,7 +31,8 @@ async function interrupted(performed: boolean): Promise<Harness> {
     if (!next) throw new Error('there is no intent');
     await harness.deliver(next);
   }
-  while (harness.queues.nextAt() !== undefined) if (!harness.queues.take()) harness.clock.set(harness.queues.nextAt() as number);
+  while (harness.queues.nextAt() !== undefined)
+    if (!harness.queues.take()) harness.clock.set(harness.queues.nextAt() as number);
   harness.clock.advance(60_000);
   return harness;
 }
@@ -47,10 +48,16 @@ test('the intent and claim are written before the create is sent (R1.52)', async
   const harness = createHarness();
   let before: unknown[] = [];
   harness.provider.faults.before(posting, async () => {
-    before = [(await entries(harness))[0], harness.memory.items().filter((item) => item.pk.startsWith('CLAIM#')).length];
+    before = [
+      (await entries(harness))[0],
+      harness.memory.items().filter((item) => item.pk.startsWith('CLAIM#')).length,
+    ];
   });
   await harness.release(7, 'one', lines);
-  expect(before).toEqual([expect.objectContaining({ createdBy: 'intent', key: 'thing:x', provider: {}, account: { place: 'here' } }), 1]);
+  expect(before).toEqual([
+    expect.objectContaining({ createdBy: 'intent', key: 'thing:x', provider: {}, account: { place: 'here' } }),
+    1,
+  ]);
   expect(before[0]).not.toHaveProperty('id');
   expect((await entries(harness))[0]).toMatchObject({ createdBy: 'lockkeeper', id: 'id-1' });
 });
@@ -97,7 +104,9 @@ describe('an interrupted create', () => {
     const harness = await interrupted(performed);
     const run = await harness.release(7, 'two', [{ id: 'other', things: { y: '1' } }]);
     expect(run.outcome).toBe('complete');
-    expect((await entries(harness)).map((entry) => [entry.createdBy, entry.orphan])).toEqual(performed ? [['lockkeeper', true]] : []);
+    expect((await entries(harness)).map((entry) => [entry.createdBy, entry.orphan])).toEqual(
+      performed ? [['lockkeeper', true]] : [],
+    );
     await expectConsistent(harness);
   });
 
@@ -125,9 +134,17 @@ describe('an interrupted create', () => {
     const world = harness.world();
     const [intent] = await entries(harness);
     await grantLease(world, scopeOf(8), 'another');
-    await harness.memory.table.write({ pk: `SCOPE#${scopeOf(7)}`, sk: 'LEDGER#a' }, { set: { entries: [] } }, { is: 'present' });
+    await harness.memory.table.write(
+      { pk: `SCOPE#${scopeOf(7)}`, sk: 'LEDGER#a' },
+      { set: { entries: [] } },
+      { is: 'present' },
+    );
     expect(await takeClaim(world, intent as Entry, scopeOf(8), 'b')).toMatchObject({ ours: true });
-    await harness.memory.table.write({ pk: `SCOPE#${scopeOf(7)}`, sk: 'LEDGER#a' }, { set: { entries: [intent] } }, { is: 'present' });
+    await harness.memory.table.write(
+      { pk: `SCOPE#${scopeOf(7)}`, sk: 'LEDGER#a' },
+      { set: { entries: [intent] } },
+      { is: 'present' },
+    );
     await harness.close(7, 'one');
     expect(harness.provider.names()).toEqual(['x=1']);
   });
@@ -181,7 +198,11 @@ test('when the second create conflicts, only the first is rolled back (I2, I5)',
 });
 
 test('a slow create without a hash is recognized by the time of its first attempt (I8, R1.52)', async () => {
-  const foretellsNothing = { ...things, diff: (...given: Parameters<typeof things.diff>) => things.diff(...given).map(({ hash: _hash, ...change }) => change) };
+  const foretellsNothing = {
+    ...things,
+    diff: (...given: Parameters<typeof things.diff>) =>
+      things.diff(...given).map(({ hash: _hash, ...change }) => change),
+  };
   const harness = createHarness('deployed', { registry: { ...exampleRegistry, find: () => foretellsNothing as Op } });
   const run = await harness.release(7, 'one', [{ id: 'a', things: { x: '1' }, busy: 2 }]);
   expect(run.outcome).toBe('complete');
@@ -217,7 +238,8 @@ test('the next run inherits a resource that was still provisioning when the leas
   harness.pull(7, 'one', [{ id: 'a', things: { x: '1' }, busy: 4 }]);
   await harness.event('opened', 7, 'one');
   while (harness.provider.writes.length === 0) await harness.deliver(harness.queues.takeAt(0) as Queued);
-  while (harness.queues.nextAt() !== undefined) if (!harness.queues.take()) harness.clock.set(harness.queues.nextAt() as number);
+  while (harness.queues.nextAt() !== undefined)
+    if (!harness.queues.take()) harness.clock.set(harness.queues.nextAt() as number);
   harness.clock.advance(60_000);
   const run = await harness.release(7, 'two', [{ id: 'a', things: { x: '2' } }]);
   expect(run).toMatchObject({ outcome: 'complete', tookOver: expect.any(String) });

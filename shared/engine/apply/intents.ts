@@ -34,7 +34,10 @@ export interface LedgerContext {
  * only the intent is dropped. If nothing exists, the intent is dropped and then the claim. Returns the updated line.
  * @throws LockkeeperError if the provider is unavailable. The intent stays for the next run.
  */
-export async function resolveIntents(context: LedgerContext, only: (entry: Entry) => boolean = () => true): Promise<LedgerLine> {
+export async function resolveIntents(
+  context: LedgerContext,
+  only: (entry: Entry) => boolean = () => true,
+): Promise<LedgerLine> {
   let { ledger } = context;
   for (const entry of ledger.entries.filter((one) => isIntent(one) && only(one))) {
     ledger = await resolveIntent({ ...context, ledger }, entry);
@@ -55,7 +58,12 @@ async function resolveIntent(context: LedgerContext, intent: Entry): Promise<Led
   guard.beforeWrite(ports.timing.storeTimeout);
   if (live && found && matchesIntent(intent, live, found)) {
     const { foretells: _foretells, begunAt: _begunAt, ...kept } = intent;
-    return replaceEntry(context, intent, { ...kept, ...storableIdAndLabel(ports, live), fingerprint: found, createdBy: 'lockkeeper' });
+    return replaceEntry(context, intent, {
+      ...kept,
+      ...storableIdAndLabel(ports, live),
+      fingerprint: found,
+      createdBy: 'lockkeeper',
+    });
   }
   const without = await replaceEntry(context, intent, undefined);
   // mutation-point: intent.drop-claim
@@ -63,7 +71,11 @@ async function resolveIntent(context: LedgerContext, intent: Entry): Promise<Led
   return without;
 }
 
-export const toLookupTarget = ({ key, id, recall }: Pick<Entry, 'key' | 'recall'> & { readonly id?: string | undefined }): Remembered => ({
+export const toLookupTarget = ({
+  key,
+  id,
+  recall,
+}: Pick<Entry, 'key' | 'recall'> & { readonly id?: string | undefined }): Remembered => ({
   key,
   ...(id === undefined ? {} : { id }),
   ...(recall === undefined ? {} : { recall }),
@@ -79,7 +91,10 @@ export async function replaceEntry(
   const { ports, run, scope, tenure, ledger } = context;
   const wanted = identityHash(entry);
   const entries = ledger.entries.flatMap((one) => (identityHash(one) === wanted ? (next ? [next] : []) : [one]));
-  return saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries, ...(outcome ? { told: { ...outcome, run: run.id } } : {}) });
+  return saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+    entries,
+    ...(outcome ? { told: { ...outcome, run: run.id } } : {}),
+  });
 }
 
 /** Removes the intent of a create that the provider definitely rejected, then releases its claim. */

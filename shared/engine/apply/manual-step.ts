@@ -32,8 +32,12 @@ export interface StepEvaluation {
 }
 
 /** Includes the action, so doing and undoing a step need separate confirmations even with identical text. */
-export const fingerprintOfStep = (ports: Pick<WorkerPorts, 'keys'>, action: 'do' | 'undo', title: string, text: string): Fingerprint =>
-  fingerprint(ports.keys.fingerprint, sha256(JSON.stringify([action, title, text])));
+export const fingerprintOfStep = (
+  ports: Pick<WorkerPorts, 'keys'>,
+  action: 'do' | 'undo',
+  title: string,
+  text: string,
+): Fingerprint => fingerprint(ports.keys.fingerprint, sha256(JSON.stringify([action, title, text])));
 
 /**
  * Decides whether a manual step is done. A user's confirmation is final, even if the provider disagrees. A step verified only at the provider
@@ -43,12 +47,22 @@ export async function evaluateStep(job: InspectContext, manual: ManualOp): Promi
   const { ports, op, call, params, scope, line } = job;
   const step = manual.step(params);
   refuseSecrets(ports, step);
-  const [change] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [ResourceChange];
+  const [change] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [
+    ResourceChange,
+  ];
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
   const found = await findOneTimeEntry(job, identity);
   const shown = fingerprintOfStep(ports, 'do', step.title, step.instructions);
   const confirmation = await readConfirmation(ports, scope, job.run.id, line.spec.id);
-  const known = { step, change, identity, ...found, shown, observable: manual.seen !== undefined, ...(confirmation ? { confirmation } : {}) };
+  const known = {
+    step,
+    change,
+    identity,
+    ...found,
+    shown,
+    observable: manual.seen !== undefined,
+    ...(confirmation ? { confirmation } : {}),
+  };
   const recorded = isRecorded(ports, found.entry, shown, confirmation) ? found.entry : undefined;
   if (recorded?.manual?.how === 'confirmed') return { ...known, is: 'recorded' };
   if (confirmsText(confirmation, shown)) return { ...known, is: 'confirmed' };
@@ -60,14 +74,24 @@ export async function evaluateStep(job: InspectContext, manual: ManualOp): Promi
 }
 
 /** Whether these exact instructions were completed and not undone. An abandoned removal can leave an undo confirmation behind. */
-function isRecorded(ports: Pick<WorkerPorts, 'keys'>, entry: Entry | undefined, shown: Fingerprint, confirmation: Override | undefined): boolean {
+function isRecorded(
+  ports: Pick<WorkerPorts, 'keys'>,
+  entry: Entry | undefined,
+  shown: Fingerprint,
+  confirmation: Override | undefined,
+): boolean {
   if (!entry?.fingerprint || compareFingerprints(entry.fingerprint, shown) === 'different') return false;
   const { title = '', undo } = entry.manual ?? {};
   return undo === undefined || !confirmsText(confirmation, fingerprintOfStep(ports, 'undo', title, undo));
 }
 
 /** Reads a line's confirmation, unless another run has consumed it. */
-export async function readConfirmation({ table }: Pick<WorkerPorts, 'table'>, scope: string, run: string, line: string): Promise<Override | undefined> {
+export async function readConfirmation(
+  { table }: Pick<WorkerPorts, 'table'>,
+  scope: string,
+  run: string,
+  line: string,
+): Promise<Override | undefined> {
   const confirmation = await readOverride(table, scope, 'confirm', line);
   return confirmation && isUnused(confirmation, run) ? confirmation : undefined;
 }
@@ -80,7 +104,8 @@ function refuseSecrets({ redactor }: Pick<WorkerPorts, 'redactor'>, { title, ins
   if (![title, instructions, undo].some((text) => redactor.contains(text))) return;
   throw new LockkeeperError({
     code: 'PARAM_INVALID',
-    message: 'The title, instructions or `undo` of a manual step contain a secret. Remove the secret: this text is shown to users.',
+    message:
+      'The title, instructions or `undo` of a manual step contain a secret. Remove the secret: this text is shown to users.',
   });
 }
 
@@ -94,13 +119,15 @@ export async function findOneTimeEntry(
 ): Promise<{ entry: Entry | undefined; from?: LedgerLine }> {
   const wanted = identityHash(identity);
   const entryOf = (line: LedgerLine | undefined) => line?.entries.find((entry) => identityHash(entry) === wanted);
-  const isInRemovedLine = async (from: LedgerLine) => entryOf(from) !== undefined && (await readRunLine(ports.table, run.id, from.line))?.round !== run.round;
+  const isInRemovedLine = async (from: LedgerLine) =>
+    entryOf(from) !== undefined && (await readRunLine(ports.table, run.id, from.line))?.round !== run.round;
   const own = entryOf(ledger);
   if (own) {
     const from = own.takenFrom === undefined ? undefined : await readLedgerLine(ports.table, scope, own.takenFrom);
     return from && (await isInRemovedLine(from)) ? { entry: own, from } : { entry: own };
   }
-  for (const from of await readLedger(ports.table, scope)) if (await isInRemovedLine(from)) return { entry: entryOf(from), from };
+  for (const from of await readLedger(ports.table, scope))
+    if (await isInRemovedLine(from)) return { entry: entryOf(from), from };
   return { entry: undefined };
 }
 
@@ -115,7 +142,14 @@ export function todoOf(
   { step, shown, observable, drift }: StepEvaluation,
 ): Required<Pick<LineResult, 'manual'>> & Pick<LineResult, 'drift'> {
   const { title, instructions } = step;
-  const manual = { title, action: 'do' as const, instructions, observable, confirm: confirmCommand(line.spec.id, run), shown };
+  const manual = {
+    title,
+    action: 'do' as const,
+    instructions,
+    observable,
+    confirm: confirmCommand(line.spec.id, run),
+    shown,
+  };
   return { manual, ...(drift ? { drift: [drift] } : {}) };
 }
 

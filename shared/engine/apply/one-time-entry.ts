@@ -16,7 +16,10 @@ export interface OneTimeRecord extends Pick<Entry, 'manual' | 'action'> {
   readonly before: Entry | undefined;
 }
 
-export function buildOneTimeEntry({ ports, op, line, run, tenure }: ApplyContext, { identity, label, fingerprint, before, ...kind }: OneTimeRecord): Entry {
+export function buildOneTimeEntry(
+  { ports, op, line, run, tenure }: ApplyContext,
+  { identity, label, fingerprint, before, ...kind }: OneTimeRecord,
+): Entry {
   return {
     adapter: op.adapter,
     op: op.name,
@@ -48,11 +51,19 @@ export interface LedgerWriteContext {
  * the entry is removed from the old line second; `takenFrom` lets a retry finish the move after a crash.
  * @param from the line that held the entry before a rename.
  */
-export async function recordOneTimeEntry(at: LedgerWriteContext, line: LedgerLine, updated: Entry, from?: LedgerLine): Promise<LedgerLine> {
+export async function recordOneTimeEntry(
+  at: LedgerWriteContext,
+  line: LedgerLine,
+  updated: Entry,
+  from?: LedgerLine,
+): Promise<LedgerLine> {
   const saved = await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, line, {
     entries: upsertEntry(line.entries, from ? { ...updated, takenFrom: from.line } : updated),
   });
-  if (from) await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, from, { entries: from.entries.filter((entry) => !isSame(entry, updated)) });
+  if (from)
+    await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, from, {
+      entries: from.entries.filter((entry) => !isSame(entry, updated)),
+    });
   return saved;
 }
 

@@ -32,14 +32,27 @@ export function captureOriginal(
   const found = change.unrestorable ? undefined : job.op.capture?.(change.key, reading, job.params);
   if (found) job.ports.redactor.register(found.secret, `original value of ${change.label}`);
   const of = fingerprint(job.ports.keys.fingerprint, live.hash);
-  return { id: live.id, of, ...(found ? { sealed: encrypt(job.ports.keys.sealing, JSON.stringify(found), originalContext(identity)) } : {}) };
+  return {
+    id: live.id,
+    of,
+    ...(found ? { sealed: encrypt(job.ports.keys.sealing, JSON.stringify(found), originalContext(identity)) } : {}),
+  };
 }
 
-const takesOver = (verdict: Extract<EvaluatedResource['verdict'], { do: 'update' }>, entry: Entry | undefined): boolean =>
-  verdict.adopts === true || verdict.replaced === true || (entry?.createdBy === 'adopted' && (entry.original !== undefined || entry.updatedBy === undefined));
+const takesOver = (
+  verdict: Extract<EvaluatedResource['verdict'], { do: 'update' }>,
+  entry: Entry | undefined,
+): boolean =>
+  verdict.adopts === true ||
+  verdict.replaced === true ||
+  (entry?.createdBy === 'adopted' && (entry.original !== undefined || entry.updatedBy === undefined));
 
 /** Decrypts the original value and registers it for masking. Undefined if it could not be captured or its key is lost. @throws LockkeeperError SEAL_UNREADABLE. */
-export function decryptOriginal({ keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>, entry: Entry, { sealed }: Original): Previous | undefined {
+export function decryptOriginal(
+  { keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>,
+  entry: Entry,
+  { sealed }: Original,
+): Previous | undefined {
   if (sealed === undefined || !canDecrypt(keys.sealing, sealed)) return undefined;
   const { data } = previousSchema.safeParse(JSON.parse(decrypt(keys.sealing, sealed, originalContext(entry))));
   if (!data)

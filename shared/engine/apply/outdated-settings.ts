@@ -4,8 +4,16 @@ import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 
 /** A destroy reads only the ledger, so a new `destroy: keep`, delete request, credential or recipe must be recorded even if the resource is unchanged. */
-export function hasOutdatedSettings(entry: Entry, { recipe, provider }: LineSpec, { recall }: LiveResource, { unread = [] }: ResourceChange): boolean {
+export function hasOutdatedSettings(
+  entry: Entry,
+  { recipe, provider }: LineSpec,
+  { recall }: LiveResource,
+  { unread = [] }: ResourceChange,
+): boolean {
   if (recall === undefined) return false;
   if (unread.length > 0 && !entry.sent) return true;
-  return canonicalJson([entry.recall ?? null, entry.recipe ?? null, entry.provider]) !== canonicalJson([recall, recipe ?? null, provider]);
+  return (
+    canonicalJson([entry.recall ?? null, entry.recipe ?? null, entry.provider]) !==
+    canonicalJson([recall, recipe ?? null, provider])
+  );
 }

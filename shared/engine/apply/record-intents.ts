@@ -13,12 +13,19 @@ import { previousToKeep } from '../inspect/keep-previous.ts';
 import { captureOriginal } from './original-value.ts';
 
 /** Records writes in the ledger before they are sent: an intent for each create, and the expected fingerprint for each update. */
-export async function recordIntents(job: ApplyContext, inspection: Inspection, writes: readonly EvaluatedResource[]): Promise<ApplyContext> {
+export async function recordIntents(
+  job: ApplyContext,
+  inspection: Inspection,
+  writes: readonly EvaluatedResource[],
+): Promise<ApplyContext> {
   const { ports, tenure } = job;
   // Backdate by the allowed clock skew so that our own create never looks older than its intent.
   const begunAt = ports.clock.now() - ports.timing.skew;
   const intents = writes.map((resource): Entry => {
-    const foretells = resource.change.hash === undefined ? {} : { foretells: fingerprint(ports.keys.fingerprint, resource.change.hash) };
+    const foretells =
+      resource.change.hash === undefined
+        ? {}
+        : { foretells: fingerprint(ports.keys.fingerprint, resource.change.hash) };
     const known = resource.standing.entry;
     // mutation-point: original.capture-before-write
     const original = captureOriginal(job, inspection, resource);
@@ -28,10 +35,23 @@ export async function recordIntents(job: ApplyContext, inspection: Inspection, w
       return { ...adoptionEntry(job, inspection, resource, live), ...foretells, begunAt, ...first };
     if (verdict.do === 'update' && known) {
       const seen = live ? interruptedWriteState(ports, known, live) : {};
-      return { ...known, ...seen, ...foretells, ...redeployMark(job, resource), begunAt: known.begunAt ?? begunAt, updatedBy: job.run.id, ...first };
+      return {
+        ...known,
+        ...seen,
+        ...foretells,
+        ...redeployMark(job, resource),
+        begunAt: known.begunAt ?? begunAt,
+        updatedBy: job.run.id,
+        ...first,
+      };
     }
     const placeholder = { key: resource.change.key, id: '', hash: '', label: resource.change.label };
-    const { id: _id, fingerprint: _none, cleanAt: _never, ...entry } = entryFor(job, resource, placeholder, 'intent', tenure.fence);
+    const {
+      id: _id,
+      fingerprint: _none,
+      cleanAt: _never,
+      ...entry
+    } = entryFor(job, resource, placeholder, 'intent', tenure.fence);
     // Keep the first attempt's start time. Its resource may appear only later, with a creation time earlier than this attempt.
     const since = known !== undefined && isIntent(known) ? known.begunAt : undefined;
     return { ...entry, ...foretells, begunAt: since ?? begunAt };
@@ -45,14 +65,23 @@ export async function recordIntents(job: ApplyContext, inspection: Inspection, w
  * Records the state left by an interrupted write. The next intent overwrites the marker that identifies this state as ours, so a second crash
  * would otherwise leave the resource unrecognizable.
  */
-function interruptedWriteState({ keys }: ApplyContext['ports'], known: Entry, live: LiveResource): Pick<Entry, 'fingerprint' | 'recall'> {
+function interruptedWriteState(
+  { keys }: ApplyContext['ports'],
+  known: Entry,
+  live: LiveResource,
+): Pick<Entry, 'fingerprint' | 'recall'> {
   const found = fingerprint(keys.fingerprint, live.hash);
   const isOurs = isIntent(known) || matchesPendingWrite(known, found);
   return isOurs ? { fingerprint: found, ...(live.recall === undefined ? {} : { recall: live.recall }) } : {};
 }
 
 /** Records an adopted resource as found before writing to it, so that a retry can finish the adoption. */
-function adoptionEntry(job: ApplyContext, { lift }: Inspection, resource: EvaluatedResource, live: LiveResource): Entry {
+function adoptionEntry(
+  job: ApplyContext,
+  { lift }: Inspection,
+  resource: EvaluatedResource,
+  live: LiveResource,
+): Entry {
   const by = lift ? { lift: { by: lift.by.name, at: lift.at } } : {};
   return { ...entryFor(job, resource, live, 'adopted', job.tenure.fence), ...by };
 }

@@ -63,7 +63,12 @@ async function join(job: ApplyContext, resource: EvaluatedResource): Promise<Led
   const ledger = await saveUse(job, resource);
   const [us, users] = [holderOf(job), claim.users ?? []];
   const taken = { ...us, users: [...users, claim], ...(standing.entry && { handed: standing.entry }) };
-  await saveClaim(job.ports, identity, claim, verdict.do === 'take' ? taken : { ...withoutMark(claim), users: [...users, us] });
+  await saveClaim(
+    job.ports,
+    identity,
+    claim,
+    verdict.do === 'take' ? taken : { ...withoutMark(claim), users: [...users, us] },
+  );
   return ledger;
 }
 
@@ -93,7 +98,11 @@ async function acceptHandover(job: ApplyContext, resource: EvaluatedResource): P
 }
 
 /** Holds what the line needs to find the resource if it becomes the owner, and none of the owner's values. */
-function useEntry({ ports, op, line, run, tenure, ledger, parent }: ApplyContext, { identity }: EvaluatedResource, live: LiveResource): Entry {
+function useEntry(
+  { ports, op, line, run, tenure, ledger, parent }: ApplyContext,
+  { identity }: EvaluatedResource,
+  live: LiveResource,
+): Entry {
   const before = entryOf(ledger, identity);
   return {
     ...identity,

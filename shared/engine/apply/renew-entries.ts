@@ -12,7 +12,9 @@ import { originalContext } from './original-value.ts';
 /** A fingerprint cannot be converted without its text, so the job notes each one that it computes. */
 export function notingFingerprints(ports: WorkerPorts): WorkerPorts {
   const { fingerprint, sealing } = ports.keys;
-  return fingerprint.previous || sealing.previous ? { ...ports, keys: { sealing, fingerprint: { ...fingerprint, renewals: new Map() } } } : ports;
+  return fingerprint.previous || sealing.previous
+    ? { ...ports, keys: { sealing, fingerprint: { ...fingerprint, renewals: new Map() } } }
+    : ports;
 }
 
 /** Call after the line's last write, with the ports of {@link notingFingerprints}. Changes what an entry is written with, never what it says. */
@@ -20,9 +22,11 @@ export async function renewEntries({ ports, scope, tenure, run, line }: ApplyCon
   const { renewals } = ports.keys.fingerprint;
   const ledger = renewals && (await readLedgerLine(ports.table, scope, line.spec.id));
   if (!renewals || !ledger) return;
-  const renew = (_name: string, value: Partial<Fingerprint> | null): unknown => (typeof value?.mac === 'string' ? (renewals.get(value.mac) ?? value) : value);
+  const renew = (_name: string, value: Partial<Fingerprint> | null): unknown =>
+    typeof value?.mac === 'string' ? (renewals.get(value.mac) ?? value) : value;
   const entries = ledger.entries.map((entry) => reencrypt(ports, JSON.parse(JSON.stringify(entry), renew) as Entry));
-  if (JSON.stringify(entries) !== JSON.stringify(ledger.entries)) await saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries });
+  if (JSON.stringify(entries) !== JSON.stringify(ledger.entries))
+    await saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries });
 }
 
 function reencrypt({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry {

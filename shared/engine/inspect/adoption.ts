@@ -9,13 +9,19 @@ import type { Verdict } from './evaluate-resource.ts';
 
 /** Whether the line overwrites an unmanaged resource, or would do so if a user allowed it. */
 export const isAdoption = (verdict: Verdict | undefined): boolean =>
-  (verdict?.do === 'update' && verdict.adopts === true) || (verdict?.do === 'refuse' && verdict.problem.code === 'ADOPT_REQUIRED');
+  (verdict?.do === 'update' && verdict.adopts === true) ||
+  (verdict?.do === 'refuse' && verdict.problem.code === 'ADOPT_REQUIRED');
 
 /** Stores the resources that need adoption before they are shown, so that a later override covers exactly that state. */
-export async function recordShownAdoptions({ ports, scope, run, line }: InspectContext, { refusal, resources }: Inspection): Promise<void> {
+export async function recordShownAdoptions(
+  { ports, scope, run, line }: InspectContext,
+  { refusal, resources }: Inspection,
+): Promise<void> {
   if (refusal?.code !== 'ADOPT_REQUIRED') return;
   const found: ObservedResources = resources.flatMap(({ verdict, live, identity }) =>
-    isAdoption(verdict) && live ? [{ identity: identityHash(identity), held: fingerprint(ports.keys.fingerprint, live.hash) }] : [],
+    isAdoption(verdict) && live
+      ? [{ identity: identityHash(identity), held: fingerprint(ports.keys.fingerprint, live.hash) }]
+      : [],
   );
   const until = Math.floor(ports.clock.now() / 1000) + runLifetime;
   await storeObserved(ports, scope, line.spec.id, 'lift', { run: run.id, resources: found, until });
@@ -25,9 +31,14 @@ export async function recordShownAdoptions({ ports, scope, run, line }: InspectC
  * Refuses an adopt command for a line with nothing to adopt, instead of applying unrelated changes. Resources that this run adopted in an
  * earlier attempt or round still count.
  */
-export function nothingToAdopt({ run, line, ledger }: InspectContext, resources: readonly EvaluatedResource[]): Problem | undefined {
+export function nothingToAdopt(
+  { run, line, ledger }: InspectContext,
+  resources: readonly EvaluatedResource[],
+): Problem | undefined {
   if (!isAdoptRun(run, line.spec.id)) return undefined;
   if (resources.some(({ verdict }) => isAdoption(verdict) || verdict.do === 'adopt')) return undefined;
-  const taken = ledger?.entries.some((entry) => entry.createdBy === 'adopted' && (entry.run === run.id || entry.updatedBy === run.id));
+  const taken = ledger?.entries.some(
+    (entry) => entry.createdBy === 'adopted' && (entry.run === run.id || entry.updatedBy === run.id),
+  );
   return taken ? undefined : { code: 'NOTHING_TO_ADOPT', message: `Line ${line.spec.id} has nothing to adopt.` };
 }

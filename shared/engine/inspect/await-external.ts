@@ -26,7 +26,10 @@ export async function pollLineOutputs(job: InspectContext, outputs: Outputs): Pr
 }
 
 /** Polls once and merges the result into `outputs`. */
-export async function pollExternalOutputs(outputs: Outputs, poll: () => Promise<Outputs | undefined>): Promise<ExternalOutputs> {
+export async function pollExternalOutputs(
+  outputs: Outputs,
+  poll: () => Promise<Outputs | undefined>,
+): Promise<ExternalOutputs> {
   try {
     const external = await poll();
     return external ? { outputs: { ...outputs, ...external } } : { outputs };
@@ -42,8 +45,18 @@ export async function pollExternalOutputs(outputs: Outputs, poll: () => Promise<
 export function waitFailure({ problem }: LockkeeperError): Problem | undefined {
   if (problem.code === 'EXTERNAL_FAILED' || problem.code === 'BUILD_SKIPPED') return problem;
   if (!refusalCodes.has(problem.code)) return undefined;
-  return { ...problem, code: 'EXTERNAL_FAILED', message: `Cannot wait for the deployment. ${problem.message}`, hint: problem.hint ?? codes[problem.code].hint };
+  return {
+    ...problem,
+    code: 'EXTERNAL_FAILED',
+    message: `Cannot wait for the deployment. ${problem.message}`,
+    hint: problem.hint ?? codes[problem.code].hint,
+  };
 }
 
-const refusalCodes: ReadonlySet<Code> = new Set(['PROVIDER_AUTH', 'PROVIDER_NOT_FOUND', 'PROVIDER_INVALID', 'PARAM_INVALID']);
+const refusalCodes: ReadonlySet<Code> = new Set([
+  'PROVIDER_AUTH',
+  'PROVIDER_NOT_FOUND',
+  'PROVIDER_INVALID',
+  'PARAM_INVALID',
+]);
 const transientCodes: ReadonlySet<Code> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT']);

@@ -8,7 +8,8 @@ import { addressOf, givenOutputs } from './effects.ts';
 import { type Evidence, evaluateResource, type Verdict } from './evaluate-resource.ts';
 
 /** Whether a dashboard request selected nothing in this line. Such a line is read only for its outputs. */
-export const isUnselectedLine = (run: Pick<Run, 'options'>, { spec }: Pick<RunLine, 'spec'>): boolean => isDashboardRun(run) && spec.approved?.length === 0;
+export const isUnselectedLine = (run: Pick<Run, 'options'>, { spec }: Pick<RunLine, 'spec'>): boolean =>
+  isDashboardRun(run) && spec.approved?.length === 0;
 
 /** The neutral result for an unselected line, used even if it cannot be read. */
 export const unselectedResult: LineResult = { status: 'unchanged', changes: [], outputs: {} };
@@ -17,12 +18,19 @@ export const unselectedResult: LineResult = { status: 'unchanged', changes: [], 
  * Adjusts verdicts for a dashboard request: unselected resources are left unchanged, and selected drift is overwritten. The later comparison
  * of effects verifies that it is still the same drift (P7).
  */
-export function restrictToSelection(job: InspectContext, resources: readonly EvaluatedResource[], evidence: readonly Evidence[]): readonly EvaluatedResource[] {
+export function restrictToSelection(
+  job: InspectContext,
+  resources: readonly EvaluatedResource[],
+  evidence: readonly Evidence[],
+): readonly EvaluatedResource[] {
   const { run, line } = job;
   if (!isDashboardRun(run)) return resources;
   const selected = resolveAddresses(line.spec.approved ?? [], givenOutputs(job));
   const isSelected = ({ change }: EvaluatedResource) => selected.has(addressOf(job.op, job.call, change));
-  return resources.map((resource, at) => ({ ...resource, verdict: verdictAs(resource.verdict, isSelected(resource), evidence[at] as Evidence) }));
+  return resources.map((resource, at) => ({
+    ...resource,
+    verdict: verdictAs(resource.verdict, isSelected(resource), evidence[at] as Evidence),
+  }));
 }
 
 function verdictAs(verdict: Verdict, isSelected: boolean, evidence: Evidence): Verdict {
@@ -34,7 +42,16 @@ function verdictAs(verdict: Verdict, isSelected: boolean, evidence: Evidence): V
 }
 
 /** Lists the changes that were not selected, so that the receipt does not just call the line unchanged. */
-export function unselectedNote({ run }: Pick<InspectContext, 'run'>, resources: readonly EvaluatedResource[]): Readonly<Record<string, string>> {
-  const left = !isDashboardRun(run) ? [] : resources.filter(({ verdict, change }) => verdict.do === 'leave' && !verdict.ignored && change.kind !== 'unchanged');
-  return left.length === 0 ? {} : { left: `not selected on the dashboard: ${left.map(({ change }) => change.label).join(', ')}` };
+export function unselectedNote(
+  { run }: Pick<InspectContext, 'run'>,
+  resources: readonly EvaluatedResource[],
+): Readonly<Record<string, string>> {
+  const left = !isDashboardRun(run)
+    ? []
+    : resources.filter(
+        ({ verdict, change }) => verdict.do === 'leave' && !verdict.ignored && change.kind !== 'unchanged',
+      );
+  return left.length === 0
+    ? {}
+    : { left: `not selected on the dashboard: ${left.map(({ change }) => change.label).join(', ')}` };
 }

@@ -30,12 +30,19 @@ interface KeyPattern {
 
 type DeclaringLine = Pick<ActiveLine, 'id' | 'adapter' | 'op' | 'params' | 'provider'>;
 
-export function declarationOf(ports: Pick<Ports, 'registry'>, context: ReleaseContext, line: DeclaringLine): Declaration {
+export function declarationOf(
+  ports: Pick<Ports, 'registry'>,
+  context: ReleaseContext,
+  line: DeclaringLine,
+): Declaration {
   const op = opOf(ports, line);
   const known = { line: line.id, adapter: line.adapter, provider: line.provider, isStack: op.stack !== undefined };
   try {
     // Whatever differs between two different stand-ins comes from an unknown value.
-    const [one, other] = [keysWith(op, line.params, context, 'aaaaaaaa'), keysWith(op, line.params, context, 'bbbbbbbb')];
+    const [one, other] = [
+      keysWith(op, line.params, context, 'aaaaaaaa'),
+      keysWith(op, line.params, context, 'bbbbbbbb'),
+    ];
     const patterns = one.flatMap((key, at) => (key === other[at] ? [] : [patternOf(key, other[at] ?? '')]));
     return { ...known, keys: one.filter((key, at) => key === other[at]), patterns };
   } catch {
@@ -47,9 +54,16 @@ export function declarationOf(ports: Pick<Ports, 'registry'>, context: ReleaseCo
 function keysWith(op: Op, params: Params, context: ReleaseContext, standIn: string): string[] {
   const resolve = (name: string, value: PlanValue): [string, Resolved] => {
     const output = op.stack || op.keyParams.includes(name) ? standIn : undefined;
-    return [name, resolveParams({ value }, { output: () => ({ value: output, sensitive: false }), secret: () => standIn })['value'] as Resolved];
+    return [
+      name,
+      resolveParams({ value }, { output: () => ({ value: output, sensitive: false }), secret: () => standIn })[
+        'value'
+      ] as Resolved,
+    ];
   };
-  const resolved = Object.fromEntries(Object.entries(params).map(([name, value]) => resolve(name, keepAsPending(value))));
+  const resolved = Object.fromEntries(
+    Object.entries(params).map(([name, value]) => resolve(name, keepAsPending(value))),
+  );
   if (op.stack) return [stackKey(op.stack.of(resolved).root)];
   return op.diff(resolved, { resources: [], outputs: {}, live: op.nothingLive }, context).map(({ key }) => key);
 }
@@ -74,10 +88,16 @@ export const declaresKey = ({ adapter, keys, isStack }: Declaration, entry: Iden
   adapter === entry.adapter && keys.some((key) => key === entry.key || (isStack && entry.key.startsWith(`${key}@`)));
 
 export const matchesPattern = ({ adapter, patterns }: Declaration, entry: Identity): boolean =>
-  adapter === entry.adapter && patterns.some(({ start, end }) => entry.key.startsWith(start) && entry.key.endsWith(end));
+  adapter === entry.adapter &&
+  patterns.some(({ start, end }) => entry.key.startsWith(start) && entry.key.endsWith(end));
 
 /** False only if a line of a run certainly does not declare the resource: it names other keys, or another account. */
-export function mayDeclareIdentity(ports: Pick<Ports, 'registry'>, context: ReleaseContext, line: LineSpec, identity: Identity): boolean {
+export function mayDeclareIdentity(
+  ports: Pick<Ports, 'registry'>,
+  context: ReleaseContext,
+  line: LineSpec,
+  identity: Identity,
+): boolean {
   if (line.account && canonicalJson(line.account) !== canonicalJson(identity.account)) return false;
   const declaration = declarationOf(ports, context, line);
   return declaresKey(declaration, identity) || matchesPattern(declaration, identity);
@@ -88,7 +108,9 @@ export function mayDeclareIdentity(ports: Pick<Ports, 'registry'>, context: Rele
  * @param recorded the entries of the declaring line.
  */
 export function mayDeclare(declaration: Declaration, recorded: readonly Entry[], entry: Entry): boolean {
-  const applied = recorded.filter((one) => !one.orphan && (!one.stack || one.cleanAt !== undefined || one.stack.state !== undefined));
+  const applied = recorded.filter(
+    (one) => !one.orphan && (!one.stack || one.cleanAt !== undefined || one.stack.state !== undefined),
+  );
   if (!declaration.isStack) return applied.length === 0 && matchesPattern(declaration, entry);
   const isApplied = applied.some((one) => declaresKey(declaration, one) || matchesPattern(declaration, one));
   return !isApplied && entry.stack !== undefined && entry.adapter === declaration.adapter;

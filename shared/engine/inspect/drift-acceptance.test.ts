@@ -6,7 +6,10 @@ import { nothingToAccept } from './drift-acceptance.ts';
 it('refuses to accept drift on a stack and suggests drift.ignore', () => {
   const run = { round: 1, options: { accept: 'net' } } as unknown as Run;
   const line = (spec: object) => ({ spec: { id: 'net', ...spec } }) as unknown as RunLine;
-  expect(nothingToAccept({ run, line: line({ stack: {} }) })).toMatchObject({ code: 'NOTHING_TO_ACCEPT', hint: expect.stringContaining('drift.ignore') });
+  expect(nothingToAccept({ run, line: line({ stack: {} }) })).toMatchObject({
+    code: 'NOTHING_TO_ACCEPT',
+    hint: expect.stringContaining('drift.ignore'),
+  });
   expect(nothingToAccept({ run, line: line({}) })).toMatchObject({
     message: 'Line net has not been changed outside Lockkeeper, so there is nothing to accept.',
   });

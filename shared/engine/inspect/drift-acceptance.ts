@@ -9,15 +9,23 @@ import { storableIdAndLabel } from '../values/secret-in-identity.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import type { Evidence, Verdict } from './evaluate-resource.ts';
 
-export const isRefusedForDrift = (verdict: Verdict): boolean => verdict.do === 'refuse' && verdict.problem.code === 'DRIFT_CHANGED';
+export const isRefusedForDrift = (verdict: Verdict): boolean =>
+  verdict.do === 'refuse' && verdict.problem.code === 'DRIFT_CHANGED';
 
 /** The identity and live fingerprint that an acceptance is bound to. */
-export const driftSnapshotOf = ({ ports, call }: Pick<InspectContext, 'ports' | 'call'>, { op, change, live }: Evidence): DriftedResource | undefined =>
+export const driftSnapshotOf = (
+  { ports, call }: Pick<InspectContext, 'ports' | 'call'>,
+  { op, change, live }: Evidence,
+): DriftedResource | undefined =>
   live && snapshotOf(ports, { adapter: op.adapter, account: call.identity, key: change.key }, live);
 
 function snapshotOf(ports: InspectContext['ports'], identity: Identity, live: LiveResource): DriftedResource {
   const { id } = storableIdAndLabel(ports, live);
-  return { identity: identityHash(identity), held: fingerprint(ports.keys.fingerprint, live.hash), ...(id === undefined ? {} : { id }) };
+  return {
+    identity: identityHash(identity),
+    held: fingerprint(ports.keys.fingerprint, live.hash),
+    ...(id === undefined ? {} : { id }),
+  };
 }
 
 const foundIn = ({ ports }: InspectContext, resources: readonly EvaluatedResource[]): ObservedResources =>
@@ -27,12 +35,16 @@ const foundIn = ({ ports }: InspectContext, resources: readonly EvaluatedResourc
  * Stores refused drift before it is shown, so that a later acceptance covers exactly that state. An acceptance given before anything was shown
  * is bound to what its run finds, or ended if there is no drift.
  */
-export async function recordShownDrift(job: InspectContext, { resources, refusal, accepted }: Inspection): Promise<void> {
+export async function recordShownDrift(
+  job: InspectContext,
+  { resources, refusal, accepted }: Inspection,
+): Promise<void> {
   const { ports, scope, run, line } = job;
   if (refusal?.code === 'NOTHING_TO_ACCEPT') return endAcceptance(ports, scope, run.id, line.spec.id);
   const refused = resources.filter(({ verdict }) => isRefusedForDrift(verdict));
   const until = Math.floor(ports.clock.now() / 1000) + runLifetime;
-  if (refused.length > 0) await storeObserved(ports, scope, line.spec.id, 'accept', { run: run.id, resources: foundIn(job, refused), until });
+  if (refused.length > 0)
+    await storeObserved(ports, scope, line.spec.id, 'accept', { run: run.id, resources: foundIn(job, refused), until });
   const left = resources.filter(({ verdict }) => verdict.do === 'leave' && verdict.drift?.accepted);
   if (!refusal && accepted) await bindAcceptance(ports, scope, accepted, foundIn(job, left));
 }
@@ -49,5 +61,8 @@ export function nothingToAccept({ run, line }: Pick<InspectContext, 'run' | 'lin
       message: `Cannot accept drift on line ${line.spec.id}: it is a stack, and its tool reverts outside changes regardless.`,
       hint: 'To stop reporting this drift, list it under `drift.ignore` in lockkeeper.yaml.',
     };
-  return { code: 'NOTHING_TO_ACCEPT', message: `Line ${line.spec.id} has not been changed outside Lockkeeper, so there is nothing to accept.` };
+  return {
+    code: 'NOTHING_TO_ACCEPT',
+    message: `Line ${line.spec.id} has not been changed outside Lockkeeper, so there is nothing to accept.`,
+  };
 }

@@ -30,7 +30,12 @@ export function buildDriftProblem(line: string, ways: SuggestedCommands, edits: 
       : `${edits.length} resources were changed outside Lockkeeper, and line ${line} would overwrite them: ${severalText(edits)}.${edits.some(({ wantsOther }) => wantsOther) ? ` ${diffCaveat}` : ''}`;
   const { reconcile, absorb, accept } = ways;
   const absorbs = edits.some((edit) => edit.absorbs);
-  const details = { line, ...first, ways: { reconcile, accept, ...(absorbs ? { absorb } : {}) }, ...(others.length === 0 ? {} : { edits }) };
+  const details = {
+    line,
+    ...first,
+    ways: { reconcile, accept, ...(absorbs ? { absorb } : {}) },
+    ...(others.length === 0 ? {} : { edits }),
+  };
   const caveat = edits.some(({ keyLost }) => keyLost) ? ` ${lostKeyCaveat}` : '';
   return { code: 'DRIFT_CHANGED', message: `${message}${caveat}`, hint: driftHint(ways, absorbs), details };
 }
@@ -59,5 +64,7 @@ const severalText = (edits: readonly OutsideEdit[]): string => {
   return [...named, ...(edits.length > maxListed ? [`and ${edits.length - maxListed} more`] : [])].join('; ');
 };
 
-const lostKeyCaveat = 'This is assumed: the key that would tell an outside change from a change of the plan was lost or retired.';
-const diffCaveat = 'The diff compares live state with the current plan file, because the last applied value is not stored in plain text.';
+const lostKeyCaveat =
+  'This is assumed: the key that would tell an outside change from a change of the plan was lost or retired.';
+const diffCaveat =
+  'The diff compares live state with the current plan file, because the last applied value is not stored in plain text.';

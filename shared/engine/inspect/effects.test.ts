@@ -13,7 +13,9 @@ const effect = (key: string): Effect => ({
 test('an effect whose name carries a secret is not stored, however JSON spells it (I1)', () => {
   const redactor = createRedactor();
   redactor.register('say "hello"', 'env://GREETING');
-  expect(withoutSecretNames({ redactor }, [effect('thing:say "hello"-x'), effect('thing:x')])).toEqual([effect('thing:x')]);
+  expect(withoutSecretNames({ redactor }, [effect('thing:say "hello"-x'), effect('thing:x')])).toEqual([
+    effect('thing:x'),
+  ]);
 });
 
 test.each(['example', 'here', 'value'])('a secret equal to `%s` does not drop effects', (secret) => {

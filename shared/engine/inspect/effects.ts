@@ -1,4 +1,10 @@
-import { type Action, type Effect, type GivenOutputs, type PathEffect, sortEffects } from '../../model/approval/effect.ts';
+import {
+  type Action,
+  type Effect,
+  type GivenOutputs,
+  type PathEffect,
+  sortEffects,
+} from '../../model/approval/effect.ts';
 import type { AcceptedDrift } from '../../model/approval/plan-document.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { hashOfValue, outputsOf } from '../../model/op/value.ts';
@@ -11,7 +17,10 @@ import { pendingReplacement } from './replace.ts';
 export type EffectContext = Pick<InspectContext, 'ports' | 'op' | 'call'>;
 
 /** The writes that a line would make, in the form used for approval. */
-export function effectsOf(job: EffectContext & Pick<InspectContext, 'run'>, resources: readonly EvaluatedResource[]): Effect[] {
+export function effectsOf(
+  job: EffectContext & Pick<InspectContext, 'run'>,
+  resources: readonly EvaluatedResource[],
+): Effect[] {
   return sortEffects(
     resources.map(asApproved).flatMap(({ change, live, verdict, standing, users = [] }) => {
       if (verdict.do === 'take' && live) return [takeEffect(job, change, live)];
@@ -35,27 +44,51 @@ const takeEffect = (job: EffectContext, change: ResourceChange, live: LiveResour
 
 /** Repeating a create whose response was lost is still that create. */
 const asApproved = (resource: EvaluatedResource): EvaluatedResource =>
-  resource.verdict.do === 'replace' && resource.verdict.again ? { ...resource, live: undefined, verdict: { do: 'create' } } : resource;
+  resource.verdict.do === 'replace' && resource.verdict.again
+    ? { ...resource, live: undefined, verdict: { do: 'create' } }
+    : resource;
 
 /** Plan document entries for resources that the line reads but does not write. A refused line has none. */
 export function readOnlyEffectsOf(job: EffectContext, resources: readonly EvaluatedResource[]): Effect[] {
   const key = job.ports.keys.fingerprint;
   return sortEffects(
     resources.flatMap(({ change, live, verdict }): Effect[] => {
-      if (!live || verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace' || verdict.do === 'take' || verdict.do === 'refuse')
+      if (
+        !live ||
+        verdict.do === 'create' ||
+        verdict.do === 'update' ||
+        verdict.do === 'replace' ||
+        verdict.do === 'take' ||
+        verdict.do === 'refuse'
+      )
         return [];
       const action: Action = verdict.do === 'rely' || live.kept ? 'read' : 'no-op';
-      return [{ address: addressOf(job.op, job.call, change), action, paths: [], before: fingerprint(key, live.hash), waitsFor: [] }];
+      return [
+        {
+          address: addressOf(job.op, job.call, change),
+          action,
+          paths: [],
+          before: fingerprint(key, live.hash),
+          waitsFor: [],
+        },
+      ];
     }),
   );
 }
 
 /** Plan document entries for drift that a user has accepted. */
-export function acceptedDriftOf({ op, call }: EffectContext, { accepted, resources }: Pick<Inspection, 'accepted' | 'resources'>): AcceptedDrift[] {
+export function acceptedDriftOf(
+  { op, call }: EffectContext,
+  { accepted, resources }: Pick<Inspection, 'accepted' | 'resources'>,
+): AcceptedDrift[] {
   const { until } = accepted ?? {};
   if (until === undefined) return [];
   const left = resources.filter(({ verdict }) => verdict.do === 'leave' && verdict.drift?.accepted);
-  const all = left.map(({ change }) => ({ address: addressOf(op, call, change), paths: change.fields.map(({ path }) => path).sort(), until }));
+  const all = left.map(({ change }) => ({
+    address: addressOf(op, call, change),
+    paths: change.fields.map(({ path }) => path).sort(),
+    until,
+  }));
   return all.sort((a, b) => (a.address < b.address ? -1 : 1));
 }
 
@@ -69,7 +102,9 @@ export function givenOutputs({ ports, params }: Pick<InspectContext, 'ports' | '
     .flatMap(({ value }) => [value, ...outputsOf(value)])
     .flatMap((value) => (value.kind === 'known' && value.ref !== undefined ? [[value.ref, value.value] as const] : []));
   const key = ports.keys.fingerprint;
-  return new Map(given.map(([ref, value]) => [ref, { text: String(value), fingerprint: fingerprint(key, hashOfValue(value)) }]));
+  return new Map(
+    given.map(([ref, value]) => [ref, { text: String(value), fingerprint: fingerprint(key, hashOfValue(value)) }]),
+  );
 }
 
 /** Converts a change to an effect. @param inName the pending outputs whose placeholders appear in the resource key. */
@@ -108,5 +143,8 @@ const mapValues = <V, W>(map: Readonly<Record<string, V>>, change: (value: V) =>
  * Drops effects whose resource key contains a secret, so the rest can be stored. Such lines are normally refused earlier; a dropped effect
  * cannot be approved, so it is never applied. Adapter, account and attribute names are public and are not checked.
  */
-export const withoutSecretNames = ({ redactor }: Pick<InspectContext['ports'], 'redactor'>, effects: readonly Effect[]): Effect[] =>
+export const withoutSecretNames = (
+  { redactor }: Pick<InspectContext['ports'], 'redactor'>,
+  effects: readonly Effect[],
+): Effect[] =>
   effects.filter(({ address }) => !redactor.contains(String((JSON.parse(address) as readonly unknown[])[2])));

@@ -10,7 +10,13 @@ const key = fingerprintKey('a fingerprint key that is long enough');
 const of = (text: string) => fingerprint(key, text);
 const born = Date.UTC(2026, 0, 1, 12, 0, 0, 700);
 
-const live = (hash: string, more: Partial<LiveResource> = {}): LiveResource => ({ key: 'k', id: 'id-1', hash, label: 'thing k', ...more });
+const live = (hash: string, more: Partial<LiveResource> = {}): LiveResource => ({
+  key: 'k',
+  id: 'id-1',
+  hash,
+  label: 'thing k',
+  ...more,
+});
 const entry = (more: Partial<Entry> = {}): Entry => ({
   adapter: 'example',
   op: 'things',
@@ -28,7 +34,11 @@ const entry = (more: Partial<Entry> = {}): Entry => ({
   ...more,
 });
 function intent(more: Partial<Entry> = {}): Entry {
-  const { id: _id, fingerprint: _none, ...rest } = entry({ createdBy: 'intent', foretells: of('wanted'), begunAt: born, ...more });
+  const {
+    id: _id,
+    fingerprint: _none,
+    ...rest
+  } = entry({ createdBy: 'intent', foretells: of('wanted'), begunAt: born, ...more });
   return rest;
 }
 
@@ -54,10 +64,15 @@ function verdictOf({ wants, live: found, entry: known, owner, reconcile = false,
     reconcile,
     mayAdopt,
     restorable: true,
-    ways: suggestCommands('a', { environment: 'preview', branch: 'feat', plan: { name: 'main', path: 'release.plan.yaml' } }),
+    ways: suggestCommands('a', {
+      environment: 'preview',
+      branch: 'feat',
+      plan: { name: 'main', path: 'release.plan.yaml' },
+    }),
   };
   const verdict = evaluateResource(evidence);
-  const drift = 'drift' in verdict && verdict.drift ? ` ${verdict.drift.kind}${verdict.drift.replaced ? ' replaced' : ''}` : '';
+  const drift =
+    'drift' in verdict && verdict.drift ? ` ${verdict.drift.kind}${verdict.drift.replaced ? ' replaced' : ''}` : '';
   return `${verdict.do}${'adopts' in verdict ? ' adopts' : ''}${verdict.do === 'refuse' ? ` ${verdict.problem.code}` : ''}${drift}`;
 }
 
@@ -70,8 +85,16 @@ describe('the verdict on one resource', () => {
     ['an intent without a resource', { wants: 'create', entry: intent() }, 'create'],
     ['unmanaged, matching the plan (R1.77)', { wants: 'unchanged', live: live('wanted') }, 'adopt'],
     ['unmanaged, differing from the plan', { wants: 'update', live: live('else') }, 'refuse ADOPT_REQUIRED'],
-    ['unmanaged, differing from the plan, even to reconcile (R0.10)', { wants: 'update', live: live('else'), reconcile: true }, 'refuse ADOPT_REQUIRED'],
-    ['unmanaged, differing from the plan, with an adoption override', { wants: 'update', live: live('else'), mayAdopt: true }, 'update adopts'],
+    [
+      'unmanaged, differing from the plan, even to reconcile (R0.10)',
+      { wants: 'update', live: live('else'), reconcile: true },
+      'refuse ADOPT_REQUIRED',
+    ],
+    [
+      'unmanaged, differing from the plan, with an adoption override',
+      { wants: 'update', live: live('else'), mayAdopt: true },
+      'update adopts',
+    ],
     [
       'only ever kept, and wanted otherwise now (R1.98)',
       { wants: 'update', live: live('else'), entry: entry({ createdBy: 'adopted', kept: true }), reconcile: true },
@@ -87,10 +110,30 @@ describe('the verdict on one resource', () => {
       { wants: 'update', live: live('else'), entry: entry({ nowKept: true }) },
       'refuse DRIFT_CHANGED changed',
     ],
-    ['written and kept, then changed in the plan', { wants: 'update', live: live('recorded'), entry: entry({ nowKept: true }) }, 'update'],
-    ['written and kept, whatever it holds', { wants: 'unchanged', live: live('any', { kept: true }), entry: entry({ nowKept: true }) }, 'nothing'],
-    ['written and kept, and wanted as it is now', { wants: 'unchanged', live: live('recorded'), entry: entry({ nowKept: true }) }, 'refresh'],
-    ['kept, whatever it holds', { wants: 'unchanged', live: live('recorded', { kept: true }), entry: entry({ createdBy: 'adopted', kept: true }) }, 'nothing'],
+    [
+      'written and kept, then changed in the plan',
+      { wants: 'update', live: live('recorded'), entry: entry({ nowKept: true }) },
+      'update',
+    ],
+    [
+      'written and kept, whatever it holds',
+      { wants: 'unchanged', live: live('any', { kept: true }), entry: entry({ nowKept: true }) },
+      'nothing',
+    ],
+    [
+      'written and kept, and wanted as it is now',
+      { wants: 'unchanged', live: live('recorded'), entry: entry({ nowKept: true }) },
+      'refresh',
+    ],
+    [
+      'kept, whatever it holds',
+      {
+        wants: 'unchanged',
+        live: live('recorded', { kept: true }),
+        entry: entry({ createdBy: 'adopted', kept: true }),
+      },
+      'nothing',
+    ],
     [
       'owned by another scope, even with an adoption override',
       { wants: 'update', live: live('x'), owner: other, mayAdopt: true },
@@ -100,30 +143,74 @@ describe('the verdict on one resource', () => {
     ['as recorded, differing from the plan', { wants: 'update', live: live('recorded'), entry: entry() }, 'update'],
     ['edited, to what is wanted (R0.7)', { wants: 'unchanged', live: live('wanted'), entry: entry() }, 'refresh'],
     ['edited (R0.4)', { wants: 'update', live: live('edited'), entry: entry() }, 'refuse DRIFT_CHANGED changed'],
-    ['edited, to be reconciled (R0.11)', { wants: 'update', live: live('edited'), entry: entry(), reconcile: true }, 'update changed'],
+    [
+      'edited, to be reconciled (R0.11)',
+      { wants: 'update', live: live('edited'), entry: entry(), reconcile: true },
+      'update changed',
+    ],
     [
       'made again under another id (R1.78)',
       { wants: 'update', live: live('recorded', { id: 'id-2' }), entry: entry() },
       'refuse DRIFT_CHANGED changed replaced',
     ],
-    ['recreated, to be reconciled (R0.12)', { wants: 'update', live: live('x', { id: 'id-2' }), entry: entry(), reconcile: true }, 'update changed replaced'],
+    [
+      'recreated, to be reconciled (R0.12)',
+      { wants: 'update', live: live('x', { id: 'id-2' }), entry: entry(), reconcile: true },
+      'update changed replaced',
+    ],
     ['recreated, as wanted', { wants: 'unchanged', live: live('recorded', { id: 'id-2' }), entry: entry() }, 'refresh'],
-    ['our own half-done update, as predicted', { wants: 'update', live: live('foretold'), entry: entry({ foretells: of('foretold') }) }, 'update'],
-    ['a half-done update that is done', { wants: 'unchanged', live: live('wanted'), entry: entry({ foretells: of('wanted') }) }, 'refresh'],
-    ['an orphan that is wanted again', { wants: 'unchanged', live: live('recorded'), entry: entry({ orphan: true }) }, 'refresh'],
+    [
+      'our own half-done update, as predicted',
+      { wants: 'update', live: live('foretold'), entry: entry({ foretells: of('foretold') }) },
+      'update',
+    ],
+    [
+      'a half-done update that is done',
+      { wants: 'unchanged', live: live('wanted'), entry: entry({ foretells: of('wanted') }) },
+      'refresh',
+    ],
+    [
+      'an orphan that is wanted again',
+      { wants: 'unchanged', live: live('recorded'), entry: entry({ orphan: true }) },
+      'refresh',
+    ],
     [
       'a fingerprint under another key (R1.79)',
       { wants: 'update', live: live('x'), entry: entry({ fingerprint: { key: 'older', mac: 'm' } }) },
       'refuse DRIFT_CHANGED changed',
     ],
-    ['an intent whose resource is there as predicted', { wants: 'unchanged', live: live('wanted'), entry: intent() }, 'own'],
-    ['an intent whose resource was edited since', { wants: 'update', live: live('edited', { createdAt: born }), entry: intent() }, 'update'],
-    ['an intent, and a resource older than it', { wants: 'update', live: live('x', { createdAt: born - 1_000 }), entry: intent() }, 'refuse ADOPT_REQUIRED'],
-    ['an intent, and a resource of unknown age', { wants: 'update', live: live('x'), entry: intent() }, 'refuse ADOPT_REQUIRED'],
+    [
+      'an intent whose resource is there as predicted',
+      { wants: 'unchanged', live: live('wanted'), entry: intent() },
+      'own',
+    ],
+    [
+      'an intent whose resource was edited since',
+      { wants: 'update', live: live('edited', { createdAt: born }), entry: intent() },
+      'update',
+    ],
+    [
+      'an intent, and a resource older than it',
+      { wants: 'update', live: live('x', { createdAt: born - 1_000 }), entry: intent() },
+      'refuse ADOPT_REQUIRED',
+    ],
+    [
+      'an intent, and a resource of unknown age',
+      { wants: 'update', live: live('x'), entry: intent() },
+      'refuse ADOPT_REQUIRED',
+    ],
     ['owned by another scope, as wanted (R1.86)', { wants: 'unchanged', live: live('wanted'), owner: other }, 'rely'],
-    ['owned by another scope, to be changed (R1.86)', { wants: 'update', live: live('x'), owner: other }, 'refuse OWNED_BY_OTHER_SCOPE'],
+    [
+      'owned by another scope, to be changed (R1.86)',
+      { wants: 'update', live: live('x'), owner: other },
+      'refuse OWNED_BY_OTHER_SCOPE',
+    ],
     ['owned by another scope, gone', { wants: 'create', owner: other }, 'refuse OWNED_BY_OTHER_SCOPE'],
-    ['owned by another scope, even to reconcile', { wants: 'update', live: live('x'), owner: other, reconcile: true }, 'refuse OWNED_BY_OTHER_SCOPE'],
+    [
+      'owned by another scope, even to reconcile',
+      { wants: 'update', live: live('x'), owner: other, reconcile: true },
+      'refuse OWNED_BY_OTHER_SCOPE',
+    ],
   ])('%s', (_what, evidence, verdict) => {
     expect(verdictOf(evidence)).toBe(verdict);
   });
@@ -141,6 +228,8 @@ describe('an intent matches a resource (P4)', () => {
   });
 
   test('but not by a fingerprint made with another key', () => {
-    expect(matchesIntent(intent({ foretells: { key: 'older', mac: of('wanted').mac } }), live('wanted'), of('wanted'))).toBe(false);
+    expect(
+      matchesIntent(intent({ foretells: { key: 'older', mac: of('wanted').mac } }), live('wanted'), of('wanted')),
+    ).toBe(false);
   });
 });

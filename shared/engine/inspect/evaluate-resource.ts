@@ -10,7 +10,10 @@ import { buildDriftProblem, type OutsideEdit } from './drift-problem.ts';
 import { ownedByOther } from './ownership-conflict.ts';
 
 /** The owner of an identity according to its claim. An abandoned claim counts as `nobody`. */
-export type Ownership = { readonly by: 'nobody' } | { readonly by: 'us' } | { readonly by: 'other'; readonly scope: string; readonly line: string };
+export type Ownership =
+  | { readonly by: 'nobody' }
+  | { readonly by: 'us' }
+  | { readonly by: 'other'; readonly scope: string; readonly line: string };
 
 /** The inputs to one resource's verdict. Always freshly read, never taken from a saved plan. */
 export interface Evidence {
@@ -52,7 +55,13 @@ export type Verdict =
   /** Delete and recreate our resource at a user's request or, with `again`, because the create's one-time outputs were lost. */
   | { readonly do: 'replace'; readonly again?: true }
   /** `adopts`: overwrites a resource that Lockkeeper did not create. `pointer`: the first update by an op that {@link Op.promotes}. */
-  | { readonly do: 'update'; readonly drift?: DriftItem; readonly replaced?: true; readonly adopts?: true; readonly pointer?: true }
+  | {
+      readonly do: 'update';
+      readonly drift?: DriftItem;
+      readonly replaced?: true;
+      readonly adopts?: true;
+      readonly pointer?: true;
+    }
   | { readonly do: 'refuse'; readonly problem: Problem; readonly drift?: DriftItem };
 
 /** Decides what to do with one resource from its ledger entry, claim and live state. Pure. */
@@ -62,13 +71,17 @@ export function evaluateResource(evidence: Evidence): Verdict {
     return change.kind === 'unchanged'
       ? { do: 'rely' }
       : { do: 'refuse', problem: ownedByOther(op, change, owner, { scope: evidence.scope, line: evidence.line }) };
-  if (!live) return entry && !isIntent(entry) ? { do: 'create', drift: driftOf(evidence, 'missing') } : { do: 'create' };
+  if (!live)
+    return entry && !isIntent(entry) ? { do: 'create', drift: driftOf(evidence, 'missing') } : { do: 'create' };
   if (!entry) return evaluateUnmanaged(evidence);
-  if (isIntent(entry)) return matchesIntent(entry, live, evidence.found) ? evaluateInterruptedCreate(change) : evaluateUnmanaged(evidence);
+  if (isIntent(entry))
+    return matchesIntent(entry, live, evidence.found) ? evaluateInterruptedCreate(change) : evaluateUnmanaged(evidence);
   return evaluateManaged(evidence, entry, live);
 }
 
-const evaluateInterruptedCreate = (change: ResourceChange): Verdict => ({ do: change.kind === 'unchanged' ? 'own' : 'update' });
+const evaluateInterruptedCreate = (change: ResourceChange): Verdict => ({
+  do: change.kind === 'unchanged' ? 'own' : 'update',
+});
 
 function evaluateUnmanaged(evidence: Evidence): Verdict {
   const { change, op, line, mayAdopt, restorable, ways, entry } = evidence;
@@ -83,22 +96,30 @@ function evaluateUnmanaged(evidence: Evidence): Verdict {
   return { do: 'refuse', problem: { code: 'ADOPT_REQUIRED', message, hint: adoptionHint(ways), details } };
 }
 
-export const unrestorableWarning = (adapter: string): string => `Its current value cannot be read from ${adapter}, so it cannot be restored once overwritten.`;
+export const unrestorableWarning = (adapter: string): string =>
+  `Its current value cannot be read from ${adapter}, so it cannot be restored once overwritten.`;
 
 function evaluateManaged(evidence: Evidence, entry: Entry, live: LiveResource): Verdict {
   const { change } = evidence;
   const replaced = entry.id !== undefined && entry.id !== live.id;
   const sameView = entry.kept === live.kept;
   const isKept = live.kept === true && entry.nowKept === true;
-  const recorded = entry.fingerprint && evidence.found && sameView ? compareFingerprints(entry.fingerprint, evidence.found) : 'not-comparable';
-  const isInterruptedWrite = matchesPendingWrite(entry, evidence.found) || isInterruptedHiddenWrite(entry, change, live);
+  const recorded =
+    entry.fingerprint && evidence.found && sameView
+      ? compareFingerprints(entry.fingerprint, evidence.found)
+      : 'not-comparable';
+  const isInterruptedWrite =
+    matchesPendingWrite(entry, evidence.found) || isInterruptedHiddenWrite(entry, change, live);
   const asRecorded = isKept || (recorded === 'same' && !entry.foretells && entry.nowKept === undefined);
   const upToDate = asRecorded && !entry.orphan && entry.takenFrom === undefined;
   if (change.kind === 'unchanged') return !replaced && upToDate ? { do: 'nothing' } : { do: 'refresh' };
   if (!replaced && isOnlyKept(entry, live)) return evaluateUnmanaged(evidence);
   const isAsRecorded =
-    entry.fingerprint !== undefined && evidence.foundAsRecorded !== undefined && compareFingerprints(entry.fingerprint, evidence.foundAsRecorded) === 'same';
-  if (!replaced && ((recorded !== 'different' && !isUnverifiable(evidence)) || isInterruptedWrite || isAsRecorded)) return { do: 'update' };
+    entry.fingerprint !== undefined &&
+    evidence.foundAsRecorded !== undefined &&
+    compareFingerprints(entry.fingerprint, evidence.foundAsRecorded) === 'same';
+  if (!replaced && ((recorded !== 'different' && !isUnverifiable(evidence)) || isInterruptedWrite || isAsRecorded))
+    return { do: 'update' };
   const drift = driftOf(evidence, 'changed', replaced);
   // mutation-point: drift.needs-reconcile
   if (evidence.reconcile) return replaced ? { do: 'update', drift, replaced: true } : { do: 'update', drift };
@@ -107,11 +128,16 @@ function evaluateManaged(evidence: Evidence, entry: Entry, live: LiveResource): 
 
 /** Whether the entry's fingerprint key is lost, so that a difference from the plan may be an outside change. */
 const isUnverifiable = ({ entry, found }: Evidence): boolean =>
-  entry?.fingerprint !== undefined && found !== undefined && compareFingerprints(entry.fingerprint, found) === 'not-comparable';
+  entry?.fingerprint !== undefined &&
+  found !== undefined &&
+  compareFingerprints(entry.fingerprint, found) === 'not-comparable';
 
 /** Whether the resource was adopted with `keep` and never written. The first write then counts as an adoption. */
 const isOnlyKept = (entry: Entry, live: LiveResource): boolean =>
-  entry.createdBy === 'adopted' && entry.kept === true && entry.foretells === undefined && entry.original?.id !== live.id;
+  entry.createdBy === 'adopted' &&
+  entry.kept === true &&
+  entry.foretells === undefined &&
+  entry.original?.id !== live.id;
 
 /**
  * Whether a live resource is the one that an intent started to create (P4). It is if its state matches the expected or previously recorded
@@ -119,7 +145,10 @@ const isOnlyKept = (entry: Entry, live: LiveResource): boolean =>
  * An opaque value offers neither test. It counts as ours, because it was absent when the intent was recorded.
  */
 export function matchesIntent(intent: Entry, live: LiveResource, found: Fingerprint | undefined): boolean {
-  const wasOurs = intent.fingerprint !== undefined && found !== undefined && compareFingerprints(intent.fingerprint, found) === 'same';
+  const wasOurs =
+    intent.fingerprint !== undefined &&
+    found !== undefined &&
+    compareFingerprints(intent.fingerprint, found) === 'same';
   if (wasOurs || live.opaque || matchesPendingWrite(intent, found)) return true;
   if (live.createdAt === undefined || intent.begunAt === undefined) return false;
   // mutation-point: intent.created-after
@@ -130,7 +159,11 @@ export function matchesIntent(intent: Entry, live: LiveResource, found: Fingerpr
 const maxWriteMs = 120_000;
 
 /** Recognizes our own unrecorded write by its timestamp when the provider hides the value. An outside change in the same time window is indistinguishable. */
-function isInterruptedHiddenWrite({ foretells, begunAt }: Entry, { unreadable }: ResourceChange, live: LiveResource): boolean {
+function isInterruptedHiddenWrite(
+  { foretells, begunAt }: Entry,
+  { unreadable }: ResourceChange,
+  live: LiveResource,
+): boolean {
   return unreadable === true && foretells !== undefined && isWrittenAround(begunAt, live);
 }
 
@@ -155,7 +188,15 @@ function driftOf(evidence: Evidence, kind: 'changed' | 'missing', replaced = fal
     kind === 'missing'
       ? `${change.label} was deleted outside Lockkeeper. Applying creates it again${lost}.`
       : `${change.label} was ${replaced ? 'deleted and recreated' : changed} outside Lockkeeper${reconcile ? '; reconciling restores the planned state' : ''}.`;
-  return { kind, adapter: op.adapter, op: op.name, line, resource, message, ...(replaced ? { replaced: true as const } : {}) };
+  return {
+    kind,
+    adapter: op.adapter,
+    op: op.name,
+    line,
+    resource,
+    message,
+    ...(replaced ? { replaced: true as const } : {}),
+  };
 }
 
 function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Problem {
@@ -172,7 +213,10 @@ function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Pr
     ...(replaced ? { replaced } : {}),
     ...(wantsOther ? { wantsOther } : {}),
     ...(!replaced && isUnverifiable(evidence) && { keyLost: true }),
-    absorbs: !replaced && !wantsOther && change.fields.some(({ before, after }) => before.state === 'literal' && after.state === 'literal'),
+    absorbs:
+      !replaced &&
+      !wantsOther &&
+      change.fields.some(({ before, after }) => before.state === 'literal' && after.state === 'literal'),
   };
   return buildDriftProblem(line, ways, [edit]);
 }

@@ -20,7 +20,10 @@ export interface OverriddenVerdicts {
  * Evaluates a line's resources. Reads an override only if it could remove a refusal: an acceptance for drift, or an adoption override for an
  * existing unclaimed resource.
  */
-export async function evaluateWithOverrides(job: InspectContext, evidence: readonly Evidence[]): Promise<OverriddenVerdicts> {
+export async function evaluateWithOverrides(
+  job: InspectContext,
+  evidence: readonly Evidence[],
+): Promise<OverriddenVerdicts> {
   const { ports, scope, run, line } = job;
   const verdicts = evidence.map((one) => applyIgnoreRules(job, one, evaluateResource(one)));
   const loadOverride = (kind: 'accept' | 'lift') => readOverride(ports.table, scope, kind, line.spec.id);
@@ -47,11 +50,18 @@ function evaluateAdoption({ run, call }: InspectContext, evidence: Evidence, lif
 }
 
 /** An acceptance applies only if it covers all current drift. Any new or different change is refused. */
-function evaluateAcceptance(job: InspectContext, evidence: readonly Evidence[], verdicts: readonly Verdict[], accepted: Override): OverriddenVerdicts {
+function evaluateAcceptance(
+  job: InspectContext,
+  evidence: readonly Evidence[],
+  verdicts: readonly Verdict[],
+  accepted: Override,
+): OverriddenVerdicts {
   const edits = evidence.map((one) => driftSnapshotOf(job, one));
-  const isCovered = (edited: DriftedResource | undefined) => edited !== undefined && acceptanceCovers(accepted, job.run, edited);
+  const isCovered = (edited: DriftedResource | undefined) =>
+    edited !== undefined && acceptanceCovers(accepted, job.run, edited);
   const others = verdicts.map((verdict, at) => isRefusedForDrift(verdict) && !isCovered(edits[at]));
-  if (!others.includes(true)) return { verdicts: verdicts.map((verdict) => toAcceptedVerdict(verdict, accepted)), accepted };
+  if (!others.includes(true))
+    return { verdicts: verdicts.map((verdict) => toAcceptedVerdict(verdict, accepted)), accepted };
   return { verdicts: verdicts.map((verdict, at) => (others[at] ? notAccepted(verdict, accepted) : verdict)) };
 }
 
@@ -64,8 +74,11 @@ function notAccepted(verdict: Verdict, { by, usedBy }: Override): Verdict {
 /** Suppresses every write in a line with accepted drift. Matching resources are still recorded, and resources with another owner are still refused. */
 function toAcceptedVerdict(verdict: Verdict, { until = '', by, reason = '' }: Override): Verdict {
   const drift =
-    'drift' in verdict && verdict.drift ? { drift: { ...verdict.drift, message: acceptedMessages[verdict.drift.kind] ?? verdict.drift.message } } : {};
-  if (verdict.do === 'create' || verdict.do === 'update' || isRefusedFor('ADOPT_REQUIRED')(verdict)) return { do: 'leave', ...drift };
+    'drift' in verdict && verdict.drift
+      ? { drift: { ...verdict.drift, message: acceptedMessages[verdict.drift.kind] ?? verdict.drift.message } }
+      : {};
+  if (verdict.do === 'create' || verdict.do === 'update' || isRefusedFor('ADOPT_REQUIRED')(verdict))
+    return { do: 'leave', ...drift };
   if (verdict.do !== 'refuse' || !isRefusedForDrift(verdict) || !verdict.drift) return verdict;
   const message = `${verdict.drift.message} Accepted by ${by.name} until ${formatUtc(until)}: ${reason}`;
   return { do: 'leave', drift: { ...verdict.drift, message, accepted: { until, by: by.name, reason } } };

@@ -9,7 +9,11 @@ import type { Evidence, Verdict } from './evaluate-resource.ts';
 type IgnoreContext = Pick<InspectContext, 'ports' | 'line'>;
 
 /** Leaves a resource unchanged if policy ignores all of its drift and the plan still matches the ledger. Used by both applies and scans. */
-export function applyIgnoreRules(job: IgnoreContext, { change, entry }: Pick<Evidence, 'change' | 'entry'>, verdict: Verdict): Verdict {
+export function applyIgnoreRules(
+  job: IgnoreContext,
+  { change, entry }: Pick<Evidence, 'change' | 'entry'>,
+  verdict: Verdict,
+): Verdict {
   const drifted = driftKindOf(verdict);
   if (drifted === undefined) return verdict;
   const { all, reasons } = ignoredOf(job, change, drifted);
@@ -23,23 +27,38 @@ export const driftKindOf = (verdict: Verdict): ScannedResource['drifted'] => {
 };
 
 /** The drifted paths of a resource that policy ignores. */
-export const ignoredOf = ({ line }: Pick<InspectContext, 'line'>, change: ResourceChange, drifted: NonNullable<ScannedResource['drifted']>) =>
-  ignoredPaths(line.spec.ignores ?? [], change, drifted);
+export const ignoredOf = (
+  { line }: Pick<InspectContext, 'line'>,
+  change: ResourceChange,
+  drifted: NonNullable<ScannedResource['drifted']>,
+) => ignoredPaths(line.spec.ignores ?? [], change, drifted);
 
 /**
  * Whether the planned state may differ from the recorded state. Also true if the fingerprints cannot be compared because a value is pending or
  * the key was rotated.
  */
-export function planMayHaveChanged({ ports: { keys } }: Pick<InspectContext, 'ports'>, { hash }: ResourceChange, entry: Entry | undefined): boolean {
+export function planMayHaveChanged(
+  { ports: { keys } }: Pick<InspectContext, 'ports'>,
+  { hash }: ResourceChange,
+  entry: Entry | undefined,
+): boolean {
   const recorded = entry?.wrote ?? entry?.fingerprint;
   if (hash === undefined || recorded === undefined) return true;
   return compareFingerprints(recorded, fingerprint(keys.fingerprint, hash)) !== 'same';
 }
 
 /** Like {@link planMayHaveChanged}, but false if the fingerprints cannot be compared. */
-export function planHasChanged({ ports: { keys } }: Pick<InspectContext, 'ports'>, { hash }: ResourceChange, entry: Entry | undefined): boolean {
+export function planHasChanged(
+  { ports: { keys } }: Pick<InspectContext, 'ports'>,
+  { hash }: ResourceChange,
+  entry: Entry | undefined,
+): boolean {
   const recorded = entry?.wrote ?? entry?.fingerprint;
-  return hash !== undefined && recorded !== undefined && compareFingerprints(recorded, fingerprint(keys.fingerprint, hash)) === 'different';
+  return (
+    hash !== undefined &&
+    recorded !== undefined &&
+    compareFingerprints(recorded, fingerprint(keys.fingerprint, hash)) === 'different'
+  );
 }
 
 /** Note listing the resources whose drift policy ignores, with the reasons. */
@@ -52,9 +71,14 @@ export function ignoredNote(resources: readonly EvaluatedResource[]): Readonly<R
 }
 
 /** Ignored resources (`key`) and attributes (`key#path`) for the plan document, sorted. */
-export function listIgnoredAddresses({ line }: Pick<InspectContext, 'line'>, resources: readonly EvaluatedResource[]): string[] {
+export function listIgnoredAddresses(
+  { line }: Pick<InspectContext, 'line'>,
+  resources: readonly EvaluatedResource[],
+): string[] {
   const all = resources.flatMap(({ change }) =>
-    ignoreRulesForResource(line.spec.ignores ?? [], change).map(({ path }) => (path === undefined ? change.key : `${change.key}#${path}`)),
+    ignoreRulesForResource(line.spec.ignores ?? [], change).map(({ path }) =>
+      path === undefined ? change.key : `${change.key}#${path}`,
+    ),
   );
   return [...new Set(all)].sort();
 }

@@ -51,13 +51,19 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
   const { ports, op, run, line } = job;
   const found = await readLive(job);
   if ('refusal' in found)
-    return { reading: { resources: [], outputs: {}, live: op.nothingLive }, resources: [], ...(isUnselectedLine(run, line) ? {} : found) };
+    return {
+      reading: { resources: [], outputs: {}, live: op.nothingLive },
+      resources: [],
+      ...(isUnselectedLine(run, line) ? {} : found),
+    };
   const { reading, changes } = found;
   const gathered = await together(changes.map((change) => gatherEvidence(job, reading, change)));
   const evidence = gathered.map((one) => one.evidence);
   const { verdicts, ...overrides } = await evaluateWithOverrides(job, evidence);
   const evaluated = await together(
-    gathered.map(({ evidence: _evidence, ...resource }, at) => withOtherOwner(job, { ...resource, verdict: verdicts[at] as Verdict })),
+    gathered.map(({ evidence: _evidence, ...resource }, at) =>
+      withOtherOwner(job, { ...resource, verdict: verdicts[at] as Verdict }),
+    ),
   );
   const selected = withReplacements(job, restrictToSelection(job, evaluated, evidence), () => wouldCreate(job));
   const resources = await together(selected.map((resource) => withUsers(job, resource)));
@@ -72,28 +78,43 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
     secretInKey(ports, changes);
   const refusal = own ?? (overrides.accepted ? undefined : (nothingToAdopt(job, resources) ?? nothingToAccept(job)));
   const warnings = [...(reading.warnings ?? []), ...createOnlyWarnings(job, resources)];
-  return { reading: warnings.length > 0 ? { ...reading, warnings } : reading, resources, ...(refusal ? { refusal } : {}), ...overrides };
+  return {
+    reading: warnings.length > 0 ? { ...reading, warnings } : reading,
+    resources,
+    ...(refusal ? { refusal } : {}),
+    ...overrides,
+  };
 }
 
 /** Returns the line's first refusal. Drift refusals are merged, because the user resolves drift for the whole line. */
 function refusalOf({ run, line }: InspectContext, resources: readonly EvaluatedResource[]): Problem | undefined {
   const [first, ...others] = resources.flatMap(({ verdict }) => (verdict.do === 'refuse' ? [verdict.problem] : []));
   const edits = [first, ...others].filter((one): one is Problem => one?.code === 'DRIFT_CHANGED');
-  return first?.code === 'DRIFT_CHANGED' && edits.length > 1 ? mergeDriftProblems(line.spec.id, suggestCommands(line.spec.id, run), edits) : first;
+  return first?.code === 'DRIFT_CHANGED' && edits.length > 1
+    ? mergeDriftProblems(line.spec.id, suggestCommands(line.spec.id, run), edits)
+    : first;
 }
 
 /** Reads live state and computes the diff. Refuses the line if the op needs a once-only value that is no longer available. */
-async function readLive(job: InspectContext): Promise<{ reading: Reading<unknown>; changes: readonly ResourceChange[] } | { refusal: Problem }> {
+async function readLive(
+  job: InspectContext,
+): Promise<{ reading: Reading<unknown>; changes: readonly ResourceChange[] } | { refusal: Problem }> {
   const { ports, op, call, params, line } = job;
   try {
     // A read takes several requests. If another scope deletes the resource between them, the second read finds it missing.
-    const read = (): Promise<Reading<unknown>> => op.read(paramsForRead(params), { ...call, recorded: recordedIds(job) });
-    const found = await read().catch((error: unknown) => (problemOf(error).code === 'PROVIDER_NOT_FOUND' ? read() : Promise.reject(error)));
+    const read = (): Promise<Reading<unknown>> =>
+      op.read(paramsForRead(params), { ...call, recorded: recordedIds(job) });
+    const found = await read().catch((error: unknown) =>
+      problemOf(error).code === 'PROVIDER_NOT_FOUND' ? read() : Promise.reject(error),
+    );
     const reading = { ...found, outputs: withoutOnceOutputs(job, found.outputs) };
     registerOutputs(job, reading.outputs);
     const changes = op.diff(params, reading, call.context);
     registerOnce(job, reading.outputs, changes);
-    return { reading, changes: changes.map((change) => hideSecrets(job, revealListedValues(ports, line.spec.shows ?? [], change))) };
+    return {
+      reading,
+      changes: changes.map((change) => hideSecrets(job, revealListedValues(ports, line.spec.shows ?? [], change))),
+    };
   } catch (error) {
     const spent = unavailableOnceInputs(params);
     if (spent.length === 0 || !(error instanceof LockkeeperError) || error.code !== 'PARAM_INVALID') throw error;
@@ -102,13 +123,16 @@ async function readLive(job: InspectContext): Promise<{ reading: Reading<unknown
 }
 
 function recordedIds({ ledger, call }: InspectContext): Map<string, string> {
-  const entries = ledger?.entries.filter(({ account }) => canonicalJson(account) === canonicalJson(call.identity)) ?? [];
+  const entries =
+    ledger?.entries.filter(({ account }) => canonicalJson(account) === canonicalJson(call.identity)) ?? [];
   return new Map(entries.flatMap(({ key, id }) => (id === undefined ? [] : [[key, id]])));
 }
 
 /** The line's changes if none of its resources existed. */
 const wouldCreate = (job: InspectContext): ResourceChange[] =>
-  job.op.diff(job.params, { resources: [], outputs: {}, live: job.op.nothingLive }, job.call.context).map((change) => hideSecrets(job, change));
+  job.op
+    .diff(job.params, { resources: [], outputs: {}, live: job.op.nothingLive }, job.call.context)
+    .map((change) => hideSecrets(job, change));
 
 async function gatherEvidence(
   job: InspectContext,
@@ -119,8 +143,17 @@ async function gatherEvidence(
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: wanted.key };
   const live = reading.resources.find((resource) => resource.key === wanted.key);
   const mayDeclare = (other: LineSpec): boolean => mayDeclareIdentity(ports, contextOf(run), other, identity);
-  const known = await readOwnership(ports, { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.predecessor, mayDeclare }, identity);
-  const compared = compareWithLastWrite(ports, wanted, live, (live?.opaque && known.claim?.handed) || (await lastWriteOf(ports, identity, live, known)));
+  const known = await readOwnership(
+    ports,
+    { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.predecessor, mayDeclare },
+    identity,
+  );
+  const compared = compareWithLastWrite(
+    ports,
+    wanted,
+    live,
+    (live?.opaque && known.claim?.handed) || (await lastWriteOf(ports, identity, live, known)),
+  );
   const change = wanted.unread ? hideSecrets(job, await withUnreadInputs(job, compared, identity, known)) : compared;
   const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   const evidence: Evidence = {
@@ -146,7 +179,11 @@ async function gatherEvidence(
  * An op may hash only the fields that the plan sets, so changing that set changes the hash of identical state. In that case this looks the
  * resource up with the recorded fields, so a plan change is not mistaken for drift.
  */
-async function foundAsRecorded({ ports, op, call }: InspectContext, entry: Entry | undefined, live: LiveResource): Promise<Fingerprint | undefined> {
+async function foundAsRecorded(
+  { ports, op, call }: InspectContext,
+  entry: Entry | undefined,
+  live: LiveResource,
+): Promise<Fingerprint | undefined> {
   if (entry?.fingerprint === undefined || entry.recall === undefined || entry.id !== live.id) return undefined;
   if (live.recall === undefined || canonicalJson(entry.recall) === canonicalJson(live.recall)) return undefined;
   const found = await op.lookup({ key: entry.key, id: live.id, recall: entry.recall }, call);
@@ -158,10 +195,14 @@ export const reconciles = ({ options: { reconcile } }: Run, line: string): boole
   reconcile === true || (Array.isArray(reconcile) && reconcile.includes(line));
 
 /** Whether this run, or the apply that it previews, needs approval. If so, approvers see any adoption before it happens. */
-const requiresApproval = ({ gated, kind, protects }: Run): boolean => gated === true || (isReadOnly(kind) && (protects?.length ?? 0) > 0);
+const requiresApproval = ({ gated, kind, protects }: Run): boolean =>
+  gated === true || (isReadOnly(kind) && (protects?.length ?? 0) > 0);
 
 /** Registers sensitive outputs with the redactor before anything is logged or stored. The run's other jobs learn them when this job ends. */
-export function registerOutputs({ ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>, outputs: Readonly<Record<string, unknown>>): void {
+export function registerOutputs(
+  { ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>,
+  outputs: Readonly<Record<string, unknown>>,
+): void {
   const declared = declaredOutputs(op, line.spec.params);
   for (const [name, value] of Object.entries(outputs)) {
     if (!declared[name]?.sensitive && !declared[name]?.once) continue;
@@ -171,40 +212,83 @@ export function registerOutputs({ ports, op, line }: Pick<InspectContext, 'ports
 }
 
 /** Marks diff values as sensitive if they contain a known secret or the op hides their parameter. */
-export function hideSecrets({ ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>, change: ResourceChange): ResourceChange {
+export function hideSecrets(
+  { ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>,
+  change: ResourceChange,
+): ResourceChange {
   const hidden = op.hiddenParams?.(line.spec.params) ?? [];
   const hide = (path: string, side: Side): Side =>
-    side.state === 'literal' && (hidden.includes(path) || ports.redactor.contains(String(side.value))) ? { state: 'sensitive' } : side;
-  return { ...change, fields: change.fields.map((field) => ({ ...field, before: hide(field.path, field.before), after: hide(field.path, field.after) })) };
+    side.state === 'literal' && (hidden.includes(path) || ports.redactor.contains(String(side.value)))
+      ? { state: 'sensitive' }
+      : side;
+  return {
+    ...change,
+    fields: change.fields.map((field) => ({
+      ...field,
+      before: hide(field.path, field.before),
+      after: hide(field.path, field.after),
+    })),
+  };
 }
 
 /** Refuses resource keys and labels that contain a secret, because they are stored and displayed unmasked. */
-export function secretInKey(ports: Pick<WorkerPorts, 'redactor'>, changes: readonly ResourceChange[]): Problem | undefined {
-  const texts = changes.flatMap(({ key, label, recall }) => [key, label, ...(recall === undefined ? [] : [JSON.stringify(recall)])]);
+export function secretInKey(
+  ports: Pick<WorkerPorts, 'redactor'>,
+  changes: readonly ResourceChange[],
+): Problem | undefined {
+  const texts = changes.flatMap(({ key, label, recall }) => [
+    key,
+    label,
+    ...(recall === undefined ? [] : [JSON.stringify(recall)]),
+  ]);
   return secretInIdentity(ports, 'The name of a resource', texts);
 }
 
 /** A line's changes for storage and display. Accepted or ignored drift appears as unchanged. */
-export const shownChanges = (resources: readonly (Pick<EvaluatedResource, 'change'> & Partial<Pick<EvaluatedResource, 'verdict'>>)[]): ShownChange[] =>
+export const shownChanges = (
+  resources: readonly (Pick<EvaluatedResource, 'change'> & Partial<Pick<EvaluatedResource, 'verdict'>>)[],
+): ShownChange[] =>
   resources.map(
     ({
-      change: { hash: _hash, unreadable: _unreadable, unrestorable: _unrestorable, unread: _unread, takes: _takes, recall: _recall, fields, ...shown },
+      change: {
+        hash: _hash,
+        unreadable: _unreadable,
+        unrestorable: _unrestorable,
+        unread: _unread,
+        takes: _takes,
+        recall: _recall,
+        fields,
+        ...shown
+      },
       verdict,
     }) =>
       verdict?.do === 'leave'
         ? { ...shown, kind: 'unchanged', fields: [] }
         : verdict?.do === 'take'
           ? { ...shown, label: `${shown.label}, from ${verdict.from}`, kind: 'update', as: 'move', fields: [] }
-          : { ...shown, ...(isAdoption(verdict) ? { adopts: true as const } : {}), fields: fields.map(({ path, before, after }) => ({ path, before, after })) },
+          : {
+              ...shown,
+              ...(isAdoption(verdict) ? { adopts: true as const } : {}),
+              fields: fields.map(({ path, before, after }) => ({ path, before, after })),
+            },
   );
 
 /** Builds a resource's ledger entry. `run` and `fence` keep their values from creation, so a rollback deletes only what its own run created. */
-export function entryFor(job: InspectContext, resource: EvaluatedResource, observed: LiveResource, createdBy: Entry['createdBy'], fence: number): Entry {
+export function entryFor(
+  job: InspectContext,
+  resource: EvaluatedResource,
+  observed: LiveResource,
+  createdBy: Entry['createdBy'],
+  fence: number,
+): Entry {
   const { ports, op, line, run, call } = job;
   const before = resource.standing.entry;
   const updatedBy = resource.verdict.do === 'update' ? run.id : before?.updatedBy;
   const known = job.ledger?.entries.find((one) => identityHash(one) === identityHash(resource.identity));
-  const adoption = createdBy === 'adopted' ? { ...(known?.original ? { original: known.original } : {}), ...(known?.lift ? { lift: known.lift } : {}) } : {};
+  const adoption =
+    createdBy === 'adopted'
+      ? { ...(known?.original ? { original: known.original } : {}), ...(known?.lift ? { lift: known.lift } : {}) }
+      : {};
   const sameCreation = before !== undefined && createdBy === before.createdBy && resource.verdict.do !== 'create';
   return {
     adapter: op.adapter,
@@ -225,7 +309,9 @@ export function entryFor(job: InspectContext, resource: EvaluatedResource, obser
     ...(updatedBy === undefined ? {} : { updatedBy }),
     ...lookupFields(observed.recall ?? resource.change.recall ?? before?.recall, job.parent),
     ...redeployMark(job, resource),
-    ...(redeployMark(job, resource).redeployDue === undefined || observed.changedAt === undefined ? {} : { redeployAfter: observed.changedAt }),
+    ...(redeployMark(job, resource).redeployDue === undefined || observed.changedAt === undefined
+      ? {}
+      : { redeployAfter: observed.changedAt }),
     ...adoption,
     ...onceFields(job, before, createdBy),
     ...restoreStateOf(job, resource, observed),
@@ -243,11 +329,19 @@ function onceFields(
   const replaces = before?.replaces?.run === job.run.id ? before.replaces : undefined;
   const values = inputs ? onceValues(job, before) : [];
   const written = { ...(inputs ? { onceInputs: inputs } : {}), ...(values.length > 0 ? { onceValues: values } : {}) };
-  return { ...written, ...(given ? { onceFingerprints: given } : {}), ...(onceOutputs && { onceOutputs }), ...(replaces ? { replaces } : {}) };
+  return {
+    ...written,
+    ...(given ? { onceFingerprints: given } : {}),
+    ...(onceOutputs && { onceOutputs }),
+    ...(replaces ? { replaces } : {}),
+  };
 }
 
 /** Marks a write as needing a redeploy before it is sent, so that a crash cannot lose the redeploy. The redeploy clears the mark (P8). */
-export function redeployMark({ op, line, call, ledger }: InspectContext, { identity, verdict }: EvaluatedResource): Pick<Entry, 'redeployDue'> {
+export function redeployMark(
+  { op, line, call, ledger }: InspectContext,
+  { identity, verdict }: EvaluatedResource,
+): Pick<Entry, 'redeployDue'> {
   const writes = verdict.do === 'create' || verdict.do === 'update';
   const known = ledger?.entries.find((one) => identityHash(one) === identityHash(identity))?.redeployDue;
   const due = writes ? op.redeploy?.group(line.spec.params, call.context) : known;
@@ -258,12 +352,17 @@ export function redeployMark({ op, line, call, ledger }: InspectContext, { ident
  * A resource's fingerprint and the time it was observed. The hash of a kept value does not cover its content, so when a line switches to
  * `keep`, the last written fingerprint is preserved to recognize our value later.
  */
-function observedState({ keys, clock }: Pick<Ports, 'keys' | 'clock'>, observed: LiveResource, before: Entry | undefined): Partial<Entry> {
+function observedState(
+  { keys, clock }: Pick<Ports, 'keys' | 'clock'>,
+  observed: LiveResource,
+  before: Entry | undefined,
+): Partial<Entry> {
   const cleanAt = new Date(clock.now()).toISOString();
   const found = fingerprint(keys.fingerprint, observed.hash);
   if (!observed.kept) return { fingerprint: found, cleanAt };
   const { fingerprint: written, foretells, begunAt, cleanAt: cleanThen } = before ?? {};
-  if (written === undefined || before?.kept || before?.id !== observed.id) return { fingerprint: found, kept: true, cleanAt };
+  if (written === undefined || before?.kept || before?.id !== observed.id)
+    return { fingerprint: found, kept: true, cleanAt };
   return {
     fingerprint: written,
     nowKept: true,

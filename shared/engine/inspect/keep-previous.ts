@@ -14,7 +14,12 @@ import type { ApplyContext, EvaluatedResource, InspectContext, Inspection } from
 import { matchesPendingWrite } from './evaluate-resource.ts';
 
 /** The previous value for the intent of an update. A run's first capture stays: a later attempt may already see the new value. */
-export function previousToKeep(job: ApplyContext, reading: Reading<unknown>, resource: EvaluatedResource, pendingSince: number): Pick<Entry, 'previous'> {
+export function previousToKeep(
+  job: ApplyContext,
+  reading: Reading<unknown>,
+  resource: EvaluatedResource,
+  pendingSince: number,
+): Pick<Entry, 'previous'> {
   const { ports, run, op, line, call, tenure } = job;
   const { live, verdict, standing, change } = resource;
   const known = standing.entry;
@@ -59,7 +64,9 @@ function encryptedLiveValue(
   const captured = op.capture?.(change.key, reading, params);
   if (captured) return encryptValue(ports, identity, captured);
   const copy = standing.entry?.copy;
-  return copy && compareFingerprints(copy.of, fingerprint(ports.keys.fingerprint, live.hash)) === 'same' ? copy.sealed : undefined;
+  return copy && compareFingerprints(copy.of, fingerprint(ports.keys.fingerprint, live.hash)) === 'same'
+    ? copy.sealed
+    : undefined;
 }
 
 /** A reconciled edit keeps the old fingerprint, so that it shows as drift again once it is restored. */
@@ -73,27 +80,44 @@ function recordedBefore(known: Entry | undefined, live: LiveResource, found: Fin
 function sourcesOf(params: Params, { fields }: ResourceChange): string[] {
   const valueAt = (path: string): PlanValue | undefined =>
     path.split('.').reduce<PlanValue | undefined>((value, name) => (value as Params | undefined)?.[name], params);
-  return [...new Set(fields.flatMap(({ path }) => outputsIn({ value: valueAt(path) ?? params }).map(({ line }) => line)))];
+  return [
+    ...new Set(fields.flatMap(({ path }) => outputsIn({ value: valueAt(path) ?? params }).map(({ line }) => line))),
+  ];
 }
 
 /** Restore fields for the final entry: the previous value from its intent, and a copy of a write-only value. */
-export function restoreStateOf(job: InspectContext, resource: EvaluatedResource, made: LiveResource): Pick<Entry, 'previous' | 'copy'> {
+export function restoreStateOf(
+  job: InspectContext,
+  resource: EvaluatedResource,
+  made: LiveResource,
+): Pick<Entry, 'previous' | 'copy'> {
   const { ports, run, op, params, ledger } = job;
   const { identity, change, verdict, live } = resource;
-  const known = verdict.do === 'create' ? undefined : ledger?.entries.find((one) => one.key === identity.key && identityHash(one) === identityHash(identity));
+  const known =
+    verdict.do === 'create'
+      ? undefined
+      : ledger?.entries.find((one) => one.key === identity.key && identityHash(one) === identityHash(identity));
   const after = fingerprint(ports.keys.fingerprint, made.hash);
   const written = made.writeOnly && made !== live ? op.captureWritten?.(change.key, params) : undefined;
   const copy = written ? { of: after, sealed: encryptValue(ports, identity, written) } : made.writeOnly && known?.copy;
   if (!known?.previous) return copy ? { copy } : {};
   const { pendingSince: _confirmed, ...previous } = known.previous;
-  return { previous: previous.run === run.id ? { ...previous, ...locationOf(job, made), after } : previous, ...(copy && { copy }) };
+  return {
+    previous: previous.run === run.id ? { ...previous, ...locationOf(job, made), after } : previous,
+    ...(copy && { copy }),
+  };
 }
 
 /** Plan notes that explain what `rollback: restore` will do for a line's updates. */
-export function rollbackNotes(job: InspectContext, { resources, reading, refusal }: Inspection): Readonly<Record<string, string>> {
+export function rollbackNotes(
+  job: InspectContext,
+  { resources, reading, refusal }: Inspection,
+): Readonly<Record<string, string>> {
   if (job.run.rollback !== 'restore' || isScan(job.run.kind) || refusal) return {};
   const updates = resources.filter(({ verdict }) => verdict.do === 'update');
-  const lost = updates.filter((resource) => encryptedLiveValue(job, reading, resource) === undefined).map(({ change, live }) => live?.label ?? change.label);
+  const lost = updates
+    .filter((resource) => encryptedLiveValue(job, reading, resource) === undefined)
+    .map(({ change, live }) => live?.label ?? change.label);
   return {
     ...(lost.length < updates.length && { rollback: 'previous values are restored if this run fails' }),
     ...(lost.length > 0 && { unrestorable: `${lost.join(', ')}: cannot be restored if this run fails` }),

@@ -1,6 +1,13 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
-import { commitOf, createHarness, type Harness, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  planOf,
+  planPath,
+  scopeOf,
+} from '../../../test/support/harness/harness.ts';
 import { approvedRun, deployedTo, nextRun, plannedIn } from '../../../test/support/harness/rounds.ts';
 import { decryptableRunItems } from '../../../test/support/invariants/run-secrets.ts';
 import { LockkeeperError } from '../../errors/error.ts';
@@ -23,7 +30,12 @@ const value = (name: string) => harness.provider.find(name)?.value;
 const release = (commit: string, lines: readonly object[] = [producer, dependent]) => harness.release(7, commit, lines);
 
 /** Starts a CLI run in the same scope. */
-async function commanded(commit: string, lines: readonly object[], options: Partial<Run['options']>, intent: 'plan' | 'apply' = 'apply'): Promise<Run> {
+async function commanded(
+  commit: string,
+  lines: readonly object[],
+  options: Partial<Run['options']>,
+  intent: 'plan' | 'apply' = 'apply',
+): Promise<Run> {
   harness.pull(7, commit, lines);
   const id = await harness.command({ commit, intent, scope: 'pr-7', options: { busy: 'fail', ...options } });
   await harness.quiet();
@@ -34,7 +46,11 @@ const lineOf = async (run: Run, id: string) => (await harness.report(run.id)).li
 /** Leaves only fingerprints, as older versions did. */
 async function dropStoredValues(): Promise<void> {
   for (const { pk, sk, entries } of harness.memory.items((item) => item.sk.startsWith('LEDGER#')))
-    await harness.memory.table.write({ pk, sk }, { set: { entries: (entries as Entry[]).map(({ onceOutputs: _dropped, ...entry }) => entry) } }, always);
+    await harness.memory.table.write(
+      { pk, sk },
+      { set: { entries: (entries as Entry[]).map(({ onceOutputs: _dropped, ...entry }) => entry) } },
+      always,
+    );
 }
 
 describe('a once-only output', () => {
@@ -42,42 +58,74 @@ describe('a once-only output', () => {
     expect((await release('one')).outcome).toBe('complete');
     expect([value('y'), value('z')]).toEqual(['told-once-of-id-1', 'told-once-of-id-1 of 1']);
     expect(await entryOf('p')).toMatchObject({ onceFingerprints: { once: { mac: expect.any(String) } } });
-    expect((await entryOf('d'))?.onceInputs).toEqual({ 'p.once': expect.anything(), '${lines.p.once} of ${lines.p.value}': expect.anything() });
+    expect((await entryOf('d'))?.onceInputs).toEqual({
+      'p.once': expect.anything(),
+      '${lines.p.once} of ${lines.p.value}': expect.anything(),
+    });
     const writes = harness.provider.writes.length;
     const again = await release('two');
     expect(await harness.statuses(again.id)).toEqual({ p: 'unchanged', d: 'unchanged' });
     expect(harness.provider.writes.length).toBe(writes);
-    const stored = JSON.stringify([harness.memory.items(), ...harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key)), harness.logged]);
+    const stored = JSON.stringify([
+      harness.memory.items(),
+      ...harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key)),
+      harness.logged,
+    ]);
     expect(stored).not.toContain('told-once-of');
   });
 
   it.each<[string, string, (b: Harness) => void, readonly object[]]>([
-    ['was changed outside Lockkeeper', 'was changed outside Lockkeeper', (b) => void b.provider.edit('y', 'by hand'), [producer, dependent]],
+    [
+      'was changed outside Lockkeeper',
+      'was changed outside Lockkeeper',
+      (b) => void b.provider.edit('y', 'by hand'),
+      [producer, dependent],
+    ],
     ['is gone', 'would be created', (b) => b.provider.remove('y'), [producer, dependent]],
-    ['would get it once more', 'would be created', () => undefined, [producer, { ...dependent, things: { ...dependent.things, w: { from: 'p.once' } } }]],
-    ['is a new line', 'would be created', () => undefined, [producer, dependent, { id: 'e', things: { v: { from: 'p.once' } } }]],
+    [
+      'would get it once more',
+      'would be created',
+      () => undefined,
+      [producer, { ...dependent, things: { ...dependent.things, w: { from: 'p.once' } } }],
+    ],
+    [
+      'is a new line',
+      'would be created',
+      () => undefined,
+      [producer, dependent, { id: 'e', things: { v: { from: 'p.once' } } }],
+    ],
     [
       'has another text around it',
       'was written with another value',
       () => undefined,
       [producer, { id: 'd', things: { y: { from: 'p.once' }, z: '${lines.p.once} or ${lines.p.value}' } }],
     ],
-  ])('is unavailable, if it was not stored, to a line that %s, even when reconciling (OUTPUT_UNAVAILABLE, R1.81)', async (_what, why, happens, lines) => {
-    await release('one');
-    await dropStoredValues();
-    happens(harness);
-    const before = harness.provider.names();
-    const planned = await commanded('two', lines, { reconcile: true }, 'plan');
-    expect(planned.outcome).toBe('failed');
-    const told = (await harness.report(planned.id)).lines.at(-1);
-    expect(told).toMatchObject({
-      status: 'blocked',
-      problem: { code: 'OUTPUT_UNAVAILABLE', message: expect.stringContaining(why), hint: expect.stringContaining('recreate p') },
-    });
-    const run = await commanded('three', lines, { reconcile: true });
-    expect((await harness.report(run.id)).lines.at(-1)).toMatchObject({ status: 'blocked', problem: { code: 'OUTPUT_UNAVAILABLE' } });
-    expect(harness.provider.names()).toEqual(before);
-  });
+  ])(
+    'is unavailable, if it was not stored, to a line that %s, even when reconciling (OUTPUT_UNAVAILABLE, R1.81)',
+    async (_what, why, happens, lines) => {
+      await release('one');
+      await dropStoredValues();
+      happens(harness);
+      const before = harness.provider.names();
+      const planned = await commanded('two', lines, { reconcile: true }, 'plan');
+      expect(planned.outcome).toBe('failed');
+      const told = (await harness.report(planned.id)).lines.at(-1);
+      expect(told).toMatchObject({
+        status: 'blocked',
+        problem: {
+          code: 'OUTPUT_UNAVAILABLE',
+          message: expect.stringContaining(why),
+          hint: expect.stringContaining('recreate p'),
+        },
+      });
+      const run = await commanded('three', lines, { reconcile: true });
+      expect((await harness.report(run.id)).lines.at(-1)).toMatchObject({
+        status: 'blocked',
+        problem: { code: 'OUTPUT_UNAVAILABLE' },
+      });
+      expect(harness.provider.names()).toEqual(before);
+    },
+  );
 
   it('is unavailable from an adopted resource', async () => {
     harness.provider.edit('x', '1');
@@ -100,7 +148,12 @@ describe('a once-only output', () => {
 describe('a stored once-only output', () => {
   const told = () => `told-once-of-${harness.provider.find('x')?.id}`;
   const refuse = () => new LockkeeperError({ code: 'PROVIDER_INVALID', message: `the test refuses ${told()}` });
-  const everything = () => JSON.stringify([harness.memory.items(), harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key)), harness.logged]);
+  const everything = () =>
+    JSON.stringify([
+      harness.memory.items(),
+      harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key)),
+      harness.logged,
+    ]);
 
   it('reaches a consumer that a later push adds, also after its producer was renamed', async () => {
     await release('one', [producer]);
@@ -126,7 +179,10 @@ describe('a stored once-only output', () => {
 
   it('outlives the failed run that recreated it, and stays masked', async () => {
     await release('one');
-    harness.provider.faults.fail((call) => call.method === 'PATCH', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'refused told-once-of-id-4' }));
+    harness.provider.faults.fail(
+      (call) => call.method === 'PATCH',
+      new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'refused told-once-of-id-4' }),
+    );
     expect((await commanded('two', [producer, dependent], { recreate: ['p'] })).outcome).toBe('failed');
     harness.provider.faults.fail((call) => call.method === 'PATCH', refuse());
     expect((await release('three')).outcome).toBe('failed');
@@ -137,7 +193,10 @@ describe('a stored once-only output', () => {
 
   it('needs one approval when a later release adds a consumer', async () => {
     await approvedRun(harness, 'one', [producer]);
-    expect(await approvedRun(harness, 'two', [producer, dependent])).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(await approvedRun(harness, 'two', [producer, dependent])).toMatchObject({
+      outcome: 'complete',
+      question: { q: 1 },
+    });
     expect(value('y')).toBe('told-once-of-id-1');
   });
 
@@ -155,7 +214,10 @@ describe('a stored once-only output', () => {
     const ofProduction = { id: 'p', things: { live: '1' } };
     await approvedRun(harness, 'three', [ofProduction]);
     const run = await harness.release(9, 'four', [ofProduction, { id: 'e', things: { w: { from: 'p.once' } } }]);
-    expect((await lineOf(run, 'e'))?.problem).toMatchObject({ code: 'OUTPUT_UNAVAILABLE', hint: expect.not.stringContaining('lockkeeper') });
+    expect((await lineOf(run, 'e'))?.problem).toMatchObject({
+      code: 'OUTPUT_UNAVAILABLE',
+      hint: expect.not.stringContaining('lockkeeper'),
+    });
   });
 
   it.each([
@@ -171,7 +233,11 @@ describe('a stored once-only output', () => {
       if (harness.fates.met() === undefined) return expect(at).toBeGreaterThan(3);
       await harness.sweep();
       if (fate === 'lost' && (await harness.run(run.id)).outcome === 'failed') await release('two');
-      else expect(await harness.run(run.id), `call ${at}`).toMatchObject({ outcome: 'complete', ...(asked && { question: { q: 1 } }) });
+      else
+        expect(await harness.run(run.id), `call ${at}`).toMatchObject({
+          outcome: 'complete',
+          ...(asked && { question: { q: 1 } }),
+        });
       expect([value('y'), harness.provider.names().length], `call ${at}`).toEqual([told(), 3]);
     }
   });
@@ -180,7 +246,8 @@ describe('a stored once-only output', () => {
 describe('once-only outputs that an older version did not store', () => {
   const other = { id: 'q', things: { w: '1' } };
   const both = { id: 'd', things: { y: { from: 'p.once' }, z: { from: 'q.once' } } };
-  const advice = async (run: Run) => (await harness.report(run.id)).lines.find(({ problem }) => problem?.hint)?.problem?.hint;
+  const advice = async (run: Run) =>
+    (await harness.report(run.id)).lines.find(({ problem }) => problem?.hint)?.problem?.hint;
   const told = (name: string) => `told-once-of-${harness.provider.find(name)?.id}`;
 
   it('stay in place when a variable is added beside them, or when only one is recreated', async () => {
@@ -198,7 +265,9 @@ describe('once-only outputs that an older version did not store', () => {
     await release('one', [producer, other, both]);
     await dropStoredValues();
     for (const name of ['y', 'z']) harness.provider.remove(name);
-    expect(await advice(await release('two', [producer, other, both]))).toContain('`lockkeeper apply --recreate p --recreate q --pr 7`');
+    expect(await advice(await release('two', [producer, other, both]))).toContain(
+      '`lockkeeper apply --recreate p --recreate q --pr 7`',
+    );
     expect((await commanded('three', [producer, other, both], { recreate: ['p', 'q'] })).outcome).toBe('complete');
     expect([value('y'), value('z')]).toEqual([told('x'), told('w')]);
   });
@@ -240,7 +309,10 @@ describe('a line that is recreated', () => {
     await release('one');
     const planned = await commanded('two', [producer, dependent], option, 'plan');
     expect(planned.outcome).toBe('complete');
-    expect(await lineOf(planned, 'p')).toMatchObject({ status: 'create', changes: [{ kind: 'create', replaces: true }] });
+    expect(await lineOf(planned, 'p')).toMatchObject({
+      status: 'create',
+      changes: [{ kind: 'create', replaces: true }],
+    });
     expect(await lineOf(planned, 'd')).toMatchObject({ status: 'pending' });
     const run = await commanded('three', [producer, dependent], option);
     expect(run.outcome).toBe('complete');
@@ -262,7 +334,10 @@ describe('a line that is recreated', () => {
 
   it('survives a rollback and is destroyed with its scope', async () => {
     await release('one');
-    harness.provider.faults.fail((call) => call.method === 'PATCH', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'the test refuses it' }));
+    harness.provider.faults.fail(
+      (call) => call.method === 'PATCH',
+      new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'the test refuses it' }),
+    );
     const run = await commanded('two', [producer, dependent], option);
     expect(run.outcome).toBe('failed');
     expect(harness.provider.find('x')?.id).toBe('id-4');
@@ -272,7 +347,12 @@ describe('a line that is recreated', () => {
 
   it.each<[string, readonly object[], (b: Harness) => void, readonly string[]]>([
     ['is not in the plan', [producer], () => undefined, ['q']],
-    ['finds an unmanaged resource', [producer, { id: 'n', things: { w: '1' } }], (b) => void b.provider.edit('w', '1'), ['n']],
+    [
+      'finds an unmanaged resource',
+      [producer, { id: 'n', things: { w: '1' } }],
+      (b) => void b.provider.edit('w', '1'),
+      ['n'],
+    ],
   ])('is refused when it %s (USAGE)', async (_why, lines, happens, recreate) => {
     await release('one', [producer]);
     happens(harness);
@@ -304,7 +384,10 @@ describe('a line that is recreated', () => {
       const told = `${fate} ${at}: ${now.outcome} ${JSON.stringify(now.problem ?? (await harness.report(now.id)).lines.map(({ problem }) => problem?.code))}`;
       if (now.outcome !== 'complete') {
         const third = await commanded('three', [producer, dependent], option);
-        expect(third.outcome, `${told}; ${JSON.stringify(third.problem ?? (await harness.report(third.id)).lines)}`).toBe('complete');
+        expect(
+          third.outcome,
+          `${told}; ${JSON.stringify(third.problem ?? (await harness.report(third.id)).lines)}`,
+        ).toBe('complete');
       }
       expect(harness.provider.find('x')?.id, told).not.toBe('id-1');
       expect(value('y'), told).toBe(`told-once-of-${harness.provider.find('x')?.id}`);
@@ -341,7 +424,14 @@ describe('a recreated line in a protected environment', () => {
       },
       {
         id: 'p',
-        effects: [{ action: 'replace', order: ['delete', 'create'], before: { mac: expect.any(String) }, after: { mac: expect.any(String) } }],
+        effects: [
+          {
+            action: 'replace',
+            order: ['delete', 'create'],
+            before: { mac: expect.any(String) },
+            after: { mac: expect.any(String) },
+          },
+        ],
       },
     ]);
     expect(await answer(harness, run)).toMatchObject({ outcome: 'complete', question: { q: 1 } });

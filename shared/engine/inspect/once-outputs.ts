@@ -24,8 +24,13 @@ export function withoutOnceOutputs({ op, line }: Pick<InspectContext, 'op' | 'li
 }
 
 /** Fingerprints of the once-only outputs recorded when the resources were created. */
-export const recordedOnceOutputs = (resources: readonly Pick<EvaluatedResource, 'standing'>[]): Readonly<Record<string, Fingerprint>> =>
-  Object.assign({}, ...resources.map(({ standing }) => standing.entry?.onceFingerprints ?? {})) as Record<string, Fingerprint>;
+export const recordedOnceOutputs = (
+  resources: readonly Pick<EvaluatedResource, 'standing'>[],
+): Readonly<Record<string, Fingerprint>> =>
+  Object.assign({}, ...resources.map(({ standing }) => standing.entry?.onceFingerprints ?? {})) as Record<
+    string,
+    Fingerprint
+  >;
 
 /** Combines a parameter's literal text and once-only fingerprints into one fingerprint. Undefined if one is missing. They only name a value, so their key does not matter. */
 function fingerprintInput(key: FingerprintKey, parts: readonly OncePart[]): Fingerprint | undefined {
@@ -38,13 +43,20 @@ function fingerprintInput(key: FingerprintKey, parts: readonly OncePart[]): Fing
   return fingerprint(key, sha256(JSON.stringify(pieces)));
 }
 
-const onceLeaves = (params: ResolvedParams): { ref: string; path: string; value: Extract<Value, { kind: 'known' | 'keep' }>; parts: readonly OncePart[] }[] =>
+const onceLeaves = (
+  params: ResolvedParams,
+): { ref: string; path: string; value: Extract<Value, { kind: 'known' | 'keep' }>; parts: readonly OncePart[] }[] =>
   leaves(params).flatMap(({ path, value }) =>
-    (value.kind === 'known' || value.kind === 'keep') && value.once ? [{ ref: value.ref ?? '', path, value, parts: value.once }] : [],
+    (value.kind === 'known' || value.kind === 'keep') && value.once
+      ? [{ ref: value.ref ?? '', path, value, parts: value.once }]
+      : [],
   );
 
 /** Fingerprints of the line's once-only inputs by reference; undefined if it has none. */
-export function onceInputs({ ports, params }: Pick<InspectContext, 'ports' | 'params'>): Readonly<Record<string, Fingerprint>> | undefined {
+export function onceInputs({
+  ports,
+  params,
+}: Pick<InspectContext, 'ports' | 'params'>): Readonly<Record<string, Fingerprint>> | undefined {
   const known = onceLeaves(params).flatMap(({ ref, parts }) => {
     const input = fingerprintInput(ports.keys.fingerprint, parts);
     return input ? [[ref, input] as const] : [];
@@ -53,8 +65,13 @@ export function onceInputs({ ports, params }: Pick<InspectContext, 'ports' | 'pa
 }
 
 /** Fingerprints of the resolved input values if they are known, or else those recorded earlier. */
-export function onceValues({ ports, params }: Pick<InspectContext, 'ports' | 'params'>, before: Entry | undefined): readonly Fingerprint[] {
-  const known = onceLeaves(params).flatMap(({ value }) => (value.kind === 'known' ? [fingerprint(ports.keys.fingerprint, hashOfValue(value.value))] : []));
+export function onceValues(
+  { ports, params }: Pick<InspectContext, 'ports' | 'params'>,
+  before: Entry | undefined,
+): readonly Fingerprint[] {
+  const known = onceLeaves(params).flatMap(({ value }) =>
+    value.kind === 'known' ? [fingerprint(ports.keys.fingerprint, hashOfValue(value.value))] : [],
+  );
   return known.length > 0 ? known : (before?.onceValues ?? []);
 }
 
@@ -66,30 +83,40 @@ export function registerOnce(
 ): void {
   const values = (ledger?.entries ?? []).flatMap((entry) => entry.onceValues ?? []);
   if (values.length === 0) return;
-  const sides = changes.flatMap(({ fields }) => fields.flatMap(({ before }) => (before.state === 'literal' ? [before.value] : [])));
+  const sides = changes.flatMap(({ fields }) =>
+    fields.flatMap(({ before }) => (before.state === 'literal' ? [before.value] : [])),
+  );
   for (const found of [...Object.values(outputs), ...sides]) {
     const of = fingerprint(ports.keys.fingerprint, hashOfValue(found));
-    if (values.some((one) => compareFingerprints(one, of) === 'same')) ports.redactor.register(String(found), `once-only value in line ${line.spec.id}`);
+    if (values.some((one) => compareFingerprints(one, of) === 'same'))
+      ports.redactor.register(String(found), `once-only value in line ${line.spec.id}`);
   }
 }
 
 /** Whether the entry already records all of these inputs. */
 export const hasOnceInputs = (entry: Entry, inputs: Readonly<Record<string, Fingerprint>>): boolean =>
-  Object.values(inputs).every((input) => Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) === 'same'));
+  Object.values(inputs).every((input) =>
+    Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) === 'same'),
+  );
 
 /** Parameters built from once-only values that are no longer available. */
-export const unavailableOnceInputs = (params: ResolvedParams): readonly OnceInput[] => onceLeaves(params).filter(({ value }) => value.kind === 'keep');
+export const unavailableOnceInputs = (params: ResolvedParams): readonly OnceInput[] =>
+  onceLeaves(params).filter(({ value }) => value.kind === 'keep');
 
 /** Turns unavailable once-only values from `keep` into `pending`, so that the op reads and hashes the full live value. */
 export function paramsForRead(params: ResolvedParams): ResolvedParams {
   if (unavailableOnceInputs(params).length === 0) return params;
-  return mapLeaves(params, (value) => (value.kind === 'keep' && value.once ? { kind: 'pending', ref: value.ref ?? '', sensitive: true } : value));
+  return mapLeaves(params, (value) =>
+    value.kind === 'keep' && value.once ? { kind: 'pending', ref: value.ref ?? '', sensitive: true } : value,
+  );
 }
 
 function mapLeaves(params: ResolvedParams, change: (value: Value) => Value): ResolvedParams {
   const mapped = (node: ResolvedParams[string]): ResolvedParams[string] => {
     if (Array.isArray(node)) return node.map(mapped);
-    return typeof (node as { kind?: unknown }).kind === 'string' ? change(node as Value) : mapLeaves(node as ResolvedParams, change);
+    return typeof (node as { kind?: unknown }).kind === 'string'
+      ? change(node as Value)
+      : mapLeaves(node as ResolvedParams, change);
   };
   return Object.fromEntries(Object.entries(params).map(([name, node]) => [name, mapped(node)]));
 }
@@ -100,7 +127,11 @@ type OnceInput = Pick<ReturnType<typeof onceLeaves>[number], 'ref' | 'path' | 'p
  * Refuses a line that would need an unavailable once-only value: its fingerprint is unknown, or a resource that takes it is missing, has
  * drifted or was written with another value. Reconciling cannot help, because there is no value to write.
  */
-export async function onceRefusal(job: InspectContext, resources: readonly EvaluatedResource[], reading: Reading<unknown>): Promise<Problem | undefined> {
+export async function onceRefusal(
+  job: InspectContext,
+  resources: readonly EvaluatedResource[],
+  reading: Reading<unknown>,
+): Promise<Problem | undefined> {
   const spent = unavailableOnceInputs(job.params);
   if (spent.length === 0) return undefined;
   const key = job.ports.keys.fingerprint;
@@ -117,30 +148,54 @@ export async function onceRefusal(job: InspectContext, resources: readonly Evalu
 }
 
 /** The resources with a field that waits for `ref`. All of them if the op's diff does not say. */
-function resourcesTaking(ref: string, asPending: readonly ResourceChange[], resources: readonly EvaluatedResource[]): readonly EvaluatedResource[] {
-  const keys = asPending.filter(({ fields }) => fields.some(({ after }) => after.state === 'pending' && after.ref === ref)).map(({ key }) => key);
+function resourcesTaking(
+  ref: string,
+  asPending: readonly ResourceChange[],
+  resources: readonly EvaluatedResource[],
+): readonly EvaluatedResource[] {
+  const keys = asPending
+    .filter(({ fields }) => fields.some(({ after }) => after.state === 'pending' && after.ref === ref))
+    .map(({ key }) => key);
   const taking = resources.filter(({ change }) => keys.includes(change.key));
   return taking.length > 0 ? taking : resources;
 }
 
 /** Explains how a resource differs from one written with this input; undefined if it matches, or if a lost key hides the answer. */
-function describeMismatch({ live, verdict, standing: { entry } }: EvaluatedResource, input: Fingerprint, key: FingerprintKey): string | undefined {
+function describeMismatch(
+  { live, verdict, standing: { entry } }: EvaluatedResource,
+  input: Fingerprint,
+  key: FingerprintKey,
+): string | undefined {
   if (!live || verdict.do === 'replace') return 'would be created';
   if (!entry || entry.createdBy === 'intent') return 'was not written by this line';
-  const same = entry.fingerprint && entry.kept === live.kept && compareFingerprints(entry.fingerprint, fingerprint(key, live.hash)) !== 'different';
+  const same =
+    entry.fingerprint &&
+    entry.kept === live.kept &&
+    compareFingerprints(entry.fingerprint, fingerprint(key, live.hash)) !== 'different';
   // The hash also changes when the plan sets other fields. The verdict has compared the recorded ones.
-  const hasOtherFields = verdict.do === 'update' && !verdict.drift && JSON.stringify(entry.recall) !== JSON.stringify(live.recall);
+  const hasOtherFields =
+    verdict.do === 'update' && !verdict.drift && JSON.stringify(entry.recall) !== JSON.stringify(live.recall);
   if (entry.id !== live.id || !(same || hasOtherFields)) return 'was changed outside Lockkeeper';
-  return Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) !== 'different') ? undefined : 'was written with another value';
+  return Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) !== 'different')
+    ? undefined
+    : 'was written with another value';
 }
 
 /** Builds the OUTPUT_UNAVAILABLE problem. @param why explains the input whose path it quotes, or else the first. */
-export async function onceOutputUnavailable(job: InspectContext, inputs: readonly OnceInput[], why: string): Promise<Problem> {
+export async function onceOutputUnavailable(
+  job: InspectContext,
+  inputs: readonly OnceInput[],
+  why: string,
+): Promise<Problem> {
   const line = job.line.spec.id;
   const explained = [inputs.find(({ path }) => why.includes(`\`${path}\``)) ?? inputs[0] ?? []].flat();
   const ref = explained[0]?.ref ?? '';
   const producersOf = (some: readonly OnceInput[]): string[] => [
-    ...new Set(some.flatMap(({ parts }) => parts.flatMap((part) => (typeof part === 'string' || part.available ? [] : splitReference(part.ref).line)))),
+    ...new Set(
+      some.flatMap(({ parts }) =>
+        parts.flatMap((part) => (typeof part === 'string' || part.available ? [] : splitReference(part.ref).line)),
+      ),
+    ),
   ];
   const { hint, producers } = await recreateAdvice(job, producersOf(inputs));
   // An op sees the missing value as `keep`, which the user did not write. Its advice to set a value does not apply either.

@@ -6,8 +6,13 @@ import { scopeText } from '../../table/keys.ts';
 /** Builds the refusal for a resource that belongs to another line, in this scope or another. `owner.scope` is a scope key. */
 export function ownedByOther(op: Pick<Op, 'adapter'>, change: ResourceChange, owner: Owner, own: Owner): Problem {
   const details = { key: change.key, owner: { scope: owner.scope, line: owner.line } };
-  if (owner.scope === own.scope) return { ...duplicateResourceProblem(op.adapter, change.label, [owner.line, own.line]), details };
-  return { code: 'OWNED_BY_OTHER_SCOPE', message: `${change.label} at ${op.adapter} belongs to ${ownerText(owner)}.`, details };
+  if (owner.scope === own.scope)
+    return { ...duplicateResourceProblem(op.adapter, change.label, [owner.line, own.line]), details };
+  return {
+    code: 'OWNED_BY_OTHER_SCOPE',
+    message: `${change.label} at ${op.adapter} belongs to ${ownerText(owner)}.`,
+    details,
+  };
 }
 
 export interface Owner {
@@ -16,10 +21,15 @@ export interface Owner {
 }
 
 /** Builds the refusal for a resource that two lines of one plan both declare. */
-export const duplicateResourceProblem = (adapter: string, label: string, [first, second]: readonly [string, string]): Problem => ({
+export const duplicateResourceProblem = (
+  adapter: string,
+  label: string,
+  [first, second]: readonly [string, string],
+): Problem => ({
   code: 'OWNED_BY_OTHER_SCOPE',
   message: `Lines ${first} and ${second} both declare ${label} at ${adapter}.`,
   hint: 'Remove the resource from one of the two lines.',
 });
 
-export const ownerText = ({ scope, line }: { readonly scope: string; readonly line: string }): string => `line ${line} of scope ${scopeText(scope)}`;
+export const ownerText = ({ scope, line }: { readonly scope: string; readonly line: string }): string =>
+  `line ${line} of scope ${scopeText(scope)}`;

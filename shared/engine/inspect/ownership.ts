@@ -44,9 +44,16 @@ export async function readOwnership(
   if (entry?.stack && entry.takenFrom === undefined) return { entry, owner: { by: 'us' } };
   const claim = await readClaim(ports, identity);
   // Without its claim an entry proves nothing: another owner has since deleted or forgotten the resource. An intent takes the claim again.
-  if (!claim) return entry && isIntent(entry) ? { entry, owner: { by: 'us' } } : { entry: undefined, owner: { by: 'nobody' } };
+  if (!claim)
+    return entry && isIntent(entry) ? { entry, owner: { by: 'us' } } : { entry: undefined, owner: { by: 'nobody' } };
   const found = await ownershipByClaim(ports, query, identity, claim, entry);
-  return { ...found, claim, ...(found.owner.by === 'us' && found.entry && (claim.handed || found.entry.use) && { entry: ownedEntry(found.entry, claim) }) };
+  return {
+    ...found,
+    claim,
+    ...(found.owner.by === 'us' &&
+      found.entry &&
+      (claim.handed || found.entry.use) && { entry: ownedEntry(found.entry, claim) }),
+  };
 }
 
 async function ownershipByClaim(
@@ -61,20 +68,31 @@ async function ownershipByClaim(
     return claim.line === query.line ? { entry, owner: { by: 'us' } } : ownershipInScope(ports, query, identity, claim);
   }
   if (claim.scope === query.predecessor) return ownershipInPredecessor(ports, identity, claim);
-  if (await isAbandoned(ports, claim, identity)) return { entry: entry && isIntent(entry) ? entry : undefined, owner: { by: 'nobody' } };
+  if (await isAbandoned(ports, claim, identity))
+    return { entry: entry && isIntent(entry) ? entry : undefined, owner: { by: 'nobody' } };
   return { entry: undefined, owner: { by: 'other', scope: claim.scope, line: claim.line } };
 }
 
-async function ownershipInScope(ports: Pick<WorkerPorts, 'table'>, query: OwnershipQuery, identity: Identity, claim: Claim): Promise<OwnershipState> {
+async function ownershipInScope(
+  ports: Pick<WorkerPorts, 'table'>,
+  query: OwnershipQuery,
+  identity: Identity,
+  claim: Claim,
+): Promise<OwnershipState> {
   const stillThere = await readRunLine(ports.table, query.run, claim.line);
-  if (stillThere && (query.mayDeclare?.(stillThere.spec) ?? true)) return { entry: undefined, owner: { by: 'other', scope: claim.scope, line: claim.line } };
+  if (stillThere && (query.mayDeclare?.(stillThere.spec) ?? true))
+    return { entry: undefined, owner: { by: 'other', scope: claim.scope, line: claim.line } };
   const from = await readLedgerLine(ports.table, claim.scope, claim.line);
   const entry = entryOf(from, identity);
   if (!from || !entry) return { entry: undefined, owner: { by: 'nobody' } };
   return { entry: { ...entry, takenFrom: from.line }, owner: { by: 'us' }, inherited: { from, claim } };
 }
 
-async function ownershipInPredecessor(ports: Pick<WorkerPorts, 'table'>, identity: Identity, claim: Claim): Promise<OwnershipState> {
+async function ownershipInPredecessor(
+  ports: Pick<WorkerPorts, 'table'>,
+  identity: Identity,
+  claim: Claim,
+): Promise<OwnershipState> {
   const entry = entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity);
   return entry ? { entry, owner: { by: 'us' } } : { entry: undefined, owner: { by: 'nobody' } };
 }

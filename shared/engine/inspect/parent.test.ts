@@ -11,7 +11,13 @@ import { lockHolder, ParentBusy, releaseParentLock, takeParentLock } from '../..
 
 /** One object with a list, at an API in memory. `before` is called right before a write takes place. */
 function shared() {
-  const state = { origins: ['https://theirs.example'], before: undefined as (() => Promise<void>) | undefined, writes: 0, gone: false, stuck: 0 };
+  const state = {
+    origins: ['https://theirs.example'],
+    before: undefined as (() => Promise<void>) | undefined,
+    writes: 0,
+    gone: false,
+    stuck: 0,
+  };
   const http: ProviderHttp = {
     async send(request) {
       if (request.method === 'GET') return structuredClone({ name: 'main', origins: state.origins }) as never;
@@ -62,7 +68,9 @@ describe('a parent object shared by several lines (P3, R1.54)', () => {
   test('keeps the writes of two lines in one run (R1.95)', async () => {
     const { harness, state } = openBench();
     state.before = () => otherWorkers(harness);
-    const run = await harness.release(1, 'abc', [item('a', 'https://a.example'), item('b', 'https://b.example')], { providers });
+    const run = await harness.release(1, 'abc', [item('a', 'https://a.example'), item('b', 'https://b.example')], {
+      providers,
+    });
     expect(run.outcome).toBe('complete');
     expect(state.origins).toEqual(['https://theirs.example', 'https://a.example', 'https://b.example']);
     expect(state.writes).toBe(2);
@@ -107,7 +115,11 @@ describe('a parent object shared by several lines (P3, R1.54)', () => {
 
   test('is writable again when the lock of a crashed worker expires', async () => {
     const { harness, state } = openBench();
-    harness.fates.plan(0, 'before', (call) => call === 'provider.send' && locks(harness).some((lock) => lock['released'] !== true));
+    harness.fates.plan(
+      0,
+      'before',
+      (call) => call === 'provider.send' && locks(harness).some((lock) => lock['released'] !== true),
+    );
     const run = await harness.release(1, 'abc', [item('a', 'https://a.example')], { providers });
     expect(harness.fates.met()).toBeDefined();
     expect(run.outcome).toBe('complete');
@@ -128,14 +140,20 @@ describe('a parent object shared by several lines (P3, R1.54)', () => {
     const id = await harness.event('opened', 1, 'abc');
     await harness.quiet();
     expect(await harness.run(id)).toMatchObject({ outcome: 'failed' });
-    expect((await harness.lines(id))['a']?.applied?.problem ?? (await harness.lines(id))['a']?.result?.problem).toMatchObject({ code: 'LOCK_HELD' });
+    expect(
+      (await harness.lines(id))['a']?.applied?.problem ?? (await harness.lines(id))['a']?.result?.problem,
+    ).toMatchObject({ code: 'LOCK_HELD' });
     expect(state.origins).toEqual(['https://theirs.example', 'https://b.example']);
   });
 
   test('a name that carries a secret is refused before anything is sent', async () => {
     const { harness, state } = openBench();
     harness.secrets.set('SPOT', 'canary-in-a-path');
-    const secret = { ...item('a', 'https://a.example'), vars: { spot: { secret: 'env://SPOT' } }, parent: { path: '/config/{spot}', method: 'PATCH' } };
+    const secret = {
+      ...item('a', 'https://a.example'),
+      vars: { spot: { secret: 'env://SPOT' } },
+      parent: { path: '/config/{spot}', method: 'PATCH' },
+    };
     const run = await harness.release(1, 'abc', [secret], { providers });
     expect(run.outcome).toBe('failed');
     expect((await harness.report(run.id)).lines[0]?.problem?.code).toBe('SECRET_IN_IDENTITY');
@@ -161,7 +179,9 @@ describe('the lock', () => {
 
   test('has one winner in a race', async () => {
     const { world, clock } = table();
-    const asked = await Promise.allSettled([one, two].map((holder) => takeParentLock(world, 'h', holder, clock.now() + 1000)));
+    const asked = await Promise.allSettled(
+      [one, two].map((holder) => takeParentLock(world, 'h', holder, clock.now() + 1000)),
+    );
     expect(asked.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
   });
 

@@ -16,14 +16,27 @@ export interface Attempt {
  * Key of the shared object that contains the line's resources, if the op has one.
  * @throws LockkeeperError SECRET_IN_IDENTITY if the key contains a secret, because it is stored unencrypted.
  */
-export function parentOf({ redactor }: Pick<WorkerPorts, 'redactor'>, op: Op, params: ResolvedParams, call: OpCall): string | undefined {
+export function parentOf(
+  { redactor }: Pick<WorkerPorts, 'redactor'>,
+  op: Op,
+  params: ResolvedParams,
+  call: OpCall,
+): string | undefined {
   const parent = op.lockOn?.(params, call);
   if (parent === undefined || !redactor.contains(parent)) return parent;
-  throw new LockkeeperError({ code: 'SECRET_IN_IDENTITY', message: `The name of the parent object contains a secret: ${redactor.mask(parent)}.` });
+  throw new LockkeeperError({
+    code: 'SECRET_IN_IDENTITY',
+    message: `The name of the parent object contains a secret: ${redactor.mask(parent)}.`,
+  });
 }
 
 /** Runs `work` under the parent's lock, or directly if there is no parent. @throws ParentBusy if another line holds the lock. */
-export async function underParentLock<T>(ports: LockPorts, parent: Identity | undefined, { holder, until }: Attempt, work: () => Promise<T>): Promise<T> {
+export async function underParentLock<T>(
+  ports: LockPorts,
+  parent: Identity | undefined,
+  { holder, until }: Attempt,
+  work: () => Promise<T>,
+): Promise<T> {
   if (parent === undefined) return work();
   const hash = identityHash(parent);
   const lock = await takeParentLock(ports, hash, holder, until);

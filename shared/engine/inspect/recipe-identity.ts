@@ -4,7 +4,10 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 
 /** Refuses a line that refers to a different resource because its recipe was edited. The plan file, which reviewers see, would not show that. */
-export function reidentifiedByRecipe({ line: { spec }, ledger }: InspectContext, [resource]: readonly EvaluatedResource[]): Problem | undefined {
+export function reidentifiedByRecipe(
+  { line: { spec }, ledger }: InspectContext,
+  [resource]: readonly EvaluatedResource[],
+): Problem | undefined {
   const { recipe, id } = spec;
   if (!recipe || !resource) return undefined;
   const before = ledger?.entries.find(
@@ -15,7 +18,9 @@ export function reidentifiedByRecipe({ line: { spec }, ledger }: InspectContext,
       identityHash(entry) !== identityHash(resource.identity),
   );
   if (!before) return undefined;
-  const [from, to] = [before, resource.identity].map(({ account, key }) => `${key} at ${Object.values(account).join(' ')}`);
+  const [from, to] = [before, resource.identity].map(
+    ({ account, key }) => `${key} at ${Object.values(account).join(' ')}`,
+  );
   return {
     code: 'PARAM_INVALID',
     message: `The recipe ${recipe.name} has changed: line ${id} manages ${from}, but would now refer to ${to}.`,

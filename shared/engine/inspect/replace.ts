@@ -37,16 +37,24 @@ export function withReplacements(
     if (!isKept && hasLostOnceOutputs(job, resource) && pendingReplacement(job, standing.entry)?.id !== live?.id)
       return { ...resource, change: changes.get(change.key) ?? change, verdict: { do: 'replace', again: true } };
     if (!recreates) return resource;
-    if (verdict.do === 'create') return pendingReplacement(job, standing.entry) ? { ...resource, verdict: { do: 'create' } } : resource;
+    if (verdict.do === 'create')
+      return pendingReplacement(job, standing.entry) ? { ...resource, verdict: { do: 'create' } } : resource;
     if (!live || isAlreadyRecreated(job, standing.entry)) return resource;
     if (mayReplace(job, resource, live)) {
       if (isKept) return { ...resource, verdict: { do: 'refuse', problem: keptByPlan(job, change) } };
-      return { ...resource, change: { ...(changes.get(change.key) ?? change), kind: 'create', replaces: true }, verdict: { do: 'replace' } };
+      return {
+        ...resource,
+        change: { ...(changes.get(change.key) ?? change), kind: 'create', replaces: true },
+        verdict: { do: 'replace' },
+      };
     }
     if (verdict.do === 'refuse') return resource;
     return {
       ...resource,
-      verdict: { do: 'refuse', problem: standing.owner.by === 'other' ? ownedElsewhere(job, change, standing.owner) : notOurs(job, change) },
+      verdict: {
+        do: 'refuse',
+        problem: standing.owner.by === 'other' ? ownedElsewhere(job, change, standing.owner) : notOurs(job, change),
+      },
     };
   });
 }
@@ -55,7 +63,11 @@ const isAlreadyRecreated = ({ run }: InspectContext, entry: Entry | undefined): 
   entry !== undefined && !isIntent(entry) && entry.replaces?.run === run.id && entry.id !== entry.replaces.id;
 
 /** Whether this line created this exact resource. */
-function mayReplace(job: InspectContext, { standing: { entry, owner } }: EvaluatedResource, live: LiveResource): boolean {
+function mayReplace(
+  job: InspectContext,
+  { standing: { entry, owner } }: EvaluatedResource,
+  live: LiveResource,
+): boolean {
   if (!entry || owner.by !== 'us') return false;
   if (isIntent(entry)) return pendingReplacement(job, entry)?.id === live.id;
   return entry.createdBy === 'lockkeeper' && entry.id === live.id;
@@ -80,15 +92,30 @@ const notOurs = ({ line, op }: InspectContext, change: ResourceChange) => ({
 });
 
 /** Deletes the resources being replaced. Returns the context with the updated ledger line. */
-export async function removeReplaced(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<ApplyContext> {
-  const replaced = resources.filter(isReplaced).flatMap((resource) => (resource.live ? [{ ...resource, live: resource.live }] : []));
+export async function removeReplaced(
+  job: ApplyContext,
+  resources: readonly EvaluatedResource[],
+): Promise<ApplyContext> {
+  const replaced = resources
+    .filter(isReplaced)
+    .flatMap((resource) => (resource.live ? [{ ...resource, live: resource.live }] : []));
   const marked = await updateEntries(job, replaced, (entry, live) => {
     if (pendingReplacement(job, entry) || isIntent(entry)) return entry;
-    return { ...entry, replaces: { run: job.run.id, id: live.id, before: fingerprint(job.ports.keys.fingerprint, live.hash) } };
+    return {
+      ...entry,
+      replaces: { run: job.run.id, id: live.id, before: fingerprint(job.ports.keys.fingerprint, live.hash) },
+    };
   });
   for (const { live } of replaced) await job.op.destroy(live, job.call);
   return updateEntries(marked, replaced, (entry) => {
-    const { id: _id, fingerprint: _of, cleanAt: _clean, onceFingerprints: _gone, onceOutputs: _revoked, ...rest } = entry;
+    const {
+      id: _id,
+      fingerprint: _of,
+      cleanAt: _clean,
+      onceFingerprints: _gone,
+      onceOutputs: _revoked,
+      ...rest
+    } = entry;
     return { ...rest, createdBy: 'intent', run: job.run.id, fence: job.tenure.fence, begunAt: job.ports.clock.now() };
   });
 }
@@ -104,5 +131,8 @@ async function updateEntries(
     return live ? next(entry, live) : entry;
   });
   job.guard.beforeWrite(job.ports.timing.storeTimeout);
-  return { ...job, ledger: await saveLedgerLine(job.ports, job.scope, job.tenure, job.run.id, job.ledger, { entries }) };
+  return {
+    ...job,
+    ledger: await saveLedgerLine(job.ports, job.scope, job.tenure, job.run.id, job.ledger, { entries }),
+  };
 }

@@ -11,7 +11,9 @@ type Keyed = Pick<WorkerPorts, 'keys'>;
 
 /** Fingerprints of the secrets that a change writes, by reference. */
 function writtenSecrets({ keys }: Keyed, { fields }: ResourceChange): Record<string, Fingerprint> {
-  const secrets = fields.flatMap(({ after, hashAfter }) => (after.state === 'secret' && hashAfter !== undefined ? [[after.ref, hashAfter] as const] : []));
+  const secrets = fields.flatMap(({ after, hashAfter }) =>
+    after.state === 'secret' && hashAfter !== undefined ? [[after.ref, hashAfter] as const] : [],
+  );
   return Object.fromEntries(secrets.map(([ref, hash]) => [ref, fingerprint(keys.fingerprint, hash)]));
 }
 
@@ -27,10 +29,17 @@ export function writtenFingerprints(
 ): Pick<Entry, 'secretFingerprints' | 'wrote'> {
   const secrets = { ...before?.secretFingerprints, ...writtenSecrets(ports, change) };
   const unseen = change.kind === 'unchanged' ? before?.wrote : hiddenWriteFingerprint(ports, change, live);
-  return { ...(Object.keys(secrets).length === 0 ? {} : { secretFingerprints: secrets }), ...(unseen === undefined ? {} : { wrote: unseen }) };
+  return {
+    ...(Object.keys(secrets).length === 0 ? {} : { secretFingerprints: secrets }),
+    ...(unseen === undefined ? {} : { wrote: unseen }),
+  };
 }
 
-const hiddenWriteFingerprint = ({ keys }: Keyed, change: ResourceChange, live: LiveResource): Fingerprint | undefined =>
+const hiddenWriteFingerprint = (
+  { keys }: Keyed,
+  change: ResourceChange,
+  live: LiveResource,
+): Fingerprint | undefined =>
   change.hash === undefined || change.hash === live.hash ? undefined : fingerprint(keys.fingerprint, change.hash);
 
 /** The entry that records the last write. Scopes can share an opaque value, so there the owner's entry counts. */
@@ -48,7 +57,12 @@ export async function lastWriteOf(
  * Diffs a hidden value against the ledger. It is unchanged if the planned value matches our last write and the resource has not been written
  * since. A rotated secret is a change.
  */
-export function compareWithLastWrite({ keys }: Keyed, change: ResourceChange, live: LiveResource | undefined, entry: Entry | undefined): ResourceChange {
+export function compareWithLastWrite(
+  { keys }: Keyed,
+  change: ResourceChange,
+  live: LiveResource | undefined,
+  entry: Entry | undefined,
+): ResourceChange {
   if (change.unreadable !== true || change.hash === undefined || !live) return change;
   if (!entry?.wrote || !entry.fingerprint || entry.foretells || entry.id !== live.id) return change;
   const untouched = compareFingerprints(entry.fingerprint, fingerprint(keys.fingerprint, live.hash)) === 'same';
@@ -69,7 +83,8 @@ export function rotationNote(
     if (change.kind !== 'update' || !standing.entry) continue;
     for (const [ref, now] of Object.entries(writtenSecrets(ports, change))) {
       const then = standing.entry.secretFingerprints?.[ref];
-      if (then && compareFingerprints(then, now) === 'different') rotated.set(ref, standing.entry.updatedBy ?? standing.entry.run);
+      if (then && compareFingerprints(then, now) === 'different')
+        rotated.set(ref, standing.entry.updatedBy ?? standing.entry.run);
     }
   }
   if (rotated.size === 0) return {};

@@ -6,7 +6,15 @@ import { moveCommand } from '../../model/run/move-command.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import type { Claim } from '../../store/lease/claim.ts';
 import { isUser } from '../../store/lease/claim.ts';
-import { handedEntry, holderLabel, holderLabels, ownedEntry, ownRank, rankOf, readUsers } from '../../store/lease/uses.ts';
+import {
+  handedEntry,
+  holderLabel,
+  holderLabels,
+  ownedEntry,
+  ownRank,
+  rankOf,
+  readUsers,
+} from '../../store/lease/uses.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { scopeAddress, scopeKey } from '../../table/keys.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
@@ -18,14 +26,20 @@ export async function withOtherOwner(job: InspectContext, resource: EvaluatedRes
   const { standing, verdict, identity, live } = resource;
   const { claim } = standing;
   if (standing.owner.by !== 'other' || !claim || claim.scope === scope) return resource;
-  if (line.spec.defaultName && scopeAddress(claim.scope).repository !== run.repository.id) return refused(resource, defaultNameTaken(job, resource, claim));
+  if (line.spec.defaultName && scopeAddress(claim.scope).repository !== run.repository.id)
+    return refused(resource, defaultNameTaken(job, resource, claim));
   const rank = ownRank(run, line.spec);
   // A recorded user may also take a resource that no longer matches. Neither side could change it otherwise.
-  if (rank === 0 || !live || (verdict.do !== 'rely' && !isUser(claim, { scope, line: line.spec.id }))) return withMoveHint(job, resource, claim);
+  if (rank === 0 || !live || (verdict.do !== 'rely' && !isUser(claim, { scope, line: line.spec.id })))
+    return withMoveHint(job, resource, claim);
   const ledger = await readLedgerLine(ports.table, claim.scope, claim.line);
   if (rankOf(claim.scope, ledger, run) >= rank) return withMoveHint(job, resource, claim);
   const held = ownedEntry(entryOf(ledger, identity), claim);
-  return { ...resource, standing: { ...standing, entry: held && handedEntry(held) }, verdict: { do: 'take', from: holderLabel(claim, run) } };
+  return {
+    ...resource,
+    standing: { ...standing, entry: held && handedEntry(held) },
+    verdict: { do: 'take', from: holderLabel(claim, run) },
+  };
 }
 
 /** An owner may not change what a higher rank uses, or recreate what its own rank uses. Other users are named in the plan. */
@@ -38,14 +52,26 @@ export async function withUsers(job: InspectContext, resource: EvaluatedResource
   const blocking = users.filter((user) => user.rank > rank || (verdict.do === 'replace' && user.rank === rank));
   if (blocking.length === 0) return users.length === 0 ? resource : { ...resource, users };
   const message = `Line ${line.spec.id} cannot ${verdict.do === 'replace' ? 'recreate' : 'change'} ${change.label}: it is used by ${holderLabels(blocking, run)}.`;
-  return refused(resource, { code: verdict.do === 'replace' ? 'RESOURCE_IN_USE' : 'OWNED_BY_OTHER_SCOPE', message, hint: ownResourceHint });
+  return refused(resource, {
+    code: verdict.do === 'replace' ? 'RESOURCE_IN_USE' : 'OWNED_BY_OTHER_SCOPE',
+    message,
+    hint: ownResourceHint,
+  });
 }
 
-const ownResourceHint = 'Give the line a resource of its own, with a name that no other plan or scope uses. `${ctx.scope}` differs between scopes.';
+const ownResourceHint =
+  'Give the line a resource of its own, with a name that no other plan or scope uses. `${ctx.scope}` differs between scopes.';
 
-const refused = (resource: EvaluatedResource, problem: Problem): EvaluatedResource => ({ ...resource, verdict: { do: 'refuse', problem } });
+const refused = (resource: EvaluatedResource, problem: Problem): EvaluatedResource => ({
+  ...resource,
+  verdict: { do: 'refuse', problem },
+});
 
-function defaultNameTaken({ run, line }: InspectContext, { change }: EvaluatedResource, { scope, line: owner }: Claim): Problem {
+function defaultNameTaken(
+  { run, line }: InspectContext,
+  { change }: EvaluatedResource,
+  { scope, line: owner }: Claim,
+): Problem {
   const name = JSON.stringify(`${slugOf(run.repository.name)}-\${ctx.env}-\${ctx.slug}`);
   return {
     code: 'OWNED_BY_OTHER_SCOPE',
@@ -63,21 +89,37 @@ function withMoveHint({ run, line }: InspectContext, resource: EvaluatedResource
   const { plan } = scopeAddress(claim.scope);
   if (verdict.do !== 'refuse' || scopeKey({ ...runAddress(run), plan }) !== claim.scope) return resource;
   const move = moveCommand({ plan, line: claim.line }, { plan: run.plan.name, line: line.spec.id }, run);
-  return refused(resource, { ...verdict.problem, hint: `If the line moved, remove it from plan ${plan}, or run \`${move}\`.` });
+  return refused(resource, {
+    ...verdict.problem,
+    hint: `If the line moved, remove it from plan ${plan}, or run \`${move}\`.`,
+  });
 }
 
 /** Tells the reader of a plan or receipt whose resources the line takes, uses or changes. */
-export function sharingNotes({ run, scope }: Pick<InspectContext, 'run' | 'scope'>, resources: readonly EvaluatedResource[]): Readonly<Record<string, string>> {
-  const note = (name: string, text: (resource: EvaluatedResource) => string | false | undefined): Record<string, string> => {
+export function sharingNotes(
+  { run, scope }: Pick<InspectContext, 'run' | 'scope'>,
+  resources: readonly EvaluatedResource[],
+): Readonly<Record<string, string>> {
+  const note = (
+    name: string,
+    text: (resource: EvaluatedResource) => string | false | undefined,
+  ): Record<string, string> => {
     const texts = resources.flatMap((resource) => text(resource) || []);
     return texts.length === 0 ? {} : { [name]: texts.join('; ') };
   };
   return {
-    ...note('takes', ({ verdict, change }) => verdict.do === 'take' && `${change.label} from ${verdict.from}, which then cannot change or delete it`),
+    ...note(
+      'takes',
+      ({ verdict, change }) =>
+        verdict.do === 'take' && `${change.label} from ${verdict.from}, which then cannot change or delete it`,
+    ),
     ...note(
       'uses',
       ({ verdict, change, standing: { claim } }) =>
-        verdict.do === 'rely' && claim && claim.scope !== scope && `${change.label}, owned by ${holderLabel(claim, run)}`,
+        verdict.do === 'rely' &&
+        claim &&
+        claim.scope !== scope &&
+        `${change.label}, owned by ${holderLabel(claim, run)}`,
     ),
     ...note('affects', ({ users, change }) => users && `${change.label} is also used by ${holderLabels(users, run)}`),
   };

@@ -30,15 +30,30 @@ const onceNames = ({ op, line }: Pick<Producer, 'op' | 'line'>): string[] =>
 const onlyOnce = (job: Pick<Producer, 'op' | 'line'>, outputs: Outputs): Outputs =>
   Object.fromEntries(Object.entries(outputs).filter(([name]) => onceNames(job).includes(name)));
 
-export const fingerprintOnceOutputs = (job: Omit<Producer, 'run'>, outputs: Outputs): Readonly<Record<string, Fingerprint>> =>
-  Object.fromEntries(Object.entries(onlyOnce(job, outputs)).map(([name, value]) => [name, fingerprint(job.ports.keys.fingerprint, hashOfValue(value))]));
+export const fingerprintOnceOutputs = (
+  job: Omit<Producer, 'run'>,
+  outputs: Outputs,
+): Readonly<Record<string, Fingerprint>> =>
+  Object.fromEntries(
+    Object.entries(onlyOnce(job, outputs)).map(([name, value]) => [
+      name,
+      fingerprint(job.ports.keys.fingerprint, hashOfValue(value)),
+    ]),
+  );
 
 /** The entry fields for the one-time outputs that a create returned. Empty if it returned none. */
-export function onceOutputFields(job: Producer, identity: Identity, { id, outputs }: CreatedOutputs): Pick<Entry, 'onceFingerprints' | 'onceOutputs'> {
+export function onceOutputFields(
+  job: Producer,
+  identity: Identity,
+  { id, outputs }: CreatedOutputs,
+): Pick<Entry, 'onceFingerprints' | 'onceOutputs'> {
   const once = onlyOnce(job, outputs);
   if (Object.keys(once).length === 0) return {};
   const sealed = encrypt(job.ports.keys.sealing, JSON.stringify({ id, outputs: once }), onceOutputsContext(identity));
-  return { onceFingerprints: fingerprintOnceOutputs(job, once), onceOutputs: { sealed, environment: job.run.environment } };
+  return {
+    onceFingerprints: fingerprintOnceOutputs(job, once),
+    onceOutputs: { sealed, environment: job.run.environment },
+  };
 }
 
 export const holdsOnceOutputs = ({ ports }: Pick<Producer, 'ports'>, { onceOutputs }: Entry): boolean =>
@@ -53,19 +68,26 @@ export async function storedOnceOutputs(job: Producer, resources: readonly Evalu
     found.push(outputsOf(job, { ...resource, standing: { ...resource.standing, entry } }) ?? {});
   }
   const outputs = onlyOnce(job, Object.assign({}, ...found));
-  for (const [name, value] of Object.entries(outputs)) registerOutput(job.ports, value, `output ${job.line.spec.id}.${name}`);
+  for (const [name, value] of Object.entries(outputs))
+    registerOutput(job.ports, value, `output ${job.line.spec.id}.${name}`);
   return outputs;
 }
 
 /** The owner's entry of a resource that this line only uses. Using it gives no access to a credential of another environment. */
-async function sharedEntry({ ports, run }: Producer, { standing: { claim }, identity }: EvaluatedResource): Promise<Entry | undefined> {
-  const entry = claim && (claim.handed ?? entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity));
+async function sharedEntry(
+  { ports, run }: Producer,
+  { standing: { claim }, identity }: EvaluatedResource,
+): Promise<Entry | undefined> {
+  const entry =
+    claim && (claim.handed ?? entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity));
   return entry?.onceOutputs?.environment === run.environment ? entry : undefined;
 }
 
 function outputsOf(job: Producer, { standing: { entry }, live, identity }: EvaluatedResource): Outputs | undefined {
   if (!entry?.onceOutputs || !live || !holdsOnceOutputs(job, entry)) return undefined;
-  const stored = JSON.parse(decrypt(job.ports.keys.sealing, entry.onceOutputs.sealed, onceOutputsContext(identity))) as CreatedOutputs;
+  const stored = JSON.parse(
+    decrypt(job.ports.keys.sealing, entry.onceOutputs.sealed, onceOutputsContext(identity)),
+  ) as CreatedOutputs;
   return stored.id === live.id ? stored.outputs : undefined;
 }
 

@@ -13,7 +13,10 @@ const limits = { reported: 20, asked: 200 } as const;
  * Lists resources near the line's own that it does not declare and no scope owns. They are only reported. A failed listing is ignored, but a
  * busy provider is retried because findings are part of the approval digest.
  */
-export async function findUnmanaged(job: InspectContext, inspection: Pick<Inspection, 'resources'>): Promise<DriftItem[]> {
+export async function findUnmanaged(
+  job: InspectContext,
+  inspection: Pick<Inspection, 'resources'>,
+): Promise<DriftItem[]> {
   const { op, params, call, line } = job;
   if (!op.list) return [];
   const wanted = new Set(inspection.resources.map((resource) => resource.change.key));
@@ -47,7 +50,10 @@ const minTimeLeftMs = 30_000;
  * Like {@link findUnmanaged}, but never fails or retries the finished line. Among lines with the same listing only the first fetches it, and
  * the report omits resources that other lines declare.
  */
-export async function findUnmanagedAfterApply(job: ApplyContext, inspection: Pick<Inspection, 'resources'>): Promise<DriftItem[]> {
+export async function findUnmanagedAfterApply(
+  job: ApplyContext,
+  inspection: Pick<Inspection, 'resources'>,
+): Promise<DriftItem[]> {
   const { line, op, guard } = job;
   if (!op.list || !line.spec.lists) return [];
   try {
@@ -64,9 +70,13 @@ export async function findUnmanagedAfterApply(job: ApplyContext, inspection: Pic
 }
 
 /** Key shared by lines whose `list` calls return the same result. */
-export function listCacheKey({ list, listParams }: Pick<Op, 'list' | 'listParams'>, { adapter, op, provider, params }: LineSpec): string | undefined {
+export function listCacheKey(
+  { list, listParams }: Pick<Op, 'list' | 'listParams'>,
+  { adapter, op, provider, params }: LineSpec,
+): string | undefined {
   if (!list) return undefined;
-  const listQuery = listParams === undefined ? params : Object.fromEntries(listParams.map((name) => [name, params[name] ?? null]));
+  const listQuery =
+    listParams === undefined ? params : Object.fromEntries(listParams.map((name) => [name, params[name] ?? null]));
   return canonicalJson([adapter, op, provider, listQuery]);
 }
 

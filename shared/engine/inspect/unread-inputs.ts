@@ -12,7 +12,11 @@ import type { OwnershipState } from './ownership.ts';
 type Keyed = Pick<InspectContext['ports'], 'keys'>;
 
 /** An entry without `sent` was adopted or written by an older version. It may still have the fingerprint of a secret. */
-function compareInput({ keys }: Keyed, { path, after, hashAfter }: UnreadInput, entry: Entry | undefined): 'same' | 'different' | 'not-comparable' {
+function compareInput(
+  { keys }: Keyed,
+  { path, after, hashAfter }: UnreadInput,
+  entry: Entry | undefined,
+): 'same' | 'different' | 'not-comparable' {
   if (after.state === 'kept') return 'same';
   if (hashAfter === undefined) return 'not-comparable';
   const then = entry?.sent?.[path] ?? (after.state === 'secret' ? entry?.secretFingerprints?.[after.ref] : undefined);
@@ -21,11 +25,19 @@ function compareInput({ keys }: Keyed, { path, after, hashAfter }: UnreadInput, 
 }
 
 /** Turns a change into an update if it has an input that an update can send and that the resource may not have. */
-export async function withUnreadInputs(job: InspectContext, change: ResourceChange, identity: Identity, known: OwnershipState): Promise<ResourceChange> {
+export async function withUnreadInputs(
+  job: InspectContext,
+  change: ResourceChange,
+  identity: Identity,
+  known: OwnershipState,
+): Promise<ResourceChange> {
   const inputs = change.unread?.filter(({ updatable }) => updatable) ?? [];
   if (change.kind === 'create' || inputs.length === 0) return change;
   const { owner } = known;
-  const entry = owner.by === 'other' ? entryOf(await readLedgerLine(job.ports.table, owner.scope, owner.line), identity) : known.entry;
+  const entry =
+    owner.by === 'other'
+      ? entryOf(await readLedgerLine(job.ports.table, owner.scope, owner.line), identity)
+      : known.entry;
   // An interrupted update may or may not have arrived.
   const isInterrupted = owner.by !== 'other' && entry?.foretells !== undefined && !isIntent(entry);
   const stale = inputs.filter((input) => {
@@ -35,12 +47,18 @@ export async function withUnreadInputs(job: InspectContext, change: ResourceChan
     return found === 'not-comparable' && owner.by !== 'other' && (input.after.state !== 'literal' || !entry);
   });
   if (stale.length === 0) return change;
-  const fields = stale.map(({ updatable: _updatable, ...field }) => ({ ...field, before: { state: 'sensitive' as const } }));
+  const fields = stale.map(({ updatable: _updatable, ...field }) => ({
+    ...field,
+    before: { state: 'sensitive' as const },
+  }));
   return { ...change, kind: 'update', unrestorable: true, fields: [...change.fields, ...fields] };
 }
 
 /** The entry field that records the inputs. An input that only a create sends keeps its first fingerprint. */
-export function sentInputs({ keys }: Keyed, { change, verdict, standing: { entry } }: EvaluatedResource): Pick<Entry, 'sent'> {
+export function sentInputs(
+  { keys }: Keyed,
+  { change, verdict, standing: { entry } }: EvaluatedResource,
+): Pick<Entry, 'sent'> {
   if (!change.unread) return {};
   const before = verdict.do === 'create' ? undefined : entry?.sent;
   const now = change.unread.flatMap((input) => {
@@ -53,17 +71,33 @@ export function sentInputs({ keys }: Keyed, { change, verdict, standing: { entry
 }
 
 /** Warns about inputs that changed after the only request that can send them. */
-export function createOnlyWarnings({ ports, op, line }: InspectContext, resources: readonly EvaluatedResource[]): Problem[] {
+export function createOnlyWarnings(
+  { ports, op, line }: InspectContext,
+  resources: readonly EvaluatedResource[],
+): Problem[] {
   return resources.flatMap(({ change: { unread, label }, live, verdict, standing: { entry } }): Problem[] => {
     if (!unread || !live || entry?.id !== live.id || verdict.do === 'replace') return [];
-    const changed = unread.filter((input) => !input.updatable && compareInput(ports, input, entry) === 'different').map(({ path }) => path);
+    const changed = unread
+      .filter((input) => !input.updatable && compareInput(ports, input, entry) === 'different')
+      .map(({ path }) => path);
     const dropped = Object.keys(entry.sent ?? {}).filter((path) => !unread.some((input) => input.path === path));
     const { id, fieldParams = [] } = line.spec;
-    const nameOf = (path: string): string => fieldParams.find((one) => `${one.path}.`.startsWith(`${path}.`))?.param ?? path;
+    const nameOf = (path: string): string =>
+      fieldParams.find((one) => `${one.path}.`.startsWith(`${path}.`))?.param ?? path;
     const names = [...changed, ...dropped].map(nameOf);
     if (names.length === 0) return [];
     const message = `Line ${id} has changed ${listed(names, 'and')}, which only a create can set. ${label} keeps what it had.`;
-    const replace = entry.createdBy === 'lockkeeper' && !op.retains?.(live) ? `run \`lockkeeper recreate ${id}\`, which deletes it first` : 'use a new name';
-    return [{ code: 'PARAM_IGNORED', message, hint: `Revert the change, or ${replace}.`, details: { line: id, paths: [...changed, ...dropped] } }];
+    const replace =
+      entry.createdBy === 'lockkeeper' && !op.retains?.(live)
+        ? `run \`lockkeeper recreate ${id}\`, which deletes it first`
+        : 'use a new name';
+    return [
+      {
+        code: 'PARAM_IGNORED',
+        message,
+        hint: `Revert the change, or ${replace}.`,
+        details: { line: id, paths: [...changed, ...dropped] },
+      },
+    ];
   });
 }

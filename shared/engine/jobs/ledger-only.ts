@@ -25,12 +25,23 @@ const actionFor = ({ options }: Run): 'forget' | 'move' => (options.moveTo ? 'mo
 
 export async function planLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
   if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
-  const entries = (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.entries.filter(pruneFilter(run)) ?? [];
+  const entries =
+    (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.entries.filter(pruneFilter(run)) ?? [];
   const { moveTo } = run.options;
   const target = moveTo && `line ${moveTo.line ?? line.spec.id} of plan ${moveTo.plan.name}`;
   const as = actionFor(run);
-  const effects = sortEffects(entries.map((entry) => ({ ...entryEffect(entry, as), paths: target ? [{ path: `to ${target}` }] : [] })));
-  const changes = entries.map(({ key, label }): ShownChange => ({ key, label: target ? `${label}, to ${target}` : label, kind: 'update', as, fields: [] }));
+  const effects = sortEffects(
+    entries.map((entry) => ({ ...entryEffect(entry, as), paths: target ? [{ path: `to ${target}` }] : [] })),
+  );
+  const changes = entries.map(
+    ({ key, label }): ShownChange => ({
+      key,
+      label: target ? `${label}, to ${target}` : label,
+      kind: 'update',
+      as,
+      fields: [],
+    }),
+  );
   return { result: { ...emptyResult, status: entries.length > 0 ? 'update' : 'unchanged', effects, changes } };
 }
 
@@ -43,7 +54,13 @@ export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLin
   if (!ledger) return { result: { ...emptyResult, status: 'destroyed' } };
   if (run.options.moveTo && ledger.entries.length > 0) {
     const message = `Line ${line.spec.id} was not moved: its resources do not fit in the target line's record.`;
-    return { result: { ...emptyResult, status: 'destroy_failed', problem: { code: 'LINE_TOO_LARGE', message, hint: 'Choose another line with --as.' } } };
+    return {
+      result: {
+        ...emptyResult,
+        status: 'destroy_failed',
+        problem: { code: 'LINE_TOO_LARGE', message, hint: 'Choose another line with --as.' },
+      },
+    };
   }
   const guard = deadline(ports.clock, line.until, lease.tenure.deadline);
   for (const entry of ledger.entries.filter(pruneFilter(run))) {
@@ -55,10 +72,16 @@ export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLin
 }
 
 /** A remaining user gets the resource as adopted, so that it is never deleted. */
-async function forgetEntry(context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'tenure' | 'ledger'>, entry: Entry): Promise<LedgerLine> {
+async function forgetEntry(
+  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  entry: Entry,
+): Promise<LedgerLine> {
   const hold = isOneTimeEntry(entry) ? undefined : await releaseHold(context, entry, asAdopted);
   const told = previousUndoOutcome(context);
-  const ledger = await replaceEntry(context, entry, undefined, { ...told, kept: [...told.kept, `${entry.label} (forgotten)`] });
+  const ledger = await replaceEntry(context, entry, undefined, {
+    ...told,
+    kept: [...told.kept, `${entry.label} (forgotten)`],
+  });
   if (hold?.claim && hold.owns && !hold.heir) await dropClaim(context.ports, entry, hold.claim);
   return ledger;
 }

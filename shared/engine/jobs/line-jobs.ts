@@ -24,7 +24,8 @@ const applyLine: LineJob = (ports, run, line, secrets) => {
   return (opOf(ports, line.spec).stack ? applyStackLine : runApplyJob)(ports, run, line, secrets);
 };
 
-const undoLine: LineJob = (ports, run, line, secrets) => (line.spec.redeploy?.afterRestore ? redeployRestored : runUndoJob)(ports, run, line, secrets);
+const undoLine: LineJob = (ports, run, line, secrets) =>
+  (line.spec.redeploy?.afterRestore ? redeployRestored : runUndoJob)(ports, run, line, secrets);
 
 /** Cancelling stops a removal, unlike a rollback (P1). A tool job that has already started must still be stopped and recorded. */
 const removeLine: LineJob = async (ports, run, line, secrets) => {
@@ -43,7 +44,10 @@ const lineJobs: Readonly<Record<RunKind, Partial<Record<LinePhase, LineJob>>>> =
   plan: { planning: runPlanJob },
   apply: { planning: runPlanJob, applying: applyLine, 'rolling-back': undoLine },
   destroy: { planning: planRemovalLine, applying: removeLine },
-  prune: { planning: unlessLedgerOnly(planRemovalLine, planLedgerOnly), applying: unlessLedgerOnly(removeLine, applyLedgerOnly) },
+  prune: {
+    planning: unlessLedgerOnly(planRemovalLine, planLedgerOnly),
+    applying: unlessLedgerOnly(removeLine, applyLedgerOnly),
+  },
   drift: { planning: runScanJob },
   recover: {},
 };

@@ -52,7 +52,13 @@ export const readOnlyGuard: WriteGuard = {
 export type ReadValidityCheck = () => Promise<boolean>;
 
 /** Plans one line with the same evaluation that apply uses. Needs no claim, because it is safe to run twice (P1). @param isReadValid passed by scans only. */
-export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets, isReadValid?: ReadValidityCheck): Promise<JobOutcome> {
+export async function runPlanJob(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  secrets: RunSecrets,
+  isReadValid?: ReadValidityCheck,
+): Promise<JobOutcome> {
   if (run.stopping && !hasOpenToolJob(line)) return { result: { ...emptyResult, status: 'skipped' } };
   const { deferred, refusal } = line.spec;
   if (refusal) return { result: { ...emptyResult, status: 'blocked', problem: refusal } };
@@ -66,35 +72,61 @@ export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, se
   const pending = leaves(params).filter((leaf) => leaf.value.kind === 'pending');
   const readOnly = isUnselectedLine(run, line);
   const scope = runScope(run);
-  if (readOnly && op.stack) return readUnselectedStack({ ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets }, op.stack);
+  if (readOnly && op.stack)
+    return readUnselectedStack(
+      { ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets },
+      op.stack,
+    );
   if (readOnly && (op.manual || op.action || pending.length > 0)) return { result: unselectedResult };
   const keyPending = pending.find((leaf) => op.keyParams.includes(leaf.path.split('.')[0] as string));
   const missing = leaves(params).find((leaf) => leaf.value.kind === 'unresolved');
   if (missing?.value.kind === 'unresolved') {
     const why = secrets.failures[missing.value.ref] ?? `${missing.value.ref} has no value`;
-    return { result: { ...emptyResult, status: 'blocked', problem: { code: 'SECRET_UNRESOLVED', message: `${missing.path}: ${why}.` } } };
+    return {
+      result: {
+        ...emptyResult,
+        status: 'blocked',
+        problem: { code: 'SECRET_UNRESOLVED', message: `${missing.path}: ${why}.` },
+      },
+    };
   }
   const failed = findFailedInput(params, needs.state === 'ready' ? needs.lines : []);
   if (failed) return { result: { ...emptyResult, status: 'blocked', problem: failed } };
   if (op.stack && pending[0]) {
     const refs = pending.flatMap((leaf) => pendingIn(leaf.value));
     return {
-      result: markUnscannable(run, { ...(await waitingStack({ ports, op, call, params, run, line }, op.stack, refs)), ...waitOf(refs[0] as string) }),
+      result: markUnscannable(run, {
+        ...(await waitingStack({ ports, op, call, params, run, line }, op.stack, refs)),
+        ...waitOf(refs[0] as string),
+      }),
     };
   }
   const unready = op.manual || op.action ? pending[0] : keyPending;
-  if (unready) return planWithPendingNames({ ports, op, call, params, line }, run, pendingIn(unready.value)[0] as string);
+  if (unready)
+    return planWithPendingNames({ ports, op, call, params, line }, run, pendingIn(unready.value)[0] as string);
 
   const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   const begun = withPlannedRedeploy(ports, run, line.spec, needs, withPendingCreates(call, ledger));
-  const job: InspectContext = { ports, run, scope, line, op, call: begun, params, ledger, parent: parentOf(ports, op, params, begun) };
+  const job: InspectContext = {
+    ports,
+    run,
+    scope,
+    line,
+    op,
+    call: begun,
+    params,
+    ledger,
+    parent: parentOf(ports, op, params, begun),
+  };
   const noResource = op.manual || op.action || op.stack ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
   if (noResource) return { result: { ...emptyResult, status: 'blocked', problem: noResource } };
   if (op.manual) return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planStep(job, op.manual))) };
-  if (op.action) return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planAction(job, op.action))) };
+  if (op.action)
+    return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planAction(job, op.action))) };
   if (op.stack) return planStack({ ...job, line, secrets }, op.stack, isReadValid);
   const inspection = await inspect(job);
-  if (run.options.afterMerge && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE') return plannedAfterMerge('it needs a one-time output');
+  if (run.options.afterMerge && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
+    return plannedAfterMerge('it needs a one-time output');
   return toJobResult(
     job,
     inspection,
@@ -108,7 +140,11 @@ const plannedAfterMerge = (why: string): JobOutcome => ({
 });
 
 /** Plans a line whose resource names depend on pending outputs, so live state cannot be read. Approvers see creates with placeholders in the names. */
-function planWithPendingNames(job: Pick<InspectContext, 'ports' | 'op' | 'call' | 'params' | 'line'>, run: Run, ref: string): JobOutcome {
+function planWithPendingNames(
+  job: Pick<InspectContext, 'ports' | 'op' | 'call' | 'params' | 'line'>,
+  run: Run,
+  ref: string,
+): JobOutcome {
   if (!needsEffects(run)) return { result: { ...emptyResult, status: 'pending', ...waitOf(ref) } };
   const changes = changesWithPendingNames(job);
   const problem = secretInKey(job.ports, changes);
@@ -118,20 +154,36 @@ function planWithPendingNames(job: Pick<InspectContext, 'ports' | 'op' | 'call' 
     effects: effectsWithPendingNames(job, changes),
     names: namesWithPlaceholders(job, changes),
   };
-  return { result: limitSize(job.line, markUnscannable(run, { ...emptyResult, ...shown, status: 'pending', ...waitOf(ref) }, ref)) };
+  return {
+    result: limitSize(
+      job.line,
+      markUnscannable(run, { ...emptyResult, ...shown, status: 'pending', ...waitOf(ref) }, ref),
+    ),
+  };
 }
 
-const limitSizeIfNeeded = (run: Run, line: Pick<RunLine, 'spec'>, result: LineResult): LineResult => (needsEffects(run) ? limitSize(line, result) : result);
+const limitSizeIfNeeded = (run: Run, line: Pick<RunLine, 'spec'>, result: LineResult): LineResult =>
+  needsEffects(run) ? limitSize(line, result) : result;
 
 /** In a scan, reports the line as impossible to check, with its pending work, so that it never appears to be in sync. */
 const markUnscannable = (run: Run, result: LineResult, waits?: string): LineResult =>
   isScan(run.kind) && !result.problem
-    ? { ...result, scanned: { looked: 'cannot', resources: [], deeds: result.effects ?? [], ...(waits === undefined ? {} : { waits }) } }
+    ? {
+        ...result,
+        scanned: {
+          looked: 'cannot',
+          resources: [],
+          deeds: result.effects ?? [],
+          ...(waits === undefined ? {} : { waits }),
+        },
+      }
     : result;
 
 /** Blocks a result too large for the line's item, which keeps the approved effects throughout the apply. */
 function limitSize({ spec }: Pick<RunLine, 'spec'>, result: LineResult): LineResult {
-  const size = Buffer.byteLength(JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned]));
+  const size = Buffer.byteLength(
+    JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned]),
+  );
   if (size <= maxLineBytes) return result;
   const message = `The planned changes for line ${spec.id} take ${Math.ceil(size / 1024)} KB. The limit is ${maxLineBytes / 1024} KB per line.`;
   return { ...emptyResult, status: 'blocked', problem: { code: 'LINE_TOO_LARGE', message } };
@@ -139,7 +191,12 @@ function limitSize({ spec }: Pick<RunLine, 'spec'>, result: LineResult): LineRes
 
 const waitOf = (ref: string) => ({ waitingOn: splitReference(ref).line, waitingFor: ref });
 
-async function toJobResult(job: InspectContext, found: Inspection, pending: readonly string[], isReadValid: boolean): Promise<JobOutcome> {
+async function toJobResult(
+  job: InspectContext,
+  found: Inspection,
+  pending: readonly string[],
+  isReadValid: boolean,
+): Promise<JobOutcome> {
   const { ports, run, line, op } = job;
   // Previews of unmerged code and invalidated scans must not become the basis for a later accept or adopt.
   if (!run.options.afterMerge && isReadValid) {
@@ -148,7 +205,10 @@ async function toJobResult(job: InspectContext, found: Inspection, pending: read
   }
   const inspection = isScan(run.kind) ? withDriftAsUpdates(found) : found;
   const awaited = await plannedOutputs(job, inspection);
-  const stored = storeOutputs(ports, line.spec, op, { ...(await storedOnceOutputs(job, inspection.resources)), ...awaited.outputs });
+  const stored = storeOutputs(ports, line.spec, op, {
+    ...(await storedOnceOutputs(job, inspection.resources)),
+    ...awaited.outputs,
+  });
   const drift = [...driftOf(inspection.resources), ...(await findUnmanaged(job, inspection))];
   const wait = pending[0] === undefined ? {} : waitOf(pending[0]);
   const status = statusOf(inspection, pending.length > 0);
@@ -164,7 +224,9 @@ async function toJobResult(job: InspectContext, found: Inspection, pending: read
     ...(inspection.refusal ? { problem: inspection.refusal } : {}),
     ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
     // A write may still bring a missing output. A scan reports its users as impossible to check.
-    ...(status === 'unchanged' && !isScan(run.kind) ? unavailableOutputs(op, line.spec, awaited.outputs, inspection.reading.unavailable) : {}),
+    ...(status === 'unchanged' && !isScan(run.kind)
+      ? unavailableOutputs(op, line.spec, awaited.outputs, inspection.reading.unavailable)
+      : {}),
     ...carriedOnce(inspection),
     ...(inspection.reading.warnings ? { warnings: inspection.reading.warnings } : {}),
     ...notesOf({
@@ -180,21 +242,39 @@ async function toJobResult(job: InspectContext, found: Inspection, pending: read
     }),
     ...wait,
   };
-  return { result: isReadValid ? limitSizeIfNeeded(run, line, result) : discardScanResult(result), secret: stored.secret };
+  return {
+    result: isReadValid ? limitSizeIfNeeded(run, line, result) : discardScanResult(result),
+    secret: stored.secret,
+  };
 }
 
 /** Drops findings and refusals that may reflect another run's unfinished writes. Keeps the outputs for dependent lines. */
-function discardScanResult({ effects: _effects, seen: _seen, drift: _drift, problem, status, ...result }: LineResult): LineResult {
+function discardScanResult({
+  effects: _effects,
+  seen: _seen,
+  drift: _drift,
+  problem,
+  status,
+  ...result
+}: LineResult): LineResult {
   return { ...result, status: problem ? 'pending' : status, scanned: { looked: 'busy', resources: [] } };
 }
 
-const notesOf = (notes: Readonly<Record<string, string>>): Pick<LineResult, 'notes'> => (Object.keys(notes).length === 0 ? {} : { notes });
+const notesOf = (notes: Readonly<Record<string, string>>): Pick<LineResult, 'notes'> =>
+  Object.keys(notes).length === 0 ? {} : { notes };
 
 /** The effects to store for approval. Never called for a refused line, whose resource names may contain secrets. */
-function approvalEffects(job: InspectContext, inspection: Inspection): Pick<LineResult, 'effects' | 'seen' | 'accepted' | 'ignored'> {
+function approvalEffects(
+  job: InspectContext,
+  inspection: Inspection,
+): Pick<LineResult, 'effects' | 'seen' | 'accepted' | 'ignored'> {
   if (!needsEffects(job.run)) return {};
   const { resources } = inspection;
-  const [seen, accepted, ignored] = [readOnlyEffectsOf(job, resources), acceptedDriftOf(job, inspection), listIgnoredAddresses(job, resources)];
+  const [seen, accepted, ignored] = [
+    readOnlyEffectsOf(job, resources),
+    acceptedDriftOf(job, inspection),
+    listIgnoredAddresses(job, resources),
+  ];
   return {
     effects: effectsOf(job, resources),
     ...(seen.length > 0 ? { seen } : {}),
@@ -204,8 +284,13 @@ function approvalEffects(job: InspectContext, inspection: Inspection): Pick<Line
 }
 
 /** Includes external outputs only if the line would not write. Otherwise a new event will replace them, and the approval would cover outdated values. */
-async function plannedOutputs(job: InspectContext, { reading, resources, refusal }: Inspection): Promise<ExternalOutputs> {
-  const writes = resources.some(({ verdict }) => verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace');
+async function plannedOutputs(
+  job: InspectContext,
+  { reading, resources, refusal }: Inspection,
+): Promise<ExternalOutputs> {
+  const writes = resources.some(
+    ({ verdict }) => verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace',
+  );
   return writes || refusal ? { outputs: reading.outputs } : pollLineOutputs(job, reading.outputs);
 }
 
@@ -216,7 +301,10 @@ function carriedOnce({ resources }: Inspection): Pick<LineResult, 'once'> {
 }
 
 /** Tells approvers which resources would be adopted, and which of them could not be restored. */
-function adoptedNote({ op, params }: InspectContext, { resources, reading, refusal }: Inspection): Readonly<Record<string, string>> {
+function adoptedNote(
+  { op, params }: InspectContext,
+  { resources, reading, refusal }: Inspection,
+): Readonly<Record<string, string>> {
   const taken = resources.filter(({ verdict }) => isAdoption(verdict));
   if (refusal || taken.length === 0) return {};
   const lost = taken.filter(({ change }) => op.capture?.(change.key, reading, params) === undefined);
@@ -227,8 +315,12 @@ function adoptedNote({ op, params }: InspectContext, { resources, reading, refus
 
 /** Flags updates that overwrite outside changes, since they look like ordinary updates in the diff. */
 function reconciledNote({ resources }: Inspection): Readonly<Record<string, string>> {
-  const back = resources.filter(({ verdict }) => verdict.do === 'update' && verdict.drift?.kind === 'changed').map(({ change }) => change.label);
-  return back.length === 0 ? {} : { reconciles: `${back.join(', ')}: changed outside Lockkeeper and would be overwritten` };
+  const back = resources
+    .filter(({ verdict }) => verdict.do === 'update' && verdict.drift?.kind === 'changed')
+    .map(({ change }) => change.label);
+  return back.length === 0
+    ? {}
+    : { reconciles: `${back.join(', ')}: changed outside Lockkeeper and would be overwritten` };
 }
 
 /** Blocked takes precedence over pending, and pending over any write. */

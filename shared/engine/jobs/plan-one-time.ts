@@ -22,7 +22,8 @@ export async function planAction(job: InspectContext, action: ActionOp): Promise
   const evaluation = await evaluateAction(job, action);
   const problem = secretInKey(job.ports, [evaluation.change]);
   if (problem) return { ...emptyResult, status: 'blocked', problem };
-  if (evaluation.is === 'sent') return { ...alreadyDone(job, evaluation.change), ...actionOutputs(job, evaluation.outputs) };
+  if (evaluation.is === 'sent')
+    return { ...alreadyDone(job, evaluation.change), ...actionOutputs(job, evaluation.outputs) };
   const effects = needsEffects(job.run) ? { effects: [effectOf(job, evaluation.change, 'run')] } : {};
   return { ...emptyResult, status: 'run', changes: shownChanges([evaluation]), ...effects };
 }

@@ -20,7 +20,12 @@ import { readOnlyGuard } from './plan-job.ts';
 import { removalFilter } from './undo-job.ts';
 
 /** Plans the removal of one line for approval, from the ledger and live state. Writes to neither, and needs no claim because it is safe to run twice (P1). */
-export async function planRemovalLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+export async function planRemovalLine(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  secrets: RunSecrets,
+): Promise<JobOutcome> {
   if (run.stopping && !isJobOpen(line.tool)) return { result: { ...emptyResult, status: 'skipped' } };
   if (line.spec.refusal) return { result: { ...emptyResult, status: 'blocked', problem: line.spec.refusal } };
   const scope = runScope(run);
@@ -32,13 +37,27 @@ export async function planRemovalLine(ports: WorkerPorts, run: Run, line: RunLin
   const { removes: shouldRemove, kept } = await spareLiveResources(ports, run, ledger, removalFilter(run));
   const stack = await planStackRemoval({ ports, run, scope, ledger, callOf, line, secrets }, shouldRemove);
   if (stack && !('effects' in stack)) return stack;
-  const removal = await previewRemoval({ ports, run, scope, ledger, callOf }, (entry) => shouldRemove(entry) && !isStackEntry(entry));
-  const restore = await planRestore({ ports, run, scope, ledger, callOf }, (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry));
-  const dangling = run.options.undo === undefined || run.options.restore ? [] : danglingValues(run, await readLedger(ports.table, scope), [ledger.line]);
+  const removal = await previewRemoval(
+    { ports, run, scope, ledger, callOf },
+    (entry) => shouldRemove(entry) && !isStackEntry(entry),
+  );
+  const restore = await planRestore(
+    { ports, run, scope, ledger, callOf },
+    (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry),
+  );
+  const dangling =
+    run.options.undo === undefined || run.options.restore
+      ? []
+      : danglingValues(run, await readLedger(ports.table, scope), [ledger.line]);
   const rest = run.options.restore
     ? precededBy(removal, { ...restore, left: [...restore.left, ...kept] })
     : { ...removal, left: [...removal.left, ...dangling] };
-  return { result: limitSize(line, { ...resultOf(stack ? precededBy(rest, stack) : rest), ...(stack?.stack ? { stack: stack.stack } : {}) }) };
+  return {
+    result: limitSize(line, {
+      ...resultOf(stack ? precededBy(rest, stack) : rest),
+      ...(stack?.stack ? { stack: stack.stack } : {}),
+    }),
+  };
 }
 
 /** Stacks and restores go before the line's other removals. */
@@ -52,7 +71,9 @@ const precededBy = (removal: Removal, first: Pick<Removal, 'effects' | 'changes'
 function resultOf({ effects, changes, left, edited, manual }: Removal): LineResult {
   const notes = {
     ...(left.length > 0 ? { leaves: left.join(', ') } : {}),
-    ...(edited.length > 0 ? { edited: `${edited.join(', ')}: changed outside Lockkeeper, but would still be deleted` } : {}),
+    ...(edited.length > 0
+      ? { edited: `${edited.join(', ')}: changed outside Lockkeeper, but would still be deleted` }
+      : {}),
   };
   return {
     ...emptyResult,

@@ -20,7 +20,11 @@ type PendingNameContext = EffectContext & Pick<InspectContext, 'params' | 'line'
  */
 export function changesWithPendingNames({ ports, op, call, params, line }: PendingNameContext): ResourceChange[] {
   const names = leaves(params).flatMap(({ value }) => (value.kind === 'pending' ? [value] : []));
-  const changes = op.diff(withPlaceholders(params, op.keyParams), { resources: [], outputs: {}, live: op.nothingLive }, call.context);
+  const changes = op.diff(
+    withPlaceholders(params, op.keyParams),
+    { resources: [], outputs: {}, live: op.nothingLive },
+    call.context,
+  );
   return changes.map(({ hash: _ofMarks, ...change }) => {
     const fields = change.fields.map((field) => restorePendingField(field, names));
     return hideSecrets({ ports, op, line }, { ...change, fields });
@@ -29,12 +33,14 @@ export function changesWithPendingNames({ ports, op, call, params, line }: Pendi
 
 export function effectsWithPendingNames(job: PendingNameContext, changes: readonly ResourceChange[]): Effect[] {
   const references = [...new Set(leaves(job.params).flatMap(({ value }) => pendingIn(value)))];
-  const inName = ({ key }: ResourceChange) => references.filter((reference) => key.includes(outputPlaceholder(reference)));
+  const inName = ({ key }: ResourceChange) =>
+    references.filter((reference) => key.includes(outputPlaceholder(reference)));
   return sortEffects(changes.map((change) => effectOf(job, change, actionOf(job.op), undefined, inName(change))));
 }
 
 /** The action of a line's first apply. */
-export const actionOf = ({ manual, action }: Pick<Op, 'manual' | 'action'>): Effect['action'] => (manual ? 'todo' : action ? 'run' : 'create');
+export const actionOf = ({ manual, action }: Pick<Op, 'manual' | 'action'>): Effect['action'] =>
+  manual ? 'todo' : action ? 'run' : 'create';
 
 /** Replaces pending outputs in key parameters with placeholders. Drops `keep` values, which need live state and are not changes. */
 function withPlaceholders(params: ResolvedParams, keyParams: readonly string[]): ResolvedParams {
@@ -42,7 +48,8 @@ function withPlaceholders(params: ResolvedParams, keyParams: readonly string[]):
 }
 
 function insertPlaceholders(node: Resolved, inName: boolean): Resolved | undefined {
-  if (Array.isArray(node)) return node.map((item: Resolved) => insertPlaceholders(item, inName)).filter((item) => item !== undefined);
+  if (Array.isArray(node))
+    return node.map((item: Resolved) => insertPlaceholders(item, inName)).filter((item) => item !== undefined);
   if (!isValue(node)) return membersOf(node as ResolvedParams, (member) => insertPlaceholders(member, inName));
   if (node.kind === 'keep') return undefined;
   return inName && node.kind === 'pending' ? { kind: 'known', value: nameOf(node), sensitive: node.sensitive } : node;
@@ -53,10 +60,17 @@ type Pending = Extract<Value, { readonly kind: 'pending' }>;
 /** Renders a pending value with a placeholder for each unknown output. */
 const nameOf = ({ ref, parts }: Pending): string =>
   parts
-    ? parts.map((part) => (typeof part === 'string' ? part : part.kind === 'known' ? String(part.value) : outputPlaceholder(part.ref))).join('')
+    ? parts
+        .map((part) =>
+          typeof part === 'string' ? part : part.kind === 'known' ? String(part.value) : outputPlaceholder(part.ref),
+        )
+        .join('')
     : outputPlaceholder(ref);
 
-function membersOf(params: ResolvedParams, change: (node: Resolved, name: string) => Resolved | undefined): ResolvedParams {
+function membersOf(
+  params: ResolvedParams,
+  change: (node: Resolved, name: string) => Resolved | undefined,
+): ResolvedParams {
   const members = Object.entries(params).map(([name, node]) => [name, change(node, name)] as const);
   return Object.fromEntries(members.flatMap(([name, node]) => (node === undefined ? [] : [[name, node]])));
 }
@@ -74,11 +88,20 @@ export const namesOf = (resources: readonly EvaluatedResource[]): NamedResource[
   resources.map(({ change, identity, verdict, standing, live }) => ({
     identity: identityHash(identity),
     label: change.label,
-    ...(verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace' ? { writes: true as const } : {}),
+    ...(verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace'
+      ? { writes: true as const }
+      : {}),
     ...(standing.entry ? { owns: true as const } : {}),
     ...(verdict.do === 'rely' && live?.kept ? { keeps: true as const } : {}),
   }));
 
 /** Like {@link namesOf}, for names that contain pending outputs. Equal placeholders count as equal values. */
-export const namesWithPlaceholders = ({ op, call }: Pick<InspectContext, 'op' | 'call'>, changes: readonly ResourceChange[]): NamedResource[] =>
-  changes.map(({ key, label }) => ({ identity: identityHash({ adapter: op.adapter, account: call.identity, key }), label, writes: true as const }));
+export const namesWithPlaceholders = (
+  { op, call }: Pick<InspectContext, 'op' | 'call'>,
+  changes: readonly ResourceChange[],
+): NamedResource[] =>
+  changes.map(({ key, label }) => ({
+    identity: identityHash({ adapter: op.adapter, account: call.identity, key }),
+    label,
+    writes: true as const,
+  }));

@@ -15,8 +15,15 @@ import { runPlanJob } from './plan-job.ts';
  * Scans one line by planning it without a lease, so that scans never block runs. The lease and ledger line are read before and after. If the
  * lease was held at either point, or the fence or ledger version changed, the reads may be inconsistent and the findings are discarded.
  */
-export async function runScanJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
-  const before = line.spec.stack ? await initialScopeActivity(ports, run, line) : await readScopeActivity(ports, run, line);
+export async function runScanJob(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  secrets: RunSecrets,
+): Promise<JobOutcome> {
+  const before = line.spec.stack
+    ? await initialScopeActivity(ports, run, line)
+    : await readScopeActivity(ports, run, line);
   return runPlanJob(ports, run, line, secrets, async () => {
     const after = await readScopeActivity(ports, run, line);
     return before.quiet && after.quiet && before.mark === after.mark;
@@ -24,16 +31,29 @@ export async function runScanJob(ports: WorkerPorts, run: Run, line: RunLine, se
 }
 
 /** A stack scan spans several jobs, so the first one stores its observation in the run line. @throws RetryLater if another job stored one first. */
-async function initialScopeActivity(ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>, run: Run, line: RunLine): Promise<LineActivity> {
+async function initialScopeActivity(
+  ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
+  run: Run,
+  line: RunLine,
+): Promise<LineActivity> {
   if (line.quiet) return line.quiet;
   const now = await readScopeActivity(ports, run, line);
-  const noted = await write(ports, lineKey(run.id, line.spec.id), { set: { quiet: now } }, all(equal('round', line.round), lacks('quiet'), lacks('result')));
+  const noted = await write(
+    ports,
+    lineKey(run.id, line.spec.id),
+    { set: { quiet: now } },
+    all(equal('round', line.round), lacks('quiet'), lacks('result')),
+  );
   if (!noted.won) throw new RetryLater(`line ${line.spec.id} is already being scanned`, 1);
   return now;
 }
 
 /** Returns whether the scope is idle, and a marker that changes with each lease grant or ledger write. Extends the lease by the allowed clock skew. */
-async function readScopeActivity(ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>, run: Run, { spec }: RunLine): Promise<LineActivity> {
+async function readScopeActivity(
+  ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
+  run: Run,
+  { spec }: RunLine,
+): Promise<LineActivity> {
   const scope = runScope(run);
   const lease = await readLease(ports, scope);
   const ledger = await readLedgerLine(ports.table, scope, spec.id);

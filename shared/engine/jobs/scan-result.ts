@@ -33,8 +33,14 @@ function buildScannedResource(job: InspectContext, resource: EvaluatedResource):
   const { change, live, verdict, standing } = resource;
   const found = 'drift' in verdict ? verdict.drift : undefined;
   const id = live && storableIdAndLabel(ports, live).id;
-  const named = { key: change.key, label: change.label, ...(id === undefined ? {} : { id }), address: addressOf(op, call, change) };
-  if (verdict.do === 'leave' && verdict.ignored) return { ...named, ignored: verdict.ignored, ...(live ? {} : { gone: true as const }) };
+  const named = {
+    key: change.key,
+    label: change.label,
+    ...(id === undefined ? {} : { id }),
+    address: addressOf(op, call, change),
+  };
+  if (verdict.do === 'leave' && verdict.ignored)
+    return { ...named, ignored: verdict.ignored, ...(live ? {} : { gone: true as const }) };
   if (found?.accepted || verdict.do === 'leave') {
     const [shown] = shownChanges([{ change }]);
     return { ...named, ...(found?.accepted ? { accepted: found.accepted } : {}), ...(shown ? { change: shown } : {}) };
@@ -58,9 +64,22 @@ function buildScannedResource(job: InspectContext, resource: EvaluatedResource):
 }
 
 /** Identifies one instance of drift from live values only, so plan changes do not affect it. Uses the whole resource if no attribute hashes are known. */
-function driftFingerprint({ ports, op, call }: InspectContext, { change, live }: EvaluatedResource, drifted: string, left: ResourceChange['fields']): string {
-  const held = left.flatMap(({ path, hashBefore }) => (hashBefore === undefined ? [] : [[path, fingerprint(ports.keys.fingerprint, hashBefore)] as const]));
+function driftFingerprint(
+  { ports, op, call }: InspectContext,
+  { change, live }: EvaluatedResource,
+  drifted: string,
+  left: ResourceChange['fields'],
+): string {
+  const held = left.flatMap(({ path, hashBefore }) =>
+    hashBefore === undefined ? [] : [[path, fingerprint(ports.keys.fingerprint, hashBefore)] as const],
+  );
   const whole = live && held.length === 0 ? fingerprint(ports.keys.fingerprint, live.hash) : undefined;
-  const seen = [addressOf(op, call, change), drifted, live === undefined ? null : (storableIdAndLabel(ports, live).id ?? null), held, whole ?? null];
+  const seen = [
+    addressOf(op, call, change),
+    drifted,
+    live === undefined ? null : (storableIdAndLabel(ports, live).id ?? null),
+    held,
+    whole ?? null,
+  ];
   return sha256(canonicalJson(seen));
 }

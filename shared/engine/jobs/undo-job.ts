@@ -31,18 +31,28 @@ import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 
 /** Destroys or rolls back one line using only the ledger. Continues even if the run is stopping (P1). */
-export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+export async function runUndoJob(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  secrets: RunSecrets,
+): Promise<JobOutcome> {
   const rollingBack = isRollingBack(run);
   // mutation-point: undo.start
   const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(ports, run, line));
-  if (!rollingBack && !begun && line.spec.approved && (await isStale(ports, run))) return { result: { ...emptyResult, status: 'skipped', moved: true } };
+  if (!rollingBack && !begun && line.spec.approved && (await isStale(ports, run)))
+    return { result: { ...emptyResult, status: 'skipped', moved: true } };
   if (line.spec.refusal) return { result: { ...emptyResult, status: 'destroy_failed', problem: line.spec.refusal } };
   const needs = await readDependencies(ports, run, line, new Set(rollingBack ? ['rolled_back'] : ['destroyed']));
   const blocked = needs.state === 'dead' ? needs.problem : undefined;
   // A dependant that stays blocks this line's deletions, but not its restores.
-  const restoring = rollingBack ? run.rollback === 'restore' : run.options.restore === true && line.spec.stack === undefined;
-  if (blocked && !restoring) return { result: { ...emptyResult, status: rollingBack ? 'rollback_failed' : 'skipped', problem: blocked } };
-  if (needs.state === 'waiting') return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
+  const restoring = rollingBack
+    ? run.rollback === 'restore'
+    : run.options.restore === true && line.spec.stack === undefined;
+  if (blocked && !restoring)
+    return { result: { ...emptyResult, status: rollingBack ? 'rollback_failed' : 'skipped', problem: blocked } };
+  if (needs.state === 'waiting')
+    return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
   if (!entry.ours) return leaseLost(entry.lease?.holder);
@@ -62,8 +72,10 @@ export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, se
   const approved = rollingBack ? undefined : line.spec.approved;
   const mayWrite = approved && ((...effects: Effect[]) => areEffectsApproved(effects, approved, noOutputs));
   // mutation-point: undo.check-line-effects
-  if (mayWrite && !mayWrite(...(await previewRemoval({ ports, run, scope, ledger, callOf }, only)).effects)) return markStale(ports, run, line);
-  if (mayWrite?.(...(await planRestore({ ...context, ledger }, restores)).effects) === false) return markStale(ports, run, line);
+  if (mayWrite && !mayWrite(...(await previewRemoval({ ports, run, scope, ledger, callOf }, only)).effects))
+    return markStale(ports, run, line);
+  if (mayWrite?.(...(await planRestore({ ...context, ledger }, restores)).effects) === false)
+    return markStale(ports, run, line);
   const undone = await restoreThenRemove({ ...context, ledger, restores, removes: taken, mayWrite }, only, blocked);
   if (undone.moved) return markStale(ports, run, line);
   if (undone.ledger.entries.length === 0) await consumeConfirmation(ports, run, line.spec.id, ledger);
@@ -72,22 +84,33 @@ export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, se
   const kept = [...undone.kept, ...spared];
   const notRestored = [...undone.notRestored, ...spared];
   return {
-    result: rollingBack ? rolledBack({ ...undone, notRestored, kept: [...kept, ...keptStacks(found, taken)] }) : destroyed({ ...undone, kept }, line.spec.id),
+    result: rollingBack
+      ? rolledBack({ ...undone, notRestored, kept: [...kept, ...keptStacks(found, taken)] })
+      : destroyed({ ...undone, kept }, line.spec.id),
   };
 }
 
 /** A resource that the run both created and updated is removed, not restored. */
-async function selectEntries(ports: Pick<Ports, 'table'>, run: Run): Promise<Pick<RestoreContext, 'removes' | 'restores'>> {
+async function selectEntries(
+  ports: Pick<Ports, 'table'>,
+  run: Run,
+): Promise<Pick<RestoreContext, 'removes' | 'restores'>> {
   const rollingBack = isRollingBack(run);
   const head = rollingBack ? await readHead(ports.table, runScope(run)) : undefined;
-  const [removes, updated] = rollingBack ? [createdByRun(run.id, head), restoredByRollback(run, head)] : [removalFilter(run), restoredByUndo(run)];
+  const [removes, updated] = rollingBack
+    ? [createdByRun(run.id, head), restoredByRollback(run, head)]
+    : [removalFilter(run), restoredByUndo(run)];
   return { removes, restores: (entry) => updated(entry) && !removes(entry) };
 }
 
 type Reverted = UndoResult & RestoreResult;
 
 /** @param blocked if set, the reason why the line's resources must not be deleted. */
-async function restoreThenRemove(job: RestoreContext, only: EntryFilter, blocked: Problem | undefined): Promise<Reverted> {
+async function restoreThenRemove(
+  job: RestoreContext,
+  only: EntryFilter,
+  blocked: Problem | undefined,
+): Promise<Reverted> {
   const restored = await restoreLine(job);
   const context = { ...job, ledger: restored.ledger };
   const problem = restored.problem ?? (context.ledger.entries.some(job.removes) ? blocked : undefined);
@@ -95,7 +118,10 @@ async function restoreThenRemove(job: RestoreContext, only: EntryFilter, blocked
   return { ...restored, ...(await undoLine(context, only, job.mayWrite)) };
 }
 
-const restoreNotes = ({ restored, notRestored }: Pick<Reverted, 'restored' | 'notRestored'>): Record<string, string> => ({
+const restoreNotes = ({
+  restored,
+  notRestored,
+}: Pick<Reverted, 'restored' | 'notRestored'>): Record<string, string> => ({
   ...(restored && { restored: restored.join(', ') }),
   ...(notRestored.length > 0 && { unrestored: notRestored.join(', ') }),
 });
@@ -117,7 +143,12 @@ async function markStale(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run
  * Consumes a removed step's confirmation, which would otherwise apply to a future scope with the same name. A retry after a crash finds the
  * line empty and repeats this.
  */
-async function consumeConfirmation(ports: Pick<Ports, 'registry' | 'table' | 'ids'>, run: Run, line: string, { adapter, op }: LedgerLine): Promise<void> {
+async function consumeConfirmation(
+  ports: Pick<Ports, 'registry' | 'table' | 'ids'>,
+  run: Run,
+  line: string,
+  { adapter, op }: LedgerLine,
+): Promise<void> {
   if (!ports.registry.find(adapter, op)?.manual) return;
   const confirmation = await readOverride(ports.table, runScope(run), 'confirm', line);
   if (confirmation) await consumeOverride(ports, runScope(run), run.id, confirmation);
@@ -134,7 +165,10 @@ function rolledBack({ problem, destroyed: removed, kept, changedOutside, ...valu
   return { ...emptyResult, status: 'rollback_failed', notes, kept, problem: { ...problem, code } };
 }
 
-function destroyed({ problem, destroyed: removed, kept, changedOutside, waitsFor, ...values }: Reverted, line: string): LineResult {
+function destroyed(
+  { problem, destroyed: removed, kept, changedOutside, waitsFor, ...values }: Reverted,
+  line: string,
+): LineResult {
   const notes = {
     ...restoreNotes(values),
     ...(removed.length > 0 ? { destroyed: removed.join(', ') } : {}),
@@ -142,7 +176,15 @@ function destroyed({ problem, destroyed: removed, kept, changedOutside, waitsFor
   };
   if (waitsFor) {
     const pending = pendingStep(line, waitsFor);
-    return { ...emptyResult, status: 'waiting', waitingFor: 'confirmation', notes, kept, manual: waitsFor, problem: pending };
+    return {
+      ...emptyResult,
+      status: 'waiting',
+      waitingFor: 'confirmation',
+      notes,
+      kept,
+      manual: waitsFor,
+      problem: pending,
+    };
   }
   if (!problem) return { ...emptyResult, status: 'destroyed', notes, kept };
   if (problem.code === 'DEPENDENCY_BLOCKED') return { ...emptyResult, status: 'skipped', notes, kept, problem };

@@ -29,7 +29,9 @@ export function batchesOf(lines: readonly RedeployNode[]): readonly Batch[] {
   const lastOf = new Map<string, string>();
   const writers = lines.filter((line) => line.group !== undefined);
   const deploy = (group: string) => {
-    const batch = writers.filter((line) => line.group === group && written.has(line.id) && !deployed.has(line.id)).map((line) => line.id);
+    const batch = writers
+      .filter((line) => line.group === group && written.has(line.id) && !deployed.has(line.id))
+      .map((line) => line.id);
     const before = lastOf.get(group);
     const id = batchId(batches.length + 1);
     batches.push({ id, lines: batch, after: before === undefined ? batch : [...batch, before] });
@@ -38,7 +40,11 @@ export function batchesOf(lines: readonly RedeployNode[]): readonly Batch[] {
   };
   for (;;) {
     writeAll(lines, written, deployed);
-    const due = [...new Set(writers.filter((line) => written.has(line.id) && !deployed.has(line.id)).map((line) => line.group as string))];
+    const due = [
+      ...new Set(
+        writers.filter((line) => written.has(line.id) && !deployed.has(line.id)).map((line) => line.group as string),
+      ),
+    ];
     if (due.length === 0) return batches;
     for (const group of written.size === lines.length ? due : nextGroups(due, lines, written, deployed)) deploy(group);
   }
@@ -49,7 +55,8 @@ function writeAll(lines: readonly RedeployNode[], written: Set<string>, deployed
   for (let before = -1; before < written.size; ) {
     before = written.size;
     for (const line of lines) {
-      if (line.needs.every((id) => written.has(id)) && line.awaits.every((id) => deployed.has(id))) written.add(line.id);
+      if (line.needs.every((id) => written.has(id)) && line.awaits.every((id) => deployed.has(id)))
+        written.add(line.id);
     }
   }
 }
@@ -58,20 +65,36 @@ function writeAll(lines: readonly RedeployNode[], written: Set<string>, deployed
  * Chooses what to redeploy when no line can proceed. Prefers awaited groups with no writers left, then groups whose remaining writers all
  * depend on the redeploy. Otherwise picks one group, which will be redeployed twice.
  */
-function nextGroups(due: readonly string[], lines: readonly RedeployNode[], written: ReadonlySet<string>, deployed: ReadonlySet<string>): readonly string[] {
+function nextGroups(
+  due: readonly string[],
+  lines: readonly RedeployNode[],
+  written: ReadonlySet<string>,
+  deployed: ReadonlySet<string>,
+): readonly string[] {
   const left = lines.filter((line) => !written.has(line.id));
   const byId = new Map(lines.map((line) => [line.id, line]));
-  const awaited = new Set(left.flatMap((line) => line.awaits.filter((id) => written.has(id) && !deployed.has(id)).map((id) => byId.get(id)?.group)));
+  const awaited = new Set(
+    left.flatMap((line) =>
+      line.awaits.filter((id) => written.has(id) && !deployed.has(id)).map((id) => byId.get(id)?.group),
+    ),
+  );
   const waitedFor = due.filter((group) => awaited.has(group));
   const whole = waitedFor.filter((group) => !left.some((line) => line.group === group));
   if (whole.length > 0) return whole;
-  const blocking = waitedFor.filter((group) => left.filter((line) => line.group === group).every((line) => dependsOnGroup(line, group, byId)));
+  const blocking = waitedFor.filter((group) =>
+    left.filter((line) => line.group === group).every((line) => dependsOnGroup(line, group, byId)),
+  );
   if (blocking.length > 0) return blocking;
   return (waitedFor.length > 0 ? waitedFor : due).slice(0, 1);
 }
 
 /** Whether a line depends, directly or not, on the group's deployment outputs. */
-function dependsOnGroup(line: RedeployNode, group: string, byId: ReadonlyMap<string, RedeployNode>, seen: Set<string> = new Set()): boolean {
+function dependsOnGroup(
+  line: RedeployNode,
+  group: string,
+  byId: ReadonlyMap<string, RedeployNode>,
+  seen: Set<string> = new Set(),
+): boolean {
   if (seen.has(line.id)) return false;
   seen.add(line.id);
   if (line.awaits.some((id) => byId.get(id)?.group === group)) return true;

@@ -13,14 +13,23 @@ export interface Due {
 export function dueIn({ adapter, op, redeploy }: LineSpec, call: OpCall, ledger: readonly LedgerLine[]): Due[] {
   const account = accountText(call.identity);
   const isDue = (entry: Entry): boolean =>
-    entry.redeployDue === redeploy?.group && entry.adapter === adapter && entry.op === op && accountText(entry.account) === account;
-  return ledger.map((one) => ({ ledger: one, entries: one.entries.filter(isDue) })).filter(({ entries }) => entries.length > 0);
+    entry.redeployDue === redeploy?.group &&
+    entry.adapter === adapter &&
+    entry.op === op &&
+    accountText(entry.account) === account;
+  return ledger
+    .map((one) => ({ ledger: one, entries: one.entries.filter(isDue) }))
+    .filter(({ entries }) => entries.length > 0);
 }
 
-const accountText = (account: Readonly<Record<string, string>>): string => JSON.stringify(Object.entries(account).sort(([a], [b]) => (a < b ? -1 : 1)));
+const accountText = (account: Readonly<Record<string, string>>): string =>
+  JSON.stringify(Object.entries(account).sort(([a], [b]) => (a < b ? -1 : 1)));
 
 /** The due resources. A recorded write time is left out if a later write was begun and not recorded. */
 export const writtenIn = (due: readonly Due[]): Remembered[] =>
   due
     .flatMap(({ entries }) => entries)
-    .map((entry) => ({ ...toLookupTarget(entry), ...(entry.redeployAfter === undefined || entry.foretells ? {} : { changedAt: entry.redeployAfter }) }));
+    .map((entry) => ({
+      ...toLookupTarget(entry),
+      ...(entry.redeployAfter === undefined || entry.foretells ? {} : { changedAt: entry.redeployAfter }),
+    }));

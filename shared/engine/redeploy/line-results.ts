@@ -8,8 +8,14 @@ export function withRedeployResult(line: RunLine, result: LineResult, lines: rea
   if (!redeploy?.result || !successStatuses.has(result.status)) return { ...result, ...redeployed };
   const { outputs, problem, status, notes } = redeploy.result;
   if (problem && (result.status === 'applied' || problem.code === 'REDEPLOY_FAILED')) return { ...result, problem };
-  if (status === 'skipped' && result.status === 'applied') return { ...result, notes: { ...result.notes, redeploy: 'due: the next run deploys it' } };
-  return { ...result, ...redeployed, ...(notes ? { notes: { ...result.notes, ...notes } } : {}), outputs: { ...result.outputs, ...outputs } };
+  if (status === 'skipped' && result.status === 'applied')
+    return { ...result, notes: { ...result.notes, redeploy: 'due: the next run deploys it' } };
+  return {
+    ...result,
+    ...redeployed,
+    ...(notes ? { notes: { ...result.notes, ...notes } } : {}),
+    outputs: { ...result.outputs, ...outputs },
+  };
 }
 
 const successStatuses: ReadonlySet<string> = new Set(['applied', 'unchanged']);

@@ -10,12 +10,18 @@ import type { DependencyState } from '../values/inputs.ts';
 import { promotedBy } from './with-redeploys.ts';
 
 /** Makes each promotion depend on the lines that write into its deployment, except those that depend on it. */
-export function orderPromotions(ports: Pick<Ports, 'registry'>, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
+export function orderPromotions(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  lines: readonly PhaseLine[],
+): readonly PhaseLine[] {
   const needsOf = new Map(lines.map(({ spec }) => [spec.id, spec.needs]));
   return lines.map((line) => {
     const writers = promotedBy(ports, run, line.spec, lines).map(({ spec }) => spec.id);
     if (writers.length === 0) return line;
-    const needs = [...new Set([...line.spec.needs, ...writers.filter((id) => !reachable(id, needsOf).has(line.spec.id))])].sort();
+    const needs = [
+      ...new Set([...line.spec.needs, ...writers.filter((id) => !reachable(id, needsOf).has(line.spec.id))]),
+    ].sort();
     needsOf.set(line.spec.id, needs);
     return { spec: { ...line.spec, needs }, after: needs };
   });
@@ -28,7 +34,13 @@ function reachable(from: string, needsOf: ReadonlyMap<string, readonly string[]>
 }
 
 /** Tells a promotion being planned that a new build is coming, so that one approval covers the writes and the promotion. */
-export function withPlannedRedeploy(ports: Pick<Ports, 'registry'>, run: Run, spec: LineSpec, needs: DependencyState, call: OpCall): OpCall {
+export function withPlannedRedeploy(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  spec: LineSpec,
+  needs: DependencyState,
+  call: OpCall,
+): OpCall {
   const writers = needs.state === 'ready' && !isScan(run.kind) ? promotedBy(ports, run, spec, needs.lines) : [];
   return writers.some(({ result }) => result?.status !== 'unchanged') ? { ...call, redeployPlanned: true } : call;
 }

@@ -38,7 +38,12 @@ interface RedeployContext {
  * The op checks for a newer deployment before starting one, so a crash or lost response never causes a duplicate. A failure is reported
  * without stopping the run, and the marks stay for the next run.
  */
-export async function redeployLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+export async function redeployLine(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  secrets: RunSecrets,
+): Promise<JobOutcome> {
   if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
@@ -47,7 +52,15 @@ export async function redeployLine(ports: WorkerPorts, run: Run, line: RunLine, 
   if (paused !== undefined) return { later: Math.ceil((paused - ports.clock.now()) / 1000) };
   const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
   try {
-    const job = { ports, run, scope, line, guard, tenure: entry.tenure, ...(await bindLineOp(ports, run, line, secrets, guard)) };
+    const job = {
+      ports,
+      run,
+      scope,
+      line,
+      guard,
+      tenure: entry.tenure,
+      ...(await bindLineOp(ports, run, line, secrets, guard)),
+    };
     return await redeploy(job);
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code === 'STORE_UNREACHABLE') throw error;
@@ -67,7 +80,9 @@ async function redeploy(job: RedeployContext): Promise<JobOutcome> {
     outputs: stored.outputs,
     ...(started ? { redeployed: due.map(({ ledger }) => ledger.line) } : {}),
     ...(status === 'pending' || status === 'outdated' ? { buildPending: true } : {}),
-    ...(status === 'unbuilt' ? { notes: { redeploy: 'due: this commit has no successful build; the next one takes the values' } } : {}),
+    ...(status === 'unbuilt'
+      ? { notes: { redeploy: 'due: this commit has no successful build; the next one takes the values' } }
+      : {}),
     ...(awaited.failed ? { externalFailed: awaited.failed } : {}),
     ...(awaited.unasked ? { resumeAt: ports.clock.now() + untilNextRound(run.round) } : {}),
   };
@@ -75,7 +90,10 @@ async function redeploy(job: RedeployContext): Promise<JobOutcome> {
 }
 
 /** Starts a build where one is needed, and clears the marks once a build has the values. */
-async function deploy(job: RedeployContext, due: readonly Due[]): Promise<{ started: boolean; status?: RedeployStatus | undefined }> {
+async function deploy(
+  job: RedeployContext,
+  due: readonly Due[],
+): Promise<{ started: boolean; status?: RedeployStatus | undefined }> {
   const { line, op, call } = job;
   if (due.length === 0) return { started: false };
   const args = [writtenIn(due), line.spec.redeploy?.group as string, call] as const;
@@ -100,7 +118,9 @@ function withoutMark({ redeployDue: _due, redeployAfter: _after, ...entry }: Ent
 }
 
 async function pollDeploymentOutputs({ ports, line, op, call }: RedeployContext): Promise<ExternalOutputs> {
-  const awaited = await pollExternalOutputs({}, async () => op.redeploy?.outputs(line.spec.redeploy?.group as string, call));
+  const awaited = await pollExternalOutputs({}, async () =>
+    op.redeploy?.outputs(line.spec.redeploy?.group as string, call),
+  );
   registerOutputs({ ports, line, op }, awaited.outputs);
   return awaited;
 }
@@ -109,7 +129,11 @@ const retryDelaySeconds = 5;
 const maxRetryMs = 2 * 60_000;
 
 /** Retrying after a lost response is safe, because the next attempt checks for a deployment first. */
-async function afterError(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, line: RunLine, { problem }: LockkeeperError): Promise<JobOutcome> {
+async function afterError(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids'>,
+  line: RunLine,
+  { problem }: LockkeeperError,
+): Promise<JobOutcome> {
   if (problem.code === 'PROVIDER_AGAIN') {
     const at = problem.details?.['at'];
     const until = typeof at === 'number' ? at : ports.clock.now() + retryDelaySeconds * 1000;

@@ -8,15 +8,26 @@ import type { PhaseLine } from '../../store/runs/phase.ts';
 import { type Batch, batchesOf, type RedeployNode } from './batches.ts';
 
 /** A line's redeploy group; undefined if it needs no redeploy. */
-export const groupOf = (ports: Pick<Ports, 'registry'>, run: Run, spec: Pick<LineSpec, 'adapter' | 'op' | 'params'>): string | undefined =>
-  opOf(ports, spec).redeploy?.group(spec.params, contextOf(run));
+export const groupOf = (
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  spec: Pick<LineSpec, 'adapter' | 'op' | 'params'>,
+): string | undefined => opOf(ports, spec).redeploy?.group(spec.params, contextOf(run));
 
-export const sameProvider = (a: LineSpec, b: LineSpec): boolean => a.adapter === b.adapter && JSON.stringify(a.provider) === JSON.stringify(b.provider);
+export const sameProvider = (a: LineSpec, b: LineSpec): boolean =>
+  a.adapter === b.adapter && JSON.stringify(a.provider) === JSON.stringify(b.provider);
 
 /** Those of `lines` that write into the deployment which `spec` promotes. */
-export function promotedBy<L extends { readonly spec: LineSpec }>(ports: Pick<Ports, 'registry'>, run: Run, spec: LineSpec, lines: readonly L[]): L[] {
+export function promotedBy<L extends { readonly spec: LineSpec }>(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  spec: LineSpec,
+  lines: readonly L[],
+): L[] {
   const { promotes } = opOf(ports, spec);
-  return promotes === undefined ? [] : lines.filter((line) => sameProvider(spec, line.spec) && groupOf(ports, run, line.spec) === promotes);
+  return promotes === undefined
+    ? []
+    : lines.filter((line) => sameProvider(spec, line.spec) && groupOf(ports, run, line.spec) === promotes);
 }
 
 /**
@@ -24,7 +35,11 @@ export function promotedBy<L extends { readonly spec: LineSpec }>(ports: Pick<Po
  * Groups use the unresolved provider block, so that retries compute the same jobs even if the provider is unavailable. Two names for one
  * project give two groups, and the second redeploy finds the first one's deployment.
  */
-export function withRedeploys(ports: Pick<Ports, 'registry'>, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
+export function withRedeploys(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  lines: readonly PhaseLine[],
+): readonly PhaseLine[] {
   const nodes = lines.map((line) => toRedeployNode(ports, run, line, lines));
   const batches = batchesOf(nodes);
   if (batches.length === 0) return lines;
@@ -36,11 +51,18 @@ export function withRedeploys(ports: Pick<Ports, 'registry'>, run: Run, lines: r
     const named = { ...(redeployedBy === undefined ? {} : { redeployedBy }), ...(awaits.length > 0 ? { awaits } : {}) };
     return { spec: { ...spec, ...named }, after: [...after, ...awaits] };
   });
-  const redeploys = batches.map((batch, at) => redeployOf(ports, run, batch, specs.get(batch.lines[0] as string) as LineSpec, lines.length + at));
+  const redeploys = batches.map((batch, at) =>
+    redeployOf(ports, run, batch, specs.get(batch.lines[0] as string) as LineSpec, lines.length + at),
+  );
   return [...planned, ...redeploys];
 }
 
-function toRedeployNode(ports: Pick<Ports, 'registry'>, run: Run, { spec }: PhaseLine, lines: readonly PhaseLine[]): RedeployNode {
+function toRedeployNode(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  { spec }: PhaseLine,
+  lines: readonly PhaseLine[],
+): RedeployNode {
   const group = groupOf(ports, run, spec);
   const awaits = outputsIn(spec.params).flatMap(({ line, output }) => {
     const producer = lines.find((one) => one.spec.id === line)?.spec;
@@ -53,12 +75,34 @@ function toRedeployNode(ports: Pick<Ports, 'registry'>, run: Run, { spec }: Phas
       .filter((id) => spec.needs.includes(id)),
   );
   const block = JSON.stringify([spec.adapter, spec.op, spec.provider, group]);
-  return { id: spec.id, needs: spec.needs, awaits: [...new Set(awaits)], ...(group === undefined ? {} : { group: block }) };
+  return {
+    id: spec.id,
+    needs: spec.needs,
+    awaits: [...new Set(awaits)],
+    ...(group === undefined ? {} : { group: block }),
+  };
 }
 
 /** The job has no `needs`: it deploys whatever the ledger marks as due, even if some lines failed. */
-function redeployOf(ports: Pick<Ports, 'registry'>, run: Run, batch: Batch, { adapter, op, params, provider, account }: LineSpec, order: number): PhaseLine {
+function redeployOf(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  batch: Batch,
+  { adapter, op, params, provider, account }: LineSpec,
+  order: number,
+): PhaseLine {
   const redeploy = { group: groupOf(ports, run, { adapter, op, params }) as string, lines: batch.lines };
-  const spec = { id: batch.id, order, adapter, op, params: {}, provider, needs: [], dependants: [], redeploy, ...(account ? { account } : {}) };
+  const spec = {
+    id: batch.id,
+    order,
+    adapter,
+    op,
+    params: {},
+    provider,
+    needs: [],
+    dependants: [],
+    redeploy,
+    ...(account ? { account } : {}),
+  };
   return { spec, after: batch.after };
 }

@@ -44,7 +44,10 @@ export async function readHold({ ports, run, scope, ledger }: HoldContext, entry
  * handed the resource, and a retry finds out.
  * @returns false if the claim changed, so the hold must be read again.
  */
-export async function leaveClaim({ ports, scope, ledger }: HoldContext, { claim, entry, users, heir }: Hold): Promise<boolean> {
+export async function leaveClaim(
+  { ports, scope, ledger }: HoldContext,
+  { claim, entry, users, heir }: Hold,
+): Promise<boolean> {
   const us = { scope, line: ledger.line };
   if (!claim || !(heir || isUser(claim, us))) return true;
   const next = heir
@@ -54,7 +57,11 @@ export async function leaveClaim({ ports, scope, ledger }: HoldContext, { claim,
 }
 
 /** Reads the hold and leaves the claim, until no other write comes between the two. */
-export async function releaseHold(context: HoldContext, entry: Entry, handOver: (hold: Hold) => Hold = (hold) => hold): Promise<Hold> {
+export async function releaseHold(
+  context: HoldContext,
+  entry: Entry,
+  handOver: (hold: Hold) => Hold = (hold) => hold,
+): Promise<Hold> {
   for (;;) {
     const hold = await readHold(context, entry);
     if (await leaveClaim(context, handOver(hold))) return hold;
@@ -67,8 +74,15 @@ export function asAdopted({ entry: { original: _original, ...entry }, ...hold }:
 }
 
 /** Why the resource stays although the line lets go of it. Undefined for a leftover copy. */
-export function whyKept({ run, scope, ledger }: HoldContext, { claim, owns, heir, users, entry }: Hold): string | undefined {
+export function whyKept(
+  { run, scope, ledger }: HoldContext,
+  { claim, owns, heir, users, entry }: Hold,
+): string | undefined {
   if (heir) return `${entry.label} (still used by ${holderLabels(users, run)})`;
-  const isShared = claim && !owns && claim.scope !== scope && (entry.use || claim.handed || isUser(claim, { scope, line: ledger.line }));
+  const isShared =
+    claim &&
+    !owns &&
+    claim.scope !== scope &&
+    (entry.use || claim.handed || isUser(claim, { scope, line: ledger.line }));
   return isShared ? `${entry.label} (owned by ${holderLabel(claim, run)})` : undefined;
 }

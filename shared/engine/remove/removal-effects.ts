@@ -14,9 +14,15 @@ export const newestFirst = ({ entries }: LedgerLine, only: (entry: Entry) => boo
 
 /** Whether live state differs from what Lockkeeper wrote. */
 export const differsFromEntry = (entry: Entry, found: Fingerprint): boolean =>
-  !isIntent(entry) && entry.fingerprint !== undefined && entry.kept === undefined && compareFingerprints(entry.fingerprint, found) === 'different';
+  !isIntent(entry) &&
+  entry.fingerprint !== undefined &&
+  entry.kept === undefined &&
+  compareFingerprints(entry.fingerprint, found) === 'different';
 
-export const deleteEffect = (entry: Entry, found: Fingerprint): Effect => ({ ...entryEffect(entry, 'delete'), before: found });
+export const deleteEffect = (entry: Entry, found: Fingerprint): Effect => ({
+  ...entryEffect(entry, 'delete'),
+  before: found,
+});
 
 /** Adds the previews that a protected removal affects. */
 export const naming = (users: readonly Holder[], effect: Effect): Effect => ({ ...effect, paths: userPaths(users) });

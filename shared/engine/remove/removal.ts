@@ -7,7 +7,15 @@ import { holderLabels } from '../../store/lease/uses.ts';
 import { type LedgerContext, toLookupTarget } from '../apply/intents.ts';
 import { matchesIntent } from '../inspect/evaluate-resource.ts';
 import { readHold, whyKept } from './release.ts';
-import { deleteEffect, differsFromEntry, entryEffect, naming, newestFirst, restoreOriginalEffect, undoRequestEffect } from './removal-effects.ts';
+import {
+  deleteEffect,
+  differsFromEntry,
+  entryEffect,
+  naming,
+  newestFirst,
+  restoreOriginalEffect,
+  undoRequestEffect,
+} from './removal-effects.ts';
 import { evaluateOriginalRestore } from './restore-original.ts';
 import { undoTodo } from './undo-one-time.ts';
 
@@ -71,7 +79,11 @@ async function previewOwned({ ports, callOf }: LedgerReadContext, entry: Entry):
   if (live.moved) return { left: `${entry.label} (moved outside Lockkeeper)` };
   const found = fingerprint(ports.keys.fingerprint, live.hash);
   if (isIntent(entry) && !matchesIntent(entry, live, found)) return {};
-  return { effect: deleteEffect(entry, found), change: changeOf(entry, 'delete'), ...(differsFromEntry(entry, found) ? { edited: entry.label } : {}) };
+  return {
+    effect: deleteEffect(entry, found),
+    change: changeOf(entry, 'delete'),
+    ...(differsFromEntry(entry, found) ? { edited: entry.label } : {}),
+  };
 }
 
 async function previewAdopted(context: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
@@ -85,7 +97,9 @@ function previewOneTime({ ports, run, ledger }: LedgerReadContext, entry: Entry)
     const manual = undoTodo(ports, run, ledger.line, entry.manual.title, entry.manual.undo);
     return { effect: { ...entryEffect(entry, 'todo'), after: manual.shown }, manual };
   }
-  return entry.action?.undo === undefined ? {} : { effect: undoRequestEffect(ports, entry), change: changeOf(entry, 'delete') };
+  return entry.action?.undo === undefined
+    ? {}
+    : { effect: undoRequestEffect(ports, entry), change: changeOf(entry, 'delete') };
 }
 
 const changeOf = ({ key, label }: Entry, kind: ShownChange['kind']): ShownChange => ({ key, label, kind, fields: [] });

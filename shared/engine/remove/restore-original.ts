@@ -12,7 +12,11 @@ import { restoreOriginalEffect } from './removal-effects.ts';
  * @returns a note to show after the resource's name, or `moved` if the write was not approved.
  * @throws LockkeeperError if the provider is unavailable, or SEAL_UNREADABLE. The entry is kept for a retry.
  */
-export async function restoreOriginal(context: LedgerContext, entry: Entry, mayWrite: (effect: Effect) => boolean = () => true): Promise<string | 'moved'> {
+export async function restoreOriginal(
+  context: LedgerContext,
+  entry: Entry,
+  mayWrite: (effect: Effect) => boolean = () => true,
+): Promise<string | 'moved'> {
   const evaluation = await evaluateOriginalRestore(context, entry);
   if ('says' in evaluation) return evaluation.says;
   if (!mayWrite(restoreOriginalEffect(entry, evaluation.found))) return 'moved';
@@ -25,7 +29,9 @@ const unreadableNote = 'original value could not be read, left unchanged';
 export async function evaluateOriginalRestore(
   { ports, callOf }: Pick<LedgerContext, 'ports' | 'callOf'>,
   entry: Entry,
-): Promise<{ readonly says: string } | (Call & { readonly live: Live; readonly found: Fingerprint; readonly original: Original })> {
+): Promise<
+  { readonly says: string } | (Call & { readonly live: Live; readonly found: Fingerprint; readonly original: Original })
+> {
   const { original } = entry;
   if (!original) return { says: 'existed before Lockkeeper managed it' };
   const { op, call } = await callOf(entry);
@@ -34,7 +40,9 @@ export async function evaluateOriginalRestore(
   if (live.moved) return { says: 'moved outside Lockkeeper, left unchanged' };
   const found = fingerprint(ports.keys.fingerprint, live.hash);
   if (!live.opaque && compareFingerprints(original.of, found) === 'same')
-    return { says: original.id === live.id ? 'already has its original value' : 'recreated outside Lockkeeper, left unchanged' };
+    return {
+      says: original.id === live.id ? 'already has its original value' : 'recreated outside Lockkeeper, left unchanged',
+    };
   // mutation-point: original.restore-if-unchanged
   if (original.id !== live.id || !isOurs(entry, found)) return { says: 'changed outside Lockkeeper, left unchanged' };
   return original.sealed === undefined || !op.restore ? { says: unreadableNote } : { op, call, live, found, original };

@@ -38,7 +38,11 @@ export interface UndoResult extends UndoOutcome {
  * @param only selects entries. A rollback selects those that its run created.
  * @param mayWrite checks each effect against the approval, if there is one.
  */
-export async function undoLine(base: LedgerContext, only: (entry: Entry) => boolean, mayWrite: (effect: Effect) => boolean = () => true): Promise<UndoResult> {
+export async function undoLine(
+  base: LedgerContext,
+  only: (entry: Entry) => boolean,
+  mayWrite: (effect: Effect) => boolean = () => true,
+): Promise<UndoResult> {
   const context = { ...base, mayWrite };
   const undone: UndoResult = { ...previousUndoOutcome(context), ledger: context.ledger };
   try {
@@ -47,7 +51,14 @@ export async function undoLine(base: LedgerContext, only: (entry: Entry) => bool
   } catch (error) {
     if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
     const code = context.ledger.entries.some(isIntent) ? 'INTENT_UNRESOLVED' : error.code;
-    return { ...undone, problem: { ...error.problem, code, message: `Could not check whether an interrupted create succeeded: ${error.message}` } };
+    return {
+      ...undone,
+      problem: {
+        ...error.problem,
+        code,
+        message: `Could not check whether an interrupted create succeeded: ${error.message}`,
+      },
+    };
   }
 }
 
@@ -58,15 +69,22 @@ export function previousUndoOutcome({ run, ledger: { told } }: Pick<LedgerContex
   return lists;
 }
 
-async function undoEntries(context: UndoContext, only: (entry: Entry) => boolean, start: UndoResult): Promise<UndoResult> {
+async function undoEntries(
+  context: UndoContext,
+  only: (entry: Entry) => boolean,
+  start: UndoResult,
+): Promise<UndoResult> {
   let undone = start;
   for (const entry of newestFirst(context.ledger, only)) {
     try {
-      undone = await withEntryParentLock(context, entry, () => undoEntry({ ...context, ledger: undone.ledger }, entry, undone));
+      undone = await withEntryParentLock(context, entry, () =>
+        undoEntry({ ...context, ledger: undone.ledger }, entry, undone),
+      );
       if (undone.waitsFor || undone.moved) return undone;
     } catch (error) {
       if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
-      const what = entry.createdBy === 'adopted' ? 'could not be restored to its original value' : 'could not be deleted';
+      const what =
+        entry.createdBy === 'adopted' ? 'could not be restored to its original value' : 'could not be deleted';
       return { ...undone, problem: { ...error.problem, message: `${entry.label} ${what}: ${error.message}` } };
     }
   }
@@ -74,7 +92,11 @@ async function undoEntries(context: UndoContext, only: (entry: Entry) => boolean
 }
 
 /** Locks the parent recorded in the entry, because the plan file may have changed or be gone. */
-export function withEntryParentLock<T>({ ports, attempt }: LedgerContext, { adapter, account, parent }: Entry, work: () => Promise<T>): Promise<T> {
+export function withEntryParentLock<T>(
+  { ports, attempt }: LedgerContext,
+  { adapter, account, parent }: Entry,
+  work: () => Promise<T>,
+): Promise<T> {
   if (parent === undefined || attempt === undefined) return work();
   return underParentLock(ports, { adapter, account, key: parent }, attempt, work);
 }
@@ -118,10 +140,16 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
     const hint = `To delete it anyway, run \`lockkeeper undo ${run.id.slice(0, 12)}\`.`;
     throw new LockkeeperError({ code: 'RESOURCE_IN_USE', message: `it is used by ${holderLabels(users, run)}.`, hint });
   }
-  const outsiders = run.options.retires ? users.filter(({ scope }) => scopeAddress(scope).repository !== run.repository.id) : [];
+  const outsiders = run.options.retires
+    ? users.filter(({ scope }) => scopeAddress(scope).repository !== run.repository.id)
+    : [];
   if (outsiders.length > 0) {
     const hint = 'Remove it from those scopes first, or forget the repository’s resources instead of destroying them.';
-    throw new LockkeeperError({ code: 'RESOURCE_IN_USE', message: `it is used by ${holderLabels(outsiders, run)}.`, hint });
+    throw new LockkeeperError({
+      code: 'RESOURCE_IN_USE',
+      message: `it is used by ${holderLabels(outsiders, run)}.`,
+      hint,
+    });
   }
   let { claim } = hold;
   // mutation-point: undo.keep-adopted
@@ -130,19 +158,33 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
     if (!claim) return undefined;
     const note = await restoreOriginal(context, entry, (effect) => context.mayWrite(naming(users, effect)));
     if (note === 'moved') return { ...undone, moved: true };
-    return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (${note})`] });
+    return removeEntryAndClaim(context, entry, claim, {
+      ...undone,
+      kept: [...undone.kept, `${entry.label} (${note})`],
+    });
   }
 
   const { op, call } = await context.callOf(entry);
   const live = await op.lookup(toLookupTarget(entry), call);
   const isGone = live === undefined && entry.id !== undefined;
   if (isGone && (await op.lookup(toLookupTarget({ ...entry, id: undefined }), call)))
-    return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (recreated outside Lockkeeper)`] });
-  if (live?.moved) return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (moved outside Lockkeeper)`] });
+    return removeEntryAndClaim(context, entry, claim, {
+      ...undone,
+      kept: [...undone.kept, `${entry.label} (recreated outside Lockkeeper)`],
+    });
+  if (live?.moved)
+    return removeEntryAndClaim(context, entry, claim, {
+      ...undone,
+      kept: [...undone.kept, `${entry.label} (moved outside Lockkeeper)`],
+    });
   const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   // mutation-point: undo.check-delete-effect
   if (found && !context.mayWrite(naming(users, deleteEffect(entry, found)))) return { ...undone, moved: true };
-  if (live && op.retains?.(live)) return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (destroy: keep)`] });
+  if (live && op.retains?.(live))
+    return removeEntryAndClaim(context, entry, claim, {
+      ...undone,
+      kept: [...undone.kept, `${entry.label} (destroy: keep)`],
+    });
   // mutation-point: use.mark-before-delete
   if (live) claim = await markWriting(context, hold);
   if (!claim) return undefined;
@@ -150,7 +192,11 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
   const marked = live && changed ? await markChanged(context, entry) : ledger;
   if (live) await op.destroy(live, call);
   const changedOutside = changed ? [...undone.changedOutside, entry.label] : undone.changedOutside;
-  return removeEntryAndClaim({ ...context, ledger: marked }, entry, claim, { ...undone, destroyed: [...undone.destroyed, entry.label], changedOutside });
+  return removeEntryAndClaim({ ...context, ledger: marked }, entry, claim, {
+    ...undone,
+    destroyed: [...undone.destroyed, entry.label],
+    changedOutside,
+  });
 }
 
 /** Records the drift before the delete, because a retry could no longer detect it. */
@@ -164,11 +210,19 @@ async function undoOneTimeEntry(context: UndoContext, entry: Entry, undone: Undo
   const result = await undoOneTime(context, entry, context.mayWrite);
   if (result.moved) return { ...undone, moved: true };
   if (result.waitsFor) return { ...undone, waitsFor: result.waitsFor };
-  return removeEntry(context, entry, { ...undone, destroyed: result.undone ? [...undone.destroyed, result.undone] : undone.destroyed });
+  return removeEntry(context, entry, {
+    ...undone,
+    destroyed: result.undone ? [...undone.destroyed, result.undone] : undone.destroyed,
+  });
 }
 
 /** Removes the entry before the claim. In the other order, another scope could claim a resource that is still in our ledger. */
-async function removeEntryAndClaim(context: LedgerContext, entry: Entry, claim: Claim | undefined, undone: UndoResult): Promise<UndoResult> {
+async function removeEntryAndClaim(
+  context: LedgerContext,
+  entry: Entry,
+  claim: Claim | undefined,
+  undone: UndoResult,
+): Promise<UndoResult> {
   // mutation-point: undo.remove-entry
   const gone = await removeEntry(context, entry, undone);
   // mutation-point: undo.owns-claim
@@ -180,5 +234,13 @@ async function removeEntryAndClaim(context: LedgerContext, entry: Entry, claim: 
 
 async function removeEntry(context: LedgerContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
   const { destroyed, kept, changedOutside, restored } = undone;
-  return { ...undone, ledger: await replaceEntry(context, entry, undefined, { destroyed, kept, changedOutside, ...(restored && { restored }) }) };
+  return {
+    ...undone,
+    ledger: await replaceEntry(context, entry, undefined, {
+      destroyed,
+      kept,
+      changedOutside,
+      ...(restored && { restored }),
+    }),
+  };
 }

@@ -30,10 +30,17 @@ export async function undoOneTime(
   return { undone: entry.label };
 }
 
-async function undoStep({ ports, scope, run, ledger }: LedgerContext, entry: Entry, title: string, instructions: string): Promise<OneTimeUndoResult> {
+async function undoStep(
+  { ports, scope, run, ledger }: LedgerContext,
+  entry: Entry,
+  title: string,
+  instructions: string,
+): Promise<OneTimeUndoResult> {
   const todo = undoTodo(ports, run, ledger.line, title, instructions);
   const confirmation = await readConfirmation(ports, scope, run.id, ledger.line);
-  return confirmation && confirmsText(confirmation, todo.shown) ? { undone: `${entry.label}, confirmed by ${confirmation.by.name}` } : { waitsFor: todo };
+  return confirmation && confirmsText(confirmation, todo.shown)
+    ? { undone: `${entry.label}, confirmed by ${confirmation.by.name}` }
+    : { waitsFor: todo };
 }
 
 /** The undo instructions to show before a manual step is removed. */

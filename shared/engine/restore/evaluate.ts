@@ -35,53 +35,88 @@ export type RestoreVerdict =
 export async function evaluateRestore(context: LedgerReadContext, entry: Entry): Promise<RestoreVerdict> {
   const { ports, run, scope, ledger, callOf } = context;
   const claim = await readClaim(ports, entry);
-  if (claim?.scope !== scope || claim.line !== ledger.line) return { do: 'leave', reason: 'another line manages it now' };
+  if (claim?.scope !== scope || claim.line !== ledger.line)
+    return { do: 'leave', reason: 'another line manages it now' };
   const above = (await readUsers(ports.table, run, entry, claim)).filter(({ rank }) => rank > ownRank(run, ledger));
   if (above.length > 0) return { do: 'leave', reason: `it is used by ${holderLabels(above, run)}` };
   const { op, call } = await callOf(entry);
   if (op.promotes !== undefined && !entry.foretells) return { do: 'leave', reason: staysPromoted };
   if (!op.restore) return { do: 'leave', reason: `${op.adapter}.${op.name} cannot restore` };
   const { previous } = entry;
-  if (!previous || previous.run !== entry.updatedBy) return { do: 'leave', reason: 'its previous value was not kept', uses: ledger.needs };
+  if (!previous || previous.run !== entry.updatedBy)
+    return { do: 'leave', reason: 'its previous value was not kept', uses: ledger.needs };
   const live = await op.lookup(toLookupTarget({ ...previous, key: entry.key }), call);
-  if (!live || live.moved) return { do: 'leave', reason: live ? 'moved outside Lockkeeper' : 'deleted outside Lockkeeper' };
+  if (!live || live.moved)
+    return { do: 'leave', reason: live ? 'moved outside Lockkeeper' : 'deleted outside Lockkeeper' };
   const found = fingerprint(ports.keys.fingerprint, live.hash);
   const confirmed = previous.after !== undefined && compareFingerprints(previous.after, found) === 'same';
   // An opaque value looks the same whether or not an interrupted write arrived, so it is written back either way.
-  if (!confirmed && !live.opaque && compareFingerprints(previous.before, found) === 'same') return { do: 'record', previous, live };
-  const interrupted = matchesPendingWrite(entry, found) || (live.writeOnly === true && isWrittenAround(previous.pendingSince, live));
+  if (!confirmed && !live.opaque && compareFingerprints(previous.before, found) === 'same')
+    return { do: 'record', previous, live };
+  const interrupted =
+    matchesPendingWrite(entry, found) || (live.writeOnly === true && isWrittenAround(previous.pendingSince, live));
   if (!confirmed && !interrupted) return { do: 'leave', reason: 'changed since the run wrote it' };
   const { sealed, sources, restoring } = previous;
   const reason = await outdatedSource(context, previous);
   if (reason !== undefined) return { do: 'leave', reason, uses: sources };
-  if (sealed === undefined) return { do: 'leave', reason: `its previous value ${live.writeOnly ? 'is write-only' : 'was not kept'}`, uses: sources };
-  if (!canDecrypt(ports.keys.sealing, sealed)) return { do: 'leave', reason: 'the key of its previous value is lost', uses: sources };
+  if (sealed === undefined)
+    return {
+      do: 'leave',
+      reason: `its previous value ${live.writeOnly ? 'is write-only' : 'was not kept'}`,
+      uses: sources,
+    };
+  if (!canDecrypt(ports.keys.sealing, sealed))
+    return { do: 'leave', reason: 'the key of its previous value is lost', uses: sources };
   // An interrupted restore of a write-only value has changed the live fingerprint. Repeating it is still the approved effect.
   const before = restoring?.run === run.id ? restoring.found : found;
-  return { do: 'restore', previous, sealed, live, found, effect: { ...entryEffect(entry, 'update'), before, after: previous.before } };
+  return {
+    do: 'restore',
+    previous,
+    sealed,
+    live,
+    found,
+    effect: { ...entryEffect(entry, 'update'), before, after: previous.before },
+  };
 }
 
 /** A recreated resource and an updated stack stay as they are, so a value from their old outputs may point at nothing. */
-async function outdatedSource(context: LedgerReadContext, { run, sources }: PreviousValue): Promise<string | undefined> {
-  const stays: EntryFilter = (entry) => entry.replaces?.run === run || (entry.stack !== undefined && entry.updatedBy === run && entry.run !== run);
+async function outdatedSource(
+  context: LedgerReadContext,
+  { run, sources }: PreviousValue,
+): Promise<string | undefined> {
+  const stays: EntryFilter = (entry) =>
+    entry.replaces?.run === run || (entry.stack !== undefined && entry.updatedBy === run && entry.run !== run);
   const line = await lineHolding(context, sources, stays);
   return line === undefined ? undefined : `it uses an output of line ${line}, whose change is not undone`;
 }
 
 /** The first of `lines` that has a matching entry. */
-export async function lineHolding({ ports, scope }: LedgerReadContext, lines: readonly string[], matches: EntryFilter): Promise<string | undefined> {
+export async function lineHolding(
+  { ports, scope }: LedgerReadContext,
+  lines: readonly string[],
+  matches: EntryFilter,
+): Promise<string | undefined> {
   for (const line of lines) if ((await readLedgerLine(ports.table, scope, line))?.entries.some(matches)) return line;
   return undefined;
 }
 
 /** What restoring a line's updates would do, for an approval request. */
-export async function planRestore(context: LedgerReadContext, restores: EntryFilter): Promise<Pick<Removal, 'effects' | 'changes' | 'left'>> {
+export async function planRestore(
+  context: LedgerReadContext,
+  restores: EntryFilter,
+): Promise<Pick<Removal, 'effects' | 'changes' | 'left'>> {
   const verdicts: (RestoreVerdict & Pick<Entry, 'key' | 'label'>)[] = [];
-  for (const entry of newestFirst(context.ledger, restores)) verdicts.push({ ...(await evaluateRestore(context, entry)), key: entry.key, label: entry.label });
+  for (const entry of newestFirst(context.ledger, restores))
+    verdicts.push({ ...(await evaluateRestore(context, entry)), key: entry.key, label: entry.label });
   const writes = verdicts.filter((verdict) => verdict.do === 'restore');
   return {
     effects: writes.map(({ effect }) => effect),
-    changes: writes.map(({ key, label }) => ({ key, label: `${label}, restored to its previous value`, kind: 'update', fields: [] })),
+    changes: writes.map(({ key, label }) => ({
+      key,
+      label: `${label}, restored to its previous value`,
+      kind: 'update',
+      fields: [],
+    })),
     left: verdicts.flatMap((verdict) => (verdict.do === 'leave' ? `${verdict.label} (${verdict.reason})` : [])),
   };
 }

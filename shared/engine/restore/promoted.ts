@@ -14,14 +14,22 @@ export interface Spared {
 }
 
 /** Why `undo --restore` and a rollback leave a promotion. */
-export const staysPromoted = 'it stays live with the values it was built with; promote the staged rebuild, or apply the reverted plan';
+export const staysPromoted =
+  'it stays live with the values it was built with; promote the staged rebuild, or apply the reverted plan';
 
 /** Keeps a run that restores from deleting what the live deployment may use. */
-export async function spareLiveResources(ports: Pick<Ports, 'registry' | 'table'>, run: Run, line: LedgerLine, removes: EntryFilter): Promise<Spared> {
+export async function spareLiveResources(
+  ports: Pick<Ports, 'registry' | 'table'>,
+  run: Run,
+  line: LedgerLine,
+  removes: EntryFilter,
+): Promise<Spared> {
   const restoring = run.options.restore === true || run.rollback === 'restore';
   if (!restoring || run.environment === 'preview' || !line.entries.some(removes)) return { removes, kept: [] };
   const ledger = await readLedger(ports.table, runScope(run));
-  const promotions = ledger.flatMap(({ entries }) => entries).filter(({ adapter, op }) => ports.registry.find(adapter, op)?.promotes !== undefined);
+  const promotions = ledger
+    .flatMap(({ entries }) => entries)
+    .filter(({ adapter, op }) => ports.registry.find(adapter, op)?.promotes !== undefined);
   if (promotions.length === 0 || !buildInputs(ports, ledger).has(line.line)) return { removes, kept: [] };
   const isLive: EntryFilter = (entry) => promotions.some((promotion) => isPromotedSince(promotion, entry));
   const kept = line.entries
@@ -40,7 +48,9 @@ const isPromotedSince = ({ updatedBy, foretells, previous }: Entry, created: Ent
 /** The lines that deployed values depend on, directly or not. */
 function buildInputs({ registry }: Pick<Ports, 'registry'>, ledger: readonly LedgerLine[]): ReadonlySet<string> {
   const needsOf = new Map(ledger.map(({ line, needs }) => [line, needs]));
-  const inputs = new Set(ledger.filter(({ adapter, op }) => registry.find(adapter, op)?.redeploy).flatMap(({ needs }) => needs));
+  const inputs = new Set(
+    ledger.filter(({ adapter, op }) => registry.find(adapter, op)?.redeploy).flatMap(({ needs }) => needs),
+  );
   for (const line of inputs) for (const needed of needsOf.get(line) ?? []) inputs.add(needed);
   return inputs;
 }

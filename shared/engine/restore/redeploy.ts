@@ -14,10 +14,16 @@ import { redeployLine } from '../redeploy/redeploy-job.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import type { EntryFilter } from './selection.ts';
 
-export const hasRestored = (run: Run, { told }: LedgerLine): boolean => told?.run === run.id && told.restored !== undefined;
+export const hasRestored = (run: Run, { told }: LedgerLine): boolean =>
+  told?.run === run.id && told.restored !== undefined;
 
 /** Adds one redeploy job for each group that has values to restore, or had in an earlier round. They run after all `lines`. */
-export function withRestoreRedeploys(run: Run, lines: readonly PhaseLine[], ledger: readonly LedgerLine[], restores: EntryFilter): PhaseLine[] {
+export function withRestoreRedeploys(
+  run: Run,
+  lines: readonly PhaseLine[],
+  ledger: readonly LedgerLine[],
+  restores: EntryFilter,
+): PhaseLine[] {
   const due = ledger.flatMap((line) =>
     line.entries.flatMap((entry) => {
       const group = restores(entry) ? entry.previous?.redeploy : hasRestored(run, line) ? entry.redeployDue : undefined;
@@ -39,7 +45,10 @@ export function withRestoreRedeploys(run: Run, lines: readonly PhaseLine[], ledg
       needs: [],
       dependants: [],
     };
-    jobs.set(key, { ...job, redeploy: { group, lines: [...new Set([...(job.redeploy?.lines ?? []), line])], afterRestore: true } });
+    jobs.set(key, {
+      ...job,
+      redeploy: { group, lines: [...new Set([...(job.redeploy?.lines ?? []), line])], afterRestore: true },
+    });
   }
   const after = lines.map(({ spec }) => spec.id);
   return [...lines, ...[...jobs.values()].map((spec) => ({ spec, after }))];
@@ -48,13 +57,22 @@ export function withRestoreRedeploys(run: Run, lines: readonly PhaseLine[], ledg
 const finished: ReadonlySet<string | undefined> = new Set(['rolled_back', 'destroyed']);
 
 /** Redeploys a group once its values are restored. A group that is only partly restored is not built; its redeploy stays due. */
-export async function redeployRestored(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+export async function redeployRestored(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  secrets: RunSecrets,
+): Promise<JobOutcome> {
   const ids = line.spec.redeploy?.lines ?? [];
   const scope = runScope(run);
   const nothing = { status: 'unchanged', changes: [], outputs: {} } as const;
-  if (!(await readLedger(ports.table, scope)).some((one) => ids.includes(one.line) && hasRestored(run, one))) return { result: nothing };
-  const lines = (await readLinesOfRound(ports.table, run)).filter(({ spec, phase }) => phase === run.phase && ids.includes(spec.id));
-  if (!lines.every(({ result }) => finished.has(result?.status))) return { result: { ...nothing, notes: { redeploy: 'due: the next run deploys it' } } };
+  if (!(await readLedger(ports.table, scope)).some((one) => ids.includes(one.line) && hasRestored(run, one)))
+    return { result: nothing };
+  const lines = (await readLinesOfRound(ports.table, run)).filter(
+    ({ spec, phase }) => phase === run.phase && ids.includes(spec.id),
+  );
+  if (!lines.every(({ result }) => finished.has(result?.status)))
+    return { result: { ...nothing, notes: { redeploy: 'due: the next run deploys it' } } };
   // Rebuilding the commit of an older run would revert the code too.
   const latest = appliesPlan(run.kind) ? undefined : (await readHead(ports.table, scope))?.history.at(-1)?.sha;
   const { stopping: _failure, ...running } = run;

@@ -10,7 +10,9 @@ import { readRun } from '../../store/runs/run-store.ts';
 /** A restored line's result, with the failure or the notes of the redeploy that followed. */
 export function withRestoreRedeploy(line: RunLine, result: LineResult, lines: readonly RunLine[]): LineResult {
   if (result.notes?.['restored'] === undefined) return result;
-  const redeploy = lines.find(({ spec }) => spec.redeploy?.afterRestore && spec.redeploy.lines.includes(line.spec.id))?.result;
+  const redeploy = lines.find(
+    ({ spec }) => spec.redeploy?.afterRestore && spec.redeploy.lines.includes(line.spec.id),
+  )?.result;
   const problem = result.problem ?? redeploy?.problem;
   const failure = redeploy?.problem && { redeploy: 'failed: the next run tries again' };
   return { ...result, notes: { ...result.notes, ...redeploy?.notes, ...failure }, ...(problem && { problem }) };
@@ -26,23 +28,35 @@ function ledgerIn(body: string): readonly LedgerLine[] {
 }
 
 /** For `undo --restore`: updates of the undone run that the ledger no longer attributes to it. Only its receipt still names them. */
-export async function supersededUpdates(ports: Ports, { options: { undo, restore } }: Run, ledger: readonly LedgerLine[]): Promise<string[]> {
+export async function supersededUpdates(
+  ports: Ports,
+  { options: { undo, restore } }: Run,
+  ledger: readonly LedgerLine[],
+): Promise<string[]> {
   const key = restore && undo !== undefined ? (await readRun(ports.table, undo))?.report : undefined;
   const stored = key === undefined ? undefined : await ports.objects.get(key);
   if (!stored) return [];
-  const current = new Map(ledger.flatMap(({ entries }) => entries.map((entry) => [identityHash(entry), entry] as const)));
+  const current = new Map(
+    ledger.flatMap(({ entries }) => entries.map((entry) => [identityHash(entry), entry] as const)),
+  );
   const entries = ledgerIn(stored.body).flatMap((line) => line.entries);
   return entries.flatMap((then) => {
     if (then.updatedBy !== undo || (then.run === undo && then.createdBy !== 'adopted')) return [];
     const now = current.get(identityHash(then));
     if (!now) return `${then.label} (no longer managed)`;
     const isRestored = now.updatedBy === then.previous?.recorded.updatedBy;
-    return now.updatedBy === undo || isRestored ? [] : `${then.label} (changed by run ${(now.updatedBy ?? now.run).slice(0, 12)})`;
+    return now.updatedBy === undo || isRestored
+      ? []
+      : `${then.label} (changed by run ${(now.updatedBy ?? now.run).slice(0, 12)})`;
   });
 }
 
 /** For an undo without `--restore`: updated values that stay and contain an output of one of the `removed` lines. */
-export function danglingValues({ options: { undo, restore } }: Run, ledger: readonly LedgerLine[], removed: readonly string[]): string[] {
+export function danglingValues(
+  { options: { undo, restore } }: Run,
+  ledger: readonly LedgerLine[],
+  removed: readonly string[],
+): string[] {
   if (undo === undefined || restore) return [];
   return ledger
     .flatMap(({ entries }) => entries)

@@ -36,7 +36,9 @@ export async function restoreLine(job: RestoreContext): Promise<RestoreResult> {
   let result: RestoreResult = { ledger: job.ledger, notRestored: [] };
   for (const entry of newestFirst(job.ledger, job.restores)) {
     const current = { ...job, ledger: result.ledger };
-    const next = await withEntryParentLock(job, entry, () => restoreEntry(current, entry)).catch((error: unknown) => failed(current, entry, error));
+    const next = await withEntryParentLock(job, entry, () => restoreEntry(current, entry)).catch((error: unknown) =>
+      failed(current, entry, error),
+    );
     result = { ...result, ...next, notRestored: [...result.notRestored, ...next.notRestored] };
     if (result.moved) break;
   }
@@ -46,9 +48,12 @@ export async function restoreLine(job: RestoreContext): Promise<RestoreResult> {
 async function restoreEntry(job: RestoreContext, entry: Entry): Promise<RestoreResult> {
   const { ledger, mayWrite } = job;
   const verdict = await evaluateRestore(job, entry);
-  if (verdict.do === 'record') return { ledger: await record(job, entry, verdict.previous, verdict.live), notRestored: [] };
+  if (verdict.do === 'record')
+    return { ledger: await record(job, entry, verdict.previous, verdict.live), notRestored: [] };
   if (verdict.do === 'restore')
-    return mayWrite?.(verdict.effect) === false ? { ledger, notRestored: [], moved: true } : { ledger: await write(job, entry, verdict), notRestored: [] };
+    return mayWrite?.(verdict.effect) === false
+      ? { ledger, notRestored: [], moved: true }
+      : { ledger: await write(job, entry, verdict), notRestored: [] };
   const notRestored = [`${entry.label} (${verdict.reason})`];
   const source = await lineHolding(job, verdict.uses ?? [], job.removes);
   if (source === undefined) return { ledger, notRestored };
@@ -62,39 +67,76 @@ async function restoreEntry(job: RestoreContext, entry: Entry): Promise<RestoreR
  *
  * The intent lets a later attempt, or another run, tell an interrupted restore from drift. It also marks the redeploy as due.
  */
-async function write(job: RestoreContext, entry: Entry, { previous: kept, sealed, live, found, effect }: Restorable): Promise<LedgerLine> {
+async function write(
+  job: RestoreContext,
+  entry: Entry,
+  { previous: kept, sealed, live, found, effect }: Restorable,
+): Promise<LedgerLine> {
   const { ports, run, guard } = job;
   const value = decryptValue(ports, entry, sealed);
   const begunAt = ports.clock.now() - ports.timing.skew;
-  const previous = { ...kept, after: found, pendingSince: begunAt, restoring: { run: run.id, found: effect.before ?? found } };
+  const previous = {
+    ...kept,
+    after: found,
+    pendingSince: begunAt,
+    restoring: { run: run.id, found: effect.before ?? found },
+  };
   const { redeployAfter: _outdated, ...rest } = entry;
-  const marks = { ...(kept.recall && { recall: kept.recall }), ...(kept.redeploy !== undefined && { redeployDue: kept.redeploy }) };
+  const marks = {
+    ...(kept.recall && { recall: kept.recall }),
+    ...(kept.redeploy !== undefined && { redeployDue: kept.redeploy }),
+  };
   const intent: Entry = { ...rest, ...marks, fingerprint: found, foretells: kept.before, begunAt, previous };
   guard.beforeWrite(2 * ports.timing.storeTimeout);
-  const claim = await takeClaim(ports, entry, job.scope, job.ledger.line, undefined, { run: run.id, until: job.attempt?.until ?? 0 });
+  const claim = await takeClaim(ports, entry, job.scope, job.ledger.line, undefined, {
+    run: run.id,
+    until: job.attempt?.until ?? 0,
+  });
   if (!claim.ours) throw new LedgerConflict(`another scope took ${entry.key}`);
   const ledger = await replaceEntry(job, entry, intent);
   const { op, call } = await job.callOf(entry);
   await op.restore?.(live, value, call);
   const now = await op.lookup(toLookupTarget({ ...previous, key: entry.key }), call);
-  if (now && (now.writeOnly || compareFingerprints(kept.before, fingerprint(ports.keys.fingerprint, now.hash)) !== 'different'))
+  if (
+    now &&
+    (now.writeOnly || compareFingerprints(kept.before, fingerprint(ports.keys.fingerprint, now.hash)) !== 'different')
+  )
     return record({ ...job, ledger }, intent, previous, now);
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `${op.adapter} accepted the previous value but does not show it.` });
+  throw new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `${op.adapter} accepted the previous value but does not show it.`,
+  });
 }
 
 /** The label is saved by the same write, so that a crash cannot drop it from the report. */
-function record(job: RestoreContext, entry: Entry, { before, recorded, sealed, restoring, earlier }: PreviousValue, live: LiveResource): Promise<LedgerLine> {
+function record(
+  job: RestoreContext,
+  entry: Entry,
+  { before, recorded, sealed, restoring, earlier }: PreviousValue,
+  live: LiveResource,
+): Promise<LedgerLine> {
   const found = fingerprint(job.ports.keys.fingerprint, live.hash);
   const wasInSync = recorded.fingerprint !== undefined && compareFingerprints(recorded.fingerprint, before) === 'same';
   // A write-only resource gets a new fingerprint with every write.
   const writeOnly = live.writeOnly &&
-    sealed !== undefined && { copy: { of: found, sealed }, ...(wasInSync && { fingerprint: found, wrote: recorded.wrote ?? before }) };
+    sealed !== undefined && {
+      copy: { of: found, sealed },
+      ...(wasInSync && { fingerprint: found, wrote: recorded.wrote ?? before }),
+    };
   // The recorded fingerprint may have a key that was retired since.
   const renewed = wasInSync && recorded.fingerprint?.key !== found.key && { fingerprint: found };
-  const previous = earlier?.after && compareFingerprints(earlier.after, before) === 'same' ? { ...earlier, after: found } : earlier;
+  const previous =
+    earlier?.after && compareFingerprints(earlier.after, before) === 'same' ? { ...earlier, after: found } : earlier;
   const previousOutcome = previousUndoOutcome(job);
-  const restored = restoring ? { ...previousOutcome, restored: [...(previousOutcome.restored ?? []), entry.label] } : undefined;
-  return replaceEntry(job, entry, { ...withRecordedValue(entry, recorded), ...renewed, ...writeOnly, ...(previous && { previous }) }, restored);
+  const restored = restoring
+    ? { ...previousOutcome, restored: [...(previousOutcome.restored ?? []), entry.label] }
+    : undefined;
+  return replaceEntry(
+    job,
+    entry,
+    { ...withRecordedValue(entry, recorded), ...renewed, ...writeOnly, ...(previous && { previous }) },
+    restored,
+  );
 }
 
 async function failed({ ports, scope, ledger }: RestoreContext, entry: Entry, error: unknown): Promise<RestoreResult> {
@@ -103,5 +145,9 @@ async function failed({ ports, scope, ledger }: RestoreContext, entry: Entry, er
   const hint = `Fix the cause, then run \`lockkeeper undo ${entry.updatedBy?.slice(0, 12)} --restore\` to restore the values and remove what the run created.`;
   // The intent may have been saved.
   const current = (await readLedgerLine(ports.table, scope, ledger.line)) ?? ledger;
-  return { ledger: current, notRestored: [`${entry.label} (${error.code})`], problem: { ...error.problem, message, hint } };
+  return {
+    ledger: current,
+    notRestored: [`${entry.label} (${error.code})`],
+    problem: { ...error.problem, message, hint },
+  };
 }

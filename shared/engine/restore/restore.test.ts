@@ -8,7 +8,8 @@ import { readPlan } from '../../plan/read.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { undoRun } from '../../store/runs/undo.ts';
 
-const release = (harness: Harness, commit: string, things: object): Promise<Run> => harness.release(7, commit, [{ id: 'app', things }]);
+const release = (harness: Harness, commit: string, things: object): Promise<Run> =>
+  harness.release(7, commit, [{ id: 'app', things }]);
 
 async function undo(harness: Harness, run: Run): Promise<RunReport> {
   const id = await undoRun(harness.world(), run, { restore: true });
@@ -52,10 +53,18 @@ it('does not point a value back at a resource that the run recreated', async () 
     { id: 'db', things: { db: '1' } },
     { id: 'app', things: { url: { from: 'db.id' } } },
   ]);
-  const id = await harness.command({ commit: 'one', scope: 'pr-7', branch: 'feat-7', pullRequest: 7, options: { busy: 'fail', recreate: ['db'] } });
+  const id = await harness.command({
+    commit: 'one',
+    scope: 'pr-7',
+    branch: 'feat-7',
+    pullRequest: 7,
+    options: { busy: 'fail', recreate: ['db'] },
+  });
   await harness.quiet();
   const recreated = harness.provider.names();
-  expect((await undo(harness, await harness.run(id))).lines[0]?.notes?.['unrestored']).toContain('an output of line db');
+  expect((await undo(harness, await harness.run(id))).lines[0]?.notes?.['unrestored']).toContain(
+    'an output of line db',
+  );
   expect(harness.provider.names()).toEqual(recreated);
 });
 
@@ -81,5 +90,7 @@ it('gives up previous values that do not fit into the ledger item', async () => 
 
 it.each(['restor', 'true', '[restore]'])('refuses `rollback: %s` and names the choices', (value) => {
   const { problems } = readPlan(`version: 1\nrollback: ${value}\nchanges: []\n`, 'release.plan.yaml', registry);
-  expect(problems).toMatchObject([{ code: 'PLAN_INVALID', message: expect.stringMatching(/remove.*restore/), at: { line: 2 } }]);
+  expect(problems).toMatchObject([
+    { code: 'PLAN_INVALID', message: expect.stringMatching(/remove.*restore/), at: { line: 2 } },
+  ]);
 });

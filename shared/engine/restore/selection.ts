@@ -5,7 +5,8 @@ import type { Head } from '../../store/ledger/head.ts';
 
 export type EntryFilter = (entry: Entry) => boolean;
 
-const isUpdateOf = (run: string, entry: Entry): boolean => entry.updatedBy === run && !isOneTimeEntry(entry) && !isIntent(entry) && entry.stack === undefined;
+const isUpdateOf = (run: string, entry: Entry): boolean =>
+  entry.updatedBy === run && !isOneTimeEntry(entry) && !isIntent(entry) && entry.stack === undefined;
 
 /** The updates that `undo --restore` reverts. */
 export function restoredByUndo({ options: { undo, restore } }: Pick<Run, 'options'>): EntryFilter {
@@ -13,7 +14,11 @@ export function restoredByUndo({ options: { undo, restore } }: Pick<Run, 'option
 }
 
 /** The updates that a failed run reverts. One that another run has since reported as applied stays, as a creation does. */
-export function restoredByRollback({ id, rollback }: Pick<Run, 'id' | 'rollback'>, head: Head | undefined): EntryFilter {
+export function restoredByRollback(
+  { id, rollback }: Pick<Run, 'id' | 'rollback'>,
+  head: Head | undefined,
+): EntryFilter {
   const settled = finalizedFence(id, head);
-  return (entry) => rollback === 'restore' && isUpdateOf(id, entry) && (entry.previous === undefined || entry.previous.fence > settled);
+  return (entry) =>
+    rollback === 'restore' && isUpdateOf(id, entry) && (entry.previous === undefined || entry.previous.fence > settled);
 }

@@ -12,7 +12,10 @@ import { type StackApplyContext, saveEntry } from './record.ts';
  * Judges the state, saves the begun entry and then lists it, so that of two lines that start on one state only one goes on. Safe to repeat.
  * @returns the job with its updated ledger line, and the reason if the tool must not write.
  */
-export async function acceptState(job: StackApplyContext, found: StateFacts): Promise<{ readonly job: StackApplyContext; readonly problem?: Problem }> {
+export async function acceptState(
+  job: StackApplyContext,
+  found: StateFacts,
+): Promise<{ readonly job: StackApplyContext; readonly problem?: Problem }> {
   const { ports, scope, hand, guard } = job;
   const entry = entryOf(job.ledger, hand.identity) as Entry;
   const origin = await judgeState(job, hand, entry, found);
@@ -20,10 +23,13 @@ export async function acceptState(job: StackApplyContext, found: StateFacts): Pr
   guard.beforeWrite(ports.timing.storeTimeout);
   const isSaved = origin.is === 'own' && !entry.stack?.unverified && isRecordedState(entry, found);
   const next = isSaved ? job : { ...job, ledger: await saveEntry(job, acceptedEntry(job, entry, found, origin)) };
-  const problem = await listStack(ports, stateKeys(found, scope), hand.identity, (others) => findSharing(job, hand, entry, found, others));
+  const problem = await listStack(ports, stateKeys(found, scope), hand.identity, (others) =>
+    findSharing(job, hand, entry, found, others),
+  );
   if (problem) return { job: next, problem };
   // The removal of the earlier entry looks for successors under its own state.
-  if (origin.is === 'moved') await listStack(ports, stateKeys(knownState(origin.from.entry.stack as StackEntry), scope), hand.identity);
+  if (origin.is === 'moved')
+    await listStack(ports, stateKeys(knownState(origin.from.entry.stack as StackEntry), scope), hand.identity);
   return { job: next };
 }
 
@@ -35,17 +41,27 @@ export async function assumeRecordedState(base: StackApplyContext): Promise<Stac
   const own = entryOf(base.ledger, base.hand.identity);
   if (!own?.stack?.seen || latestStack(base.ledger, own) !== own) return base;
   const { job, problem } = await acceptState(base, own.stack.seen);
-  return problem ? { ...job, ledger: await saveEntry(job, { ...own, stack: { ...own.stack, unverified: true } }) } : job;
+  return problem
+    ? { ...job, ledger: await saveEntry(job, { ...own, stack: { ...own.stack, unverified: true } }) }
+    : job;
 }
 
 function acceptedEntry(job: StackApplyContext, entry: Entry, found: StateFacts, origin: StateOrigin): Entry {
   const { unverified: _unverified, ...stack } = entry.stack as StackEntry;
   const seen = seenState(job, found);
-  if (origin.is === 'own') return { ...entry, stack: { ...stack, seen, ...(stack.before ? { before: { seen, ...stack.before } } : {}) } };
+  if (origin.is === 'own')
+    return { ...entry, stack: { ...stack, seen, ...(stack.before ? { before: { seen, ...stack.before } } : {}) } };
   const { cleanAt: _cleanAt, ...unapplied } = entry;
   const { fresh: _fresh, made: _made, ...rest } = stack;
-  if (origin.is === 'moved') return { ...unapplied, createdBy: origin.from.entry.createdBy, stack: { ...rest, seen, ...inherited(job, origin.from) } };
-  return origin.is === 'empty' ? { ...entry, stack: { ...rest, seen, fresh: true } } : { ...unapplied, stack: { ...rest, seen } };
+  if (origin.is === 'moved')
+    return {
+      ...unapplied,
+      createdBy: origin.from.entry.createdBy,
+      stack: { ...rest, seen, ...inherited(job, origin.from) },
+    };
+  return origin.is === 'empty'
+    ? { ...entry, stack: { ...rest, seen, fresh: true } }
+    : { ...unapplied, stack: { ...rest, seen } };
 }
 
 const maxPredecessors = 20;
@@ -61,11 +77,15 @@ function inherited(job: StackApplyContext, holder: StateHolder): Pick<StackEntry
 }
 
 /** Lists the state as a job left it: a first apply gives it a lineage and resources. Keys that it no longer has are dropped. */
-export async function relistState({ ports, scope, hand, ledger }: StackApplyContext, found: StateFacts | undefined): Promise<void> {
+export async function relistState(
+  { ports, scope, hand, ledger }: StackApplyContext,
+  found: StateFacts | undefined,
+): Promise<void> {
   if (!found) return;
   const keys = stateKeys(found, scope);
   const { seen, succeeds } = entryOf(ledger, hand.identity)?.stack ?? {};
   await listStack(ports, keys, hand.identity);
-  const outdated = seen && !succeeds ? stateKeys(seen, scope).filter(({ pk }) => !keys.some((key) => key.pk === pk)) : [];
+  const outdated =
+    seen && !succeeds ? stateKeys(seen, scope).filter(({ pk }) => !keys.some((key) => key.pk === pk)) : [];
   await unlistStack(ports, outdated, hand.identity);
 }

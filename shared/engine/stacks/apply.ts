@@ -48,7 +48,12 @@ import { isWatched, skipIfUnchanged } from './when-changed.ts';
  * Applies one stack line. The tool job outlives this function, so each invocation resumes from stored state (P9): claim the stack, mark its
  * entry as begun, record and start the job, poll it, then update the entry and close the job record in one write.
  */
-export async function applyStackLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
+export async function applyStackLine(
+  ports: WorkerPorts,
+  run: Run,
+  line: RunLine,
+  secrets: RunSecrets,
+): Promise<JobOutcome> {
   const begun = await hasBegunTool(ports, run, line);
   if (!begun && run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   if (!begun && run.gated && (await isStale(ports, run))) return skipInStaleRound(ports, run, line);
@@ -57,7 +62,8 @@ export async function applyStackLine(ports: WorkerPorts, run: Run, line: RunLine
   const needs = await readDependencies(ports, run, line);
   if (readOnly && needs.state !== 'ready') return { result: unselectedResult };
   if (needs.state === 'dead') return { result: { ...emptyResult, status: 'skipped', problem: needs.problem } };
-  if (needs.state === 'waiting') return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
+  if (needs.state === 'waiting')
+    return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
 
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
@@ -75,7 +81,21 @@ export async function applyStackLine(ports: WorkerPorts, run: Run, line: RunLine
       op.stack as NonNullable<typeof op.stack>,
     );
   const ledger = await ensureLedgerLine(ports, run, line, scope, entry.tenure, guard);
-  const base = { ports, run, scope, line, op, call, params, ledger, tenure: entry.tenure, guard, attempt, parent: undefined, secrets };
+  const base = {
+    ports,
+    run,
+    scope,
+    line,
+    op,
+    call,
+    params,
+    ledger,
+    tenure: entry.tenure,
+    guard,
+    attempt,
+    parent: undefined,
+    secrets,
+  };
   const hand = await resolveStack(base, op.stack as NonNullable<typeof op.stack>);
   const job: StackApplyContext = { ...base, hand };
   return begun ? pollApply(job) : startApply(job);
@@ -86,11 +106,13 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   const { ports, run, line, scope, op, hand, guard } = job;
   const { identity } = hand;
   const noResource = nothingToAdopt(job, []) ?? nothingToAccept(job);
-  const problem = noResource ?? secretInIdentity(ports, 'The name of a stack', [identity.key]) ?? checkStackRunnable(job, hand);
+  const problem =
+    noResource ?? secretInIdentity(ports, 'The name of a stack', [identity.key]) ?? checkStackRunnable(job, hand);
   if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
   const { approved } = line.spec;
   if (approved && approved.length > 0 && !isApproved(hand, approved)) return waitEnded(job);
-  if (approved && !isApplied(job, approved) && (await isPlannedBeforeUpstream(job))) return markStale(job, 'drift', staleMessage(line.spec.id));
+  if (approved && !isApplied(job, approved) && (await isPlannedBeforeUpstream(job)))
+    return markStale(job, 'drift', staleMessage(line.spec.id));
   if (approved?.length === 0 && isAppliedUpstream(job, entryOf(job.ledger, identity))) return outputsOnly(job);
   const isDone = approved !== undefined && (approved.length === 0 || isApplied(job, approved));
   const skipped = approved && !isDone ? undefined : await skipIfUnchanged(job, hand);
@@ -103,7 +125,11 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   if (approved && !isDone && savedPlanOf(approved) && !(await isSavedPlanAvailable(job)))
     return markStale(job, 'state', `The saved plan for line ${line.spec.id} is no longer available.`);
 
-  const known = await readOwnership(ports, { scope, run: run.id, line: line.spec.id, ledger: job.ledger, predecessor: run.predecessor }, identity);
+  const known = await readOwnership(
+    ports,
+    { scope, run: run.id, line: line.spec.id, ledger: job.ledger, predecessor: run.predecessor },
+    identity,
+  );
   const owned = known.inherited ? { ...job, ledger: await inheritIdentity(job, identity, known.inherited) } : job;
   guard.beforeWrite(ports.timing.storeTimeout);
   const claim = await takeClaim(ports, identity, scope, line.spec.id, idleLines(job));
@@ -112,7 +138,8 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
     return { result: { ...emptyResult, status: 'blocked', problem } };
   }
   const users = run.gated ? undefined : await relyingScopes(ports.table, run, claim);
-  if (users) return { result: { ...emptyResult, status: 'blocked', problem: stackInUse(stackLabel(hand.stack), users) } };
+  if (users)
+    return { result: { ...emptyResult, status: 'blocked', problem: stackInUse(stackLabel(hand.stack), users) } };
   const before = known.entry && withEarlierJob(ports, known.entry, owned.ledger.left);
   const entry = begunEntry(owned, hand, before, isSettled(owned.ledger, before));
   guard.beforeWrite(ports.timing.storeTimeout);
@@ -122,16 +149,31 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
 }
 
 /** @param record of the job that found the state and stopped. Undefined if the plan job found it. */
-async function applyIfAccepted(base: StackApplyContext, found: StateFacts, record: ToolRecord | undefined): Promise<JobOutcome> {
+async function applyIfAccepted(
+  base: StackApplyContext,
+  found: StateFacts,
+  record: ToolRecord | undefined,
+): Promise<JobOutcome> {
   const { job, problem } = await acceptState(base, found);
   const { ports, scope, tenure, run, ledger, guard } = job;
   if (problem || run.stopping) {
     await recordNoWrites(job, record);
-    return { result: { ...emptyResult, ...(problem ? { status: 'blocked', problem } : { status: 'skipped' }), ...identityFields(job, false) } };
+    return {
+      result: {
+        ...emptyResult,
+        ...(problem ? { status: 'blocked', problem } : { status: 'skipped' }),
+        ...identityFields(job, false),
+      },
+    };
   }
   if (!record) return pollApply(job);
   guard.beforeWrite(ports.timing.storeTimeout);
-  return pollApply({ ...job, ledger: await saveLedgerLine(ports, scope, tenure, run.id, ledger, { external: judgedRecord(record, ports.clock.now()) }) });
+  return pollApply({
+    ...job,
+    ledger: await saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+      external: judgedRecord(record, ports.clock.now()),
+    }),
+  });
 }
 
 /** An unchanged stack still runs the tool once if its entry is missing, is an orphan, has another state, or lacks a current baseline for `when_changed`. */
@@ -154,7 +196,9 @@ async function outputsOnly(job: StackApplyContext): Promise<JobOutcome> {
   if ('later' in response) return response;
   const { status, problem } = response.result;
   if (problem) return { result: { ...response.result, status: 'failed' } };
-  return status === 'unchanged' || status === 'skipped' ? response : markStale(job, 'drift', staleMessage(job.line.spec.id));
+  return status === 'unchanged' || status === 'skipped'
+    ? response
+    : markStale(job, 'drift', staleMessage(job.line.spec.id));
 }
 
 /** Starts or polls the tool job, and records its outcome once it ends. */
@@ -170,7 +214,9 @@ async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
     const found = stateToJudge(ran);
     if (!found) return await finishApply(job, ran, line);
     // An attempt that refused the state and then crashed has already reverted the entry.
-    return await (entryOf(job.ledger, hand.identity)?.stack?.begun ? applyIfAccepted(job, found, ran.record) : startApply(job));
+    return await (entryOf(job.ledger, hand.identity)?.stack?.begun
+      ? applyIfAccepted(job, found, ran.record)
+      : startApply(job));
   } catch (error) {
     if (!(error instanceof LockkeeperError) || !roleErrorCodes.has(error.code)) throw error;
     return roleRefused(job, error);

@@ -35,7 +35,8 @@ export function buildApplyCommand(job: StackApplyContext): StackCommand {
   const driftCheck = driftOptions(isDashboardRun(run));
   if (!approved) return { do: 'plan-and-apply', lock: true, ...driftCheck };
   const changes = approvedChanges(hand.identity.key, approved);
-  if (!saved || !stack?.saved || isApplied(job, approved)) return { do: 'plan-and-apply', lock: true, ...driftCheck, approved: { changes } };
+  if (!saved || !stack?.saved || isApplied(job, approved))
+    return { do: 'plan-and-apply', lock: true, ...driftCheck, approved: { changes } };
   const { sha256, lineage, serial } = saved;
   const state = lineage === undefined || serial === undefined ? {} : { state: { lineage, serial } };
   return {

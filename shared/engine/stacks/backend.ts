@@ -9,9 +9,13 @@ import { type ResolvedStack, stackIdentity } from './job.ts';
  * Tells apart the states of one root that the policy selects through `TF_CLI_ARGS_init`. Ledgers hold such stacks under the plain identity, so the
  * first backend to claim it keeps it, and only the others get a suffix. Scopes with the same backend still compete for one claim.
  */
-export async function withPolicyBackend({ ports, run }: Pick<InspectContext, 'ports' | 'run'>, hand: ResolvedStack): Promise<ResolvedStack> {
+export async function withPolicyBackend(
+  { ports, run }: Pick<InspectContext, 'ports' | 'run'>,
+  hand: ResolvedStack,
+): Promise<ResolvedStack> {
   const { given, identity } = hand;
-  if (given.backends === undefined || hand.stack.tool === 'pulumi' || hand.stack.root.backend !== undefined) return hand;
+  if (given.backends === undefined || hand.stack.tool === 'pulumi' || hand.stack.root.backend !== undefined)
+    return hand;
   const backend = given.backends[run.environment] ?? 'default';
   const stack = { ...hand.stack, root: { ...hand.stack.root, backend } };
   const suffixed = { ...hand, stack, identity: stackIdentity(identity.adapter, identity.account, stack) };
@@ -19,6 +23,10 @@ export async function withPolicyBackend({ ports, run }: Pick<InspectContext, 'po
   if (plainClaim?.scope === runScope(run)) return hand;
   if (suffixedClaim !== undefined) return suffixed;
   const isOwnedIn = (environment: string): boolean =>
-    plainClaim?.scope.startsWith(scopeKey({ repository: run.repository.id, plan: run.plan.name, environment, scope: '' })) === true;
-  return Object.entries(given.backends).some(([environment, other]) => other !== backend && isOwnedIn(environment)) ? suffixed : hand;
+    plainClaim?.scope.startsWith(
+      scopeKey({ repository: run.repository.id, plan: run.plan.name, environment, scope: '' }),
+    ) === true;
+  return Object.entries(given.backends).some(([environment, other]) => other !== backend && isOwnedIn(environment))
+    ? suffixed
+    : hand;
 }

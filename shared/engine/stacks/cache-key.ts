@@ -11,7 +11,12 @@ const rotationMs = 7 * 24 * 3_600_000;
  * trust the same code share one: those of one scope and purpose. A merge preview runs unmerged code in the default branch's scope, so it gets
  * none. Keys rotate, so that code which was removed from a branch loses access.
  */
-export function deriveCacheKey({ key }: EncryptionKey, run: Run, purpose: ToolPurpose, now: number): string | undefined {
+export function deriveCacheKey(
+  { key }: EncryptionKey,
+  run: Run,
+  purpose: ToolPurpose,
+  now: number,
+): string | undefined {
   if (run.options.afterMerge) return undefined;
   const context = ['lockkeeper download cache', runScope(run), purpose, Math.floor(now / rotationMs)];
   return createHmac('sha256', key).update(JSON.stringify(context)).digest('base64');

@@ -12,7 +12,8 @@ export type StateChange = 'same' | 'unrelated' | 'emptied' | 'missing' | 'outdat
 export const hasMoved = (was: KnownState, found: KnownState): boolean =>
   was.location !== undefined && found.location !== undefined && was.location !== found.location;
 
-const hasSameLineage = (one: KnownState, other: KnownState): boolean => one.lineage !== undefined && one.lineage === other.lineage;
+const hasSameLineage = (one: KnownState, other: KnownState): boolean =>
+  one.lineage !== undefined && one.lineage === other.lineage;
 
 /** `init -migrate-state` and `state push` give the copy a new lineage on remote backends, so the resources' ids count as evidence too. */
 const holdsMostOf = (was: KnownState, found: KnownState): boolean =>
@@ -21,7 +22,8 @@ const holdsMostOf = (was: KnownState, found: KnownState): boolean =>
 export function compareStates(was: KnownState, found: StateFacts): StateChange {
   const isInPlace = !hasMoved(was, found);
   if (was.resources === undefined) return compareLineages(was, found);
-  if (isEmptyState(was)) return hasSameLineage(was, found) || (isInPlace && (was.unsure || isEmptyState(found))) ? 'same' : 'unrelated';
+  if (isEmptyState(was))
+    return hasSameLineage(was, found) || (isInPlace && (was.unsure || isEmptyState(found))) ? 'same' : 'unrelated';
   if (isEmptyState(found)) return compareEmpty(was, found);
   if (isInPlace && was.lineage === found.lineage) return 'same';
   const shared = sharedPart(was.resources, found.resources);
@@ -46,23 +48,31 @@ function compareLineages(was: KnownState, found: StateFacts): StateChange {
 
 /** Locations can look alike, as in two clusters. Two lineages with resources prove that they are not. */
 const isInSamePlace = (one: KnownState, other: KnownState): boolean =>
-  one.location !== undefined && one.location === other.location && (one.lineage === other.lineage || isEmptyState(one) || isEmptyState(other));
+  one.location !== undefined &&
+  one.location === other.location &&
+  (one.lineage === other.lineage || isEmptyState(one) || isEmptyState(other));
 
 /** Whether `found` is another line's state, or a whole copy of it. The halves of a split state keep its lineage, and are not. */
 export function isStateOf(other: KnownState, found: StateFacts): boolean {
   if (isInSamePlace(other, found)) return true;
   if (!hasSameLineage(other, found)) return false;
-  return other.resources === undefined ? other.serial === found.serial : sharedPart(other.resources, found.resources) === 1;
+  return other.resources === undefined
+    ? other.serial === found.serial
+    : sharedPart(other.resources, found.resources) === 1;
 }
 
 /** Whether `found` continues the state of a stack that left the plan. */
 export const continues = (retired: KnownState, found: StateFacts): boolean =>
   isInSamePlace(retired, found) ||
-  (!isEmptyState(found) && (hasSameLineage(retired, found) || holdsMostOf(retired, found)) && compareStates(retired, found) === 'same');
+  (!isEmptyState(found) &&
+    (hasSameLineage(retired, found) || holdsMostOf(retired, found)) &&
+    compareStates(retired, found) === 'same');
 
 /** Whether destroying one state could delete a resource of the other. */
 export function mayOverlap(one: KnownState, other: KnownState): boolean {
   if (isInSamePlace(one, other)) return true;
   if (!hasSameLineage(one, other)) return false;
-  return one.resources === undefined || other.resources === undefined || sharedPart(one.resources, other.resources) !== 0;
+  return (
+    one.resources === undefined || other.resources === undefined || sharedPart(one.resources, other.resources) !== 0
+  );
 }

@@ -23,7 +23,8 @@ const mostNamed = 5;
 /** One sentence per distinct error, as `Configuration error (Unsupported argument) at net/main.tf:3 in aws_vpc.main.` */
 export function diagnosticSentences(diagnostics: readonly Diagnostic[]): string[] {
   const errors = diagnostics.filter(
-    ({ severity, kind, address, file }) => severity === 'error' && kind !== 'locked' && (kind !== 'failed' || address !== undefined || file !== undefined),
+    ({ severity, kind, address, file }) =>
+      severity === 'error' && kind !== 'locked' && (kind !== 'failed' || address !== undefined || file !== undefined),
   );
   const all = [...new Set(errors.map(sentenceOf).map(foreignText))];
   return all.length > mostNamed ? [...all.slice(0, mostNamed), `And ${all.length - mostNamed} more.`] : all;
@@ -43,4 +44,5 @@ function sentenceOf({ kind, title, file, line, address, path }: Diagnostic): str
 }
 
 /** The command that shows a line's tool output. */
-export const toolOutputAdvice = (run: string, line: string): string => `Read the tool’s output: \`lockkeeper tool-output ${run.slice(0, 12)} ${line}\`.`;
+export const toolOutputAdvice = (run: string, line: string): string =>
+  `Read the tool’s output: \`lockkeeper tool-output ${run.slice(0, 12)} ${line}\`.`;

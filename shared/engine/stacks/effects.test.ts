@@ -6,13 +6,38 @@ import { approvedChanges, stackChanges, stackEffects } from './effects.ts';
 const identity = { adapter: 'terraform', account: { repository: '1' }, key: 'infra' };
 
 function planOf(actions: readonly StackAction[], previousAddress?: string): StackPlan {
-  const change = { address: 'thing.a', type: 'thing', actions, paths: ['p'], ...(previousAddress === undefined ? {} : { previousAddress }) };
+  const change = {
+    address: 'thing.a',
+    type: 'thing',
+    actions,
+    paths: ['p'],
+    ...(previousAddress === undefined ? {} : { previousAddress }),
+  };
   return { changes: [change], drift: [], outputs: {}, version: '1.11.4' };
 }
 
-const told = ['create', 'update', 'delete', 'forget', 'delete,create', 'create,delete', 'create,forget', 'forget,create', 'none'];
-const lists = [...told, 'import', ...told.slice(1).map((one) => `import,${one}`), 'read,delete', 'delete,read', 'import,delete'];
-const everyList = [...new Set(lists.filter((one) => one !== 'import,none'))].map((one) => [one.split(',') as StackAction[]] as const);
+const told = [
+  'create',
+  'update',
+  'delete',
+  'forget',
+  'delete,create',
+  'create,delete',
+  'create,forget',
+  'forget,create',
+  'none',
+];
+const lists = [
+  ...told,
+  'import',
+  ...told.slice(1).map((one) => `import,${one}`),
+  'read,delete',
+  'delete,read',
+  'import,delete',
+];
+const everyList = [...new Set(lists.filter((one) => one !== 'import,none'))].map(
+  (one) => [one.split(',') as StackAction[]] as const,
+);
 
 describe('stack effects describe the whole change', () => {
   test.each(everyList)('%j survives a round trip through its effect (R4.9)', (actions) => {
@@ -30,9 +55,14 @@ describe('stack effects describe the whole change', () => {
     expect(compareChanges(back, fresh.changes).actions).toEqual(['thing.a']);
   });
 
-  test.each([[['read', 'delete']], [['import', 'delete']], [['delete', 'import']]] as const)('a replacement never hides its deletion: %j', (actions) => {
-    const plan = planOf(actions);
-    expect(stackEffects(identity, plan).effects).toContainEqual(expect.objectContaining({ action: 'replace', does: actions }));
-    expect(stackChanges(identity.key, plan)).toMatchObject([{ replaces: true }]);
-  });
+  test.each([[['read', 'delete']], [['import', 'delete']], [['delete', 'import']]] as const)(
+    'a replacement never hides its deletion: %j',
+    (actions) => {
+      const plan = planOf(actions);
+      expect(stackEffects(identity, plan).effects).toContainEqual(
+        expect.objectContaining({ action: 'replace', does: actions }),
+      );
+      expect(stackChanges(identity.key, plan)).toMatchObject([{ replaces: true }]);
+    },
+  );
 });

@@ -2,7 +2,14 @@
 
 import { foreignText } from '../../errors/foreign-text.ts';
 import { resourceOf } from '../../model/approval/differences.ts';
-import { type Action, actionsOf, type Effect, isWrite, type SavedPlan, sortEffects } from '../../model/approval/effect.ts';
+import {
+  type Action,
+  actionsOf,
+  type Effect,
+  isWrite,
+  type SavedPlan,
+  sortEffects,
+} from '../../model/approval/effect.ts';
 import type { StackAction, StackChange, StackPlan } from '../../model/iac/tool-work.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
@@ -14,7 +21,10 @@ import { fieldsOf, withinValueBudget } from './fields.ts';
 export const inStack = (stack: string, address: string): string => `${stack}/${address}`;
 
 /** One effect per resource in the plan. If any of them writes, adds a head effect for the whole stack that identifies the saved plan. */
-export function stackEffects(identity: Identity, plan: StackPlan): { readonly effects: readonly Effect[]; readonly seen: readonly Effect[] } {
+export function stackEffects(
+  identity: Identity,
+  plan: StackPlan,
+): { readonly effects: readonly Effect[]; readonly seen: readonly Effect[] } {
   const all = plan.changes.map((change) => effectOf(identity, change));
   const writes = all.filter(isWrite);
   const head = writes.length === 0 ? [] : [{ ...stackHeadEffect(identity), ...savedOf(plan) }];
@@ -22,10 +32,16 @@ export function stackEffects(identity: Identity, plan: StackPlan): { readonly ef
 }
 
 /** The effect address of one resource in a stack. */
-export const addressInStack = (identity: Identity, address: string): string => addressOf(identity, inStack(identity.key, address));
+export const addressInStack = (identity: Identity, address: string): string =>
+  addressOf(identity, inStack(identity.key, address));
 
 /** The effect that represents running the tool on the whole stack. */
-export const stackHeadEffect = (identity: Identity): Effect => ({ address: addressOf(identity, identity.key), action: 'run', paths: [], waitsFor: [] });
+export const stackHeadEffect = (identity: Identity): Effect => ({
+  address: addressOf(identity, identity.key),
+  action: 'run',
+  paths: [],
+  waitsFor: [],
+});
 
 /** Head effect for a stack that waits for other lines. It needs a new approval once it can be planned. */
 export const waitingHead = (identity: Identity, waitsFor: readonly string[]): Effect => ({
@@ -33,12 +49,16 @@ export const waitingHead = (identity: Identity, waitsFor: readonly string[]): Ef
   waitsFor: [...new Set(waitsFor)].sort(),
 });
 
-export const savedPlanOf = (effects: readonly Effect[]): SavedPlan | undefined => effects.find(({ saved }) => saved !== undefined)?.saved;
+export const savedPlanOf = (effects: readonly Effect[]): SavedPlan | undefined =>
+  effects.find(({ saved }) => saved !== undefined)?.saved;
 
 const savedOf = ({ saved, state }: StackPlan): Pick<Effect, 'saved'> =>
-  saved === undefined ? {} : { saved: { sha256: saved.sha256, ...(state ? { lineage: state.lineage, serial: state.serial } : {}) } };
+  saved === undefined
+    ? {}
+    : { saved: { sha256: saved.sha256, ...(state ? { lineage: state.lineage, serial: state.serial } : {}) } };
 
-const addressOf = ({ adapter, account }: Identity, key: string): string => JSON.stringify([adapter, Object.entries(account).sort(), key]);
+const addressOf = ({ adapter, account }: Identity, key: string): string =>
+  JSON.stringify([adapter, Object.entries(account).sort(), key]);
 
 function effectOf(identity: Identity, change: StackChange): Effect {
   const { action, does } = actionOf(change);
@@ -46,7 +66,9 @@ function effectOf(identity: Identity, change: StackChange): Effect {
   return {
     address: addressInStack(identity, change.address),
     action,
-    ...(action === 'replace' ? { order: change.actions[0] === 'create' ? (['create', 'delete'] as const) : (['delete', 'create'] as const) } : {}),
+    ...(action === 'replace'
+      ? { order: change.actions[0] === 'create' ? (['create', 'delete'] as const) : (['delete', 'create'] as const) }
+      : {}),
     ...(does ? { does } : {}),
     paths: [...new Set([...change.paths, ...replaces])].sort().map((path) => ({ path })),
     ...(change.before ? { before: change.before } : {}),
@@ -58,13 +80,17 @@ function effectOf(identity: Identity, change: StackChange): Effect {
 const movedFrom = 'move from ';
 
 /** The change's primary action, plus the full list (`does`) if that action alone is ambiguous. */
-function actionOf({ actions, previousAddress }: StackChange): { readonly action: Action; readonly does?: readonly string[] } {
+function actionOf({ actions, previousAddress }: StackChange): {
+  readonly action: Action;
+  readonly does?: readonly string[];
+} {
   const done = actions.filter((action) => action !== 'none');
   const moved = previousAddress === undefined ? [] : [`${movedFrom}${previousAddress}`];
   const action = primaryAction(done, moved.length > 0);
   const does = [...moved, ...done];
   // `order` fully describes a replacement unless it involves a forget or an import.
-  const isPlain = does.length < 2 || (action === 'replace' && done.every((one) => one === 'create' || one === 'delete'));
+  const isPlain =
+    does.length < 2 || (action === 'replace' && done.every((one) => one === 'create' || one === 'delete'));
   return moved.length === 0 && isPlain ? { action } : { action, does };
 }
 
@@ -84,19 +110,27 @@ export function stackChanges(stack: string, { changes }: Pick<StackPlan, 'change
     .sort((a, b) => weightOf(a) - weightOf(b) || (a.key < b.key ? -1 : 1));
 }
 
-const weightOf = ({ kind, replaces, as }: ShownChange): number => (kind === 'delete' || replaces ? 0 : as === 'forget' ? 1 : 2);
+const weightOf = ({ kind, replaces, as }: ShownChange): number =>
+  kind === 'delete' || replaces ? 0 : as === 'forget' ? 1 : 2;
 
 function shownOf(stack: string, change: StackChange): ShownChange | undefined {
   const { action } = actionOf(change);
   if (action === 'no-op' || action === 'read') return undefined;
   const base = { key: inStack(stack, change.address), label: foreignText(labelOf(change)), fields: fieldsOf(change) };
-  if (action === 'replace') return { ...base, kind: 'create', replaces: true, ...(change.actions[0] === 'create' ? { createsFirst: true as const } : {}) };
+  if (action === 'replace')
+    return {
+      ...base,
+      kind: 'create',
+      replaces: true,
+      ...(change.actions[0] === 'create' ? { createsFirst: true as const } : {}),
+    };
   if (action === 'import' || action === 'forget' || action === 'move') return { ...base, kind: 'update', as: action };
   const kind = action === 'create' || action === 'delete' ? action : 'update';
   return { ...base, kind, ...(change.previousAddress === undefined ? {} : { as: 'move' as const }) };
 }
 
-const labelOf = ({ address, previousAddress }: StackChange): string => (previousAddress === undefined ? address : `${address} (was ${previousAddress})`);
+const labelOf = ({ address, previousAddress }: StackChange): string =>
+  previousAddress === undefined ? address : `${address} (was ${previousAddress})`;
 
 /** Derives a fingerprint key for one stack, so that tool jobs never receive the installation's key. */
 export function stackFingerprintKey(key: FingerprintKey, hash: string): { readonly id: string; readonly key: string } {

@@ -17,7 +17,12 @@ export const seenState = ({ ports, run }: Pick<StackContext, 'ports' | 'run'>, f
 });
 
 /** The entry for a stack about to be applied. No intent is needed, because the tool's state records what an interrupted apply created. */
-export function begunEntry(job: ApplyContext & StackContext, resolved: ResolvedStack, before: Entry | undefined, isSettled: boolean): Entry {
+export function begunEntry(
+  job: ApplyContext & StackContext,
+  resolved: ResolvedStack,
+  before: Entry | undefined,
+  isSettled: boolean,
+): Entry {
   const { ports, op, line, run, tenure } = job;
   const { identity, stack } = resolved;
   const known = before?.stack?.state;
@@ -64,7 +69,17 @@ const destroyInputsOf = ({ tool, version, root, commit, sealed, seen }: StackEnt
 /** The entry after a job that wrote nothing. Reverts to the previous commit and variables, so that a destroy uses a configuration that was actually applied. */
 export function untouchedEntry(entry: Entry): Entry {
   const stack = entry.stack as StackEntry;
-  const { begun: _begun, before, tool: _tool, version: _version, root: _root, commit: _commit, sealed: _sealed, seen: _seen, ...known } = stack;
+  const {
+    begun: _begun,
+    before,
+    tool: _tool,
+    version: _version,
+    root: _root,
+    commit: _commit,
+    sealed: _sealed,
+    seen: _seen,
+    ...known
+  } = stack;
   return { ...entry, stack: { ...(before ?? destroyInputsOf(stack)), ...known } };
 }
 
@@ -74,7 +89,11 @@ export function untouchedEntry(entry: Entry): Entry {
  */
 export function withReleasedInputs(entry: Entry, found: StateFacts | undefined): Entry {
   const released = entry.cleanAt === undefined ? undefined : entry.stack?.before?.seen;
-  const suffices = released && found && released.location === found.location && found.providers.every((one) => released.providers.includes(one));
+  const suffices =
+    released &&
+    found &&
+    released.location === found.location &&
+    found.providers.every((one) => released.providers.includes(one));
   return suffices ? untouchedEntry(entry) : entry;
 }
 
@@ -95,8 +114,11 @@ export interface StackJobFacts {
 }
 
 /** Merges the addresses created by interrupted applies, masking secrets and truncating to fit the entry. */
-const mergeCreatedAddresses = (ports: Pick<WorkerPorts, 'redactor'>, before: readonly string[], more: readonly string[]): string[] =>
-  truncateAddresses([...new Set([...before, ...more.map((address) => ports.redactor.mask(address))])]);
+const mergeCreatedAddresses = (
+  ports: Pick<WorkerPorts, 'redactor'>,
+  before: readonly string[],
+  more: readonly string[],
+): string[] => truncateAddresses([...new Set([...before, ...more.map((address) => ports.redactor.mask(address))])]);
 
 /**
  * The entry after an apply with a known outcome. Until one succeeds, the entry tracks what failed applies created. Anything else in the stack
@@ -107,7 +129,13 @@ export function finalizedEntry(
   entry: Entry,
   { state, seen, imported, applied, made: more = [], fresh, by }: StackJobFacts,
 ): Entry {
-  const { begun: _begun, before: _before, unverified: _unverified, made: before = [], ...stack } = entry.stack as StackEntry;
+  const {
+    begun: _begun,
+    before: _before,
+    unverified: _unverified,
+    made: before = [],
+    ...stack
+  } = entry.stack as StackEntry;
   const made = mergeCreatedAddresses(ports, before, more);
   return {
     ...entry,
@@ -134,7 +162,8 @@ export function unknownEntry(entry: Entry, by: string): Entry {
 }
 
 /** Marks the recorded state as possibly outdated. */
-export const unsure = ({ seen }: Pick<StackEntry, 'seen'>): Pick<StackEntry, 'seen'> => (seen ? { seen: { ...seen, unsure: true } } : {});
+export const unsure = ({ seen }: Pick<StackEntry, 'seen'>): Pick<StackEntry, 'seen'> =>
+  seen ? { seen: { ...seen, unsure: true } } : {};
 
 /** A root that moved was not created by the run that moved it, so an undo of that run keeps it. */
 const createdIn = ({ stack, run }: Entry): Pick<Entry, 'run'> => ({ run: stack?.succeeds?.run ?? run });
@@ -160,7 +189,12 @@ export function withEarlierJob(ports: Pick<WorkerPorts, 'redactor'>, entry: Entr
   const made = mergeCreatedAddresses(ports, entry.stack.made ?? [], left.made ?? []);
   const { sequence, scope } = entry.stack.seen ?? {};
   const seen = left.seen && sequence && scope ? { seen: { ...left.seen, sequence, scope } } : unsure(entry.stack);
-  const stack = { ...entry.stack, ...seen, ...(left.state ? { state: left.state } : {}), ...(made.length > 0 ? { made } : {}) };
+  const stack = {
+    ...entry.stack,
+    ...seen,
+    ...(left.state ? { state: left.state } : {}),
+    ...(made.length > 0 ? { made } : {}),
+  };
   return { ...entry, ...(left.imported ? { createdBy: 'adopted' as const } : {}), stack };
 }
 
@@ -177,10 +211,14 @@ export function hadExistingResources(
 }
 
 /** Rebuilds a stack's configuration from its entry. @throws LockkeeperError SEAL_UNREADABLE if its variables were encrypted with another key. */
-export function stackOfEntry({ keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>, entry: Entry): StackLine & Pick<StackEntry, 'commit'> {
+export function stackOfEntry(
+  { keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>,
+  entry: Entry,
+): StackLine & Pick<StackEntry, 'commit'> {
   const { tool, version, root, commit } = entry.stack as StackEntry;
   const data = readInputs({ keys }, entry);
-  for (const name of data.secretVariables) redactor.register(String(data.variables[name]), `variable ${name} of ${entry.label}`);
+  for (const name of data.secretVariables)
+    redactor.register(String(data.variables[name]), `variable ${name} of ${entry.label}`);
   for (const secret of nestedSecrets(data)) redactor.register(secret, `a secret of ${entry.label}`);
   return { tool, ...(version === undefined ? {} : { version }), root, commit, ...data };
 }

@@ -6,7 +6,8 @@ import { hashOfValue, type Side } from '../../model/op/value.ts';
 /** Bytes of a line's item that resources with shown values may take, and characters of one value. */
 const [valueBudget, longestValue] = [64 * 1024, 1000];
 
-const isWhole = ({ actions }: StackChange): boolean => actions.length === 1 && (actions[0] === 'create' || actions[0] === 'delete');
+const isWhole = ({ actions }: StackChange): boolean =>
+  actions.length === 1 && (actions[0] === 'create' || actions[0] === 'delete');
 
 /** Hides the values that do not fit, those of created and deleted resources first: `show: ["*"]` must not make a large plan too large to store. */
 export function withinValueBudget(changes: readonly StackChange[]): StackChange[] {
@@ -26,14 +27,21 @@ export function withinValueBudget(changes: readonly StackChange[]): StackChange[
 /** The attribute rows of a change. An update names every changed attribute; a creation or deletion only those that policy lists. */
 export function fieldsOf(change: StackChange): ShownField[] {
   const { paths, replacePaths = [], shown = [], withheld = [] } = change;
-  const [values, reasons] = [new Map(shown.map((one) => [one.path, one])), new Map(withheld.map((one) => [one.path, one]))];
+  const [values, reasons] = [
+    new Map(shown.map((one) => [one.path, one])),
+    new Map(withheld.map((one) => [one.path, one])),
+  ];
   const detailed = [...values.keys(), ...reasons.keys()];
-  const isParent = (path: string): boolean => replacePaths.includes(path) && paths.some((other) => other !== path && isWithin(other, path));
-  const others = isWhole(change) ? [] : [...paths, ...replacePaths].filter((path) => !isParent(path) && !detailed.some((one) => overlaps(one, path)));
+  const isParent = (path: string): boolean =>
+    replacePaths.includes(path) && paths.some((other) => other !== path && isWithin(other, path));
+  const others = isWhole(change)
+    ? []
+    : [...paths, ...replacePaths].filter((path) => !isParent(path) && !detailed.some((one) => overlaps(one, path)));
   const only = change.actions.join();
   return [...new Set([...detailed, ...others])].sort().map((path) => {
     const [value, reason] = [values.get(path), reasons.get(path)];
-    const side = (name: 'before' | 'after'): Side => (value ? sideOf(value[name]) : { state: reason?.sensitive ? 'sensitive' : 'unshown' });
+    const side = (name: 'before' | 'after'): Side =>
+      value ? sideOf(value[name]) : { state: reason?.sensitive ? 'sensitive' : 'unshown' };
     const after: Side = reason?.unknown ? { state: 'unshown', unknown: true } : side('after');
     return {
       path,
@@ -52,6 +60,9 @@ function sideOf(value: unknown): Side {
   const text = typeof value === 'string' ? value : JSON.stringify(value);
   return {
     state: 'literal',
-    value: text.length > longestValue ? `${text.slice(0, longestValue).toWellFormed()}… (hash ${hashOfValue(text).slice(0, 12)})` : text,
+    value:
+      text.length > longestValue
+        ? `${text.slice(0, longestValue).toWellFormed()}… (hash ${hashOfValue(text).slice(0, 12)})`
+        : text,
   };
 }

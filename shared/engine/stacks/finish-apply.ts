@@ -13,7 +13,14 @@ import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import { relistState } from './accept-state.ts';
 import { buildApplyCommand } from './approval.ts';
 import { approvedChanges, savedPlanOf, stackChanges } from './effects.ts';
-import { deletableAddresses, finalizedEntry, hadExistingResources, seenState, unknownEntry, withReleasedInputs } from './entry.ts';
+import {
+  deletableAddresses,
+  finalizedEntry,
+  hadExistingResources,
+  seenState,
+  unknownEntry,
+  withReleasedInputs,
+} from './entry.ts';
 import { type StackCommand, stackLabel } from './job.ts';
 import { missingOutputs, storeStackOutputs } from './outputs.ts';
 import { failureProblem, listAddresses, lostProblem, partialApplyNotes, wroteNothing } from './problem.ts';
@@ -23,26 +30,45 @@ import type { ToolRunStatus } from './run.ts';
 import { deletesExisting } from './state-problem.ts';
 import { createBaseline } from './when-changed.ts';
 
-export async function finishApply(job: StackApplyContext, ran: Exclude<ToolRunStatus, { later: number }>, line: RunLine): Promise<JobOutcome> {
+export async function finishApply(
+  job: StackApplyContext,
+  ran: Exclude<ToolRunStatus, { later: number }>,
+  line: RunLine,
+): Promise<JobOutcome> {
   const { ports, run, hand } = job;
   const { record } = ran;
   if ('lost' in ran) {
-    await (ran.lost === 'not-begun' ? recordNoWrites(job, record) : recordJobEnd(job, record, (entry) => unknownEntry(entry, run.id)));
+    await (ran.lost === 'not-begun'
+      ? recordNoWrites(job, record)
+      : recordJobEnd(job, record, (entry) => unknownEntry(entry, run.id)));
     const skipped = ran.lost === 'not-begun' && run.stopping !== undefined;
     return {
-      result: { ...emptyResult, status: skipped ? 'skipped' : 'failed', ...(skipped ? {} : { problem: lostProblem(ran) }), ...identityFields(job, true) },
+      result: {
+        ...emptyResult,
+        status: skipped ? 'skipped' : 'failed',
+        ...(skipped ? {} : { problem: lostProblem(ran) }),
+        ...identityFields(job, true),
+      },
     };
   }
   const { outcome } = ran;
-  if (outcome.did === 'planned') throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of applying`);
+  if (outcome.did === 'planned')
+    throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of applying`);
   const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, hand, outcome);
-  return outcome.did === 'failed' ? recordFailure(job, record, outcome, toolResult, ran) : recordSuccess(job, record, outcome, toolResult);
+  return outcome.did === 'failed'
+    ? recordFailure(job, record, outcome, toolResult, ran)
+    : recordSuccess(job, record, outcome, toolResult);
 }
 
 type Applied = Extract<ToolOutcome, { did: 'applied' }>;
 type ToolResult = Pick<LineResult, 'stack'>;
 
-async function recordSuccess(job: StackApplyContext, record: ToolRecord | undefined, outcome: Applied, toolResult: ToolResult): Promise<JobOutcome> {
+async function recordSuccess(
+  job: StackApplyContext,
+  record: ToolRecord | undefined,
+  outcome: Applied,
+  toolResult: ToolResult,
+): Promise<JobOutcome> {
   const { ports, line, op, hand, ledger } = job;
   const { key } = hand.identity;
   const stored = storeStackOutputs(ports, op, line.spec, outcome.outputs);
@@ -51,20 +77,32 @@ async function recordSuccess(job: StackApplyContext, record: ToolRecord | undefi
   const found = entry !== undefined && hadExistingResources(ports, entry, outcome.resources, made);
   const plan = planOf(job);
   const missing = missingOutputs(stored);
-  const baseline = record && !missing && outcome.differs.length === 0 ? await createBaseline(job, hand, record, outcome.outputs, stored) : undefined;
-  const known = { ...(outcome.state ? { state: outcome.state } : {}), applied: { found, baseline, ...(plan === undefined ? {} : { plan }) } };
+  const baseline =
+    record && !missing && outcome.differs.length === 0
+      ? await createBaseline(job, hand, record, outcome.outputs, stored)
+      : undefined;
+  const known = {
+    ...(outcome.state ? { state: outcome.state } : {}),
+    applied: { found, baseline, ...(plan === undefined ? {} : { plan }) },
+  };
   const writes = hasWrites(outcome.changes);
   const after = { ...known, seen: outcome.seen && seenState(job, outcome.seen), imported: hasImports(outcome.changes) };
   await relistState(job, outcome.seen);
   await recordJobEnd(job, record, (one) => finalizedEntry(ports, one, writes ? { ...after, by: job.run.id } : after));
   const drift = outcome.plan ? stackDrift(line.spec, key, outcome.plan.drift) : [];
   const notes = {
-    ...(drift.length > 0 && writes ? { reconciled: listAddresses(drift.map(({ resource }) => resource.label ?? resource.key)) } : {}),
+    ...(drift.length > 0 && writes
+      ? { reconciled: listAddresses(drift.map(({ resource }) => resource.label ?? resource.key)) }
+      : {}),
     ...(outcome.differs.length > 0 ? { differs: listAddresses(outcome.differs) } : {}),
     ...(ledger.left ? earlierJobNotes(ledger.left, line.spec.id) : {}),
   };
   if (outcome.differs.length > 0)
-    ports.log.error('the applied stack changes differ from the approved ones', { run: job.run.id, line: line.spec.id, differs: outcome.differs.length });
+    ports.log.error('the applied stack changes differ from the approved ones', {
+      run: job.run.id,
+      line: line.spec.id,
+      differs: outcome.differs.length,
+    });
   const result: LineResult = {
     status: missing ? 'failed' : writes ? 'applied' : 'unchanged',
     changes: stackChanges(key, outcome),
@@ -93,14 +131,22 @@ function truncateToFit({ spec }: RunLine, result: LineResult): LineResult {
 }
 
 /** SHA-256 of the saved plan that the job applied, if any. */
-const planOf = ({ line }: StackApplyContext): string | undefined => line.spec.approved && savedPlanOf(line.spec.approved)?.sha256;
+const planOf = ({ line }: StackApplyContext): string | undefined =>
+  line.spec.approved && savedPlanOf(line.spec.approved)?.sha256;
 
 const hasWrites = (changes: Applied['changes']): boolean =>
-  changes.some(({ actions, previousAddress }) => previousAddress !== undefined || actions.some((one) => one !== 'none' && one !== 'read'));
+  changes.some(
+    ({ actions, previousAddress }) =>
+      previousAddress !== undefined || actions.some((one) => one !== 'none' && one !== 'read'),
+  );
 
 /** Notes about a tool job that outlived its run. */
-function earlierJobNotes({ run, did, done, notDone, unsavedState }: NonNullable<LedgerLine['left']>, line: string): Record<string, string> {
-  const what = did === 'applied' ? 'applied this stack' : did === 'failed' ? 'failed' : `ended without a result (${did})`;
+function earlierJobNotes(
+  { run, did, done, notDone, unsavedState }: NonNullable<LedgerLine['left']>,
+  line: string,
+): Record<string, string> {
+  const what =
+    did === 'applied' ? 'applied this stack' : did === 'failed' ? 'failed' : `ended without a result (${did})`;
   const more = partialApplyNotes({ ...(done ? { done } : {}), ...(notDone ? { notDone } : {}) });
   const toolResult = Object.entries(more).map(([name, text]) => `; ${name}: ${text}`);
   return {
@@ -120,12 +166,20 @@ async function recordFailure(
   const { approved } = line.spec;
   if (approved && (failure.cause === 'state-moved' || failure.cause === 'not-approved')) {
     // Mark the run stale first, so that a retry after a crash sees that the round has ended.
-    const response = await markStale(job, failure.cause === 'state-moved' ? 'state' : 'drift', staleMessage(line.spec.id));
+    const response = await markStale(
+      job,
+      failure.cause === 'state-moved' ? 'state' : 'drift',
+      staleMessage(line.spec.id),
+    );
     await recordNoWrites(job, record);
     return response;
   }
   if (failure.cause === 'deletes-existing') {
-    const addresses = unownedDeletions(stateLimits(job).deletable ?? [], failure.planned?.changes ?? [], ports.redactor.mask);
+    const addresses = unownedDeletions(
+      stateLimits(job).deletable ?? [],
+      failure.planned?.changes ?? [],
+      ports.redactor.mask,
+    );
     await recordNoWrites(job, record);
     const problem = deletesExisting(stackLabel(job.hand.stack), listAddresses(addresses));
     return { result: { ...emptyResult, status: 'blocked', problem, ...identityFields(job, false), ...toolResult } };
@@ -133,14 +187,26 @@ async function recordFailure(
   // Every planned create counts as ours, finished or not, because the resource did not exist before.
   const planned = failure.planned?.changes ?? approvedChanges(job.hand.identity.key, approved ?? []);
   const imported = hasImports(planned.filter(({ address }) => !failure.notDone?.includes(address)));
-  const known = { ...(failure.state ? { state: failure.state } : {}), made: createdAddresses(planned), imported, fresh: wasEmpty(job, failure), by: run.id };
+  const known = {
+    ...(failure.state ? { state: failure.state } : {}),
+    made: createdAddresses(planned),
+    imported,
+    fresh: wasEmpty(job, failure),
+    by: run.id,
+  };
   if (wroteNothing(failure, buildApplyCommand(job).do === 'plan-and-apply')) await recordNoWrites(job, record);
   else {
     const seen = failure.seen && seenState(job, failure.seen);
     await relistState(job, seen);
-    await recordJobEnd(job, record, (entry) => finalizedEntry(ports, withReleasedInputs(entry, seen), { ...known, seen }));
+    await recordJobEnd(job, record, (entry) =>
+      finalizedEntry(ports, withReleasedInputs(entry, seen), { ...known, seen }),
+    );
   }
-  const stopped = failure.cause === 'stopped' && run.stopping !== undefined && (failure.done ?? []).length === 0 && failure.unsavedState === undefined;
+  const stopped =
+    failure.cause === 'stopped' &&
+    run.stopping !== undefined &&
+    (failure.done ?? []).length === 0 &&
+    failure.unsavedState === undefined;
   if (stopped) return { result: { ...emptyResult, status: 'skipped', ...identityFields(job, true), ...toolResult } };
   const notes = partialApplyNotes(failure);
   ports.log.warn('stack apply failed', { run: run.id, line: line.spec.id, cause: failure.cause });
@@ -164,10 +230,15 @@ function wasEmpty({ hand, line: { spec } }: StackApplyContext, { cause, planned,
   return saved !== undefined && saved.lineage === undefined;
 }
 
-export const staleMessage = (line: string): string => `The changes to line ${line} no longer match what was approved, so they were not applied.`;
+export const staleMessage = (line: string): string =>
+  `The changes to line ${line} no longer match what was approved, so they were not applied.`;
 
 /** Skips a line whose approved plan can no longer be applied, and marks the run for replanning (P7). */
-export async function markStale({ ports, run, line }: StackApplyContext, cause: 'state' | 'drift', message: string): Promise<JobOutcome> {
+export async function markStale(
+  { ports, run, line }: StackApplyContext,
+  cause: 'state' | 'drift',
+  message: string,
+): Promise<JobOutcome> {
   await recordStale(ports, run, line.spec.id, cause);
   return planStale(message);
 }

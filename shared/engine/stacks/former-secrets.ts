@@ -35,18 +35,31 @@ function recordedSecrets(ports: Keys, entry: Entry): string[] {
 }
 
 /** Masks the entries' secrets in this process and in the stack's jobs. A value that the line now gives in plain text is no longer a secret. */
-export function withFormerSecrets({ ports, run }: Pick<StackContext, 'ports' | 'run'>, resolved: ResolvedStack, entries: readonly Entry[]): ResolvedStack {
+export function withFormerSecrets(
+  { ports, run }: Pick<StackContext, 'ports' | 'run'>,
+  resolved: ResolvedStack,
+  entries: readonly Entry[],
+): ResolvedStack {
   const { variables, secretVariables: names } = resolved.stack;
-  const plain = new Set(Object.entries(variables).flatMap(([name, value]) => (names.includes(name) ? [] : [String(value)])));
-  const masks = entries.flatMap((entry) => recordedSecrets(ports, entry)).filter((secret) => secret.length >= minSecretLength && !plain.has(secret));
+  const plain = new Set(
+    Object.entries(variables).flatMap(([name, value]) => (names.includes(name) ? [] : [String(value)])),
+  );
+  const masks = entries
+    .flatMap((entry) => recordedSecrets(ports, entry))
+    .filter((secret) => secret.length >= minSecretLength && !plain.has(secret));
   for (const secret of masks) ports.redactor.register(secret, 'an earlier secret of a stack');
   // Unmerged code must not receive them.
   return run.options.afterMerge ? resolved : { ...resolved, masks };
 }
 
 /** Encrypts the current secrets and as many earlier ones as fit. Of the policy's secrets only input variables are kept, not the tool's credentials. */
-export function sealSecrets(job: StackContext, { identity, stack, given, masks }: ResolvedStack): { readonly secrets?: string } {
-  const inputs = Object.entries(secretVariables(job, given)).flatMap(([name, value]) => (name.startsWith('TF_VAR_') ? [value] : []));
+export function sealSecrets(
+  job: StackContext,
+  { identity, stack, given, masks }: ResolvedStack,
+): { readonly secrets?: string } {
+  const inputs = Object.entries(secretVariables(job, given)).flatMap(([name, value]) =>
+    name.startsWith('TF_VAR_') ? [value] : [],
+  );
   let room = maxCharacters;
   const kept = [...new Set([...secretsOf(stack), ...inputs, ...masks])].filter((secret) => {
     const size = Buffer.byteLength(JSON.stringify(secret)) + 1;
@@ -54,5 +67,7 @@ export function sealSecrets(job: StackContext, { identity, stack, given, masks }
     room -= size;
     return true;
   });
-  return kept.length === 0 ? {} : { secrets: encrypt(job.ports.keys.sealing, JSON.stringify(kept), encryptionContext(identity)) };
+  return kept.length === 0
+    ? {}
+    : { secrets: encrypt(job.ports.keys.sealing, JSON.stringify(kept), encryptionContext(identity)) };
 }

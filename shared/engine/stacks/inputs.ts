@@ -13,12 +13,17 @@ const variables = z.object({
   variables: z.record(z.string(), scalar),
   secretVariables: z.array(z.string()),
   structured: z.record(z.string(), z.object({ secrets: z.array(z.string()) })).exactOptional(),
-  backend: z.object({ config: z.array(z.union([z.string(), z.record(z.string(), z.unknown())])), secrets: z.array(z.string()) }).exactOptional(),
+  backend: z
+    .object({ config: z.array(z.union([z.string(), z.record(z.string(), z.unknown())])), secrets: z.array(z.string()) })
+    .exactOptional(),
 });
 
 const encryptionContext = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
 
-export function sealInputs({ keys }: Pick<WorkerPorts, 'keys'>, { stack, identity, commit }: ResolvedStack): StackInputs {
+export function sealInputs(
+  { keys }: Pick<WorkerPorts, 'keys'>,
+  { stack, identity, commit }: ResolvedStack,
+): StackInputs {
   const { tool, version, root, ...inputs } = stack;
   return {
     tool,
@@ -31,7 +36,9 @@ export function sealInputs({ keys }: Pick<WorkerPorts, 'keys'>, { stack, identit
 
 /** @throws LockkeeperError SEAL_UNREADABLE if the variables were encrypted with another key. */
 export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z.infer<typeof variables> {
-  const { data } = variables.safeParse(JSON.parse(decrypt(keys.sealing, (entry.stack as StackEntry).sealed, encryptionContext(entry))));
+  const { data } = variables.safeParse(
+    JSON.parse(decrypt(keys.sealing, (entry.stack as StackEntry).sealed, encryptionContext(entry))),
+  );
   if (data) return data;
   throw new LockkeeperError({
     code: 'SEAL_UNREADABLE',

@@ -31,7 +31,10 @@ export interface ResolvedStack {
 export type StackContext = Pick<InspectContext, 'ports' | 'run'> & { readonly secrets: RunSecrets };
 
 /** The options that vary between jobs of one stack. */
-export type StackCommand = Pick<ToolWork, 'do' | 'destroys' | 'lock' | 'drift' | 'refresh' | 'approved' | 'only' | 'outputs' | 'expects' | 'deletable'>;
+export type StackCommand = Pick<
+  ToolWork,
+  'do' | 'destroys' | 'lock' | 'drift' | 'refresh' | 'approved' | 'only' | 'outputs' | 'expects' | 'deletable'
+>;
 
 /**
  * With drift checking on, the plan also reverts the drift it finds (Pulumi refreshes only if it finds any). Scans and dashboard requests use
@@ -51,13 +54,23 @@ export interface StackRequest extends ToolRequest {
 
 export const stackLabel = ({ tool, root }: StackLine): string => `${tool} ${stackKey(root)}`;
 
-export const stackIdentity = (adapter: string, account: Readonly<Record<string, string>>, { root }: StackLine): Identity => ({
+export const stackIdentity = (
+  adapter: string,
+  account: Readonly<Record<string, string>>,
+  { root }: StackLine,
+): Identity => ({
   adapter,
   account,
   key: stackKey(root),
 });
 
-export function stackOwnedByOther(op: Parameters<typeof ownedByOther>[0], stack: StackLine, { key }: Identity, owner: Owner, own: Owner): Problem {
+export function stackOwnedByOther(
+  op: Parameters<typeof ownedByOther>[0],
+  stack: StackLine,
+  { key }: Identity,
+  owner: Owner,
+  own: Owner,
+): Problem {
   const problem = ownedByOther(op, { key, kind: 'update', label: stackLabel(stack), fields: [] }, owner, own);
   return problem.hint === undefined
     ? {
@@ -68,7 +81,11 @@ export function stackOwnedByOther(op: Parameters<typeof ownedByOther>[0], stack:
 }
 
 /** @throws LockkeeperError if this process cannot run infrastructure tools. */
-export function requireToolPorts({ tools, objects, ...ports }: WorkerPorts): AdvanceJobPorts & Pick<WorkerPorts, 'roles'> {
+export function requireToolPorts({
+  tools,
+  objects,
+  ...ports
+}: WorkerPorts): AdvanceJobPorts & Pick<WorkerPorts, 'roles'> {
   if (tools && objects) return { ...ports, tools, objects };
   throw new LockkeeperError({ code: 'INTERNAL', message: 'No runner for infrastructure tools is configured.' });
 }
@@ -87,7 +104,10 @@ function sourceProblem({ sources }: StackContext['run'], commit: string): Proble
   return { code: 'SOURCE_UNUSABLE', message: `The files of commit ${commit.slice(0, 7)} are unavailable: ${why}.` };
 }
 
-export const checkStackRunnable = (job: StackContext, { given, commit }: Pick<ResolvedStack, 'given' | 'commit'>): Problem | undefined =>
+export const checkStackRunnable = (
+  job: StackContext,
+  { given, commit }: Pick<ResolvedStack, 'given' | 'commit'>,
+): Problem | undefined =>
   (job.ports.simulated ? notSimulated : undefined) ?? missingSecret(job, given) ?? sourceProblem(job.run, commit);
 
 const notSimulated = {
@@ -96,11 +116,17 @@ const notSimulated = {
 } as const;
 
 /** Reports the first secret in the tool's environment that could not be resolved. */
-function missingSecret({ secrets: { references, failures } }: StackContext, { secrets }: StackSpec): Problem | undefined {
+function missingSecret(
+  { secrets: { references, failures } }: StackContext,
+  { secrets }: StackSpec,
+): Problem | undefined {
   const missing = Object.entries(secrets).find(([, address]) => references[address] === undefined);
   if (!missing) return undefined;
   const [name, address] = missing;
-  return { code: 'SECRET_UNRESOLVED', message: `stacks.secrets.${name}: ${failures[address] ?? `${address} has no value`}.` };
+  return {
+    code: 'SECRET_UNRESOLVED',
+    message: `stacks.secrets.${name}: ${failures[address] ?? `${address} has no value`}.`,
+  };
 }
 
 /** Builds a tool job request. `work` is evaluated when the job asks for its input. */
@@ -117,7 +143,10 @@ export function stackRequest(job: StackContext, resolved: ResolvedStack, command
   };
 }
 
-function timeLimitOf({ planRole, applyRole, timeLimitMs }: StackSpec, purpose: ToolPurpose): Pick<StackRequest, 'timeLimitMs' | 'roleLimited'> {
+function timeLimitOf(
+  { planRole, applyRole, timeLimitMs }: StackSpec,
+  purpose: ToolPurpose,
+): Pick<StackRequest, 'timeLimitMs' | 'roleLimited'> {
   const roleLimited = (purpose === 'plan' ? planRole : applyRole) !== undefined && timeLimitMs >= roleTimeLimitMs;
   return { timeLimitMs: roleLimited ? roleTimeLimitMs : timeLimitMs, roleLimited };
 }
@@ -131,7 +160,9 @@ async function buildToolWork(
   const { ports, run } = job;
   const source = run.sources?.[commit];
   if (!source || 'problem' in source)
-    throw new LockkeeperError(sourceProblem(run, commit) ?? { code: 'INTERNAL', message: 'The source files for the stack are missing.' });
+    throw new LockkeeperError(
+      sourceProblem(run, commit) ?? { code: 'INTERNAL', message: 'The source files for the stack are missing.' },
+    );
   const secret = { ...secretVariables(job, given), ...(await roleVariables(job, given, purpose)) };
   const texts = stack.secretVariables.map((name) => String(stack.variables[name]));
   return {
@@ -171,11 +202,20 @@ export function secretVariables({ secrets }: StackContext, given: StackSpec): Re
 }
 
 /** Assumes the role named in the policy just before the job needs it, and registers the credentials for masking. */
-async function roleVariables({ ports, run }: StackContext, { planRole, applyRole }: StackSpec, purpose: ToolPurpose): Promise<Record<string, string>> {
+async function roleVariables(
+  { ports, run }: StackContext,
+  { planRole, applyRole }: StackSpec,
+  purpose: ToolPurpose,
+): Promise<Record<string, string>> {
   const role = purpose === 'plan' ? planRole : applyRole;
   if (role === undefined) return {};
-  if (!ports.roles) throw new LockkeeperError({ code: 'PROVIDER_AUTH', message: `Cannot assume role ${role}: roles are not supported here.` });
+  if (!ports.roles)
+    throw new LockkeeperError({
+      code: 'PROVIDER_AUTH',
+      message: `Cannot assume role ${role}: roles are not supported here.`,
+    });
   const credentials = await ports.roles.assume(role, `lockkeeper-${run.id.slice(0, 12)}`);
-  for (const [name, value] of Object.entries(credentials)) if (name !== 'AWS_ACCESS_KEY_ID') ports.redactor.register(value, name);
+  for (const [name, value] of Object.entries(credentials))
+    if (name !== 'AWS_ACCESS_KEY_ID') ports.redactor.register(value, name);
   return { ...credentials };
 }

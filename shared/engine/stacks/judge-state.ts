@@ -16,7 +16,9 @@ import { stateChanged, stateShared } from './state-problem.ts';
 type Context = Pick<InspectContext, 'ports' | 'run' | 'scope' | 'line' | 'ledger'>;
 
 /** Where the resources in a state come from: the stack's `own` entry, the entry of the root before it moved, nobody (`empty`) or somebody else. */
-export type StateOrigin = { readonly is: 'own' | 'empty' | 'foreign' } | { readonly is: 'moved'; readonly from: StateHolder };
+export type StateOrigin =
+  | { readonly is: 'own' | 'empty' | 'foreign' }
+  | { readonly is: 'moved'; readonly from: StateHolder };
 
 const stateOf = ({ stack }: Entry): ReturnType<typeof knownState> => knownState(stack as StackEntry);
 
@@ -27,7 +29,9 @@ const hasRun = ({ stack, cleanAt, updatedBy }: Entry): boolean => (stack?.seen ?
 
 /** The stack that the line applied last. It is not `own` after a change of path, workspace or `backend_config`. */
 export function latestStack(ledger: LedgerLine | undefined, own: Entry | undefined): Entry | undefined {
-  const others = (ledger?.entries ?? []).filter((one) => one.stack && !one.orphan && (!own || identityHash(one) !== identityHash(own)));
+  const others = (ledger?.entries ?? []).filter(
+    (one) => one.stack && !one.orphan && (!own || identityHash(one) !== identityHash(own)),
+  );
   return [...others, ...(own ? [own] : [])]
     .filter(hasRun)
     .sort((a, b) => (stateSequence(a) < stateSequence(b) ? -1 : 1))
@@ -42,7 +46,12 @@ export const isRecordedState = (own: Entry | undefined, found: StateFacts): bool
   own?.stack?.seen !== undefined && stateId(own.stack.seen) === stateId(found);
 
 /** @param own the stack's entry, if the line has one or is about to inherit one. */
-export async function judgeState(job: Context, resolved: ResolvedStack, own: Entry | undefined, found: StateFacts): Promise<StateOrigin | Problem> {
+export async function judgeState(
+  job: Context,
+  resolved: ResolvedStack,
+  own: Entry | undefined,
+  found: StateFacts,
+): Promise<StateOrigin | Problem> {
   const { ports, run, scope, line, ledger } = job;
   // An adopted state may belong to a line that an earlier version recorded, which shows only once that line has run again.
   if (own?.createdBy !== 'adopted' && isSettled(ledger, own) && isRecordedState(own, found)) return { is: 'own' };
@@ -51,10 +60,24 @@ export async function judgeState(job: Context, resolved: ResolvedStack, own: Ent
   if (shared) return shared;
   const latest = latestStack(ledger, own);
   const change = latest && compareStates(stateOf(latest), found);
-  if (latest && change === 'same') return latest === own ? { is: 'own' } : { is: 'moved', from: { scope, line: line.spec.id, entry: latest } };
-  if (latest && change && change !== 'same' && change !== 'unrelated' && (latest === own || !(await isFromOtherScope(job, latest))))
-    return stateChanged(run, (entryOf(ledger, latest) ? undefined : latest.takenFrom) ?? line.spec.id, stackLabel(resolved.stack), change);
-  const candidates = others.filter(({ entry }) => continues(stateOf(entry), found)).sort((a, b) => (stateSequence(a.entry) < stateSequence(b.entry) ? 1 : -1));
+  if (latest && change === 'same')
+    return latest === own ? { is: 'own' } : { is: 'moved', from: { scope, line: line.spec.id, entry: latest } };
+  if (
+    latest &&
+    change &&
+    change !== 'same' &&
+    change !== 'unrelated' &&
+    (latest === own || !(await isFromOtherScope(job, latest)))
+  )
+    return stateChanged(
+      run,
+      (entryOf(ledger, latest) ? undefined : latest.takenFrom) ?? line.spec.id,
+      stackLabel(resolved.stack),
+      change,
+    );
+  const candidates = others
+    .filter(({ entry }) => continues(stateOf(entry), found))
+    .sort((a, b) => (stateSequence(a.entry) < stateSequence(b.entry) ? 1 : -1));
   for (const from of candidates) if (await isRetired(job, from)) return { is: 'moved', from };
   return { is: isEmptyState(found) ? 'empty' : 'foreign' };
 }
@@ -67,7 +90,8 @@ export async function findSharing(
   found: StateFacts,
   others: readonly StateHolder[],
 ): Promise<Problem | undefined> {
-  const isContinued = own !== undefined && own.cleanAt !== undefined && !own.orphan && compareStates(stateOf(own), found) === 'same';
+  const isContinued =
+    own !== undefined && own.cleanAt !== undefined && !own.orphan && compareStates(stateOf(own), found) === 'same';
   const yields = ({ createdBy, stack: other }: Entry): boolean =>
     isContinued && ((own.createdBy === 'lockkeeper' && createdBy === 'adopted') || other?.seen === undefined);
   const sharing = others.filter(({ entry }) => isStateOf(stateOf(entry), found) && !yields(entry));
@@ -76,11 +100,13 @@ export async function findSharing(
   return rival && stateShared(job.run, stackLabel(stack), rival);
 }
 
-export const isOwnLine = ({ scope, line }: Context, holder: StateHolder): boolean => holder.scope === scope && holder.line === line.spec.id;
+export const isOwnLine = ({ scope, line }: Context, holder: StateHolder): boolean =>
+  holder.scope === scope && holder.line === line.spec.id;
 
 /** Whether the holder's line no longer declares it. Only a line of the same repository, environment and scope may take its state over. */
 async function isRetired({ ports, run, scope, line }: Context, holder: StateHolder): Promise<boolean> {
-  if (holder.scope !== scope && holder.scope !== run.predecessor) return holder.entry.orphan === true && withoutPlan(holder.scope) === withoutPlan(scope);
+  if (holder.scope !== scope && holder.scope !== run.predecessor)
+    return holder.entry.orphan === true && withoutPlan(holder.scope) === withoutPlan(scope);
   if (holder.line === line.spec.id) return true;
   return holder.entry.orphan === true || !(await readRunLine(ports.table, run.id, holder.line))?.spec.stack;
 }

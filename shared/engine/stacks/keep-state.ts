@@ -22,34 +22,57 @@ export const wasThereBefore = 'had resources before Lockkeeper first applied it'
  * removal, the later release destroys the state, because its configuration counts.
  * @param isRemoved selects the entries of this removal.
  */
-export async function findHeir(job: Context, entry: Entry, isRemoved: (entry: Entry) => boolean): Promise<StateHolder | undefined> {
+export async function findHeir(
+  job: Context,
+  entry: Entry,
+  isRemoved: (entry: Entry) => boolean,
+): Promise<StateHolder | undefined> {
   const { ports, run, scope } = job;
   const state = knownState(entry.stack as StackEntry);
-  const inScope = (await readLedger(ports.table, scope)).flatMap(({ line, entries }) => entries.map((one) => ({ scope, line, entry: one })));
-  const holders = [...inScope, ...(await readStateHolders(ports, stateKeys(state, scope), entry)).filter((holder) => holder.scope !== scope)];
+  const inScope = (await readLedger(ports.table, scope)).flatMap(({ line, entries }) =>
+    entries.map((one) => ({ scope, line, entry: one })),
+  );
+  const holders = [
+    ...inScope,
+    ...(await readStateHolders(ports, stateKeys(state, scope), entry)).filter((holder) => holder.scope !== scope),
+  ];
   const sharing = holders.filter(
     ({ entry: { stack, ...other } }) =>
-      stack && identityHash(other) !== identityHash(entry) && (stack.succeeds?.entries.includes(entry.sequence) || mayOverlap(state, knownState(stack))),
+      stack &&
+      identityHash(other) !== identityHash(entry) &&
+      (stack.succeeds?.entries.includes(entry.sequence) || mayOverlap(state, knownState(stack))),
   );
   for (const holder of sharing) {
     const other = holder.entry;
     const isLater = stateSequence(other) > stateSequence(entry);
     if (withoutPlan(holder.scope) !== withoutPlan(scope)) return holder;
-    const goesToo = holder.scope === scope && isRemoved(other) && (await readRunLine(ports.table, run.id, holder.line)) !== undefined;
+    const goesToo =
+      holder.scope === scope && isRemoved(other) && (await readRunLine(ports.table, run.id, holder.line)) !== undefined;
     if (other.orphan ? entry.orphan && isLater : entry.orphan || !goesToo || isLater) return holder;
   }
   return undefined;
 }
 
-export const heirText = ({ scope }: Context, heir: StateHolder): string => `${heir.scope === scope ? heir.entry.label : ownerText(heir)} has the same state`;
+export const heirText = ({ scope }: Context, heir: StateHolder): string =>
+  `${heir.scope === scope ? heir.entry.label : ownerText(heir)} has the same state`;
 
 /** Judges the state that a destroy found. `kept`: the entry is dropped with this reason. Undefined: the destroy may go on. */
-export function judgeDestroy({ run, ledger }: Context, entry: Entry, found: StateFacts): { readonly kept: string } | Problem | undefined {
+export function judgeDestroy(
+  { run, ledger }: Context,
+  entry: Entry,
+  found: StateFacts,
+): { readonly kept: string } | Problem | undefined {
   const stack = entry.stack as StackEntry;
   const recorded = knownState(stack);
   const change = compareStates(recorded, found);
   // A destroy, here or by hand, empties the state and deletes a named workspace.
-  if (change === 'same' || change === 'emptied' || (change === 'missing' && stack.root.stack !== undefined && !hasMoved(recorded, found))) return undefined;
-  if (change === 'unrelated') return isEmptyState(found) ? undefined : { kept: 'its state has resources that Lockkeeper did not create' };
+  if (
+    change === 'same' ||
+    change === 'emptied' ||
+    (change === 'missing' && stack.root.stack !== undefined && !hasMoved(recorded, found))
+  )
+    return undefined;
+  if (change === 'unrelated')
+    return isEmptyState(found) ? undefined : { kept: 'its state has resources that Lockkeeper did not create' };
   return stateChanged(run, ledger.line, entry.label, change);
 }

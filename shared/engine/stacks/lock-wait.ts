@@ -14,26 +14,42 @@ import type { StackContext } from './job.ts';
 type Waiting = Pick<RunLine, 'round' | 'phase' | 'spec' | 'lockWait'>;
 
 /** Records a new holder. @param attempt the job that found the lock taken. */
-export async function noteLockWait(job: StackContext, line: Waiting, attempt: ToolRecord, { lock }: ToolFailure): Promise<void> {
+export async function noteLockWait(
+  job: StackContext,
+  line: Waiting,
+  attempt: ToolRecord,
+  { lock }: ToolFailure,
+): Promise<void> {
   const { ports, run } = job;
   const holder = ports.redactor.mask(lockText(lock));
   // A worker may have crashed between saving the record and queuing the message.
-  if (line.lockWait?.holder === holder) return line.lockWait.token === attempt.token ? queueStep(ports, run) : undefined;
+  if (line.lockWait?.holder === holder)
+    return line.lockWait.token === attempt.token ? queueStep(ports, run) : undefined;
   await logEvent(ports, run, 'stack locked', { detail: `${line.spec.id}: ${holder}` });
   await save(job, line, { holder, token: attempt.token, attemptMs: ports.clock.now() - attempt.started });
 }
 
 /** A job does not report that it got the lock. One that runs much longer than it took to be refused has it. */
 export async function endLockWaitIfRunning(job: StackContext, line: Waiting, attempt: ToolRecord): Promise<void> {
-  if (job.ports.clock.now() - attempt.started > 2 * (line.lockWait?.attemptMs ?? 0) + 10_000) await endLockWait(job, line);
+  if (job.ports.clock.now() - attempt.started > 2 * (line.lockWait?.attemptMs ?? 0) + 10_000)
+    await endLockWait(job, line);
 }
 
 export async function endLockWait(job: StackContext, line: Waiting): Promise<void> {
   if (line.lockWait?.holder !== undefined) await save(job, line, {});
 }
 
-async function save({ ports, run }: StackContext, { round, phase, spec }: Waiting, lockWait: NonNullable<RunLine['lockWait']>): Promise<void> {
-  await write(ports, lineKey(run.id, spec.id), { set: { lockWait } }, all(equal('round', round), equal('phase', phase), lacks('result')));
+async function save(
+  { ports, run }: StackContext,
+  { round, phase, spec }: Waiting,
+  lockWait: NonNullable<RunLine['lockWait']>,
+): Promise<void> {
+  await write(
+    ports,
+    lineKey(run.id, spec.id),
+    { set: { lockWait } },
+    all(equal('round', round), equal('phase', phase), lacks('result')),
+  );
   await queueStep(ports, run);
 }
 
@@ -41,6 +57,10 @@ async function save({ ports, run }: StackContext, { round, phase, spec }: Waitin
 export function lockText(lock: ToolFailure['lock']): string {
   const { who, since, operation, id } = lock ?? {};
   const by = who === undefined ? 'another process' : who;
-  const more = [since === undefined ? '' : ` since ${since}`, operation === undefined ? '' : `, for ${operation}`, id === undefined ? '' : ` (${id})`];
+  const more = [
+    since === undefined ? '' : ` since ${since}`,
+    operation === undefined ? '' : `, for ${operation}`,
+    id === undefined ? '' : ` (${id})`,
+  ];
   return foreignText(`the state lock is held by ${by}${more.join('')}`);
 }

@@ -65,6 +65,10 @@ export function wantedOutputs(op: Op, { params, links }: LineSpec): Pick<ToolWor
 
 /** Fails a line whose outputs cannot be passed on: other lines would wait for them for ever. */
 export function missingOutputs({ missing, tooLarge }: StoredStackOutputs): Problem | undefined {
-  if (tooLarge.length > 0) return { code: 'PARAM_INVALID', message: `The line's outputs exceed 64 KB at ${listed(tooLarge)}. List fewer in \`outputs\`.` };
+  if (tooLarge.length > 0)
+    return {
+      code: 'PARAM_INVALID',
+      message: `The line's outputs exceed 64 KB at ${listed(tooLarge)}. List fewer in \`outputs\`.`,
+    };
   return missing.length === 0 ? undefined : { code: 'PARAM_INVALID', message: nullOutputsMessage(missing) };
 }

@@ -55,21 +55,33 @@ export interface StackPlanContext extends InspectContext {
 }
 
 export async function resolveStack(
-  job: Pick<StackPlanContext, 'ports' | 'op' | 'call' | 'params' | 'run' | 'line'> & Partial<Pick<StackPlanContext, 'ledger'>>,
+  job: Pick<StackPlanContext, 'ports' | 'op' | 'call' | 'params' | 'run' | 'line'> &
+    Partial<Pick<StackPlanContext, 'ledger'>>,
   stackOp: StackOp,
 ): Promise<ResolvedStack> {
   const { ports, run, ledger } = job;
   const stack = stackOp.of(job.params);
   const identity = stackIdentity(job.op.adapter, job.call.identity, stack);
-  const resolved = await withPolicyBackend(job, { stack, identity, given: stackSpecOf(job.line.spec), commit: run.commit, masks: [] });
+  const resolved = await withPolicyBackend(job, {
+    stack,
+    identity,
+    given: stackSpecOf(job.line.spec),
+    commit: run.commit,
+    masks: [],
+  });
   const renamed = entryOf(ledger, resolved.identity) ? undefined : await findOwnStack(ports, run, resolved.identity);
   return withFormerSecrets(job, resolved, [...(ledger?.entries ?? []), ...(renamed ? [renamed] : [])]);
 }
 
 /** The stack's entry under any line or plan of the run's scope, or in the scope that the run takes over. */
-async function findOwnStack(ports: StackPlanContext['ports'], run: Run, identity: Identity): Promise<Entry | undefined> {
+async function findOwnStack(
+  ports: StackPlanContext['ports'],
+  run: Run,
+  identity: Identity,
+): Promise<Entry | undefined> {
   const holder = await readHolder(ports, identity);
-  const isOwn = holder && (withoutPlan(holder.scope) === withoutPlan(runScope(run)) || holder.scope === run.predecessor);
+  const isOwn =
+    holder && (withoutPlan(holder.scope) === withoutPlan(runScope(run)) || holder.scope === run.predecessor);
   return isOwn ? { ...holder.entry, takenFrom: holder.line } : undefined;
 }
 
@@ -78,10 +90,15 @@ async function findOwnStack(ports: StackPlanContext['ports'], run: Run, identity
  * the approved one is. A scan takes no state lock and also checks for drift, keeping partial findings if that check fails.
  * @param isReadValid passed by scans only.
  */
-export async function planStack(job: StackPlanContext, stackOp: StackOp, isReadValid?: () => Promise<boolean>): Promise<JobOutcome> {
+export async function planStack(
+  job: StackPlanContext,
+  stackOp: StackOp,
+  isReadValid?: () => Promise<boolean>,
+): Promise<JobOutcome> {
   const { ports, run, line } = job;
   const resolved = await resolveStack(job, stackOp);
-  const problem = secretInIdentity(ports, 'The name of a stack', [resolved.identity.key]) ?? checkStackRunnable(job, resolved);
+  const problem =
+    secretInIdentity(ports, 'The name of a stack', [resolved.identity.key]) ?? checkStackRunnable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
   const upstream = await pendingUpstream(job);
   const waitingOn = upstream.at(-1);
@@ -105,23 +122,48 @@ export async function planStack(job: StackPlanContext, stackOp: StackOp, isReadV
   const toolResult = await stackResult(ports, at, resolved, outcome);
   if (outcome.did === 'failed') {
     // In a scan, `blocked` means that the plan failed and `error` that the drift check after it failed.
-    const status = outcome.cause === 'output-missing' || (isScan(run.kind) && outcome.planned === undefined) ? 'blocked' : 'error';
-    const scanned = isScan(run.kind) ? { scanned: { looked: 'busy', resources: [], stack: summarizeDriftRecords(outcome.drift ?? []) } as const } : {};
-    return { result: dropScanIfTooLarge(job, { ...emptyResult, status, problem: failureProblem(outcome, ran, line), ...toolResult, ...scanned }) };
+    const status =
+      outcome.cause === 'output-missing' || (isScan(run.kind) && outcome.planned === undefined) ? 'blocked' : 'error';
+    const scanned = isScan(run.kind)
+      ? { scanned: { looked: 'busy', resources: [], stack: summarizeDriftRecords(outcome.drift ?? []) } as const }
+      : {};
+    return {
+      result: dropScanIfTooLarge(job, {
+        ...emptyResult,
+        status,
+        problem: failureProblem(outcome, ran, line),
+        ...toolResult,
+        ...scanned,
+      }),
+    };
   }
-  if (outcome.did === 'applied') return { result: { ...emptyResult, status: 'error', problem: unexpectedApply, ...toolResult } };
+  if (outcome.did === 'applied')
+    return { result: { ...emptyResult, status: 'error', problem: unexpectedApply, ...toolResult } };
   const refused = outcome.seen && (await checkState(job, resolved, outcome.seen, outcome.plan));
   if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, ...toolResult } };
-  const found = { stack: { key: resolved.identity.key, ...toolResult.stack, ...(outcome.seen && !isScan(run.kind) && { seen: outcome.seen }) } };
+  const found = {
+    stack: {
+      key: resolved.identity.key,
+      ...toolResult.stack,
+      ...(outcome.seen && !isScan(run.kind) && { seen: outcome.seen }),
+    },
+  };
   if (canDeferChanges(job, resolved, outcome.plan)) return deferredResult(job, resolved, outcome.plan, found);
   const response = await plannedResult(job, resolved, outcome.plan, found);
   if (!isScan(run.kind) || !('result' in response) || response.result.problem) return response;
-  const seen = (await (isReadValid?.() ?? true)) ? scannedStack(resolved.identity, outcome.plan, line.spec.ignores ?? []) : discardedScan;
+  const seen = (await (isReadValid?.() ?? true))
+    ? scannedStack(resolved.identity, outcome.plan, line.spec.ignores ?? [])
+    : discardedScan;
   return { ...response, result: limitSize(job, { ...response.result, scanned: seen }) };
 }
 
 /** Refuses, before approval is requested, what the apply would refuse. A stack of another scope is left to {@link checkOwnership}. */
-async function checkState(job: StackPlanContext, resolved: ResolvedStack, found: StateFacts, { changes }: StackPlan): Promise<Problem | undefined> {
+async function checkState(
+  job: StackPlanContext,
+  resolved: ResolvedStack,
+  found: StateFacts,
+  { changes }: StackPlan,
+): Promise<Problem | undefined> {
   const { ports, run, ledger } = job;
   const recorded = entryOf(ledger, resolved.identity) ?? (await findOwnStack(ports, run, resolved.identity));
   if (!recorded && (await readHolder(ports, resolved.identity))) return undefined;
@@ -138,30 +180,59 @@ async function checkState(job: StackPlanContext, resolved: ResolvedStack, found:
 function canDeferChanges(job: StackPlanContext, { identity }: ResolvedStack, plan: StackPlan): boolean {
   const entry = entryOf(job.ledger, identity);
   if (!isAppliedUpstream(job, entry) || statusOf(plan, entry) === 'unchanged') return false;
-  const isStable = (name: string): boolean => Object.hasOwn(plan.outputs, name) && !plan.changes.some(({ address }) => address === `output.${name}`);
+  const isStable = (name: string): boolean =>
+    Object.hasOwn(plan.outputs, name) && !plan.changes.some(({ address }) => address === `output.${name}`);
   return (job.line.spec.links?.usedOutputs ?? []).every(isStable);
 }
 
-function deferredResult(job: StackPlanContext, resolved: ResolvedStack, plan: StackPlan, toolResult: Pick<LineResult, 'stack'>): Promise<JobOutcome> {
+function deferredResult(
+  job: StackPlanContext,
+  resolved: ResolvedStack,
+  plan: StackPlan,
+  toolResult: Pick<LineResult, 'stack'>,
+): Promise<JobOutcome> {
   const { diff: _diff, warnings = [], ...stack }: StackResult = toolResult.stack ?? { key: resolved.identity.key };
-  const left = { code: 'TOOL_WARNING', message: 'This run applied the stack, and its plan shows changes again. They are left for the next run.' } as const;
-  const outputs = Object.fromEntries(Object.entries(plan.outputs).filter(([name]) => !plan.changes.some(({ address }) => address === `output.${name}`)));
-  return plannedResult(job, resolved, { ...plan, changes: [], outputs }, { stack: { ...stack, warnings: [...warnings, left] } });
+  const left = {
+    code: 'TOOL_WARNING',
+    message: 'This run applied the stack, and its plan shows changes again. They are left for the next run.',
+  } as const;
+  const outputs = Object.fromEntries(
+    Object.entries(plan.outputs).filter(([name]) => !plan.changes.some(({ address }) => address === `output.${name}`)),
+  );
+  return plannedResult(
+    job,
+    resolved,
+    { ...plan, changes: [], outputs },
+    { stack: { ...stack, warnings: [...warnings, left] } },
+  );
 }
 
 const discardedScan = { looked: 'busy', resources: [] } as const;
 
-const unexpectedApply = { code: 'INTERNAL', message: 'A tool job reported an apply, but only a plan was requested.' } as const;
+const unexpectedApply = {
+  code: 'INTERNAL',
+  message: 'A tool job reported an apply, but only a plan was requested.',
+} as const;
 
-async function plannedResult(job: StackPlanContext, resolved: ResolvedStack, plan: StackPlan, toolResult: Pick<LineResult, 'stack'>): Promise<JobOutcome> {
+async function plannedResult(
+  job: StackPlanContext,
+  resolved: ResolvedStack,
+  plan: StackPlan,
+  toolResult: Pick<LineResult, 'stack'>,
+): Promise<JobOutcome> {
   const { ports, run, line, op } = job;
   const { identity } = resolved;
   const { effects, seen } = stackEffects(identity, plan);
   const writes = effects.some(isWrite);
   const stored = storeStackOutputs(ports, op, line.spec, plan.outputs);
-  const addresses = plan.changes.map(({ address, previousAddress = '' }) => `${inStack(identity.key, address)} ${previousAddress}`);
+  const addresses = plan.changes.map(
+    ({ address, previousAddress = '' }) => `${inStack(identity.key, address)} ${previousAddress}`,
+  );
   const owned = writes || run.gated ? await checkOwnership(job, resolved) : undefined;
-  const refused = secretInIdentity(ports, 'The name of a resource', addresses) ?? owned ?? (writes ? undefined : missingOutputs(stored));
+  const refused =
+    secretInIdentity(ports, 'The name of a resource', addresses) ??
+    owned ??
+    (writes ? undefined : missingOutputs(stored));
   const stack = { ...toolResult.stack, key: identity.key, version: plan.version };
   if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, stack } };
   const entry = entryOf(job.ledger, identity);
@@ -180,21 +251,34 @@ async function plannedResult(job: StackPlanContext, resolved: ResolvedStack, pla
 }
 
 /** Refuses a stack with another owner before approval is requested. A release may not even rely on it unchanged: its owner can destroy it. */
-async function checkOwnership({ ports, run, scope, line, op, ledger }: StackPlanContext, { identity, stack }: ResolvedStack): Promise<Problem | undefined> {
+async function checkOwnership(
+  { ports, run, scope, line, op, ledger }: StackPlanContext,
+  { identity, stack }: ResolvedStack,
+): Promise<Problem | undefined> {
   if (isScan(run.kind)) return undefined;
   const own = { scope, line: line.spec.id };
   const { owner } = await readOwnership(ports, { ...own, run: run.id, ledger, predecessor: run.predecessor }, identity);
   return owner.by === 'other' ? stackOwnedByOther(op, stack, identity, owner, own) : undefined;
 }
 
-async function storeSavedPlan({ ports }: StackPlanContext, { saved }: StackPlan): Promise<EncryptedArtifact | undefined> {
+async function storeSavedPlan(
+  { ports }: StackPlanContext,
+  { saved }: StackPlan,
+): Promise<EncryptedArtifact | undefined> {
   if (!saved) return undefined;
-  return storeEncryptedObject(requireToolPorts(ports), `${savedPlansPrefix}${saved.sha256}/`, ports.ids.fresh(), Buffer.from(saved.bytes, 'base64'));
+  return storeEncryptedObject(
+    requireToolPorts(ports),
+    `${savedPlansPrefix}${saved.sha256}/`,
+    ports.ids.fresh(),
+    Buffer.from(saved.bytes, 'base64'),
+  );
 }
 
 /** The status describes the stack as a whole: `create` for a first apply, otherwise `update`, even if resources are deleted. */
 function statusOf({ changes }: Pick<StackPlan, 'changes'>, entry: Entry | undefined): PlannedStatus {
-  const done = new Set(changes.flatMap(({ actions, previousAddress }) => [...actions, ...(previousAddress === undefined ? [] : ['move'])]));
+  const done = new Set(
+    changes.flatMap(({ actions, previousAddress }) => [...actions, ...(previousAddress === undefined ? [] : ['move'])]),
+  );
   for (const idle of ['none', 'read']) done.delete(idle);
   if (done.size === 0) return 'unchanged';
   return done.size === 1 && done.has('create') && entry?.stack?.state === undefined ? 'create' : 'update';
@@ -214,13 +298,22 @@ export async function waitingStack(
 /** Drops partial scan findings if necessary, so that the failure itself always fits in the item. */
 function dropScanIfTooLarge({ line: { spec } }: StackPlanContext, result: LineResult): LineResult {
   const { scanned: _scanned, ...rest } = result;
-  return Buffer.byteLength(JSON.stringify([spec, result])) <= maxLineBytes ? result : { ...rest, ...(result.scanned ? { scanned: discardedScan } : {}) };
+  return Buffer.byteLength(JSON.stringify([spec, result])) <= maxLineBytes
+    ? result
+    : { ...rest, ...(result.scanned ? { scanned: discardedScan } : {}) };
 }
 
 /** Blocks a result too large for the line's item, which keeps the approved effects throughout the apply. */
 function limitSize({ line: { spec } }: StackPlanContext, result: LineResult): LineResult {
-  const size = Buffer.byteLength(JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned, result.drift]));
+  const size = Buffer.byteLength(
+    JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned, result.drift]),
+  );
   if (size <= maxLineBytes) return result;
   const message = `The stack plan for line ${spec.id} takes ${Math.ceil(size / 1024)} KB. The limit is ${maxLineBytes / 1024} KB per line.`;
-  return { ...emptyResult, status: 'blocked', problem: { code: 'LINE_TOO_LARGE', message }, ...(result.stack ? { stack: result.stack } : {}) };
+  return {
+    ...emptyResult,
+    status: 'blocked',
+    problem: { code: 'LINE_TOO_LARGE', message },
+    ...(result.stack ? { stack: result.stack } : {}),
+  };
 }

@@ -40,8 +40,16 @@ export function failureProblem(
 ): Problem {
   const { cause, message, diagnostics, lock, unsavedState, words } = failure;
   const code = codes[cause];
-  const summary = cause === 'busy' ? `${capitalize(lockText(lock))}.` : cause === 'timed-out' ? `${message} ${limitAdvice(runner)}` : message;
-  const unsaved = unsavedState === undefined ? [] : ['The state could not be saved to the backend; Lockkeeper kept an encrypted copy.'];
+  const summary =
+    cause === 'busy'
+      ? `${capitalize(lockText(lock))}.`
+      : cause === 'timed-out'
+        ? `${message} ${limitAdvice(runner)}`
+        : message;
+  const unsaved =
+    unsavedState === undefined
+      ? []
+      : ['The state could not be saved to the backend; Lockkeeper kept an encrypted copy.'];
   const hints = [
     ...(unsavedState === undefined ? [] : [unsavedStateAdvice(run, spec.id)]),
     ...(words && (code === 'TOOL_FAILED' || code === 'WAIT_TIMEOUT') ? [toolOutputAdvice(run, spec.id)] : []),
@@ -66,9 +74,18 @@ function limitAdvice({ cappedAtMs, roleLimited }: RunnerReport): string {
 export function lostProblem({ lost, ...runner }: { readonly lost: LostReason } & RunnerReport): Problem {
   const details = { cause: lost };
   const summary = runner.summary === undefined ? '' : ` ${runner.summary}`;
-  if (lost === 'not-begun') return { code: 'TOOL_FAILED', message: `The tool could not be started, so nothing was changed.${summary}`, details };
+  if (lost === 'not-begun')
+    return {
+      code: 'TOOL_FAILED',
+      message: `The tool could not be started, so nothing was changed.${summary}`,
+      details,
+    };
   if (lost === 'timed-out')
-    return { code: 'WAIT_TIMEOUT', message: `The tool timed out and was killed.${summary} ${limitAdvice(runner)} ${unknownOutcome}`, details };
+    return {
+      code: 'WAIT_TIMEOUT',
+      message: `The tool timed out and was killed.${summary} ${limitAdvice(runner)} ${unknownOutcome}`,
+      details,
+    };
   return {
     code: 'TOOL_FAILED',
     message: `${lost === 'stopped' ? 'The tool was stopped' : 'The tool exited without a result'}.${summary} ${unknownOutcome}`,
@@ -98,14 +115,25 @@ const causesBeforeWrite: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCaus
 /** Whether a failed job definitely wrote nothing. @param plansFirst the job was a combined plan and apply. */
 export function wroteNothing({ cause, done, planned }: ToolFailure, plansFirst: boolean): boolean {
   if ((done ?? []).length > 0) return false;
-  return causesBeforeWrite.has(cause) || (plansFirst && causesInPlanOrApply.has(cause) && done === undefined && planned === undefined);
+  return (
+    causesBeforeWrite.has(cause) ||
+    (plansFirst && causesInPlanOrApply.has(cause) && done === undefined && planned === undefined)
+  );
 }
 
 /** Causes that can occur in either phase. A combined job includes its plan in the failure once the apply has started. */
-const causesInPlanOrApply: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>(['not-understood', 'output-too-large', 'timed-out', 'stopped']);
+const causesInPlanOrApply: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCause>([
+  'not-understood',
+  'output-too-large',
+  'timed-out',
+  'stopped',
+]);
 
 /** Lists what an interrupted apply did and did not complete, according to the state. */
-export function partialApplyNotes({ done, notDone }: Pick<ToolFailure, 'done' | 'notDone'>): Readonly<Record<string, string>> {
+export function partialApplyNotes({
+  done,
+  notDone,
+}: Pick<ToolFailure, 'done' | 'notDone'>): Readonly<Record<string, string>> {
   return {
     ...(done && done.length > 0 ? { done: listAddresses(done) } : {}),
     ...(notDone && notDone.length > 0 ? { 'not done': listAddresses(notDone) } : {}),

@@ -14,9 +14,11 @@ import { runForPlan } from './run.ts';
  */
 export async function readUnselectedStack(job: StackPlanContext, stackOp: StackOp): Promise<JobOutcome> {
   const { ports, line, op } = job;
-  if (line.spec.dependants.length === 0 || leaves(job.params).some(({ value }) => value.kind !== 'known')) return { result: unselectedResult };
+  if (line.spec.dependants.length === 0 || leaves(job.params).some(({ value }) => value.kind !== 'known'))
+    return { result: unselectedResult };
   const hand = await resolveStack(job, stackOp);
-  if (secretInIdentity(ports, 'The name of a stack', [hand.identity.key]) ?? checkStackRunnable(job, hand)) return { result: unselectedResult };
+  if (secretInIdentity(ports, 'The name of a stack', [hand.identity.key]) ?? checkStackRunnable(job, hand))
+    return { result: unselectedResult };
   const ran = await runForPlan(job, line, stackRequest(job, hand, { do: 'plan', lock: false, ...driftOptions(false) }));
   if ('later' in ran) return ran;
   if ('lost' in ran || ran.outcome.did !== 'planned') return { result: unselectedResult };

@@ -18,9 +18,17 @@ export interface StackApplyContext extends ApplyContext {
   readonly hand: ResolvedStack;
 }
 
-export function saveEntry({ ports, scope, tenure, run, ledger, line, hand }: StackApplyContext, entry: Entry): Promise<LedgerLine> {
+export function saveEntry(
+  { ports, scope, tenure, run, ledger, line, hand }: StackApplyContext,
+  entry: Entry,
+): Promise<LedgerLine> {
   const { adapter, op, needs } = line.spec;
-  return saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries: replaced(ledger, hand, entry), adapter, op, needs });
+  return saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+    entries: replaced(ledger, hand, entry),
+    adapter,
+    op,
+    needs,
+  });
 }
 
 function replaced(ledger: LedgerLine, hand: ResolvedStack, entry: Entry | undefined): Entry[] {
@@ -51,5 +59,9 @@ export async function recordJobEnd(
   const entries = entry ? { entries: replaced(ledger, hand, next(entry)) } : {};
   const external = record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
   if (Object.keys(entries).length === 0 && Object.keys(external).length === 0 && !ledger.left) return;
-  await saveLedgerLine(ports, scope, tenure, run.id, ledger, { ...entries, ...external, ...(ledger.left ? { left: null } : {}) });
+  await saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+    ...entries,
+    ...external,
+    ...(ledger.left ? { left: null } : {}),
+  });
 }

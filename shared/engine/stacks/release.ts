@@ -33,5 +33,8 @@ export async function recordRelease(job: StackApplyContext): Promise<void> {
 function isReleased({ ports, hand }: StackApplyContext, entry: Entry): boolean {
   const { tool, version, root, commit, sealed } = entry.stack as StackEntry;
   if (commit !== hand.commit || encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return false;
-  return isDeepStrictEqual({ tool, ...(version === undefined ? {} : { version }), root, ...readInputs(ports, entry) }, hand.stack);
+  return isDeepStrictEqual(
+    { tool, ...(version === undefined ? {} : { version }), root, ...readInputs(ports, entry) },
+    hand.stack,
+  );
 }

@@ -10,7 +10,11 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { inBatches } from '../../table/in-batches.ts';
 
 /** Names the scopes that still rely on a stack. A use ends when its scope is destroyed, or its line has a stack of its own. */
-export async function relyingScopes(table: Table, run: Run, { users = [] }: Pick<Claim, 'users'>): Promise<string | undefined> {
+export async function relyingScopes(
+  table: Table,
+  run: Run,
+  { users = [] }: Pick<Claim, 'users'>,
+): Promise<string | undefined> {
   const live = await inBatches(users, async (user): Promise<Holder[]> => {
     const [head, ledger] = await together([readHead(table, user.scope), readLedgerLine(table, user.scope, user.line)]);
     return head && !head.tombstone && !ledger?.entries.some(({ stack }) => stack) ? [user] : [];

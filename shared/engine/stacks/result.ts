@@ -20,22 +20,50 @@ export async function stackResult(
   outcome: ToolOutcome | undefined,
   more: Pick<StackResult, 'saved' | 'version'> = {},
 ): Promise<Pick<LineResult, 'stack'>> {
-  const words = outcome === undefined || outcome.words === '' ? undefined : await storeToolOutput(ports, at, outcome.words);
+  const words =
+    outcome === undefined || outcome.words === '' ? undefined : await storeToolOutput(ports, at, outcome.words);
   const plan = outcome?.did === 'failed' ? outcome.planned : outcome?.plan;
   const diff = plan?.diff ? await storeToolOutput(ports, at, plan.diff) : undefined;
-  const warnings = [...(outcome?.warnings ?? []), ...watchWarnings(given)].map(({ code, message }) => ({ code, message: ports.redactor.mask(message) }));
-  return { stack: { key: identity.key, ...more, ...(warnings.length > 0 ? { warnings } : {}), ...(words ? { words } : {}), ...(diff ? { diff } : {}) } };
+  const warnings = [...(outcome?.warnings ?? []), ...watchWarnings(given)].map(({ code, message }) => ({
+    code,
+    message: ports.redactor.mask(message),
+  }));
+  return {
+    stack: {
+      key: identity.key,
+      ...more,
+      ...(warnings.length > 0 ? { warnings } : {}),
+      ...(words ? { words } : {}),
+      ...(diff ? { diff } : {}),
+    },
+  };
 }
 
 const watchWarnings = ({ watched }: StackSpec): ToolWarning[] =>
-  watched && 'reason' in watched ? [{ code: 'TOOL_WARNING', message: `\`when_changed\` cannot skip this stack: ${watched.reason}.` }] : [];
+  watched && 'reason' in watched
+    ? [{ code: 'TOOL_WARNING', message: `\`when_changed\` cannot skip this stack: ${watched.reason}.` }]
+    : [];
 
 /** Tool output is stored masked and encrypted, for authorized users only. */
-const storeToolOutput = (ports: WorkerPorts, { run, line }: { readonly run: string; readonly line: string }, words: string): Promise<EncryptedObjectRef> =>
-  storeUserReadableObject(requireToolPorts(ports), `${toolOutputPrefix}${run}/${line}/`, ports.ids.fresh(), Buffer.from(ports.redactor.mask(words)));
+const storeToolOutput = (
+  ports: WorkerPorts,
+  { run, line }: { readonly run: string; readonly line: string },
+  words: string,
+): Promise<EncryptedObjectRef> =>
+  storeUserReadableObject(
+    requireToolPorts(ports),
+    `${toolOutputPrefix}${run}/${line}/`,
+    ports.ids.fresh(),
+    Buffer.from(ports.redactor.mask(words)),
+  );
 
 /** Names the stack and, once a plan has found it, its state, to detect conflicts between lines. */
-export function stackNames({ identity, stack }: ResolvedStack, writes: boolean, owns: boolean, found?: StateFacts): readonly NamedResource[] {
+export function stackNames(
+  { identity, stack }: ResolvedStack,
+  writes: boolean,
+  owns: boolean,
+  found?: StateFacts,
+): readonly NamedResource[] {
   const use = { ...(writes ? { writes: true as const } : {}), ...(owns ? { owns: true as const } : {}) };
   const state = found?.location === undefined ? [] : [{ identity: stateId(found), label: 'one state', ...use }];
   return [{ identity: identityHash(identity), label: stackLabel(stack), ...use }, ...state];
@@ -51,6 +79,15 @@ export function stackDrift(
     const kind = status === 'drifted' ? 'changed' : status === 'missing' ? 'missing' : undefined;
     if (kind === undefined) return [];
     const message = `${foreignText(address)} was ${kind === 'changed' ? 'changed' : 'deleted'} outside Lockkeeper.`;
-    return [{ kind, adapter: line.adapter, op: line.op, line: line.id, resource: { key: inStack(stack, address), label: address }, message }];
+    return [
+      {
+        kind,
+        adapter: line.adapter,
+        op: line.op,
+        line: line.id,
+        resource: { key: inStack(stack, address), label: address },
+        message,
+      },
+    ];
   });
 }

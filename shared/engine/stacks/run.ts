@@ -18,7 +18,9 @@ import { requireToolPorts, type StackContext, type StackRequest } from './job.ts
 import { endLockWait, endLockWaitIfRunning, noteLockWait } from './lock-wait.ts';
 
 /** Either the seconds until the next poll (`later`), or the outcome of the last job. */
-export type ToolRunStatus = { readonly later: number } | (ToolJobResult & RunnerReport & { readonly record?: ToolRecord; readonly waited?: RetryHistory });
+export type ToolRunStatus =
+  | { readonly later: number }
+  | (ToolJobResult & RunnerReport & { readonly record?: ToolRecord; readonly waited?: RetryHistory });
 
 /** Stores job records for a tool request that may need several attempts. */
 interface JobRecordStore {
@@ -32,10 +34,17 @@ interface JobRecordStore {
 /** Starts or polls a tool job that needs the lease. Its record is in the ledger line. */
 export function runUnderLease(job: StackContext, at: LeasedLine, request: StackRequest): Promise<ToolRunStatus> {
   const { ports, run } = job;
-  const place = ledgerRecordStore({ ...ports, objects: requireToolPorts(ports).objects }, { ...at, stack: request.stack });
+  const place = ledgerRecordStore(
+    { ...ports, objects: requireToolPorts(ports).objects },
+    { ...at, stack: request.stack },
+  );
   const { found } = place;
   const isOver =
-    found?.again !== undefined && found.stack === request.stack && found.run === at.line.run && found.round === at.line.round && found.phase === at.line.phase;
+    found?.again !== undefined &&
+    found.stack === request.stack &&
+    found.run === at.line.run &&
+    found.round === at.line.round &&
+    found.phase === at.line.phase;
   const before = isOver ? found.again : found?.after;
   return advanceWithRetries(job, at.line, request, {
     place: isOver ? { ...place, found: undefined, of: { ...place.of, ...(before ? { after: before } : {}) } } : place,
@@ -63,10 +72,16 @@ export function judgedRecord(record: ToolRecord, now: number): ToolRecord {
 }
 
 /** Whether this round and phase already started a tool job. A started job is followed to its end even if the run has since stopped or gone stale. */
-export async function hasBegunTool(ports: StackContext['ports'], run: StackContext['run'], line: RunLine): Promise<boolean> {
+export async function hasBegunTool(
+  ports: StackContext['ports'],
+  run: StackContext['run'],
+  line: RunLine,
+): Promise<boolean> {
   if (line.attempt < 2) return false;
   const external = (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.external;
-  return external !== undefined && external.run === run.id && external.round === line.round && external.phase === line.phase;
+  return (
+    external !== undefined && external.run === run.id && external.round === line.round && external.phase === line.phase
+  );
 }
 
 /** Starts or polls a plan job. It needs no lease, so its record is in the run line. */
@@ -96,7 +111,9 @@ async function advanceWithRetries(
   const tools = requireToolPorts(job.ports);
   const { refusal, ...ran } = await advanceToolJob(tools, place, request);
   if (refusal && 'later' in ran)
-    await logEvent(job.ports, job.run, 'build refused', { detail: job.ports.redactor.mask(`${line.spec.id}: ${refusal.message}`) });
+    await logEvent(job.ports, job.run, 'build refused', {
+      detail: job.ports.redactor.mask(`${line.spec.id}: ${refusal.message}`),
+    });
   if ('later' in ran) {
     if (place.found) await endLockWaitIfRunning(job, line, place.found);
     return ran;
@@ -106,7 +123,9 @@ async function advanceWithRetries(
   const now = job.ports.clock.now();
   const retried = { since: before?.since ?? now, at: now, times: (before?.times ?? 0) + 1 };
   if (!record || request.ends || refusal?.permanent || !shouldRetry(ran, retried, now, request)) {
-    const report = refusal ? { summary: refusal.message } : record && (await runnerReport(tools, record, ran, request.timeLimitMs));
+    const report = refusal
+      ? { summary: refusal.message }
+      : record && (await runnerReport(tools, record, ran, request.timeLimitMs));
     await endLockWait(job, line);
     return { ...ran, ...report, roleLimited: request.roleLimited, ...(before ? { waited: before } : {}) };
   }
@@ -116,7 +135,8 @@ async function advanceWithRetries(
   return { later: retryDelaySeconds(job) };
 }
 
-const retryDelaySeconds = ({ ports }: Pick<StackContext, 'ports'>): number => Math.max(1, Math.min(30, Math.floor(ports.timing.leaseTtl / 3000)));
+const retryDelaySeconds = ({ ports }: Pick<StackContext, 'ports'>): number =>
+  Math.max(1, Math.min(30, Math.floor(ports.timing.leaseTtl / 3000)));
 
 const untilNextTry = (job: StackContext, before: RetryHistory | undefined): number =>
   before?.at === undefined ? 0 : Math.ceil((before.at - job.ports.clock.now()) / 1000) + retryDelaySeconds(job);
@@ -125,10 +145,17 @@ const maxLockWaitMs = 10 * 60_000;
 const maxStarts = 5;
 
 /** Retries, within limits, if the state is locked, the state changed between the plan and apply of an unapproved job, or the job never started. */
-function shouldRetry(ended: ToolJobResult, { since, times }: RetryHistory, now: number, request: StackRequest): boolean {
+function shouldRetry(
+  ended: ToolJobResult,
+  { since, times }: RetryHistory,
+  now: number,
+  request: StackRequest,
+): boolean {
   if ('lost' in ended) return ended.lost === 'not-begun' && times < maxStarts;
   if (lockedOut(ended)) return now - since <= Math.min(maxLockWaitMs, request.timeLimitMs);
-  return ended.outcome.did === 'failed' && ended.outcome.cause === 'state-moved' && !request.approved && times < maxStarts;
+  return (
+    ended.outcome.did === 'failed' && ended.outcome.cause === 'state-moved' && !request.approved && times < maxStarts
+  );
 }
 
 /** The failure of a job that found the tool's lock taken. */

@@ -12,18 +12,28 @@ import { scannedStack, summarizeDriftRecords } from './scan-result.ts';
 
 const identity = { adapter: 'terraform', account: { repository: '1' }, key: 'infra' };
 const key = { id: 'k1', key: Buffer.alloc(32, 7) };
-const recorded = (name: string): Uint8Array => readFileSync(join(import.meta.dirname, '../../../test/recordings', name));
+const recorded = (name: string): Uint8Array =>
+  readFileSync(join(import.meta.dirname, '../../../test/recordings', name));
 const context = { member: 'infra', observedAt: '2026-11-30T12:00:00Z', show: [], key, graph: anyGraph };
 
 function terraform(name: string): StackPlan {
   const json = parseJson(recorded(`terraform-drift/${name}`));
   const drift = readTerraformPlan(json, context).records;
-  return { changes: changesOfPlan(json, { key, show: [] }), drift, outputs: {}, version: '1.11.4', saved: { bytes: '', sha256: 'f'.repeat(64) } };
+  return {
+    changes: changesOfPlan(json, { key, show: [] }),
+    drift,
+    outputs: {},
+    version: '1.11.4',
+    saved: { bytes: '', sha256: 'f'.repeat(64) },
+  };
 }
 
 const scan = (plan: StackPlan, rules: readonly IgnoreRule[] = []) => scannedStack(identity, plan, rules);
 const words = (plan: StackPlan, rules: readonly IgnoreRule[] = []) =>
-  scan(plan, rules).resources.map(({ key: name, drifted, pending, effect }) => `${name}: ${drifted ?? ''} ${pending ? 'pending' : ''} ${effect?.action ?? ''}`);
+  scan(plan, rules).resources.map(
+    ({ key: name, drifted, pending, effect }) =>
+      `${name}: ${drifted ?? ''} ${pending ? 'pending' : ''} ${effect?.action ?? ''}`,
+  );
 
 describe('a stack changed outside Lockkeeper (R2.14, R2.17)', () => {
   const plan = terraform('plan-drift.json');
@@ -32,14 +42,19 @@ describe('a stack changed outside Lockkeeper (R2.14, R2.17)', () => {
     const { resources } = scan(plan);
     expect(resources.length).toBeGreaterThan(4);
     expect(resources.every(({ pending }) => pending === undefined)).toBe(true);
-    expect(resources.filter(({ drifted }) => drifted === undefined).map(({ label }) => label)).toEqual(['output.password', 'output.web_name']);
+    expect(resources.filter(({ drifted }) => drifted === undefined).map(({ label }) => label)).toEqual([
+      'output.password',
+      'output.web_name',
+    ]);
     expect(words(plan)).toContain('infra/module.inner.restapi_object.child: changed  update');
   });
 
   it('reports deleted files as missing, with create effects (removed-file, R2.32)', () => {
     const missing = scan(plan).resources.filter(({ drifted }) => drifted === 'missing');
     expect(missing.map(({ label }) => label)).toContain('local_sensitive_file.key');
-    expect(new Set(missing.map(({ effect, change }) => `${effect?.action} ${change?.kind}`))).toEqual(new Set(['create create']));
+    expect(new Set(missing.map(({ effect, change }) => `${effect?.action} ${change?.kind}`))).toEqual(
+      new Set(['create create']),
+    );
   });
 
   it('names paths and keyed fingerprints, and no value (I1)', () => {
@@ -50,7 +65,12 @@ describe('a stack changed outside Lockkeeper (R2.14, R2.17)', () => {
 
   it('has a head effect without the saved plan, whose bytes vary', () => {
     const { stack } = scan(plan);
-    expect(stack?.head).toEqual({ address: JSON.stringify(['terraform', [['repository', '1']], 'infra']), action: 'run', paths: [], waitsFor: [] });
+    expect(stack?.head).toEqual({
+      address: JSON.stringify(['terraform', [['repository', '1']], 'infra']),
+      action: 'run',
+      paths: [],
+      waitsFor: [],
+    });
   });
 
   it('keeps details for drifted resources and a summary for the rest', () => {
@@ -67,11 +87,16 @@ describe('a stack changed outside Lockkeeper (R2.14, R2.17)', () => {
     expect(now[web]).toMatch(/^[0-9a-f]{64}$/);
     const edited = plan.drift.map((record) =>
       record.address === 'restapi_object.member["web"]'
-        ? { ...record, attributes: (record.attributes ?? []).map((one) => ({ ...one, fingerprints: { key: 'k1', after: 'ff' } })) }
+        ? {
+            ...record,
+            attributes: (record.attributes ?? []).map((one) => ({ ...one, fingerprints: { key: 'k1', after: 'ff' } })),
+          }
         : record,
     );
     expect(prints({ ...plan, drift: edited })[web]).not.toBe(now[web]);
-    expect(prints({ ...plan, changes: plan.changes.map((one) => ({ ...one, after: { key: 'k1', mac: 'ff' } })) })).toEqual(now);
+    expect(
+      prints({ ...plan, changes: plan.changes.map((one) => ({ ...one, after: { key: 'k1', mac: 'ff' } })) }),
+    ).toEqual(now);
   });
 });
 
@@ -86,12 +111,22 @@ describe('a stack with drift and planned changes', () => {
   it('treats deletions and replacements as pending, never as repairs', () => {
     const drift = [{ ...of('a'), status: 'drifted', attributes: [{ path: 'name' }] }] as const;
     for (const actions of [['delete', 'create'], ['create', 'delete'], ['delete']] as const)
-      expect(words({ ...nothing, drift, changes: [{ ...change('a'), actions, paths: ['name'] }] })[0]).toMatch(/changed pending/);
+      expect(words({ ...nothing, drift, changes: [{ ...change('a'), actions, paths: ['name'] }] })[0]).toMatch(
+        /changed pending/,
+      );
   });
 });
 
 const nothing: StackPlan = { changes: [], drift: [], outputs: {}, version: '1' };
-const of = (address: string) => ({ member: 'infra', engine: 'terraform', address, node: null, observedAt: '2026-11-30T12:00:00Z', read: 'plan' }) as const;
+const of = (address: string) =>
+  ({
+    member: 'infra',
+    engine: 'terraform',
+    address,
+    node: null,
+    observedAt: '2026-11-30T12:00:00Z',
+    read: 'plan',
+  }) as const;
 const change = (address: string): StackChange => ({ address, type: 't', actions: ['update'], paths: ['name'] });
 
 describe('ignored stack drift (R2.2)', () => {
@@ -99,23 +134,39 @@ describe('ignored stack drift (R2.2)', () => {
   const ignoreAll = [{ reason: 'somebody else sees to it' }];
 
   it('is not reported, whether ignored by resource or path', () => {
-    const gone = words(plan, [{ resource: 'restapi_object.member["web"]', reason: 'the shop names it' }]).find((one) => one.includes('member["web"]'));
+    const gone = words(plan, [{ resource: 'restapi_object.member["web"]', reason: 'the shop names it' }]).find((one) =>
+      one.includes('member["web"]'),
+    );
     expect(gone).toBe('infra/restapi_object.member["web"]:  pending update');
-    const [left] = scan({ ...nothing, drift: [{ ...of('a'), status: 'drifted', attributes: [{ path: 'x.y' }, { path: 'z' }] }] }, [
-      { path: 'x', reason: 'r' },
-    ]).resources;
-    expect(left).toMatchObject({ drifted: 'changed', change: { fields: [{ path: 'z' }] }, ignored: [{ path: 'x.y', reason: 'r' }] });
+    const [left] = scan(
+      { ...nothing, drift: [{ ...of('a'), status: 'drifted', attributes: [{ path: 'x.y' }, { path: 'z' }] }] },
+      [{ path: 'x', reason: 'r' }],
+    ).resources;
+    expect(left).toMatchObject({
+      drifted: 'changed',
+      change: { fields: [{ path: 'z' }] },
+      ignored: [{ path: 'x.y', reason: 'r' }],
+    });
   });
 
   it('has no effects if nothing else changes', () => {
     const { resources, stack } = scan(plan, ignoreAll);
-    expect(resources.every(({ drifted, pending, effect }) => drifted === undefined && pending === undefined && effect === undefined)).toBe(true);
+    expect(
+      resources.every(
+        ({ drifted, pending, effect }) => drifted === undefined && pending === undefined && effect === undefined,
+      ),
+    ).toBe(true);
     expect(stack?.head).toBeUndefined();
   });
 
   it('is listed with other changes, because the tool applies its whole plan (R2.25)', () => {
-    const both = { ...plan, changes: [...plan.changes, { ...change('terraform_data.new'), actions: ['create' as const] }] };
-    const written = both.changes.filter(({ actions }) => actions.some((action) => action !== 'none' && action !== 'read'));
+    const both = {
+      ...plan,
+      changes: [...plan.changes, { ...change('terraform_data.new'), actions: ['create' as const] }],
+    };
+    const written = both.changes.filter(({ actions }) =>
+      actions.some((action) => action !== 'none' && action !== 'read'),
+    );
     const { resources } = scan(both, ignoreAll);
     expect(resources.filter(({ effect }) => effect !== undefined)).toHaveLength(written.length);
     expect(resources.filter(({ pending, ignored }) => pending && ignored).length).toBeGreaterThan(4);
@@ -128,9 +179,17 @@ describe('a Pulumi stack', () => {
     const found = scan({ ...nothing, drift }).resources;
     expect(found.map(({ drifted }) => drifted).sort()).toEqual(['changed', 'changed', 'changed', 'missing']);
     expect(new Set(found.map(({ fingerprint }) => fingerprint)).size).toBe(4);
-    const secret = { ...of('urn:pulumi:dev::p::a:b:C::s'), status: 'drifted', attributesUnobserved: { reason: 'cannot-read' } } as const;
+    const secret = {
+      ...of('urn:pulumi:dev::p::a:b:C::s'),
+      status: 'drifted',
+      attributesUnobserved: { reason: 'cannot-read' },
+    } as const;
     const print = (mac: string) => {
-      const [one] = scan({ ...nothing, drift: [secret], changes: [{ ...change(secret.address), before: { key: 'k1', mac } }] }).resources;
+      const [one] = scan({
+        ...nothing,
+        drift: [secret],
+        changes: [{ ...change(secret.address), before: { key: 'k1', mac } }],
+      }).resources;
       return one?.fingerprint;
     };
     expect(print('aa')).not.toBe(print('bb'));
@@ -138,7 +197,10 @@ describe('a Pulumi stack', () => {
   });
 
   it('reports drift without an effect when the preview would not revert it', () => {
-    const [one] = scan({ ...nothing, drift: [{ ...of('a'), status: 'drifted', attributes: [{ path: 'x' }] }] }).resources;
+    const [one] = scan({
+      ...nothing,
+      drift: [{ ...of('a'), status: 'drifted', attributes: [{ path: 'x' }] }],
+    }).resources;
     expect(one).toMatchObject({ drifted: 'changed' });
     expect(one).not.toHaveProperty('effect');
   });

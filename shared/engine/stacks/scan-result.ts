@@ -16,7 +16,9 @@ import { addressInStack, inStack, stackChanges, stackEffects, stackHeadEffect } 
  * @param plan created with drift checking. For Pulumi it includes reverting the drift, as a repair would.
  */
 export function scannedStack(identity: Identity, plan: StackPlan, rules: readonly IgnoreRule[]): ScannedLine {
-  const effects = new Map(stackEffects(identity, plan).effects.map((effect) => [effect.address, withoutSavedPlan(effect)]));
+  const effects = new Map(
+    stackEffects(identity, plan).effects.map((effect) => [effect.address, withoutSavedPlan(effect)]),
+  );
   const shown = new Map(stackChanges(identity.key, plan).map((change) => [change.key, change]));
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
   const drifted = new Map(plan.drift.filter(hasDrifted).map((record) => [record.address, record]));
@@ -36,13 +38,27 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
   const hasFindings = classified.some(({ told: summaries, pending }) => summaries || pending);
   const resources = classified.flatMap((one) => resourceOf(one, hasFindings) ?? []);
   const head = effects.get(stackHeadEffect(identity).address);
-  return { looked: 'yes', resources, stack: { ...summarizeDriftRecords(plan.drift, plan.version), ...(head && hasFindings ? { head } : {}) } };
+  return {
+    looked: 'yes',
+    resources,
+    stack: { ...summarizeDriftRecords(plan.drift, plan.version), ...(head && hasFindings ? { head } : {}) },
+  };
 }
 
 /** Reduces the tool's drift records to the fields that reports use. */
 export function summarizeDriftRecords(records: readonly DriftFields[], version?: string): StackScan {
-  const summaries = records.map(({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }) =>
-    withoutUndefined({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }),
+  const summaries = records.map(
+    ({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }) =>
+      withoutUndefined({
+        address,
+        resourceType,
+        status,
+        unobserved,
+        attributes,
+        attributesUnobserved,
+        ownership,
+        fellBackFrom,
+      }),
   );
   const others = summaries.filter(({ status }) => !isPlain(status));
   const plain = summaries.filter(({ status }) => isPlain(status));
@@ -115,7 +131,10 @@ function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResou
   };
 }
 
-function changeOf({ key, address, shown, drifted, told: summaries, fields }: ClassifiedResource, pending: boolean): ShownChange | undefined {
+function changeOf(
+  { key, address, shown, drifted, told: summaries, fields }: ClassifiedResource,
+  pending: boolean,
+): ShownChange | undefined {
   if (pending || !summaries) return pending ? shown : undefined;
   const kind = shown?.kind ?? (drifted === 'missing' ? 'create' : 'update');
   return { ...(shown ?? { key, label: address }), kind, fields };
@@ -123,18 +142,30 @@ function changeOf({ key, address, shown, drifted, told: summaries, fields }: Cla
 
 /** Swaps the sides: `before` is the expected value in a drift record, but the live value in a change. */
 function fieldOf({ path, before, after, sensitive }: Attribute): ShownChange['fields'][number] {
-  return sensitive === true ? { path, before: { state: 'sensitive' }, after: { state: 'sensitive' } } : { path, before: sideOf(after), after: sideOf(before) };
+  return sensitive === true
+    ? { path, before: { state: 'sensitive' }, after: { state: 'sensitive' } }
+    : { path, before: sideOf(after), after: sideOf(before) };
 }
 
 function sideOf(value: unknown): Side {
   if (value === undefined) return { state: 'unshown' };
   if (value === null) return { state: 'absent' };
-  return { state: 'literal', value: typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? value : JSON.stringify(value) };
+  return {
+    state: 'literal',
+    value:
+      typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
+        ? value
+        : JSON.stringify(value),
+  };
 }
 
 /** Identifies one instance of drift from live values only. Uses the whole resource's fingerprint if no attribute differs visibly, as with masked secrets. */
 function driftFingerprint({ effectAddress, drifted, record, change }: ClassifiedResource): string {
-  const live = (record?.attributes ?? []).map(({ path, after, fingerprints }) => [path, fingerprints?.after ?? null, after ?? null]);
+  const live = (record?.attributes ?? []).map(({ path, after, fingerprints }) => [
+    path,
+    fingerprints?.after ?? null,
+    after ?? null,
+  ]);
   const whole = live.length === 0 && drifted === 'changed' ? (change?.before?.mac ?? null) : null;
   return sha256(canonicalJson([effectAddress, drifted, live, whole]));
 }

@@ -7,15 +7,28 @@ import { type StateHolder, withoutPlan } from '../../store/lease/state-index.ts'
 import { ownerText } from '../inspect/ownership-conflict.ts';
 import type { StateChange } from './compare-states.ts';
 
-export const forgetCommand = (line: string, run: Run): string => `\`lockkeeper forget ${shellQuote(line)}${scopeFlagsOf(run)}\``;
+export const forgetCommand = (line: string, run: Run): string =>
+  `\`lockkeeper forget ${shellQuote(line)}${scopeFlagsOf(run)}\``;
 
 export type RefusedChange = Exclude<StateChange, 'same' | 'unrelated'>;
 
 const findings: Readonly<Record<RefusedChange, readonly [finding: string, remedy: string]>> = {
-  emptied: ['is empty, but it had resources when Lockkeeper last applied it', 'If they still exist, restore the state and run again.'],
-  missing: ['is empty, and is not the one that Lockkeeper last applied', 'Correct the backend or workspace, or copy the state there, and run again.'],
-  outdated: ['is an older copy of the one that Lockkeeper last applied', 'Copy the current state there, or correct the backend, and run again.'],
-  different: ['has other resources than the one that Lockkeeper last applied', 'Correct the backend or workspace, or restore the state, and run again.'],
+  emptied: [
+    'is empty, but it had resources when Lockkeeper last applied it',
+    'If they still exist, restore the state and run again.',
+  ],
+  missing: [
+    'is empty, and is not the one that Lockkeeper last applied',
+    'Correct the backend or workspace, or copy the state there, and run again.',
+  ],
+  outdated: [
+    'is an older copy of the one that Lockkeeper last applied',
+    'Copy the current state there, or correct the backend, and run again.',
+  ],
+  different: [
+    'has other resources than the one that Lockkeeper last applied',
+    'Correct the backend or workspace, or restore the state, and run again.',
+  ],
 };
 
 /** @param line the line that holds the entry. */
@@ -33,7 +46,9 @@ export function stateShared(run: Run, label: string, { scope, line, entry }: Sta
   const isSameScope = scope === runScope(run);
   const other = isSameScope ? `line ${line} (${entry.label})` : ownerText({ scope, line });
   const mayHaveMoved = withoutPlan(scope) === withoutPlan(runScope(run));
-  const moved = isSameScope ? ` If it replaces line ${line}, remove that line.` : ' If it moved from that plan, apply that plan without its line first.';
+  const moved = isSameScope
+    ? ` If it replaces line ${line}, remove that line.`
+    : ' If it moved from that plan, apply that plan without its line first.';
   return {
     code: 'OWNED_BY_OTHER_SCOPE',
     message: `${label} uses the same state as ${other}. Nothing was changed.`,

@@ -24,7 +24,14 @@ import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { approvedChanges, savedPlanOf, stackChanges, stackEffects } from './effects.ts';
 import { destroyableAddresses, finalizedEntry, stackOfEntry, unsure, withEarlierJob } from './entry.ts';
 import { withFormerSecrets } from './former-secrets.ts';
-import { checkStackRunnable, type ResolvedStack, requireToolPorts, type StackCommand, stackRequest, stackSpecOf } from './job.ts';
+import {
+  checkStackRunnable,
+  type ResolvedStack,
+  requireToolPorts,
+  type StackCommand,
+  stackRequest,
+  stackSpecOf,
+} from './job.ts';
 import { stateSequence } from './judge-state.ts';
 import { findHeir, heirText, judgeDestroy, wasThereBefore } from './keep-state.ts';
 import { failureProblem, lostProblem, partialApplyNotes, wroteNothing } from './problem.ts';
@@ -42,7 +49,9 @@ export const isStackEntry = ({ stack }: Entry): boolean => stack !== undefined;
 
 /** Notes for stacks that a rollback leaves applied. The tools cannot roll back, and a destroy would also delete resources from earlier runs. */
 export const keptStacks = ({ entries }: LedgerLine, only: (entry: Entry) => boolean): string[] =>
-  entries.filter((entry) => isStackEntry(entry) && only(entry)).map(({ label }) => `${label} (stacks are not rolled back; applied changes remain)`);
+  entries
+    .filter((entry) => isStackEntry(entry) && only(entry))
+    .map(({ label }) => `${label} (stacks are not rolled back; applied changes remain)`);
 
 /**
  * Destroys a line's stacks in tool jobs, newest first. An adopted stack, or one whose claim belongs elsewhere, is only dropped from the ledger
@@ -50,7 +59,10 @@ export const keptStacks = ({ entries }: LedgerLine, only: (entry: Entry) => bool
  * One write removes the entry, stores the outcome and closes the job record. The claim is released last.
  * @returns the ledger line once all selected stacks are gone; otherwise the job's result.
  */
-export async function undoStacks(base: StackUndoContext, only: (entry: Entry) => boolean): Promise<{ readonly ledger: LedgerLine } | JobOutcome> {
+export async function undoStacks(
+  base: StackUndoContext,
+  only: (entry: Entry) => boolean,
+): Promise<{ readonly ledger: LedgerLine } | JobOutcome> {
   let { ledger } = base;
   for (const entry of newestFirst(ledger, (one) => isStackEntry(one) && only(one))) {
     const done = await undoStack({ ...base, ledger }, entry, only);
@@ -64,8 +76,10 @@ type Undone = { readonly ledger: LedgerLine } | JobOutcome;
 
 async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry: Entry) => boolean): Promise<Undone> {
   const claim = await readClaim(job.ports, entry);
-  if (claim?.scope !== job.scope || claim.line !== job.ledger.line) return { ledger: await removeEntry(job, entry, previousUndoOutcome(job)) };
-  const keep = (why: string, record?: ToolRecord, by = job) => release(by, entry, claim, { kept: [`${entry.label} (${why})`] }, record);
+  if (claim?.scope !== job.scope || claim.line !== job.ledger.line)
+    return { ledger: await removeEntry(job, entry, previousUndoOutcome(job)) };
+  const keep = (why: string, record?: ToolRecord, by = job) =>
+    release(by, entry, claim, { kept: [`${entry.label} (${why})`] }, record);
   // A running job is followed to its end.
   const isRunning = isJobOpen(job.ledger.external) && job.ledger.external.run === job.run.id;
   const users = isRunning ? undefined : await relyingScopes(job.ports.table, job.run, claim);
@@ -79,7 +93,11 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   const problem = checkStackRunnable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'destroy_failed', problem } };
   const expected = entry.stack?.seen && { expects: stateId(entry.stack.seen) };
-  const ran = await runUnderLease(job, job, stackRequest(job, resolved, { ...buildDestroyCommand(job, resolved, only), ...expected }));
+  const ran = await runUnderLease(
+    job,
+    job,
+    stackRequest(job, resolved, { ...buildDestroyCommand(job, resolved, only), ...expected }),
+  );
   if ('later' in ran) return ran;
   const found = stateToJudge(ran);
   if (found && ran.record) {
@@ -91,7 +109,9 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   }
   if (only && 'outcome' in ran && hasForeignResources(job, only, ran.outcome)) return keep(unknownOrigin, ran.record);
   if (!('outcome' in ran) || ran.outcome.did !== 'applied') return recordFailedDestroy(job, entry, resolved, ran);
-  const leftovers = (ran.outcome.warnings ?? []).filter(({ code }) => code === 'WORKSPACE_KEPT').map(({ message }) => job.ports.redactor.mask(message));
+  const leftovers = (ran.outcome.warnings ?? [])
+    .filter(({ code }) => code === 'WORKSPACE_KEPT')
+    .map(({ message }) => job.ports.redactor.mask(message));
   return release(job, entry, claim, { kept: leftovers, destroyed: [entry.label] }, ran.record);
 }
 
@@ -107,7 +127,11 @@ async function destroyAccepted(
   const next = { ...entry, stack: { ...(entry.stack as StackEntry), seen: unreleasedState(job, entry, found) } };
   const entries = ledger.entries.map((one) => (identityHash(one) === identityHash(entry) ? next : one));
   guard.beforeWrite(ports.timing.storeTimeout);
-  const saved = await saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries, external: judgedRecord(record, ports.clock.now()), left: null });
+  const saved = await saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+    entries,
+    external: judgedRecord(record, ports.clock.now()),
+    left: null,
+  });
   return undoStack({ ...job, ledger: saved }, next, isRemoved);
 }
 
@@ -118,9 +142,19 @@ const unreleasedState = ({ run }: StackUndoContext, entry: Entry, found: StateFa
   scope: entry.stack?.seen?.scope ?? run.scope,
 });
 
-async function release(job: StackUndoContext, entry: Entry, claim: Claim, more: Partial<UndoOutcome>, record?: ToolRecord): Promise<Undone> {
+async function release(
+  job: StackUndoContext,
+  entry: Entry,
+  claim: Claim,
+  more: Partial<UndoOutcome>,
+  record?: ToolRecord,
+): Promise<Undone> {
   const told = previousUndoOutcome(job);
-  const outcome = { ...told, kept: [...told.kept, ...(more.kept ?? [])], destroyed: [...told.destroyed, ...(more.destroyed ?? [])] };
+  const outcome = {
+    ...told,
+    kept: [...told.kept, ...(more.kept ?? [])],
+    destroyed: [...told.destroyed, ...(more.destroyed ?? [])],
+  };
   const ledger = await removeEntry(job, entry, outcome, record);
   await unlistStack(job.ports, stateKeys(knownState(entry.stack as StackEntry), job.scope), entry);
   await dropClaim(job.ports, entry, claim);
@@ -139,7 +173,9 @@ async function transferOwnership(job: StackUndoContext, entry: Entry, heir: Stat
   const line = await readLedgerLine(ports.table, scope, heir.line);
   if (!line) return job;
   guard.beforeWrite(ports.timing.storeTimeout);
-  const entries = line.entries.map((one) => (one.sequence === heir.entry.sequence ? { ...one, createdBy: 'lockkeeper' as const } : one));
+  const entries = line.entries.map((one) =>
+    one.sequence === heir.entry.sequence ? { ...one, createdBy: 'lockkeeper' as const } : one,
+  );
   const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries });
   return heir.line === ledger.line ? { ...job, ledger: saved } : job;
 }
@@ -148,17 +184,30 @@ const unknownOrigin = 'was never fully applied, and has resources that Lockkeepe
 
 /** Whether the job refused to destroy because its plan included resources not known to be ours. */
 const hasForeignResources = ({ ports }: StackUndoContext, only: readonly string[], outcome: ToolOutcome): boolean =>
-  outcome.did === 'failed' && outcome.cause === 'not-approved' && unownedAddresses(only, outcome.planned?.changes ?? [], ports.redactor.mask).length > 0;
+  outcome.did === 'failed' &&
+  outcome.cause === 'not-approved' &&
+  unownedAddresses(only, outcome.planned?.changes ?? [], ports.redactor.mask).length > 0;
 
 /** Uses only the entry and the policy, because the plan file may be gone. */
-function resolveFromEntry({ ports, run, line }: Pick<StackUndoContext, 'ports' | 'run' | 'line'>, entry: Entry): ResolvedStack {
+function resolveFromEntry(
+  { ports, run, line }: Pick<StackUndoContext, 'ports' | 'run' | 'line'>,
+  entry: Entry,
+): ResolvedStack {
   const { commit, ...stack } = stackOfEntry(ports, entry);
   const { adapter, account, key } = entry;
-  return withFormerSecrets({ ports, run }, { stack, identity: { adapter, account, key }, given: stackSpecOf(line.spec), commit, masks: [] }, [entry]);
+  return withFormerSecrets(
+    { ports, run },
+    { stack, identity: { adapter, account, key }, given: stackSpecOf(line.spec), commit, masks: [] },
+    [entry],
+  );
 }
 
 /** Applies the approved destroy plan, if there is one. If the approval has no changes for this stack, nothing is deleted. */
-function buildDestroyCommand({ ports, line }: StackUndoContext, { identity }: ResolvedStack, only: readonly string[] | undefined): StackCommand {
+function buildDestroyCommand(
+  { ports, line }: StackUndoContext,
+  { identity }: ResolvedStack,
+  only: readonly string[] | undefined,
+): StackCommand {
   const { approved, stack } = line.spec;
   const destroy = { lock: true, drift: false, destroys: true } as const;
   const owned = only ? { only } : {};
@@ -169,12 +218,20 @@ function buildDestroyCommand({ ports, line }: StackUndoContext, { identity }: Re
   if (!saved || !stack?.saved) return { do: 'plan-and-apply', ...destroy, ...owned, approved: { changes } };
   const { sha256, lineage, serial } = saved;
   const state = lineage === undefined || serial === undefined ? {} : { state: { lineage, serial } };
-  return { do: 'apply', ...destroy, approved: { plan: { ...unwrapObjectKey(ports.keys, stack.saved), sha256 }, ...state, changes } };
+  return {
+    do: 'apply',
+    ...destroy,
+    approved: { plan: { ...unwrapObjectKey(ports.keys, stack.saved), sha256 }, ...state, changes },
+  };
 }
 
 function belongsToStack({ adapter, account, key }: Identity, { address }: Effect): boolean {
   const [of, at, name] = JSON.parse(address) as [string, unknown, string];
-  return of === adapter && JSON.stringify(at) === JSON.stringify(Object.entries(account).sort()) && (name === key || name.startsWith(`${key}/`));
+  return (
+    of === adapter &&
+    JSON.stringify(at) === JSON.stringify(Object.entries(account).sort()) &&
+    (name === key || name.startsWith(`${key}/`))
+  );
 }
 
 async function recordFailedDestroy(
@@ -186,31 +243,61 @@ async function recordFailedDestroy(
   const { ports, run, line } = job;
   if ('lost' in ran) {
     const stack = entry.stack as StackEntry;
-    await endRecord(job, ran.record, ran.lost === 'not-begun' ? undefined : { ...entry, stack: { ...stack, ...unsure(stack) } });
+    await endRecord(
+      job,
+      ran.record,
+      ran.lost === 'not-begun' ? undefined : { ...entry, stack: { ...stack, ...unsure(stack) } },
+    );
     const skipped = ran.lost === 'not-begun' && run.stopping !== undefined;
-    return { result: skipped ? { ...emptyResult, status: 'skipped' } : { ...emptyResult, status: 'destroy_failed', problem: lostProblem(ran) } };
+    return {
+      result: skipped
+        ? { ...emptyResult, status: 'skipped' }
+        : { ...emptyResult, status: 'destroy_failed', problem: lostProblem(ran) },
+    };
   }
-  if (ran.outcome.did !== 'failed') throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of destroying`);
+  if (ran.outcome.did !== 'failed')
+    throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of destroying`);
   const failure: ToolFailure = ran.outcome;
   if (line.spec.approved && (failure.cause === 'state-moved' || failure.cause === 'not-approved')) {
     await recordStale(ports, run, line.spec.id, failure.cause === 'state-moved' ? 'state' : 'drift');
     await endRecord(job, ran.record, undefined);
-    return planStale(`The removal of line ${line.spec.id} no longer matches what was approved, so the stack was not destroyed.`);
+    return planStale(
+      `The removal of line ${line.spec.id} no longer matches what was approved, so the stack was not destroyed.`,
+    );
   }
   const seen = ran.outcome.seen && unreleasedState(job, entry, ran.outcome.seen);
   const isUntouched = wroteNothing(failure, false) || (!failure.state && !seen);
-  await endRecord(job, ran.record, isUntouched ? undefined : finalizedEntry(ports, entry, { ...(failure.state && { state: failure.state }), seen }));
+  await endRecord(
+    job,
+    ran.record,
+    isUntouched ? undefined : finalizedEntry(ports, entry, { ...(failure.state && { state: failure.state }), seen }),
+  );
   const told = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, ran.outcome);
   const notes = partialApplyNotes(failure);
   const problem = destroyProblem(job, failure, ran);
-  return { result: { ...emptyResult, status: 'destroy_failed', problem, ...(Object.keys(notes).length > 0 ? { notes } : {}), ...told } };
+  return {
+    result: {
+      ...emptyResult,
+      status: 'destroy_failed',
+      problem,
+      ...(Object.keys(notes).length > 0 ? { notes } : {}),
+      ...told,
+    },
+  };
 }
 
 /** The files of a destroy are those of the last release, so editing them is not enough. */
-function destroyProblem({ run, line }: Pick<StackUndoContext, 'run' | 'line'>, failure: ToolFailure, runner: RunnerReport): Problem {
+function destroyProblem(
+  { run, line }: Pick<StackUndoContext, 'run' | 'line'>,
+  failure: ToolFailure,
+  runner: RunnerReport,
+): Problem {
   const problem = failureProblem(failure, runner, line);
   if (failure.cause !== 'source-unusable') return problem;
-  return { ...problem, hint: `A destroy uses the last released commit. To leave the stack in place instead, run ${forgetCommand(line.spec.id, run)}.` };
+  return {
+    ...problem,
+    hint: `A destroy uses the last released commit. To leave the stack in place instead, run ${forgetCommand(line.spec.id, run)}.`,
+  };
 }
 
 async function removeEntry(
@@ -223,13 +310,24 @@ async function removeEntry(
   if (!record) guard.beforeWrite(ports.timing.storeTimeout);
   const wanted = identityHash(entry);
   const entries = ledger.entries.filter((one) => identityHash(one) !== wanted);
-  return saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries, told: { ...told, run: run.id }, ...closedRecord(ports, record) });
+  return saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+    entries,
+    told: { ...told, run: run.id },
+    ...closedRecord(ports, record),
+  });
 }
 
-const closedRecord = (ports: StackUndoContext['ports'], record: ToolRecord | undefined): Partial<Pick<LedgerLine, 'external'>> =>
+const closedRecord = (
+  ports: StackUndoContext['ports'],
+  record: ToolRecord | undefined,
+): Partial<Pick<LedgerLine, 'external'>> =>
   record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
 
-async function endRecord({ ports, scope, tenure, run, ledger }: StackUndoContext, record: ToolRecord | undefined, entry: Entry | undefined): Promise<void> {
+async function endRecord(
+  { ports, scope, tenure, run, ledger }: StackUndoContext,
+  record: ToolRecord | undefined,
+  entry: Entry | undefined,
+): Promise<void> {
   const ended = closedRecord(ports, record);
   if (!ended.external && !entry) return;
   const wanted = entry && identityHash(entry);
@@ -238,7 +336,9 @@ async function endRecord({ ports, scope, tenure, run, ledger }: StackUndoContext
 }
 
 /** The stack's part of a line's removal plan. */
-export type PlannedRemoval = Pick<Removal, 'effects' | 'changes' | 'left'> & { readonly stack?: NonNullable<LineResult['stack']> };
+export type PlannedRemoval = Pick<Removal, 'effects' | 'changes' | 'left'> & {
+  readonly stack?: NonNullable<LineResult['stack']>;
+};
 
 /**
  * Plans the destruction of a line's newest stack, and saves the plan if the run requires approval. Several stacks in one line are approved one
@@ -272,11 +372,16 @@ export async function planStackRemoval(
   if ('lost' in ran) return { result: { ...emptyResult, status: 'error', problem: lostProblem(ran) } };
   const { outcome } = ran;
   const told = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
-  if (outcome.did === 'failed') return { result: { ...emptyResult, status: 'error', problem: destroyProblem(job, outcome, ran), ...told } };
-  if (outcome.did === 'applied') throw new Error(`The tool job for line ${line.spec.id} reported an apply instead of a plan`);
+  if (outcome.did === 'failed')
+    return { result: { ...emptyResult, status: 'error', problem: destroyProblem(job, outcome, ran), ...told } };
+  if (outcome.did === 'applied')
+    throw new Error(`The tool job for line ${line.spec.id} reported an apply instead of a plan`);
   const { plan } = outcome;
   const verdict = outcome.seen && judgeDestroy(job, known, outcome.seen);
-  if (verdict) return 'kept' in verdict ? keep(verdict.kept) : { result: { ...emptyResult, status: 'blocked', problem: verdict, ...told } };
+  if (verdict)
+    return 'kept' in verdict
+      ? keep(verdict.kept)
+      : { result: { ...emptyResult, status: 'blocked', problem: verdict, ...told } };
   const ours = destroyableAddresses(known);
   if (ours && unownedAddresses(ours, plan.changes, ports.redactor.mask).length > 0) return keep(unknownOrigin);
   const { effects } = stackEffects(resolved.identity, plan);
@@ -288,7 +393,14 @@ export async function planStackRemoval(
   if (inName) return { result: { ...emptyResult, status: 'error', problem: inName } };
   const keeps = effects.length > 0 && plan.saved && run.gated;
   const prefix = `${savedPlansPrefix}${plan.saved?.sha256}/`;
-  const saved = keeps && (await storeEncryptedObject(requireToolPorts(ports), prefix, ports.ids.fresh(), Buffer.from(plan.saved?.bytes ?? '', 'base64')));
+  const saved =
+    keeps &&
+    (await storeEncryptedObject(
+      requireToolPorts(ports),
+      prefix,
+      ports.ids.fresh(),
+      Buffer.from(plan.saved?.bytes ?? '', 'base64'),
+    ));
   const stack = { key: resolved.identity.key, ...told.stack, version: plan.version, ...(saved ? { saved } : {}) };
   return { effects, changes: stackChanges(resolved.identity.key, plan), left: [], stack };
 }

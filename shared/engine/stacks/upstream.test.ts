@@ -15,16 +15,30 @@ async function asked({ harness }: StackHarness, lines: readonly object[], commit
   return harness.run(id);
 }
 
-const jobsOf = ({ runner }: StackHarness): string[] => runner.began.map(({ work }) => `${work.do} ${work.root.path.slice('infra/'.length)}`);
-const pair = (a: string, b: string): object[] => [stackLine('net', { a }), stackLine('app', { b }, { depends_on: ['net'] })];
+const jobsOf = ({ runner }: StackHarness): string[] =>
+  runner.began.map(({ work }) => `${work.do} ${work.root.path.slice('infra/'.length)}`);
+const pair = (a: string, b: string): object[] => [
+  stackLine('net', { a }),
+  stackLine('app', { b }, { depends_on: ['net'] }),
+];
 
 test.each([
   ['directly', pair('1', '1')],
   [
     'through another line',
-    [stackLine('net', { a: '1' }), { id: 'mid', things: { x: '1' }, depends_on: ['net'] }, stackLine('app', { b: '1' }, { depends_on: ['mid'] })],
+    [
+      stackLine('net', { a: '1' }),
+      { id: 'mid', things: { x: '1' }, depends_on: ['net'] },
+      stackLine('app', { b: '1' }, { depends_on: ['mid'] }),
+    ],
   ],
-  ['and uses its output', [stackLine('net', { a: '1' }, { outputs: ['a'] }), stackLine('app', { b: { from: 'net.a' } }, { depends_on: ['net'] })]],
+  [
+    'and uses its output',
+    [
+      stackLine('net', { a: '1' }, { outputs: ['a'] }),
+      stackLine('app', { b: { from: 'net.a' } }, { depends_on: ['net'] }),
+    ],
+  ],
 ])('a stack that depends on another %s is planned after that one is applied', async (_how, lines) => {
   const self = createStackHarness();
   const first = await asked(self, lines);
@@ -53,7 +67,9 @@ test('an upstream stack that always has changes is applied once, with a warning'
   for (let stage = 0; stage < 3; stage += 1) run = await answer(self.harness, run);
   expect(run.outcome).toBe('complete');
   expect(jobsOf(self).filter((job) => job.includes('apply'))).toEqual(['apply net', 'apply app', 'apply web']);
-  expect((await self.harness.report(run.id)).warnings).toMatchObject([{ message: expect.stringContaining('left for the next run') }]);
+  expect((await self.harness.report(run.id)).warnings).toMatchObject([
+    { message: expect.stringContaining('left for the next run') },
+  ]);
 });
 
 test('an approval that covers both plans, as older versions requested, does not apply the dependent one', async () => {

@@ -17,12 +17,18 @@ async function upstreamOf({ ports, run, line }: Linked): Promise<RunLine[]> {
 /** While planning: the upstream stacks that have to be applied first. A scan reports on what exists now, so it waits for none. */
 export async function pendingUpstream(job: Linked): Promise<string[]> {
   if (isScan(job.run.kind)) return [];
-  return (await upstreamOf(job)).filter(({ result }) => result?.status !== 'unchanged' && result?.status !== 'applied').map(({ spec }) => spec.id);
+  return (await upstreamOf(job))
+    .filter(({ result }) => result?.status !== 'unchanged' && result?.status !== 'applied')
+    .map(({ spec }) => spec.id);
 }
 
 /** While applying: whether the same approval changes an upstream stack. Older versions planned both at once. */
-export const isPlannedBeforeUpstream = async (job: Linked): Promise<boolean> => (await upstreamOf(job)).some(({ spec }) => spec.approved?.some(isWrite));
+export const isPlannedBeforeUpstream = async (job: Linked): Promise<boolean> =>
+  (await upstreamOf(job)).some(({ spec }) => spec.approved?.some(isWrite));
 
 /** An upstream stack is applied once per run. Otherwise one that always has changes, as with `timestamp()`, would keep the others waiting for ever. */
 export const isAppliedUpstream = ({ run, line }: Linked, entry: Entry | undefined): boolean =>
-  line.spec.links?.hasDownstream === true && run.round > 1 && entry?.updatedBy === run.id && entry.stack?.applied !== undefined;
+  line.spec.links?.hasDownstream === true &&
+  run.round > 1 &&
+  entry?.updatedBy === run.id &&
+  entry.stack?.applied !== undefined;

@@ -31,7 +31,8 @@ const maxOutputBytes = 64 * 1024;
 
 const outputsContext = ({ identity }: ResolvedStack): string => `outputs of stack ${identityHash(identity)}`;
 
-export const isWatched = ({ given: { watched } }: ResolvedStack): boolean => watched !== undefined && 'digest' in watched;
+export const isWatched = ({ given: { watched } }: ResolvedStack): boolean =>
+  watched !== undefined && 'digest' in watched;
 
 /** The baseline to record after the job `record` has applied the whole stack. */
 export async function createBaseline(
@@ -44,10 +45,15 @@ export async function createBaseline(
   if (!isWatched(resolved)) return undefined;
   // An output can contain a secret that a later run does not know.
   const outputs = JSON.stringify(
-    Object.fromEntries(Object.entries(result.outputs).map(([name, shown]) => [name, { ...found[name], sensitive: shown === null }])),
+    Object.fromEntries(
+      Object.entries(result.outputs).map(([name, shown]) => [name, { ...found[name], sensitive: shown === null }]),
+    ),
   );
   if (Buffer.byteLength(outputs) > maxOutputBytes) return undefined;
-  return { inputs: await fingerprintInputs(job, resolved, record), sealed: encrypt(job.ports.keys.sealing, outputs, outputsContext(resolved)) };
+  return {
+    inputs: await fingerprintInputs(job, resolved, record),
+    sealed: encrypt(job.ports.keys.sealing, outputs, outputsContext(resolved)),
+  };
 }
 
 /** The line's result with the recorded outputs, or undefined if the tool has to run. */
@@ -58,16 +64,29 @@ export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Pr
   const applied = entry?.orphan ? undefined : entry?.stack;
   if (!isWatched(resolved) || needsLiveState(job) || !applied?.baseline || !ledger?.external) return undefined;
   const { inputs, sealed } = applied.baseline;
-  const [current, claim] = await together([fingerprintInputs(job, resolved, ledger.external), readClaim(ports, resolved.identity)]);
-  if (compareFingerprints(inputs, current) !== 'same' || claim?.scope !== scope || claim.line !== line.spec.id) return undefined;
+  const [current, claim] = await together([
+    fingerprintInputs(job, resolved, ledger.external),
+    readClaim(ports, resolved.identity),
+  ]);
+  if (compareFingerprints(inputs, current) !== 'same' || claim?.scope !== scope || claim.line !== line.spec.id)
+    return undefined;
   if (encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return undefined;
-  const stored = storeStackOutputs(ports, op, line.spec, JSON.parse(decrypt(ports.keys.sealing, sealed, outputsContext(resolved))));
+  const stored = storeStackOutputs(
+    ports,
+    op,
+    line.spec,
+    JSON.parse(decrypt(ports.keys.sealing, sealed, outputsContext(resolved))),
+  );
   if (missingOutputs(stored)) return undefined;
   // An earlier round of this run may have applied it.
   const notes =
     ledger.external.run === run.id
       ? {}
-      : { notes: { [skippedStackNote]: `no change to its files or inputs since ${(applied.baseline.commit ?? applied.commit).slice(0, 7)}` } };
+      : {
+          notes: {
+            [skippedStackNote]: `no change to its files or inputs since ${(applied.baseline.commit ?? applied.commit).slice(0, 7)}`,
+          },
+        };
   return {
     result: {
       ...emptyResult,
@@ -86,7 +105,11 @@ function needsLiveState({ run, line }: Context): boolean {
 }
 
 /** @param lastJob the line's latest job that could write. Its record is saved before it starts, so any later apply or destroy voids the baseline. */
-async function fingerprintInputs(job: Context, { stack, given }: ResolvedStack, lastJob: ToolRecord): Promise<Fingerprint> {
+async function fingerprintInputs(
+  job: Context,
+  { stack, given }: ResolvedStack,
+  lastJob: ToolRecord,
+): Promise<Fingerprint> {
   const { watched, env, planRole, applyRole } = given;
   const [upstream, versions] = await together([upstreamWrites(job), toolVersions(job, stack)]);
   const inputs = {
@@ -107,7 +130,9 @@ async function fingerprintInputs(job: Context, { stack, given }: ResolvedStack, 
 async function upstreamWrites({ ports, scope, line }: Context): Promise<string[]> {
   const lines = await together((line.spec.links?.upstream ?? []).map((id) => readLedgerLine(ports.table, scope, id)));
   const entries = lines.flatMap((one) => one?.entries ?? []);
-  return entries.map(({ key, updatedBy, stack }) => JSON.stringify([key, updatedBy, stack?.state?.lineage, stack?.state?.serial])).sort();
+  return entries
+    .map(({ key, updatedBy, stack }) => JSON.stringify([key, updatedBy, stack?.state?.lineage, stack?.state?.serial]))
+    .sort();
 }
 
 /** The versions of the tools that the line does not pin. Version files are among the watched files. */

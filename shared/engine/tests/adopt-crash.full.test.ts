@@ -21,12 +21,20 @@ async function adoptExisting(harness: Harness): Promise<void> {
     by,
     at: '2026-01-01T00:00:00.000Z',
   });
-  await harness.command({ start, commit: 'one', scope: 'pr-7', branch: 'feat-7', pullRequest: 7, options: { busy: 'fail', adopt: 'a' } });
+  await harness.command({
+    start,
+    commit: 'one',
+    scope: 'pr-7',
+    branch: 'feat-7',
+    pullRequest: 7,
+    options: { busy: 'fail', adopt: 'a' },
+  });
   await harness.quiet();
 }
 
 const entry = async (harness: Harness) => (await readLedgerLine(harness.memory.table, scopeOf(7), 'a'))?.entries[0];
-const isOpen = (harness: Harness) => harness.memory.items().some((item) => item['item'] === 'run' && item['phase'] !== 'done');
+const isOpen = (harness: Harness) =>
+  harness.memory.items().some((item) => item['item'] === 'run' && item['phase'] !== 'done');
 
 sweepFaults('a resource that is taken over, wherever one fault falls (P4, Overwrite)', {
   'captures and restores its original value': [

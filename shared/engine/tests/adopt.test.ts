@@ -12,14 +12,31 @@ const lines = (value = 'ours') => [{ id: 'a', things: { x: value } }];
 const first = 'the first value';
 
 /** Creates a resource by hand and runs `adopt` for line `a`. */
-async function adoptExisting(harness: Harness, found = first, at = new Date(harness.clock.now()).toISOString()): Promise<Run> {
+async function adoptExisting(
+  harness: Harness,
+  found = first,
+  at = new Date(harness.clock.now()).toISOString(),
+): Promise<Run> {
   harness.provider.edit('x', found);
   harness.pull(7, 'one', lines());
   const start = 'a command';
   const run = runIdOf(start, { plan: { name: 'main' }, environment: 'preview' });
   const by = { name: 'kim', through: 'github' } as const;
-  await recordOverrideForRun(harness.world(), scopeOf(7), start, run, overrideForLineCommand({ verb: 'adopt', line: 'a' }, by, at) as NewOverride);
-  await harness.command({ start, commit: 'one', scope: 'pr-7', branch: 'feat-7', pullRequest: 7, options: { busy: 'fail', adopt: 'a' } });
+  await recordOverrideForRun(
+    harness.world(),
+    scopeOf(7),
+    start,
+    run,
+    overrideForLineCommand({ verb: 'adopt', line: 'a' }, by, at) as NewOverride,
+  );
+  await harness.command({
+    start,
+    commit: 'one',
+    scope: 'pr-7',
+    branch: 'feat-7',
+    pullRequest: 7,
+    options: { busy: 'fail', adopt: 'a' },
+  });
   await harness.quiet();
   return harness.run(run);
 }
@@ -59,7 +76,10 @@ describe('an existing unmanaged resource', () => {
     harness.provider.edit('x', first);
     const run = await harness.release(7, 'one', lines());
     const [line] = (await harness.report(run.id)).lines;
-    expect(line).toMatchObject({ status: 'blocked', problem: { code: 'ADOPT_REQUIRED', details: { line: 'a', key: 'thing:x', restorable: true } } });
+    expect(line).toMatchObject({
+      status: 'blocked',
+      problem: { code: 'ADOPT_REQUIRED', details: { line: 'a', key: 'thing:x', restorable: true } },
+    });
     expect(line?.problem?.hint).toContain('`lockkeeper adopt a --pr 7`');
     expect(harness.provider.names()).toEqual([`x=${first}`]);
   });
@@ -79,13 +99,19 @@ describe('an existing unmanaged resource', () => {
     expect(await entry(harness)).toMatchObject({ createdBy: 'adopted', lift: { by: 'kim' }, updatedBy: run.id });
     harness.provider.edit('y', 'another');
     const next = await harness.release(7, 'two', [{ id: 'a', things: { x: 'ours', y: 'too' } }]);
-    expect((await harness.report(next.id)).lines[0]).toMatchObject({ status: 'blocked', problem: { code: 'ADOPT_REQUIRED' } });
+    expect((await harness.report(next.id)).lines[0]).toMatchObject({
+      status: 'blocked',
+      problem: { code: 'ADOPT_REQUIRED' },
+    });
   });
 
   test('is not adopted with a day-old override', async () => {
     const harness = createHarness();
     const late = await adoptExisting(harness, first, new Date(harness.clock.now() - 24 * 3_600_000).toISOString());
-    expect((await harness.report(late.id)).lines[0]).toMatchObject({ status: 'blocked', problem: { code: 'ADOPT_REQUIRED' } });
+    expect((await harness.report(late.id)).lines[0]).toMatchObject({
+      status: 'blocked',
+      problem: { code: 'ADOPT_REQUIRED' },
+    });
     expect(harness.provider.names()).toEqual([`x=${first}`]);
   });
 
@@ -96,7 +122,11 @@ describe('an existing unmanaged resource', () => {
     expect(harness.provider.names()).toEqual(['x=ours again']);
     const run = await harness.close(7, 'two');
     expect(harness.provider.names()).toEqual([`x=${first}`]);
-    expect(await harness.report(run.id)).toMatchObject({ status: 'complete', managed: 0, kept: ['thing x (original value restored)'] });
+    expect(await harness.report(run.id)).toMatchObject({
+      status: 'complete',
+      managed: 0,
+      kept: ['thing x (original value restored)'],
+    });
   });
 
   test('keeps and reports a later outside change on destroy [MUT-21]', async () => {
@@ -152,7 +182,13 @@ describe('an existing unmanaged resource', () => {
     harness.provider.remove('x');
     harness.provider.edit('x', 'theirs');
     harness.clock.advance(1000);
-    await harness.command({ commit: 'one', scope: 'pr-7', branch: 'feat-7', pullRequest: 7, options: { busy: 'fail', reconcile: ['a'] } });
+    await harness.command({
+      commit: 'one',
+      scope: 'pr-7',
+      branch: 'feat-7',
+      pullRequest: 7,
+      options: { busy: 'fail', reconcile: ['a'] },
+    });
     await harness.quiet();
     expect(harness.provider.names()).toEqual(['x=ours']);
     await harness.close(7, 'one');
@@ -184,7 +220,9 @@ describe('adoption in a protected environment', () => {
     harness.provider.edit('x', first);
     const run = await production(harness);
     expect(await harness.statuses(run.id)).toEqual({ a: 'adopt' });
-    expect((await harness.lines(run.id))['a']?.result?.effects).toMatchObject([{ action: 'adopt', paths: [{ path: 'value' }] }]);
+    expect((await harness.lines(run.id))['a']?.result?.effects).toMatchObject([
+      { action: 'adopt', paths: [{ path: 'value' }] },
+    ]);
     expect(harness.provider.names()).toEqual([`x=${first}`]);
     expect((await approve(harness, run)).outcome).toBe('complete');
     expect(harness.provider.names()).toEqual(['x=ours']);
@@ -197,7 +235,10 @@ describe('adoption in a protected environment', () => {
     const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main', intent: 'plan' });
     await harness.quiet();
     const [line] = (await harness.report(id)).lines;
-    expect(line).toMatchObject({ status: 'adopt', notes: { adopts: expect.stringContaining('cannot be restored once overwritten') } });
+    expect(line).toMatchObject({
+      status: 'adopt',
+      notes: { adopts: expect.stringContaining('cannot be restored once overwritten') },
+    });
   });
 
   test('stops if the value changes after approval (I7)', async () => {

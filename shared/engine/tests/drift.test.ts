@@ -12,7 +12,8 @@ async function command(harness: Harness, commit: string, more: object = {}) {
   await harness.quiet();
   return harness.run(id);
 }
-const entry = async (harness: Harness, line = 'a') => (await readLedgerLine(harness.memory.table, scopeOf(7), line))?.entries[0];
+const entry = async (harness: Harness, line = 'a') =>
+  (await readLedgerLine(harness.memory.table, scopeOf(7), line))?.entries[0];
 
 describe('a resource changed outside Lockkeeper', () => {
   test('is refused with DRIFT_CHANGED and left as it is (R0.4)', async () => {
@@ -32,7 +33,10 @@ describe('a resource changed outside Lockkeeper', () => {
     await harness.release(7, 'one', lines());
     harness.provider.edit('x', 'by hand');
     const run = await command(harness, 'one', { intent: 'plan' });
-    expect((await harness.report(run.id)).lines[0]).toMatchObject({ status: 'blocked', problem: { code: 'DRIFT_CHANGED' } });
+    expect((await harness.report(run.id)).lines[0]).toMatchObject({
+      status: 'blocked',
+      problem: { code: 'DRIFT_CHANGED' },
+    });
   });
 
   test('is overwritten by --reconcile, with a note (R0.10, R0.11)', async () => {
@@ -128,7 +132,9 @@ describe('an unmanaged resource', () => {
     await harness.release(8, 'eight', [{ id: 'o', things: { others: '1' } }]);
     await harness.release(7, 'one', lines());
     const run = await command(harness, 'one', { intent: 'plan' });
-    expect((await harness.report(run.id)).drift).toMatchObject([{ kind: 'unmanaged', resource: { key: 'thing:stranger' } }]);
+    expect((await harness.report(run.id)).drift).toMatchObject([
+      { kind: 'unmanaged', resource: { key: 'thing:stranger' } },
+    ]);
   });
 });
 
@@ -137,6 +143,9 @@ test('a fingerprint under an unknown key stops the run (R1.79)', async () => {
   await harness.release(7, 'one', lines());
   const older = [{ ...(await entry(harness)), fingerprint: { key: 'older', mac: 'x' } }];
   await harness.memory.table.write(ledgerKey(scopeOf(7), 'a'), { set: { entries: older } }, present);
-  expect(await harness.release(7, 'two', lines('2'))).toMatchObject({ outcome: 'failed', problem: { code: 'KEY_CHANGED' } });
+  expect(await harness.release(7, 'two', lines('2'))).toMatchObject({
+    outcome: 'failed',
+    problem: { code: 'KEY_CHANGED' },
+  });
   expect(harness.provider.names()).toEqual(['x=1']);
 });

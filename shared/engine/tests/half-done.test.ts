@@ -39,8 +39,10 @@ async function crashBeforeRecord(harness: Harness, commit: string, value: string
   const before = harness.provider.writes.length;
   const hasWritten = () => harness.provider.writes.length > before;
   harness.memory.faults.fail((call) => isRecord(call) && hasWritten(), died('recorded'));
-  while (!hasWritten()) await harness.deliver(harness.queues.take() ?? (await Promise.reject(new Error('nothing was written'))));
-  while (harness.queues.nextAt() !== undefined) if (!harness.queues.take()) harness.clock.set(harness.queues.nextAt() as number);
+  while (!hasWritten())
+    await harness.deliver(harness.queues.take() ?? (await Promise.reject(new Error('nothing was written'))));
+  while (harness.queues.nextAt() !== undefined)
+    if (!harness.queues.take()) harness.clock.set(harness.queues.nextAt() as number);
   harness.clock.advance(60_000);
 }
 
@@ -59,7 +61,10 @@ test('a recovered resource stays ours after a crash during its next update (P4, 
   );
   await crashBeforeRecord(harness, 'one', '1');
   await goesOnWith(harness, 'two', '2');
-  expect([harness.provider.names(), await entry(harness)]).toEqual([['x=2'], expect.objectContaining({ createdBy: 'lockkeeper' })]);
+  expect([harness.provider.names(), await entry(harness)]).toEqual([
+    ['x=2'],
+    expect.objectContaining({ createdBy: 'lockkeeper' }),
+  ]);
   await harness.close(7, 'two');
   expect(harness.provider.names()).toEqual([]);
   await harness.sweep(); // Finds the crashed run.

@@ -8,7 +8,14 @@ import type { Op } from '../../model/op/op.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
 const lines = [
-  { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.', undo: 'Remove the bot.' },
+  {
+    id: 'invite',
+    adapter: 'manual',
+    op: 'step',
+    title: 'Invite the bot',
+    instructions: 'Press Invite.',
+    undo: 'Remove the bot.',
+  },
   { id: 'a', things: { x: '1' }, depends_on: ['invite'] },
 ];
 
@@ -42,7 +49,9 @@ sweepFaults(
         const { outcome } = await harness.run(id);
         if (outcome === 'failed' && mayFail(harness)) return undefined;
         expect(outcome).toBe('complete');
-        expect((await readLedgerLine(harness.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([{ manual: { by: 'mona' } }]);
+        expect((await readLedgerLine(harness.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([
+          { manual: { by: 'mona' } },
+        ]);
         return id;
       },
       async (harness) => {
@@ -50,7 +59,12 @@ sweepFaults(
         if (pull) harness.code.pulls.set(7, { ...pull, open: false });
         const closed = await harness.event('closed', 7, 'one');
         await runUntilIdle(harness);
-        for (let times = 0; mayFail(harness) && times < 2 && (await harness.run(closed)).outcome === 'failed'; times += 1) await harness.sweep(60);
+        for (
+          let times = 0;
+          mayFail(harness) && times < 2 && (await harness.run(closed)).outcome === 'failed';
+          times += 1
+        )
+          await harness.sweep(60);
         expect((await harness.run(closed)).outcome).toBe('partial');
         return closed;
       },

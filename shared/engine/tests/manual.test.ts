@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest';
-import { commitOf, createHarness, type Harness, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  planOf,
+  planPath,
+  scopeOf,
+} from '../../../test/support/harness/harness.ts';
 import { things } from '../../../test/support/ports/example-op.ts';
 import { written } from '../../../test/support/ports/memory-table.ts';
 import { step } from '../../adapters/manual/step.ts';
@@ -15,7 +22,13 @@ import { writeOverride } from '../../store/overrides/override.ts';
 const registry = createRegistry([things as Op, step as Op]);
 const harness = (): Harness => createHarness('deployed', { registry });
 
-const manual = { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Open **settings** and press Invite.' };
+const manual = {
+  id: 'invite',
+  adapter: 'manual',
+  op: 'step',
+  title: 'Invite the bot',
+  instructions: 'Open **settings** and press Invite.',
+};
 const needing = { id: 'b', things: { y: '2' }, depends_on: ['invite'] };
 const changes = [{ id: 'a', things: { x: '1' } }, manual, needing];
 
@@ -43,9 +56,17 @@ test('an unconfirmed step blocks only its dependents and causes no rollback (R1.
   expect(report.lines.find((line) => line.id === 'invite')).toMatchObject({
     waitingFor: 'confirmation',
     problem: { code: 'MANUAL_STEP_PENDING' },
-    manual: { title: 'Invite the bot', action: 'do', instructions: 'Open **settings** and press Invite.', observable: false },
+    manual: {
+      title: 'Invite the bot',
+      action: 'do',
+      instructions: 'Open **settings** and press Invite.',
+      observable: false,
+    },
   });
-  expect(report.lines.find((line) => line.id === 'b')).toMatchObject({ waitingFor: 'confirmation', waitingOn: 'invite' });
+  expect(report.lines.find((line) => line.id === 'b')).toMatchObject({
+    waitingFor: 'confirmation',
+    waitingOn: 'invite',
+  });
 });
 
 test('a confirmation resumes the run and is recorded with its user (R1.55)', async () => {
@@ -55,7 +76,9 @@ test('a confirmation resumes the run and is recorded with its user (R1.55)', asy
   expect(await on.run(run.id)).toMatchObject({ phase: 'done', outcome: 'complete' });
   expect(await on.statuses(run.id)).toEqual({ a: 'unchanged', invite: 'applied', b: 'applied' });
   const ledger = await readLedgerLine(on.memory.table, scopeOf(7), 'invite');
-  expect(ledger?.entries).toMatchObject([{ key: 'step:Invite the bot', manual: { title: 'Invite the bot', how: 'confirmed', by: 'kim' } }]);
+  expect(ledger?.entries).toMatchObject([
+    { key: 'step:Invite the bot', manual: { title: 'Invite the bot', how: 'confirmed', by: 'kim' } },
+  ]);
   const again = await on.release(7, 'two', changes);
   expect(await on.statuses(again.id)).toEqual({ a: 'unchanged', invite: 'unchanged', b: 'unchanged' });
 });
@@ -64,10 +87,20 @@ test('changed instructions need a new confirmation', async () => {
   const on = harness();
   await on.release(7, 'one', changes);
   await confirmed(on);
-  const other = await on.release(7, 'two', [changes[0] as object, { ...manual, instructions: 'Do something else.' }, needing]);
+  const other = await on.release(7, 'two', [
+    changes[0] as object,
+    { ...manual, instructions: 'Do something else.' },
+    needing,
+  ]);
   expect(await on.statuses(other.id)).toEqual({ a: 'unchanged', invite: 'waiting', b: 'waiting' });
   const { by, at, start } = word(on, 'kim');
-  await writeOverride(on.world(), scopeOf(7), `${start} again`, { kind: 'confirm', line: 'invite', by, at, shown: { key: 'x', mac: 'of something else' } });
+  await writeOverride(on.world(), scopeOf(7), `${start} again`, {
+    kind: 'confirm',
+    line: 'invite',
+    by,
+    at,
+    shown: { key: 'x', mac: 'of something else' },
+  });
   await resumeById(on.world(), other.id);
   await on.quiet();
   expect(await on.statuses(other.id)).toMatchObject({ invite: 'waiting' });
@@ -77,12 +110,18 @@ test('changed instructions need a new confirmation', async () => {
 test('a failure after a step was done rolls back what the run made, and leaves the step done (R1.55)', async () => {
   const on = harness();
   const run = await on.release(7, 'one', changes);
-  on.provider.faults.fail((call) => call.name === 'y', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }), 10);
+  on.provider.faults.fail(
+    (call) => call.name === 'y',
+    new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }),
+    10,
+  );
   await confirmed(on);
   expect(await on.run(run.id)).toMatchObject({ outcome: 'failed' });
   expect(await on.statuses(run.id)).toEqual({ a: 'rolled_back', invite: 'applied', b: 'failed' });
   expect(on.provider.names()).toEqual([]);
-  expect((await readLedgerLine(on.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([{ manual: { by: 'kim' } }]);
+  expect((await readLedgerLine(on.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([
+    { manual: { by: 'kim' } },
+  ]);
 });
 
 test('a renamed line keeps what was done under its old name', async () => {
@@ -138,7 +177,9 @@ test('a pull request inherits the completed steps of its branch (R1.30, R1.97)',
   const run = await on.release(7, 'one', [manual]);
   expect(await on.statuses(run.id)).toEqual({ invite: 'unchanged' });
   expect((await readLedgerLine(on.memory.table, scopeOf('branch-feat-7'), 'invite'))?.entries ?? []).toEqual([]);
-  expect((await readLedgerLine(on.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([{ manual: { by: 'kim' } }]);
+  expect((await readLedgerLine(on.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([
+    { manual: { by: 'kim' } },
+  ]);
 });
 
 test('a confirmation given while other lines are running is not lost (P5)', async () => {
@@ -173,4 +214,5 @@ test('a rename interrupted by a crash is completed, and destroy asks for one und
   expect(await on.statuses(closed.id)).toEqual({ bot: 'waiting' });
 });
 
-const hasNewName = (on: Harness): boolean => on.memory.items().some(({ sk, entries }) => sk === 'LEDGER#bot' && (entries as unknown[]).length > 0);
+const hasNewName = (on: Harness): boolean =>
+  on.memory.items().some(({ sk, entries }) => sk === 'LEDGER#bot' && (entries as unknown[]).length > 0);

@@ -17,9 +17,9 @@ sweepFaults(
       await harness.release(7, 'two', after);
       await runUntilIdle(harness);
       expect(harness.provider.writes.filter(({ method }) => method === 'DELETE')).toEqual([]);
-      expect(harness.memory.items().flatMap(({ sk, entries }) => (sk.startsWith('LEDGER#') ? entries : []))).not.toContainEqual(
-        expect.objectContaining({ orphan: true }),
-      );
+      expect(
+        harness.memory.items().flatMap(({ sk, entries }) => (sk.startsWith('LEDGER#') ? entries : [])),
+      ).not.toContainEqual(expect.objectContaining({ orphan: true }));
       if (!mayFail(harness)) expect(harness.provider.names()).toEqual(['x=2', 'y=2', 'z=1']);
       await harness.close(7, 'two');
       await runUntilIdle(harness);

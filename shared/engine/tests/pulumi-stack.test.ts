@@ -23,11 +23,17 @@ async function asked({ harness }: PulumiHarness, changes: readonly object[], com
 test('without approval, one job previews and updates the stack and returns its outputs', async () => {
   const self = createPulumiHarness();
   self.program('one', 'net', program(1));
-  const lines = [pulumiLine('net', { outputs: ['url', 'secret'] }), { id: 'app', things: { x: { from: 'net.url' }, y: { from: 'net.secret' } } }];
+  const lines = [
+    pulumiLine('net', { outputs: ['url', 'secret'] }),
+    { id: 'app', things: { x: { from: 'net.url' }, y: { from: 'net.secret' } } },
+  ];
   const run = await self.harness.release(7, 'one', lines);
   expect(await self.harness.report(run.id)).toMatchObject({ status: 'complete' });
   expect(self.harness.provider.names()).toEqual(['x=a-1', 'y=CANARY-output']);
-  expect(self.calls.filter((call) => /^(preview|up)/.test(call)).map((call) => call.split(' ')[0])).toEqual(['preview', 'up']);
+  expect(self.calls.filter((call) => /^(preview|up)/.test(call)).map((call) => call.split(' ')[0])).toEqual([
+    'preview',
+    'up',
+  ]);
   expect(self.calls.find((call) => call.startsWith('up'))).toContain('--skip-preview');
   self.program('two', 'net', program(1));
   const again = await self.harness.release(7, 'two', lines);
@@ -79,7 +85,8 @@ const refusal = `${JSON.stringify({
     {
       urn: 'urn:pulumi:dev::shop::a:b:C::d',
       severity: 'error',
-      message: 'error: resource urn:pulumi:dev::shop::a:b:C::d violates plan: properties changed: ~~password[{&{{CANARY-rotated-1}}}!={&{{[secret]}}}]\n',
+      message:
+        'error: resource urn:pulumi:dev::shop::a:b:C::d violates plan: properties changed: ~~password[{&{{CANARY-rotated-1}}}!={&{{[secret]}}}]\n',
     },
   ],
   duration: 1,

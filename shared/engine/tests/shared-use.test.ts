@@ -1,7 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
-import { commitOf, createHarness, type Harness, planOf, planPath, repository, scopeOf } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  planOf,
+  planPath,
+  repository,
+  scopeOf,
+} from '../../../test/support/harness/harness.ts';
 import { things } from '../../../test/support/ports/example-op.ts';
 import { createRegistry } from '../../adapters/registry.ts';
 import type { Op } from '../../model/op/op.ts';
@@ -11,7 +19,12 @@ import type { NewRun } from '../../store/runs/create-run.ts';
 
 const x = [{ id: 'a', things: { x: '1' } }];
 
-async function run(harness: Harness, commit: string, changes: readonly object[] | undefined, more: Partial<NewRun>): Promise<Run> {
+async function run(
+  harness: Harness,
+  commit: string,
+  changes: readonly object[] | undefined,
+  more: Partial<NewRun>,
+): Promise<Run> {
   if (changes) harness.code.commit(commitOf(commit), planPath, planOf(changes));
   harness.clock.advance(1000);
   const id = await harness.command({ ...more, commit });
@@ -25,15 +38,23 @@ const lineOf = async (harness: Harness, { id }: Run) => (await harness.report(id
 const claims = (harness: Harness) => harness.memory.items().filter(({ sk }) => sk === 'CLAIM');
 
 async function lose(harness: Harness, matches: (item: { pk: string; sk: string }) => boolean): Promise<void> {
-  for (const { pk, sk } of harness.memory.items().filter(matches)) await harness.memory.table.write({ pk, sk }, { delete: true }, { is: 'always' });
+  for (const { pk, sk } of harness.memory.items().filter(matches))
+    await harness.memory.table.write({ pk, sk }, { delete: true }, { is: 'always' });
 }
 
 test('an undo hands the resource to its user (I13)', async () => {
   const harness = createHarness();
   const created = await harness.release(7, 'one', x);
   await harness.release(8, 'two', x);
-  const undone = await run(harness, 'one', undefined, { ...ofPull(7), intent: 'prune', options: { busy: 'wait', confirmed: true, undo: created.id } });
-  expect([(await harness.report(undone.id)).kept, harness.provider.names()]).toEqual([['thing x (still used by pr-8 (preview))'], ['x=1']]);
+  const undone = await run(harness, 'one', undefined, {
+    ...ofPull(7),
+    intent: 'prune',
+    options: { busy: 'wait', confirmed: true, undo: created.id },
+  });
+  expect([(await harness.report(undone.id)).kept, harness.provider.names()]).toEqual([
+    ['thing x (still used by pr-8 (preview))'],
+    ['x=1'],
+  ]);
   await harness.close(8, 'two');
   expect([harness.provider.names(), claims(harness)]).toEqual([[], []]);
 });
@@ -62,7 +83,11 @@ test('the new owner can change and recreate what it was handed, also under a new
   await harness.release(8, 'two', x);
   await harness.close(7, 'one');
   const renamed = await harness.release(8, 'three', [{ id: 'b', things: { x: '2' } }]);
-  expect([renamed.outcome, (await harness.report(renamed.id)).drift, harness.provider.names()]).toEqual(['complete', [], ['x=2']]);
+  expect([renamed.outcome, (await harness.report(renamed.id)).drift, harness.provider.names()]).toEqual([
+    'complete',
+    [],
+    ['x=2'],
+  ]);
   const before = harness.provider.find('x')?.id;
   await run(harness, 'three', undefined, { ...ofPull(8), options: { busy: 'wait', recreate: ['b'] } });
   expect(harness.provider.find('x')?.id).not.toBe(before);
@@ -72,7 +97,9 @@ test('the new owner can change and recreate what it was handed, also under a new
 
 test('a resource that its owner retains is not deleted by the next owner', async () => {
   let isRetained = true;
-  const harness = createHarness('deployed', { registry: createRegistry([{ ...things, retains: () => isRetained } as Op]) });
+  const harness = createHarness('deployed', {
+    registry: createRegistry([{ ...things, retains: () => isRetained } as Op]),
+  });
   await harness.release(7, 'one', x);
   await harness.release(8, 'two', x);
   await harness.close(7, 'one');
@@ -97,7 +124,10 @@ test('a protected rollback keeps what a preview has started to use, and hands it
     return write.call(harness.memory.table, key, ...rest);
   };
   const failed = await answer(harness, asked);
-  expect(await lineOf(harness, failed)).toMatchObject({ status: 'rollback_failed', problem: { message: expect.stringContaining('used by pr-8 (preview)') } });
+  expect(await lineOf(harness, failed)).toMatchObject({
+    status: 'rollback_failed',
+    problem: { message: expect.stringContaining('used by pr-8 (preview)') },
+  });
   expect(harness.provider.find('x')).toBeDefined();
   expect(claims(harness)).toMatchObject([{ scope: scopeOf('main', 'production') }]);
 });
@@ -106,13 +136,20 @@ test('a preview cannot change what an environment uses once policy protects it, 
   const harness = createHarness();
   const staging = { environment: 'staging', scope: 'main', branch: 'main' };
   const planned = (commit: string, value: string) =>
-    harness.code.commit(commitOf(commit), planPath, planOf([{ id: 'a', things: { x: value } }], { environments: ['preview', 'staging'] }));
+    harness.code.commit(
+      commitOf(commit),
+      planPath,
+      planOf([{ id: 'a', things: { x: value } }], { environments: ['preview', 'staging'] }),
+    );
   await harness.release(7, 'one', x);
   planned('two', '1');
   expect((await run(harness, 'two', undefined, staging)).outcome).toBe('complete');
   putPolicy(harness, JSON.stringify({ version: 1, environments: { staging: { protected: true } } }));
   const refused = await harness.release(7, 'three', [{ id: 'a', things: { x: '2' } }]);
-  expect((await lineOf(harness, refused))?.problem).toMatchObject({ code: 'OWNED_BY_OTHER_SCOPE', message: expect.stringContaining('used by main (staging)') });
+  expect((await lineOf(harness, refused))?.problem).toMatchObject({
+    code: 'OWNED_BY_OTHER_SCOPE',
+    message: expect.stringContaining('used by main (staging)'),
+  });
   planned('four', '3');
   const taken = await answer(harness, await run(harness, 'four', undefined, staging));
   expect([taken.phase, harness.provider.names()]).toEqual(['awaiting', ['x=1']]);
@@ -173,8 +210,12 @@ describe('a second repository', () => {
       code: 'OWNED_BY_OTHER_SCOPE',
       hint: expect.stringContaining('`name`, such as "back-office-'),
     });
-    expect((await run(harness, 'two', [{ id: 'db', name: 'pr-5' }], { ...ofPull(5), repository: other })).outcome).toBe('complete');
+    expect((await run(harness, 'two', [{ id: 'db', name: 'pr-5' }], { ...ofPull(5), repository: other })).outcome).toBe(
+      'complete',
+    );
     const closed = await harness.close(5, 'one');
-    expect((await harness.report(closed.id)).kept).toEqual(['thing pr-5 (still used by pr-5 (preview, repository 7102))']);
+    expect((await harness.report(closed.id)).kept).toEqual([
+      'thing pr-5 (still used by pr-5 (preview, repository 7102))',
+    ]);
   });
 });

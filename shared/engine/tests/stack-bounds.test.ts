@@ -12,9 +12,11 @@ const largestItem = 400 * 1024;
 
 const state = { lineage: 'one', serial: 3 };
 
-const thingsOf = (count: number) => Array.from({ length: count }, (_, at) => `module.network.thing.of_which_there_are_many[${at}]`);
+const thingsOf = (count: number) =>
+  Array.from({ length: count }, (_, at) => `module.network.thing.of_which_there_are_many[${at}]`);
 
-const changesOf = (addresses: readonly string[]) => addresses.map((address) => ({ address, type: 'thing', actions: ['create' as const], paths: [] }));
+const changesOf = (addresses: readonly string[]) =>
+  addresses.map((address) => ({ address, type: 'thing', actions: ['create' as const], paths: [] }));
 
 const applied = (addresses: readonly string[], changed = addresses): object => ({
   did: 'applied',
@@ -26,7 +28,12 @@ const applied = (addresses: readonly string[], changed = addresses): object => (
 });
 
 /** A plan for an empty stack. */
-const planOf = (addresses: readonly string[]) => ({ changes: changesOf(addresses), drift: [], outputs: {}, version: '1.11.4' });
+const planOf = (addresses: readonly string[]) => ({
+  changes: changesOf(addresses),
+  drift: [],
+  outputs: {},
+  version: '1.11.4',
+});
 
 /** Runs a commit with the given tool outcomes. */
 async function answered(self: StackHarness, commit: string, ...answers: readonly object[]) {
@@ -38,7 +45,8 @@ async function answered(self: StackHarness, commit: string, ...answers: readonly
   return self.harness.release(7, commit, [stackLine('net', { a: '1' })]);
 }
 
-const largestOf = ({ harness }: StackHarness): number => Math.max(...harness.memory.items().map((item) => Buffer.byteLength(JSON.stringify(item))));
+const largestOf = ({ harness }: StackHarness): number =>
+  Math.max(...harness.memory.items().map((item) => Buffer.byteLength(JSON.stringify(item))));
 
 const ledgerOf = ({ harness }: StackHarness) => readLedgerLine(harness.memory.table, scopeOf(7), 'net');
 
@@ -56,7 +64,11 @@ test('an apply too large to list succeeds with a truncation note (I11)', async (
 test('a large interrupted apply is still destroyed with its scope (I3)', async () => {
   const self = createStackHarness();
   const all = thingsOf(300);
-  await answered(self, 'one', toolFailed('apply-failed', { done: all.slice(0, 250), notDone: all.slice(250), state, planned: planOf(all) }));
+  await answered(
+    self,
+    'one',
+    toolFailed('apply-failed', { done: all.slice(0, 250), notDone: all.slice(250), state, planned: planOf(all) }),
+  );
   expect(largestOf(self)).toBeLessThan(largestItem);
   await answered(self, 'two', applied(all, all.slice(250)));
   expect((await ledgerOf(self))?.entries[0]).toMatchObject({ createdBy: 'lockkeeper' });
@@ -65,11 +77,23 @@ test('a large interrupted apply is still destroyed with its scope (I3)', async (
 test('very long addresses can be recorded by the run or the next lease holder (P9)', async () => {
   const self = createStackHarness();
   const long = Array.from({ length: 200 }, (_, at) => `thing.a["${'x'.repeat(4000)}${at}"]`);
-  const failure = { format: 1, words: '', ...toolFailed('apply-failed', { done: long, notDone: long, state }) } as const;
+  const failure = {
+    format: 1,
+    words: '',
+    ...toolFailed('apply-failed', { done: long, notDone: long, state }),
+  } as const;
   const run = await answered(self, 'one', failure);
   expect(await self.harness.statuses(run.id)).toEqual({ net: 'failed' });
   expect(largestOf(self)).toBeLessThan(largestItem);
-  const record = { token: 't', purpose: 'apply', run: 'r', round: 1, phase: 'applying', started: 0, deadline: 1 } as const;
+  const record = {
+    token: 't',
+    purpose: 'apply',
+    run: 'r',
+    round: 1,
+    phase: 'applying',
+    started: 0,
+    deadline: 1,
+  } as const;
   expect(JSON.stringify(summarizeAbandonedJob(record, { outcome: failure }, 2)).length).toBeLessThan(largestItem / 4);
 });
 
@@ -78,7 +102,10 @@ test('a secret in an address is not stored, and the resource still counts as our
   self.harness.secrets.set('K', 'CANARY-address');
   const address = 'thing.a["CANARY-address"]';
   const lines = [stackLine('net', { a: { secret: 'env://K' } })];
-  const answers = [toolFailed('apply-failed', { done: [address], notDone: [], state, planned: planOf([address]) }), applied([address], [])];
+  const answers = [
+    toolFailed('apply-failed', { done: [address], notDone: [], state, planned: planOf([address]) }),
+    applied([address], []),
+  ];
   self.instead = () => ({ format: 1, words: '', ...answers.shift() }) as ToolOutcome;
   await self.harness.release(7, 'one', lines);
   expect((await ledgerOf(self))?.entries[0]?.stack?.made).toEqual(['thing.a["[REDACTED]"]']);
@@ -90,9 +117,16 @@ test('a secret in an address is not stored, and the resource still counts as our
 test('an oversized output fails its line after the apply is recorded (I11)', async () => {
   const self = createStackHarness();
   self.instead = () =>
-    ({ format: 1, words: '', ...applied(['thing.a']), outputs: { a: { value: 'x'.repeat(500_000), sensitive: false } } }) as unknown as ToolOutcome;
+    ({
+      format: 1,
+      words: '',
+      ...applied(['thing.a']),
+      outputs: { a: { value: 'x'.repeat(500_000), sensitive: false } },
+    }) as unknown as ToolOutcome;
   const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' }, { outputs: ['a'] })]);
-  expect((await self.harness.report(run.id)).lines).toMatchObject([{ id: 'net', status: 'failed', problem: { code: 'PARAM_INVALID' } }]);
+  expect((await self.harness.report(run.id)).lines).toMatchObject([
+    { id: 'net', status: 'failed', problem: { code: 'PARAM_INVALID' } },
+  ]);
   expect((await ledgerOf(self))?.entries[0]?.stack).toMatchObject({ state });
   expect(largestOf(self)).toBeLessThan(largestItem);
 });

@@ -10,7 +10,10 @@ import { handleDeadLine } from '../../dispatch/dead-letter.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
-const lines = [stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }), { id: 'app', things: { x: { from: 'net.a' } } }];
+const lines = [
+  stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }),
+  { id: 'app', things: { x: { from: 'net.a' } } },
+];
 
 /** A stack with a slow tool that reports overlapping jobs. */
 function watched(): StackHarness & { readonly broken: string[] } {
@@ -26,9 +29,13 @@ function watched(): StackHarness & { readonly broken: string[] } {
   return Object.assign(self, { broken });
 }
 
-const ledgerOf = async ({ memory }: Harness, scope: string): Promise<LedgerLine | undefined> => readLedgerLine(memory.table, scope, 'net');
+const ledgerOf = async ({ memory }: Harness, scope: string): Promise<LedgerLine | undefined> =>
+  readLedgerLine(memory.table, scope, 'net');
 
-async function expectApplied({ harness, broken, jobs, state }: ReturnType<typeof watched>, scope: string): Promise<void> {
+async function expectApplied(
+  { harness, broken, jobs, state }: ReturnType<typeof watched>,
+  scope: string,
+): Promise<void> {
   expect([...state().live]).toEqual([
     ['thing.a', '1'],
     ['thing.b', '2'],
@@ -148,7 +155,8 @@ test('a line stalled until a newer run has finished does no harm (P9, I9)', asyn
     await harness.sweep(2);
     const { outcome } = await harness.run(second);
     const live = [...self.state().live].map(String);
-    if (outcome !== 'complete' || String(live) !== 'thing.a,2') wrong.push(`${at} ${name?.slice(0, 120)}: ${outcome}, ${live}`);
+    if (outcome !== 'complete' || String(live) !== 'thing.a,2')
+      wrong.push(`${at} ${name?.slice(0, 120)}: ${outcome}, ${live}`);
     wrong.push(...self.broken);
   }
   expect(wrong).toEqual([]);
@@ -177,7 +185,10 @@ test('a run with a dead-lettered line stops its tool before rolling back (P9, I2
   expect((await harness.run(run)).outcome).toBe('failed');
   expect(harness.runner.processes().map(({ at }) => at)).toEqual(['ended']);
   expect(harness.provider.names()).toEqual([]);
-  expect(await ledgerOf(harness, scopeOf(7))).toMatchObject({ external: { ended: expect.any(Number) }, left: { run, did: 'failed', cause: 'stopped' } });
+  expect(await ledgerOf(harness, scopeOf(7))).toMatchObject({
+    external: { ended: expect.any(Number) },
+    left: { run, did: 'failed', cause: 'stopped' },
+  });
 });
 
 test('a line that holds two stacks has each of them destroyed by a job of its own (P9, I8)', async () => {
@@ -217,10 +228,20 @@ test('a removal stops its tool before finalizing, and records the outcome for th
   const { tool } = harness.runner;
   harness.runner.tool = () => 'works';
   await deliverUntil(harness, () => harness.runner.processes().some(({ at }) => at === 'working'));
-  await handleDeadLine(harness.world(), { format: 1, run, round: (await harness.run(run)).round, phase: 'applying', line: 'net', group: '7101' });
+  await handleDeadLine(harness.world(), {
+    format: 1,
+    run,
+    round: (await harness.run(run)).round,
+    phase: 'applying',
+    line: 'net',
+    group: '7101',
+  });
   await deliverUntil(harness, async () => (await harness.run(run)).phase === 'done');
   expect(harness.runner.processes().every(({ at }) => at === 'ended')).toBe(true);
   expect((await harness.run(run)).outcome).toBe('failed');
-  expect(await ledgerOf(harness, scopeOf(7))).toMatchObject({ external: { ended: expect.any(Number) }, left: { run, cause: 'stopped' } });
+  expect(await ledgerOf(harness, scopeOf(7))).toMatchObject({
+    external: { ended: expect.any(Number) },
+    left: { run, cause: 'stopped' },
+  });
   harness.runner.tool = tool;
 });

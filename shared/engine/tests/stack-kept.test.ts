@@ -1,7 +1,12 @@
 /** Resources that predate Lockkeeper are never deleted, however the first applies ended. */
 import { expect, test } from 'vitest';
 import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
-import { createStackHarness, type StackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
+import {
+  createStackHarness,
+  type StackHarness,
+  stackLine,
+  stacksPolicy,
+} from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 
 const things = { old: '1', a: '1', b: '2' };
@@ -110,12 +115,15 @@ test('a partly created resource is ours and is destroyed', async () => {
   expect([...state.live.keys()]).toEqual([]);
 });
 
-test.each(['timed-out', 'not-understood', 'output-too-large'] as const)('a first apply that fails while planning leaves no entry (%s)', async (cause) => {
-  const self = createStackHarness();
-  self.instead = () => ({ format: 1, words: '', ...toolFailed(cause) });
-  expect(await applies(self, 'one')).toEqual({ net: 'failed' });
-  expect(self.harness.memory.items().filter(({ pk }) => String(pk).startsWith('CLAIM#'))).toEqual([]);
-});
+test.each(['timed-out', 'not-understood', 'output-too-large'] as const)(
+  'a first apply that fails while planning leaves no entry (%s)',
+  async (cause) => {
+    const self = createStackHarness();
+    self.instead = () => ({ format: 1, words: '', ...toolFailed(cause) });
+    expect(await applies(self, 'one')).toEqual({ net: 'failed' });
+    expect(self.harness.memory.items().filter(({ pk }) => String(pk).startsWith('CLAIM#'))).toEqual([]);
+  },
+);
 
 test('a removal with a secret in a resource name is refused before approval (I1)', async () => {
   const self = createStackHarness();

@@ -2,7 +2,12 @@
 import { describe, expect, test } from 'vitest';
 import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
 import { commitOf } from '../../../test/support/harness/harness.ts';
-import { createStackHarness, type StackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
+import {
+  createStackHarness,
+  type StackHarness,
+  stackLine,
+  stacksPolicy,
+} from '../../../test/support/harness/stacks.ts';
 import { type FakeState, toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
@@ -29,7 +34,8 @@ function open(where: Partial<Command> = preview) {
     harness.pull(7, `c${++count}`, lines);
     return command(more, approves);
   }
-  const problem = async (run: Run): Promise<Problem | undefined> => (await harness.report(run.id)).lines.find((line) => line.problem)?.problem;
+  const problem = async (run: Run): Promise<Problem | undefined> =>
+    (await harness.report(run.id)).lines.find((line) => line.problem)?.problem;
   const ledger = () => harness.memory.items().filter(({ sk }) => sk.startsWith('LEDGER#'));
   const entries = (): Entry[] => ledger().flatMap((item) => item['entries'] as Entry[]);
   const destroy = (more: Partial<Command> = {}): Promise<Run> => command({ intent: 'destroy', ...more });
@@ -38,7 +44,11 @@ function open(where: Partial<Command> = preview) {
 }
 
 const empty = (lineage: string): FakeState => ({ lineage, serial: 0, recorded: new Map(), live: new Map() });
-const copyOf = (state: FakeState, more: Partial<FakeState> = {}): FakeState => ({ ...state, recorded: new Map(state.recorded), ...more });
+const copyOf = (state: FakeState, more: Partial<FakeState> = {}): FakeState => ({
+  ...state,
+  recorded: new Map(state.recorded),
+  ...more,
+});
 function filled(lineage: string, address: string): FakeState {
   return { lineage, serial: 3, recorded: new Map([[address, '1']]), live: new Map([[address, '1']]) };
 }
@@ -48,12 +58,15 @@ describe.each([
   ['without approval', preview],
   ['with approval', production],
 ])('%s', (_, where) => {
-  test.each([{}, { when_changed: true }])('a destroy uses the commit of a release that changed nothing (%j)', async (more) => {
-    const { apply, entries } = open(where);
-    await apply([{ ...net, ...more }]);
-    expect((await apply([{ ...net, ...more }])).outcome).toBe('complete');
-    expect(entries()).toMatchObject([{ stack: { commit: commitOf('c2') } }]);
-  });
+  test.each([{}, { when_changed: true }])(
+    'a destroy uses the commit of a release that changed nothing (%j)',
+    async (more) => {
+      const { apply, entries } = open(where);
+      await apply([{ ...net, ...more }]);
+      expect((await apply([{ ...net, ...more }])).outcome).toBe('complete');
+      expect(entries()).toMatchObject([{ stack: { commit: commitOf('c2') } }]);
+    },
+  );
 
   test('a destroy does not use a commit whose apply failed', async () => {
     const { self, apply, destroy, entries, live } = open(where);
@@ -75,7 +88,10 @@ describe.each([
     await apply([net]);
     self.states.set('infra/net', next(self.state()));
     const { serial } = self.state();
-    expect(await problem(await apply([stackLine('net', { a: '2' })]))).toMatchObject({ code: 'STATE_CHANGED', details: { change } });
+    expect(await problem(await apply([stackLine('net', { a: '2' })]))).toMatchObject({
+      code: 'STATE_CHANGED',
+      details: { change },
+    });
     expect([self.state().serial, entries()[0]?.stack?.commit]).toEqual([serial, commitOf('c1')]);
   });
 
@@ -83,7 +99,10 @@ describe.each([
     const { self, apply, command, destroy, problem, live } = open(where);
     await apply([net]);
     const moved = [{ ...net, workspace: 'new' }];
-    expect(await problem(await apply(moved))).toMatchObject({ code: 'STATE_CHANGED', hint: expect.stringContaining('lockkeeper forget net') });
+    expect(await problem(await apply(moved))).toMatchObject({
+      code: 'STATE_CHANGED',
+      hint: expect.stringContaining('lockkeeper forget net'),
+    });
     expect(live('infra/net#new')).toEqual([]);
     self.states.set('infra/net#new', copyOf(self.state(), { lineage: 'migrated', ids: self.state().lineage }));
     expect((await apply(moved)).outcome).toBe('complete');
@@ -99,14 +118,18 @@ describe.each([
     self.states.set('infra/net#new', copyOf(self.state()));
     const grown = stackLine('net', { a: '1', b: '1' });
     await apply([grown]);
-    expect(await problem(await apply([{ ...grown, workspace: 'new' }]))).toMatchObject({ details: { change: 'outdated' } });
+    expect(await problem(await apply([{ ...grown, workspace: 'new' }]))).toMatchObject({
+      details: { change: 'outdated' },
+    });
   });
 
   test.each([true, false])('a second line on one state is refused (state empty: %s)', async (isEmpty) => {
     const { self, apply, problem, live } = open(where);
     self.states.set('infra/app', self.state());
     if (!isEmpty) await apply([net]);
-    expect(await problem(await apply([net, stackLine('app', { b: '1' })]))).toMatchObject({ code: 'OWNED_BY_OTHER_SCOPE' });
+    expect(await problem(await apply([net, stackLine('app', { b: '1' })]))).toMatchObject({
+      code: 'OWNED_BY_OTHER_SCOPE',
+    });
     expect(live().length).toBeLessThan(2);
     expect(self.state().serial).toBe(live().length);
   });
@@ -114,7 +137,10 @@ describe.each([
   test('a first apply deletes nothing that was in the state', async () => {
     const { self, apply, problem, live, entries } = open(where);
     self.states.set('infra/net', filled('other', 'thing.old'));
-    expect(await problem(await apply([net]))).toMatchObject({ code: 'STATE_CHANGED', message: expect.stringContaining('thing.old') });
+    expect(await problem(await apply([net]))).toMatchObject({
+      code: 'STATE_CHANGED',
+      message: expect.stringContaining('thing.old'),
+    });
     expect([live(), entries()]).toEqual([['thing.old'], []]);
   });
 
@@ -129,7 +155,8 @@ describe.each([
   test('a root that moves and moves back survives each prune, and is destroyed in the end', async () => {
     const { self, apply, command, destroy, live } = open(where);
     self.states.set('infra/app', self.state());
-    for (const lines of [[net], [stackLine('app', { a: '1' })], [net]]) expect((await apply(lines)).outcome).toBe('complete');
+    for (const lines of [[net], [stackLine('app', { a: '1' })], [net]])
+      expect((await apply(lines)).outcome).toBe('complete');
     await command(prune);
     expect(live()).toEqual(['thing.a']);
     await destroy();
@@ -148,7 +175,9 @@ describe.each([
     const { self, harness, apply, destroy, problem, ledger, live } = open(where);
     await apply([net]);
     for (const item of ledger()) {
-      const entries = (item['entries'] as Entry[]).map(({ stack: { seen: _seen, fresh: _fresh, ...stack } = {}, ...entry }) => ({ ...entry, stack }));
+      const entries = (item['entries'] as Entry[]).map(
+        ({ stack: { seen: _seen, fresh: _fresh, ...stack } = {}, ...entry }) => ({ ...entry, stack }),
+      );
       await harness.memory.table.write(item, { set: { entries } }, present);
     }
     const state = self.state();
@@ -173,7 +202,10 @@ test('a preview cannot take the state of production, even one that production no
   await apply([net]);
   await apply([stackLine('web', {})]);
   const run = await apply([stackLine('app', { a: '2' })], { ...preview, environment: 'preview' });
-  expect(await problem(run)).toMatchObject({ code: 'OWNED_BY_OTHER_SCOPE', message: expect.stringContaining('production') });
+  expect(await problem(run)).toMatchObject({
+    code: 'OWNED_BY_OTHER_SCOPE',
+    message: expect.stringContaining('production'),
+  });
   expect([live(), self.state().live.get('thing.a')]).toEqual([['thing.a'], '1']);
 });
 
@@ -181,12 +213,15 @@ test('a state that another line has claimed but not yet filled is refused to a s
   const { self, apply, problem } = open(production);
   self.states.set('infra/app', self.state());
   await apply([stackLine('net', {})]);
-  expect(await problem(await apply([stackLine('app', { a: '1' })], { ...preview, environment: 'preview' }))).toMatchObject({ code: 'OWNED_BY_OTHER_SCOPE' });
+  expect(
+    await problem(await apply([stackLine('app', { a: '1' })], { ...preview, environment: 'preview' })),
+  ).toMatchObject({ code: 'OWNED_BY_OTHER_SCOPE' });
 });
 
 test('a destroy removes the stack from the index of states', async () => {
   const { harness, apply, destroy } = open();
-  const listed = (): unknown[] => harness.memory.items().flatMap(({ pk, stacks }) => (pk.startsWith('STATE#') ? stacks : []));
+  const listed = (): unknown[] =>
+    harness.memory.items().flatMap(({ pk, stacks }) => (pk.startsWith('STATE#') ? stacks : []));
   await apply([net]);
   await apply([stackLine('net', { b: '1' })]);
   expect(listed()).toHaveLength(3);
@@ -224,7 +259,12 @@ test('a stack is kept once it has imported a resource', async () => {
 
 test('a state that keeps changing fails the line after a few jobs', async () => {
   const { self, apply, problem } = open();
-  self.instead = () => ({ format: 1, words: '', ...toolFailed('state-unexpected'), seen: { resources: [], providers: [] } });
+  self.instead = () => ({
+    format: 1,
+    words: '',
+    ...toolFailed('state-unexpected'),
+    seen: { resources: [], providers: [] },
+  });
   expect(await problem(await apply([net]))).toMatchObject({ code: 'TOOL_FAILED' });
   expect(self.jobs()).toHaveLength(4);
 });

@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
 import { answer, putPolicy, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { commitOf, planPath, repository } from '../../../test/support/harness/harness.ts';
-import { createStackHarness, type StackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
+import {
+  createStackHarness,
+  type StackHarness,
+  stackLine,
+  stacksPolicy,
+} from '../../../test/support/harness/stacks.ts';
 import type { Run } from '../../model/run/run.ts';
 import { edited, enableDashboard, pushed, rowsNow, selecting } from '../../reporting/dashboard/dashboard.fixture.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
@@ -10,14 +15,16 @@ import { deriveCacheKey } from '../stacks/cache-key.ts';
 type Line = ReturnType<typeof stackLine>;
 type Files = Readonly<Record<string, string>>;
 
-const watched = (id: string, things: object = { a: '1', b: '1' }, more: object = {}): Line => stackLine(id, things, { when_changed: true, ...more });
+const watched = (id: string, things: object = { a: '1', b: '1' }, more: object = {}): Line =>
+  stackLine(id, things, { when_changed: true, ...more });
 const net = [watched('net')];
 let commits = 0;
 
 function commit({ harness }: StackHarness, lines: readonly Line[], files: Files = {}): string {
   const name = `c${++commits}`;
   const roots = Object.fromEntries(lines.map(({ path }) => [`${path}/main.tf`, '']));
-  for (const [path, text] of Object.entries({ ...roots, 'README.md': name, ...files })) harness.code.commit(commitOf(name), path, text);
+  for (const [path, text] of Object.entries({ ...roots, 'README.md': name, ...files }))
+    harness.code.commit(commitOf(name), path, text);
   return name;
 }
 
@@ -32,8 +39,15 @@ async function ranIn({ runner, harness }: StackHarness, action: () => Promise<un
     .sort();
 }
 
-const release = (self: StackHarness, lines: readonly Line[], files: Files = {}, outcome = 'complete'): Promise<string[]> =>
-  ranIn(self, async () => expect(await self.harness.release(7, commit(self, lines, files), lines)).toMatchObject({ outcome }));
+const release = (
+  self: StackHarness,
+  lines: readonly Line[],
+  files: Files = {},
+  outcome = 'complete',
+): Promise<string[]> =>
+  ranIn(self, async () =>
+    expect(await self.harness.release(7, commit(self, lines, files), lines)).toMatchObject({ outcome }),
+  );
 
 async function released(lines: readonly Line[] = net): Promise<StackHarness> {
   const self = createStackHarness();
@@ -53,12 +67,15 @@ test('of 20 roots, only those with a changed file, module or variable run', asyn
   expect(await release(self, lines.with(9, watched('r9', { a: '2' })), edits)).toEqual(['r1', 'r2', 'r5', 'r9']);
 });
 
-test.each([{ version: '1.12.0' }, { tool: 'tofu' }, { outputs: ['a'] }, { when_changed: false }, { when_changed: ['../../README.md'] }])(
-  '%j runs the stack',
-  async (more) => {
-    expect(await release(await released(), [watched('net', undefined, more)])).toEqual(['net']);
-  },
-);
+test.each([
+  { version: '1.12.0' },
+  { tool: 'tofu' },
+  { outputs: ['a'] },
+  { when_changed: false },
+  { when_changed: ['../../README.md'] },
+])('%j runs the stack', async (more) => {
+  expect(await release(await released(), [watched('net', undefined, more)])).toEqual(['net']);
+});
 
 test('a rotated secret, a policy variable and an upgraded tool each run the stack', async () => {
   const lines = [watched('net', { a: { secret: 'env://TOKEN' } })];
@@ -74,10 +91,17 @@ test('a rotated secret, a policy variable and an upgraded tool each run the stac
 test('dependants get the outputs of a skipped stack, and secret ones stay secret', async () => {
   const lines = [watched('net', { a: 'plain', key: { secret: 'env://TOKEN' } }, { outputs: ['a', 'key'] })];
   const self = await released(lines);
-  expect(await release(self, [...lines, watched('app', { a: { from: 'net.a' }, key: { from: 'net.key' } })])).toEqual(['app']);
-  expect(self.runner.began.at(-1)?.work).toMatchObject({ variables: { a: 'plain', key: 'CANARY-one' }, secretVariables: ['key'] });
+  expect(await release(self, [...lines, watched('app', { a: { from: 'net.a' }, key: { from: 'net.key' } })])).toEqual([
+    'app',
+  ]);
+  expect(self.runner.began.at(-1)?.work).toMatchObject({
+    variables: { a: 'plain', key: 'CANARY-one' },
+    secretVariables: ['key'],
+  });
   const { memory, bucket, logged } = self.harness;
-  expect(JSON.stringify([memory.items(), bucket.keys().map((key) => bucket.bodies(key)), logged])).not.toContain('CANARY');
+  expect(JSON.stringify([memory.items(), bucket.keys().map((key) => bucket.bodies(key)), logged])).not.toContain(
+    'CANARY',
+  );
 });
 
 test('a stack runs after its upstream stack has changed, even in an earlier run', async () => {
@@ -112,7 +136,9 @@ test.each([
     const name = commit(self, lines);
     const run = await (isGated ? runAwaitingApproval(self.harness, lines, name) : self.harness.release(7, name, lines));
     expect(run.phase === 'awaiting' ? await answer(self.harness, run) : run).toMatchObject({ outcome: 'complete' });
-    hasOrphan.push(JSON.stringify(self.harness.memory.items().map((item) => item['entries'])).includes('"orphan":true'));
+    hasOrphan.push(
+      JSON.stringify(self.harness.memory.items().map((item) => item['entries'])).includes('"orphan":true'),
+    );
   }
   expect(hasOrphan).toEqual([false, true, false]);
 });
@@ -126,7 +152,13 @@ test('a new dependency reaches the ledger, which orders the destroy', async () =
 
 test('--reconcile runs an unchanged stack', async () => {
   const self = await released();
-  const reconcile = () => self.harness.command({ commit: `c${commits}`, scope: 'pr-7', branch: 'feat-7', options: { busy: 'fail', reconcile: true } });
+  const reconcile = () =>
+    self.harness.command({
+      commit: `c${commits}`,
+      scope: 'pr-7',
+      branch: 'feat-7',
+      options: { busy: 'fail', reconcile: true },
+    });
   expect(await ranIn(self, reconcile)).toEqual(['net']);
 });
 
@@ -188,7 +220,8 @@ test('no pull request gets the cache key of production [SEC-117]', async () => {
   const self = createStackHarness();
   const run = await runAwaitingApproval(self.harness, net);
   const { keys, clock } = self.harness.world();
-  const keyOf = (more: Partial<Run>): string | undefined => deriveCacheKey(keys.sealing, { ...run, ...more }, 'plan', clock.now());
+  const keyOf = (more: Partial<Run>): string | undefined =>
+    deriveCacheKey(keys.sealing, { ...run, ...more }, 'plan', clock.now());
   expect(keyOf({ id: 'later', commit: 'later' })).toBe(self.runner.began[0]?.work.cacheKey);
   expect(keyOf({ options: { busy: 'wait', afterMerge: true } })).toBeUndefined();
   const distinct = [

@@ -2,7 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
 import { scopeOf } from '../../../test/support/harness/harness.ts';
-import { createStackHarness, type StackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
+import {
+  createStackHarness,
+  type StackHarness,
+  stackLine,
+  stacksPolicy,
+} from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import { encryptObject } from '../../iac/jobs/encrypted-object.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -18,7 +23,10 @@ async function awaitingApproval({ harness }: StackHarness, changes: readonly obj
 
 test('without approval, one job plans and applies the stack and returns its outputs', async () => {
   const self = createStackHarness();
-  const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }), { id: 'app', things: { x: { from: 'net.a' } } }]);
+  const run = await self.harness.release(7, 'one', [
+    stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }),
+    { id: 'app', things: { x: { from: 'net.a' } } },
+  ]);
   expect(await self.harness.report(run.id)).toMatchObject({ status: 'complete' });
   expect(self.jobs()).toEqual(['plan-and-apply']);
   expect([...self.state().live]).toEqual([
@@ -53,7 +61,14 @@ test('a state change after approval is recorded as stale before replanning and a
   expect(done.outcome).toBe('complete');
   expect([...self.state().live]).toEqual([['thing.a', '1']]);
   expect((await self.harness.report(run.id)).stops).toEqual([
-    { round: 1, step: 'net', cause: 'state', approved: run.question?.digest, replanned: again.question?.digest, differs: false },
+    {
+      round: 1,
+      step: 'net',
+      cause: 'state',
+      approved: run.question?.digest,
+      replanned: again.question?.digest,
+      differs: false,
+    },
   ]);
 });
 
@@ -65,7 +80,9 @@ test('a tampered saved plan fails the line (I7)', async () => {
   self.harness.bucket.plant(name, other);
   const done = await answer(self.harness, run);
   expect(done.outcome).toBe('failed');
-  expect((await self.harness.report(run.id)).lines).toMatchObject([{ status: 'failed', problem: { code: 'PLAN_CORRUPT' } }]);
+  expect((await self.harness.report(run.id)).lines).toMatchObject([
+    { status: 'failed', problem: { code: 'PLAN_CORRUPT' } },
+  ]);
   expect(self.state().live.size).toBe(0);
 });
 
@@ -94,7 +111,9 @@ test('a pull request preview does not take the state lock (I4)', async () => {
   await self.harness.quiet();
   const ofProduction = [...self.harness.code.checks].find(([name]) => name.includes('after merge'))?.[1];
   expect(ofProduction).toMatchObject({ conclusion: 'success' });
-  expect(self.harness.runner.began.filter(({ work }) => work.do === 'plan').map(({ work }) => work.lock)).toEqual([false]);
+  expect(self.harness.runner.began.filter(({ work }) => work.do === 'plan').map(({ work }) => work.lock)).toEqual([
+    false,
+  ]);
 });
 
 test('a passing recheck applies the approved plan, not its own (R4.5)', async () => {
@@ -126,7 +145,9 @@ test('a failed apply lists what was and was not done, and is not rolled back', a
   const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1', b: '2' })]);
   const report = await self.harness.report(run.id);
   expect(report.status).toBe('failed');
-  expect(report.lines).toMatchObject([{ status: 'failed', problem: { code: 'TOOL_FAILED' }, notes: { done: 'thing.a', 'not done': 'thing.b' } }]);
+  expect(report.lines).toMatchObject([
+    { status: 'failed', problem: { code: 'TOOL_FAILED' }, notes: { done: 'thing.a', 'not done': 'thing.b' } },
+  ]);
   expect(report.kept).toEqual(['terraform infra/net (stacks are not rolled back; applied changes remain)']);
   self.breaksAfter = undefined;
   const next = await self.harness.release(7, 'two', [stackLine('net', { a: '1', b: '2' })]);
@@ -155,7 +176,9 @@ test('a stack with older resources is released, not destroyed (R1.69)', async ()
   const gone = await self.harness.close(7, 'one');
   expect(gone.outcome).toBe('complete');
   expect([...state.live.keys()]).toEqual(['thing.old', 'thing.a']);
-  expect((await self.harness.report(gone.id)).kept).toEqual(['terraform infra/net (had resources before Lockkeeper first applied it)']);
+  expect((await self.harness.report(gone.id)).kept).toEqual([
+    'terraform infra/net (had resources before Lockkeeper first applied it)',
+  ]);
 });
 
 test('a protected stack is destroyed with its approved destroy plan', async () => {
@@ -165,7 +188,9 @@ test('a protected stack is destroyed with its approved destroy plan', async () =
   await self.harness.quiet();
   const run = await self.harness.run(id);
   expect(run).toMatchObject({ phase: 'awaiting' });
-  expect((await self.harness.report(id)).lines).toMatchObject([{ status: 'delete', changes: [{ label: 'thing.a' }, { label: 'thing.b' }] }]);
+  expect((await self.harness.report(id)).lines).toMatchObject([
+    { status: 'delete', changes: [{ label: 'thing.a' }, { label: 'thing.b' }] },
+  ]);
   const done = await answer(self.harness, run);
   expect(done.outcome).toBe('complete');
   expect(self.state().live.size).toBe(0);
@@ -178,7 +203,13 @@ test('a removed line orphans its stack, and a prune destroys it', async () => {
   const next = await self.harness.release(7, 'two', [{ id: 'app', things: { x: '1' } }]);
   expect((await self.harness.report(next.id)).drift).toMatchObject([{ kind: 'orphan', line: 'net' }]);
   expect(self.state().live.size).toBe(1);
-  const id = await self.harness.command({ commit: 'two', scope: 'pr-7', branch: 'feat-7', intent: 'prune', options: { busy: 'fail', confirmed: true } });
+  const id = await self.harness.command({
+    commit: 'two',
+    scope: 'pr-7',
+    branch: 'feat-7',
+    intent: 'prune',
+    options: { busy: 'fail', confirmed: true },
+  });
   await self.harness.quiet();
   expect((await self.harness.run(id)).outcome).toBe('complete');
   expect(self.state().live.size).toBe(0);
@@ -190,10 +221,18 @@ test('pruning the old path of a moved root destroys nothing (I5, I8)', async () 
   await self.harness.release(7, 'one', line('infra/net'));
   self.states.set('infra/moved', self.state());
   await self.harness.release(7, 'two', line('infra/moved'));
-  const id = await self.harness.command({ commit: 'two', scope: 'pr-7', branch: 'feat-7', intent: 'prune', options: { busy: 'fail', confirmed: true } });
+  const id = await self.harness.command({
+    commit: 'two',
+    scope: 'pr-7',
+    branch: 'feat-7',
+    intent: 'prune',
+    options: { busy: 'fail', confirmed: true },
+  });
   await self.harness.quiet();
   expect(await self.harness.run(id)).toMatchObject({ outcome: 'complete' });
-  expect((await self.harness.report(id)).kept).toEqual(['terraform infra/net (terraform infra/moved has the same state)']);
+  expect((await self.harness.report(id)).kept).toEqual([
+    'terraform infra/net (terraform infra/moved has the same state)',
+  ]);
   expect([...self.state().live.keys()]).toEqual(['thing.a']);
   const claims = self.harness.memory.items().filter(({ sk }) => sk === 'CLAIM');
   expect(claims.map((claim) => (claim['identity'] as { key: string }).key)).toEqual(['infra/moved']);
@@ -206,9 +245,17 @@ test('a root moved to another line is still destroyed with its scope (I5, I8)', 
   await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   self.states.set('infra/moved', self.state());
   await self.harness.release(7, 'two', [stackLine('web', { a: '1' }, { path: 'infra/moved' })]);
-  const id = await self.harness.command({ commit: 'two', scope: 'pr-7', branch: 'feat-7', intent: 'prune', options: { busy: 'fail', confirmed: true } });
+  const id = await self.harness.command({
+    commit: 'two',
+    scope: 'pr-7',
+    branch: 'feat-7',
+    intent: 'prune',
+    options: { busy: 'fail', confirmed: true },
+  });
   await self.harness.quiet();
-  expect((await self.harness.report(id)).kept).toEqual(['terraform infra/net (terraform infra/moved has the same state)']);
+  expect((await self.harness.report(id)).kept).toEqual([
+    'terraform infra/net (terraform infra/moved has the same state)',
+  ]);
   expect(self.state().live.size).toBe(1);
   expect((await self.harness.close(7, 'two')).outcome).toBe('complete');
   expect(self.state().live.size).toBe(0);
@@ -219,7 +266,13 @@ test('a plan with only deletions still provides outputs', async () => {
   const app = { id: 'app', things: { x: { from: 'net.a' } } };
   const net = (things: object) => stackLine('net', things, { outputs: ['a'] });
   await self.harness.release(7, 'one', [net({ a: '1', b: '1' }), app]);
-  const next = await self.harness.command({ commit: 'two', scope: 'pr-7', branch: 'feat-7', intent: 'plan', options: { busy: 'wait' } });
+  const next = await self.harness.command({
+    commit: 'two',
+    scope: 'pr-7',
+    branch: 'feat-7',
+    intent: 'plan',
+    options: { busy: 'wait' },
+  });
   self.harness.pull(7, 'two', [net({ a: '1' }), app]);
   await self.harness.quiet();
   expect((await self.harness.report(next)).lines.map(({ id, status }) => [id, status])).toEqual([
@@ -234,13 +287,18 @@ test('a stack owned by another scope is refused before approval', async () => {
   const run = await awaitingApproval(self, [stackLine('net', { a: '2' })]);
   expect(run).toMatchObject({ phase: 'done', outcome: 'failed' });
   const [line] = (await self.harness.report(run.id)).lines;
-  expect(line).toMatchObject({ status: 'blocked', problem: { code: 'OWNED_BY_OTHER_SCOPE', hint: expect.stringContaining('workspace') } });
+  expect(line).toMatchObject({
+    status: 'blocked',
+    problem: { code: 'OWNED_BY_OTHER_SCOPE', hint: expect.stringContaining('workspace') },
+  });
 });
 
 test('no tool runs in a simulation', async () => {
   const self = createStackHarness({ simulated: true });
   const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
-  expect((await self.harness.report(run.id)).lines).toMatchObject([{ status: 'blocked', problem: { code: 'STACK_NOT_SIMULATED' } }]);
+  expect((await self.harness.report(run.id)).lines).toMatchObject([
+    { status: 'blocked', problem: { code: 'STACK_NOT_SIMULATED' } },
+  ]);
   expect(self.jobs()).toEqual([]);
 });
 
@@ -263,7 +321,14 @@ test('job end events do not speed up lock retries', async () => {
         self.harness.queues.deliver({
           queue: 'lines',
           at: self.harness.clock.now(),
-          message: { format: 1, run: pk.slice('RUN#'.length), round: round as number, phase: phase as 'applying', line: 'net', group: '7101' },
+          message: {
+            format: 1,
+            run: pk.slice('RUN#'.length),
+            round: round as number,
+            phase: phase as 'applying',
+            line: 'net',
+            group: '7101',
+          },
         });
     return undefined;
   };
@@ -290,7 +355,10 @@ test('the line continues once the state lock is released', async () => {
 
 test('two lines that name one stack are refused in the plan', async () => {
   const self = createStackHarness();
-  const run = await awaitingApproval(self, [stackLine('net', { a: '1' }), stackLine('too', { a: '1' }, { path: 'infra/net' })]);
+  const run = await awaitingApproval(self, [
+    stackLine('net', { a: '1' }),
+    stackLine('too', { a: '1' }, { path: 'infra/net' }),
+  ]);
   expect(await self.harness.statuses(run.id)).toEqual({ net: 'create', too: 'blocked' });
   expect(run.outcome).toBe('failed');
 });
@@ -305,7 +373,10 @@ test('a stack that policy does not allow is denied before any secret is read', a
 
 test('the tool gets only the environment from policy, and no secret is stored or shown (I1)', async () => {
   const self = createStackHarness();
-  putPolicy(self.harness, stacksPolicy({ env: { TF_LOG: 'off' }, secrets: { STATE_PASSWORD: 'env://STATE_PASSWORD' } }));
+  putPolicy(
+    self.harness,
+    stacksPolicy({ env: { TF_LOG: 'off' }, secrets: { STATE_PASSWORD: 'env://STATE_PASSWORD' } }),
+  );
   self.harness.secrets.set('STATE_PASSWORD', 'canary-of-the-state');
   self.harness.secrets.set('DB', 'canary-of-a-variable');
   self.words = 'it said canary-of-the-state and canary-of-a-variable';
@@ -314,7 +385,10 @@ test('the tool gets only the environment from policy, and no secret is stored or
     { id: 'app', things: { x: { from: 'net.a' } } },
   ]);
   expect(run.outcome).toBe('complete');
-  expect(self.harness.runner.began[0]?.work.environment).toEqual({ TF_LOG: 'off', STATE_PASSWORD: 'canary-of-the-state' });
+  expect(self.harness.runner.began[0]?.work.environment).toEqual({
+    TF_LOG: 'off',
+    STATE_PASSWORD: 'canary-of-the-state',
+  });
   expect(self.harness.provider.names()).toEqual(['x=canary-of-a-variable']);
   const everything = JSON.stringify([
     self.harness.memory.items().map((item) => ({ ...item })),
@@ -346,7 +420,10 @@ test('an unchanged stack of another scope is refused, because that scope could d
   await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   const run = await awaitingApproval(self, [stackLine('net', { a: '1' })], 'two');
   expect(run.outcome).toBe('failed');
-  expect(await self.harness.report(run.id)).toMatchObject({ managed: 0, lines: [{ problem: { code: 'OWNED_BY_OTHER_SCOPE' } }] });
+  expect(await self.harness.report(run.id)).toMatchObject({
+    managed: 0,
+    lines: [{ problem: { code: 'OWNED_BY_OTHER_SCOPE' } }],
+  });
 });
 
 test('a destroy uses the last applied commit, not a later failed one (I8, R0.15)', async () => {
@@ -354,7 +431,8 @@ test('a destroy uses the last applied commit, not a later failed one (I8, R0.15)
   const made = async () => (await readLedgerLine(self.harness.memory.table, scopeOf(7), 'net'))?.entries[0]?.stack;
   await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   const first = await made();
-  self.instead = (work) => (work.do === 'plan-and-apply' && !work.destroys ? { format: 1, words: '', ...toolFailed('plan-failed') } : undefined);
+  self.instead = (work) =>
+    work.do === 'plan-and-apply' && !work.destroys ? { format: 1, words: '', ...toolFailed('plan-failed') } : undefined;
   for (const commit of ['two', 'three']) {
     const failed = await self.harness.release(7, commit, [stackLine('net', { a: '2' }, { version: '1.11.4' })]);
     expect(await self.harness.statuses(failed.id)).toEqual({ net: 'failed' });

@@ -14,7 +14,8 @@ function api() {
   const http: ProviderHttp = {
     async send(request) {
       shown.asked.push(`${request.method} ${request.path}`);
-      if (shown.state === 'absent') throw new LockkeeperError({ code: 'PROVIDER_NOT_FOUND', message: 'no such member', details: { status: 404 } });
+      if (shown.state === 'absent')
+        throw new LockkeeperError({ code: 'PROVIDER_NOT_FOUND', message: 'no such member', details: { status: 404 } });
       if (shown.state === 'broken') throw new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' });
       return request.answer.parse({ member: { state: shown.state } });
     },
@@ -40,7 +41,8 @@ async function release(harness: Harness, commit: string, line: object = invite) 
   return harness.release(7, commit, [line], { providers });
 }
 
-const entriesOf = async (harness: Harness) => (await readLedgerLine(harness.memory.table, scopeOf(7), 'invite'))?.entries ?? [];
+const entriesOf = async (harness: Harness) =>
+  (await readLedgerLine(harness.memory.table, scopeOf(7), 'invite'))?.entries ?? [];
 
 test('a step verified by the API needs no confirmation and is checked on every run (R1.55)', async () => {
   const { shown, harness } = api();
@@ -77,7 +79,11 @@ test('a confirmation overrides a failing check (R1.55)', async () => {
   const run = await release(harness, 'd1');
   const found = await findStep(harness.world(), scopeOf(7), 'invite');
   if ('done' in found) throw new Error('it was done before');
-  await confirmStep(harness.world(), scopeOf(7), found, { by: { name: 'kim', through: 'github' }, start: 'one', at: '2026-01-01T00:00:00.000Z' });
+  await confirmStep(harness.world(), scopeOf(7), found, {
+    by: { name: 'kim', through: 'github' },
+    start: 'one',
+    at: '2026-01-01T00:00:00.000Z',
+  });
   await harness.quiet();
   expect(await harness.statuses(run.id)).toEqual({ invite: 'applied' });
   const asked = shown.asked.length;
@@ -97,6 +103,8 @@ test('an unavailable API fails the line', async () => {
   shown.state = 'broken';
   const run = await release(harness, 'f1');
   expect(run.outcome).toBe('failed');
-  expect((await harness.report(run.id)).lines).toMatchObject([{ status: 'failed', problem: { code: 'PROVIDER_INVALID' } }]);
+  expect((await harness.report(run.id)).lines).toMatchObject([
+    { status: 'failed', problem: { code: 'PROVIDER_INVALID' } },
+  ]);
   expect(await entriesOf(harness)).toEqual([]);
 });

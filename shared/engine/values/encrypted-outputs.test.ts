@@ -15,7 +15,9 @@ test('decrypting outputs masks strings and numbers, but not booleans (R1.102, I1
 
   expect(decryptLineOutputs({ redactor }, secrets, { run: 'r1', spec, sealed })).toEqual(outputs);
 
-  expect(redactor.mask('it is true, not false: one-password, 48151623')).toBe('it is true, not false: [REDACTED], [REDACTED]');
+  expect(redactor.mask('it is true, not false: one-password, 48151623')).toBe(
+    'it is true, not false: [REDACTED], [REDACTED]',
+  );
 });
 
 test('outputs decrypt only for their own line and run', () => {

@@ -5,8 +5,12 @@ import { decrypt, encrypt, encryptionKeyIdOf } from '../../secrets/encryption.ts
 import type { EncryptionKey } from '../../secrets/keys.ts';
 
 /** Encrypts sensitive outputs with the run's key, bound to this run and line. */
-export const encryptOutputs = (key: EncryptionKey, run: string, line: string, outputs: Readonly<Record<string, Scalar>>): string =>
-  encrypt(key, JSON.stringify(outputs), encryptionContext(run, line));
+export const encryptOutputs = (
+  key: EncryptionKey,
+  run: string,
+  line: string,
+  outputs: Readonly<Record<string, Scalar>>,
+): string => encrypt(key, JSON.stringify(outputs), encryptionContext(run, line));
 
 /**
  * Decrypts a line's sensitive outputs and registers them with the redactor. Empty if there are none or the run's key was deleted.

@@ -11,7 +11,11 @@ export const encryptValue = ({ keys }: Pick<WorkerPorts, 'keys'>, identity: Iden
   encrypt(keys.sealing, JSON.stringify(value), previousContext(identity));
 
 /** Decrypts a value and masks it from now on, because a provider's error may quote it. @throws LockkeeperError SEAL_UNREADABLE. */
-export function decryptValue({ keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>, entry: Entry, sealed: string): Previous {
+export function decryptValue(
+  { keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>,
+  entry: Entry,
+  sealed: string,
+): Previous {
   const value = JSON.parse(decrypt(keys.sealing, sealed, previousContext(entry))) as Previous;
   // A value such as `production` is already public in the label, which masking would garble.
   const secrets = [value.secret, ...stringsIn(value.secret)].filter((text) => !entry.label.includes(text));

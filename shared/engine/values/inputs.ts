@@ -19,7 +19,8 @@ import type { RunSecrets } from './run-secrets.ts';
 export type LineDependency = RunLine & { readonly redeploy?: RunLine };
 
 /** The failure of the external event that would have provided the line's outputs. */
-const eventFailureOf = ({ result, redeploy }: LineDependency): Problem | undefined => result?.externalFailed ?? redeploy?.result?.externalFailed;
+const eventFailureOf = ({ result, redeploy }: LineDependency): Problem | undefined =>
+  result?.externalFailed ?? redeploy?.result?.externalFailed;
 
 /** `dead`: a dependency will not succeed in this round. */
 export type DependencyState =
@@ -28,14 +29,30 @@ export type DependencyState =
   | { readonly state: 'waiting'; readonly on: string; readonly event: string };
 
 /** Statuses that allow dependent lines to proceed. */
-const successStatuses: ReadonlySet<string> = new Set(['applied', 'unchanged', 'create', 'update', 'adopt', 'pending', 'todo', 'run']);
+const successStatuses: ReadonlySet<string> = new Set([
+  'applied',
+  'unchanged',
+  'create',
+  'update',
+  'adopt',
+  'pending',
+  'todo',
+  'run',
+]);
 
 /**
  * Reads a line's dependencies in this phase with strong consistency and decides whether it can proceed.
  * @throws RetryLater if a dependency has not finished yet.
  */
-export async function readDependencies(ports: Pick<Ports, 'table'>, run: Run, line: RunLine, acceptedStatuses = successStatuses): Promise<DependencyState> {
-  const lines = await together([...line.spec.needs, ...(line.spec.awaits ?? [])].map((id) => readRunLine(ports.table, run.id, id)));
+export async function readDependencies(
+  ports: Pick<Ports, 'table'>,
+  run: Run,
+  line: RunLine,
+  acceptedStatuses = successStatuses,
+): Promise<DependencyState> {
+  const lines = await together(
+    [...line.spec.needs, ...(line.spec.awaits ?? [])].map((id) => readRunLine(ports.table, run.id, id)),
+  );
   const found = lines.filter((needed) => needed !== undefined);
   const waiting = found.find((needed) => needed.result?.status === 'waiting');
   if (waiting)
@@ -61,14 +78,20 @@ export async function readDependencies(ports: Pick<Ports, 'table'>, run: Run, li
   }
   const redeploys = new Map(found.map((one) => [one.spec.id, one]));
   const withRedeploy = (one: RunLine): LineDependency => {
-    const redeploy = line.spec.awaits?.includes(one.spec.redeployedBy ?? '') ? redeploys.get(one.spec.redeployedBy as string) : undefined;
+    const redeploy = line.spec.awaits?.includes(one.spec.redeployedBy ?? '')
+      ? redeploys.get(one.spec.redeployedBy as string)
+      : undefined;
     return redeploy === undefined ? one : { ...one, redeploy };
   };
   return { state: 'ready', lines: found.filter((one) => one.spec.redeploy === undefined).map(withRedeploy) };
 }
 
 /** Finds a failed external event that would have provided one of the line's inputs. */
-export async function findFailedEvent(ports: Pick<Ports, 'table'>, run: Run, { spec }: RunLine): Promise<Problem | undefined> {
+export async function findFailedEvent(
+  ports: Pick<Ports, 'table'>,
+  run: Run,
+  { spec }: RunLine,
+): Promise<Problem | undefined> {
   for (const { line, output } of outputsIn(spec.params)) {
     const producer = await readRunLine(ports.table, run.id, line);
     const by = producer?.spec.redeployedBy;
@@ -84,7 +107,9 @@ export async function findFailedEvent(ports: Pick<Ports, 'table'>, run: Run, { s
 export function findFailedInput(params: ResolvedParams, needed: readonly LineDependency[]): Problem | undefined {
   const awaited = leaves(params).flatMap(({ value }) => pendingIn(value).map(splitReference));
   return needed.flatMap((one) =>
-    awaited.flatMap(({ line, output }) => (line === one.spec.id ? (one.result?.unavailable?.[output] ?? eventFailureOf(one) ?? []) : [])),
+    awaited.flatMap(({ line, output }) =>
+      line === one.spec.id ? (one.result?.unavailable?.[output] ?? eventFailureOf(one) ?? []) : [],
+    ),
   )[0];
 }
 
@@ -109,13 +134,20 @@ export function resolveLine(
     secret: (reference) => secrets.references[reference],
   });
   for (const { path, value } of leaves(params)) {
-    if (value.kind === 'known' && value.parts && value.sensitive) ports.redactor.register(String(value.value), `${line.spec.id}.${path}`);
+    if (value.kind === 'known' && value.parts && value.sensitive)
+      ports.redactor.register(String(value.value), `${line.spec.id}.${path}`);
   }
   return params;
 }
 
 /** Describes one output of a finished line. During planning, a once-only output is pending if the line would still create something. */
-function sourceOf(ports: Pick<Ports, 'registry'>, run: Run, line: LineDependency | undefined, output: string, value: Scalar | undefined): OutputSource {
+function sourceOf(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  line: LineDependency | undefined,
+  output: string,
+  value: Scalar | undefined,
+): OutputSource {
   if (!line) return { value, sensitive: false };
   const spec = declaredOutputs(opOf(ports, line.spec), line.spec.params)[output];
   // `storeOutputs` also stores null for an unmarked output that contains a secret.
@@ -127,10 +159,17 @@ function sourceOf(ports: Pick<Ports, 'registry'>, run: Run, line: LineDependency
   return { value, sensitive, once: { of: once?.[output], ...(awaited ? { awaited } : {}) } };
 }
 
-const stored = ({ result, redeploy }: LineDependency): LineResult['outputs'] => ({ ...result?.outputs, ...redeploy?.result?.outputs });
+const stored = ({ result, redeploy }: LineDependency): LineResult['outputs'] => ({
+  ...result?.outputs,
+  ...redeploy?.result?.outputs,
+});
 
 /** All outputs of a finished line and its redeploy, with sensitive values decrypted. */
-function decryptOutputs(ports: Pick<Ports, 'redactor'>, secrets: RunSecrets, { redeploy, ...line }: LineDependency): Record<string, Scalar> {
+function decryptOutputs(
+  ports: Pick<Ports, 'redactor'>,
+  secrets: RunSecrets,
+  { redeploy, ...line }: LineDependency,
+): Record<string, Scalar> {
   if (redeploy) return { ...decryptOutputs(ports, secrets, line), ...decryptOutputs(ports, secrets, redeploy) };
   const result = line.result as LineResult;
   const known = Object.entries(result.outputs).filter((entry): entry is [string, Scalar] => entry[1] !== null);

@@ -6,7 +6,11 @@ export const emptyResult = { changes: [], outputs: {} } as const;
 
 /** The line is skipped because another run holds the lease. */
 export const leaseLost = (holder = 'unknown'): JobOutcome => ({
-  result: { ...emptyResult, status: 'skipped', problem: { code: 'LOCK_LOST', message: `Run ${holder} took over the lease on this scope.` } },
+  result: {
+    ...emptyResult,
+    status: 'skipped',
+    problem: { code: 'LOCK_LOST', message: `Run ${holder} took over the lease on this scope.` },
+  },
 });
 
 /** The line is skipped because the approval does not cover it. The caller must first mark the round as stale (P7). */

@@ -18,7 +18,9 @@ export function storeOutputs(ports: Pick<Ports, 'redactor'>, line: LineSpec, op:
   const isMarked = (name: string) => declared[name]?.sensitive === true || declared[name]?.once === true;
   const isSensitive = (name: string) => isMarked(name) || ports.redactor.contains(String(outputs[name]));
   const withheld = Object.keys(outputs).filter((name) => isSensitive(name) && !isMarked(name));
-  const shown = Object.fromEntries(Object.entries(outputs).map(([name, value]) => [name, isSensitive(name) ? null : value]));
+  const shown = Object.fromEntries(
+    Object.entries(outputs).map(([name, value]) => [name, isSensitive(name) ? null : value]),
+  );
   const secret = Object.fromEntries(Object.entries(outputs).filter(([name]) => isSensitive(name)));
   const isNeeded = Object.keys(secret).length > 0 && line.dependants.length > 0;
   return { outputs: shown, withheld, secret: isNeeded ? secret : undefined };

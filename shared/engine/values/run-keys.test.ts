@@ -15,9 +15,20 @@ const keysWith = (digit: string) => keysOf({ fingerprint: 'f'.repeat(64), sealin
 
 it('a worker that read the sealing key before it was replaced opens the secrets of a newer run', async () => {
   let stored = keysWith('a');
-  const worker = { table: memoryTable().table, ids: countingIds(), keys: await reloadableKeys(async () => stored), redactor: createRedactor() };
+  const worker = {
+    table: memoryTable().table,
+    ids: countingIds(),
+    keys: await reloadableKeys(async () => stored),
+    redactor: createRedactor(),
+  };
   stored = keysWith('b');
-  const sealed = encryptSecretSet(stored.sealing, 'run', { references: { 'env://A': 'canary-value' }, failures: {}, credentials: {} });
+  const sealed = encryptSecretSet(stored.sealing, 'run', {
+    references: { 'env://A': 'canary-value' },
+    failures: {},
+    credentials: {},
+  });
   await write(worker, runSecretsKey('run'), { put: { sealed, keys: ringsOf(stored) } }, absent);
-  expect(await decryptRunSecrets(worker, { id: 'run' } as Run)).toMatchObject({ references: { 'env://A': 'canary-value' } });
+  expect(await decryptRunSecrets(worker, { id: 'run' } as Run)).toMatchObject({
+    references: { 'env://A': 'canary-value' },
+  });
 });

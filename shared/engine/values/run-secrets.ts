@@ -17,11 +17,17 @@ export interface RunSecrets extends SecretSet {
  * Decrypts a run's secrets and registers them with the redactor. If they were already deleted, returns an empty set and a throwaway key.
  * @throws LockkeeperError SEAL_UNREADABLE
  */
-export async function decryptRunSecrets({ table, keys, redactor }: Pick<WorkerPorts, 'table' | 'keys' | 'redactor'>, run: Run): Promise<RunSecrets> {
+export async function decryptRunSecrets(
+  { table, keys, redactor }: Pick<WorkerPorts, 'table' | 'keys' | 'redactor'>,
+  run: Run,
+): Promise<RunSecrets> {
   const item = await table.get(runSecretsKey(run.id));
   if (item?.['keys']) await useKeysOfRun(keys, item['keys'] as Record<KeyUse, string[]>);
   const { sealed, salt } = (item ?? { salt: freshSalt(keys.sealing) }) as { sealed?: string; salt?: string };
-  const set = sealed === undefined ? { references: {}, failures: {}, credentials: {} } : decryptSecretSet(keys.sealing, run.id, sealed, redactor);
+  const set =
+    sealed === undefined
+      ? { references: {}, failures: {}, credentials: {} }
+      : decryptSecretSet(keys.sealing, run.id, sealed, redactor);
   // Older versions stored no salt and encrypted outputs with the installation's key.
   return { ...set, ofOutputs: salt === undefined ? keys.sealing : deriveRunKey(keys.sealing, salt) };
 }
@@ -43,7 +49,11 @@ async function useKeysOfRun(keys: Keys, ofRun: Readonly<Record<KeyUse, readonly 
  * loads only its dependencies' outputs, to avoid quadratic reads.
  * @throws LockkeeperError SEAL_UNREADABLE
  */
-export async function decryptSecretsAndOutputs(ports: Pick<Ports, 'redactor' | 'keys' | 'table'>, run: Run, lines: readonly RunLine[]): Promise<RunSecrets> {
+export async function decryptSecretsAndOutputs(
+  ports: Pick<Ports, 'redactor' | 'keys' | 'table'>,
+  run: Run,
+  lines: readonly RunLine[],
+): Promise<RunSecrets> {
   const secrets = await decryptRunSecrets(ports, run);
   for (const line of lines) decryptLineOutputs(ports, secrets, line);
   return secrets;

@@ -25,7 +25,10 @@ export function storableIdAndLabel(
 const withheldReason = 'contains a secret, so it is not stored in plain text';
 
 /** Note listing the ids that were not stored. */
-export function withheldIds({ redactor }: Redacting, resources: readonly Pick<LiveResource, 'id' | 'key'>[]): Record<string, string> {
+export function withheldIds(
+  { redactor }: Redacting,
+  resources: readonly Pick<LiveResource, 'id' | 'key'>[],
+): Record<string, string> {
   const ids = resources.filter(({ id }) => redactor.contains(id)).map(({ key }) => `the id of ${redactor.mask(key)}`);
   return ids.length === 0 ? {} : { withheld_ids: `${ids.join(', ')}: ${withheldReason}` };
 }

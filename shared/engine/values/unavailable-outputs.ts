@@ -10,13 +10,30 @@ const unexplained: OutputReasons[string] = {
 };
 
 /** Lists the immediate outputs that a finished line lacks. No event will bring them, so a line that needs one must not wait. */
-export function unavailableOutputs(op: Op, line: LineSpec, outputs: Outputs, reasons: OutputReasons = {}): Pick<LineResult, 'unavailable'> {
+export function unavailableOutputs(
+  op: Op,
+  line: LineSpec,
+  outputs: Outputs,
+  reasons: OutputReasons = {},
+): Pick<LineResult, 'unavailable'> {
   if (line.dependants.length === 0) return {};
-  const problems = Object.entries(declaredOutputs(op, line.params)).flatMap(([name, { available, once }]): [string, Problem][] => {
-    if (available !== 'immediate' || once || Object.hasOwn(outputs, name)) return [];
-    const { message, hint } = { ...unexplained, ...reasons[name] };
-    const reference = `${line.id}.${name}`;
-    return [[name, { code: 'OUTPUT_UNAVAILABLE', message: `Output ${reference} has no value. ${message}`, ...(hint && { hint }), details: { reference } }]];
-  });
+  const problems = Object.entries(declaredOutputs(op, line.params)).flatMap(
+    ([name, { available, once }]): [string, Problem][] => {
+      if (available !== 'immediate' || once || Object.hasOwn(outputs, name)) return [];
+      const { message, hint } = { ...unexplained, ...reasons[name] };
+      const reference = `${line.id}.${name}`;
+      return [
+        [
+          name,
+          {
+            code: 'OUTPUT_UNAVAILABLE',
+            message: `Output ${reference} has no value. ${message}`,
+            ...(hint && { hint }),
+            details: { reference },
+          },
+        ],
+      ];
+    },
+  );
   return problems.length === 0 ? {} : { unavailable: Object.fromEntries(problems) };
 }

@@ -32,8 +32,15 @@ const manifest = z.object({
 export const maxCheckoutBytes = 7 * maxSourceBytes;
 
 export const onlyGap = (gap: Gap): Checkout => ({ files: [], gaps: [gap] });
-export const submoduleGap = (path: string, why: string): Gap => ({ path, folder: true, reason: `a git submodule ${why}` });
-export const nameGap = (path: string): Gap => ({ path, reason: 'a name that is too long, not UTF-8, or different from another only in case. Rename it.' });
+export const submoduleGap = (path: string, why: string): Gap => ({
+  path,
+  folder: true,
+  reason: `a git submodule ${why}`,
+});
+export const nameGap = (path: string): Gap => ({
+  path,
+  reason: 'a name that is too long, not UTF-8, or different from another only in case. Rename it.',
+});
 export const sizeGap = (path: string): Gap => ({
   path,
   reason: `left out because the repository is larger than ${maxSourceBytes / 1024 / 1024} MB, packed. Move large files out of the repository.`,
@@ -63,13 +70,24 @@ export function packCheckout({ files, gaps, commit }: Checkout, limit = maxSourc
     size -= gzipSync(body, { level: 1 }).length;
   }
   if (dropped.size === files.length) throw sourceTooLarge();
-  return packCheckout({ files: files.filter(({ path }) => !dropped.has(path)), gaps: [...gaps, ...[...dropped].map(sizeGap)], commit }, limit);
+  return packCheckout(
+    { files: files.filter(({ path }) => !dropped.has(path)), gaps: [...gaps, ...[...dropped].map(sizeGap)], commit },
+    limit,
+  );
 }
 
 /** @throws TarError */
 export function openCheckout(packed: Uint8Array): Checkout {
   const { files, comment } = readTar(packed);
   if (comment?.startsWith('{')) return { files, ...manifest.parse(JSON.parse(comment)) };
-  const empty = [...submodulesIn(files).keys()].filter((folder) => !files.some(({ path }) => `${path}/`.startsWith(`${folder}/`)));
-  return { files, commit: comment, gaps: empty.map((path) => submoduleGap(path, 'that an earlier version of Lockkeeper did not store. Start a new run.')) };
+  const empty = [...submodulesIn(files).keys()].filter(
+    (folder) => !files.some(({ path }) => `${path}/`.startsWith(`${folder}/`)),
+  );
+  return {
+    files,
+    commit: comment,
+    gaps: empty.map((path) =>
+      submoduleGap(path, 'that an earlier version of Lockkeeper did not store. Start a new run.'),
+    ),
+  };
 }

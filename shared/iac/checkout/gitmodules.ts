@@ -20,6 +20,11 @@ export function submodulesIn(files: readonly TarFile[]): Map<string, Submodule> 
 }
 
 function setting(section: string, key: string): string {
-  const [, value = ''] = [...section.matchAll(new RegExp(`^[ \\t]*${key}[ \\t]*=((?:"(?:[^"\\\\\\n]|\\\\.)*"|\\\\.|[^"#;\\\\\\n])*)`, 'gim'))].at(-1) ?? [];
+  const [, value = ''] =
+    [
+      ...section.matchAll(
+        new RegExp(`^[ \\t]*${key}[ \\t]*=((?:"(?:[^"\\\\\\n]|\\\\.)*"|\\\\.|[^"#;\\\\\\n])*)`, 'gim'),
+      ),
+    ].at(-1) ?? [];
   return value.trim().replace(/\\(.)|"/g, '$1');
 }

@@ -9,7 +9,10 @@ export function matchAcrossFolders(tree: SourceTree, from: string, pattern: stri
   const [first = '', ...rest] = pattern.split(/(?<=[^/*])\*{2,}|\*{2,}(?=[^/*])|\*{3,}/);
   let patterns = [first];
   for (const [index, part] of rest.entries())
-    patterns = patterns.flatMap((start) => [`${start}*${part}`, ...(index < maxSpanningWildcards ? [`${start}*/**/*${part}`] : [])]);
+    patterns = patterns.flatMap((start) => [
+      `${start}*${part}`,
+      ...(index < maxSpanningWildcards ? [`${start}*/**/*${part}`] : []),
+    ]);
   return patterns.flatMap((one) => matchPaths(tree, from, one));
 }
 
@@ -18,7 +21,8 @@ export function possiblePaths(tree: SourceTree, folders: readonly string[], patt
   const isComputed = pattern.startsWith('**');
   const match = isComputed || !pattern.includes('/') ? matchPaths : matchAcrossFolders;
   const found = folders.flatMap((folder) => match(tree, folder, pattern));
-  const climbsToNothing = pattern.includes('../') && !found.some((path) => tree.files.has(path) || tree.folders.has(path));
+  const climbsToNothing =
+    pattern.includes('../') && !found.some((path) => tree.files.has(path) || tree.folders.has(path));
   return isComputed || climbsToNothing ? [...found, ...matchAnywhere(tree, pattern)] : found;
 }
 
@@ -28,5 +32,7 @@ export function matchAnywhere(tree: SourceTree, pattern: string): string[] {
   const start = steps.findIndex((step) => !/^\.{0,2}$|\*/.test(step));
   const name = steps[start];
   if (name === undefined) return [];
-  return [...tree.folders].flatMap(([folder, names]) => (names.has(name) ? matchAcrossFolders(tree, folder, steps.slice(start).join('/')) : []));
+  return [...tree.folders].flatMap(([folder, names]) =>
+    names.has(name) ? matchAcrossFolders(tree, folder, steps.slice(start).join('/')) : [],
+  );
 }

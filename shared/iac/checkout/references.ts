@@ -33,7 +33,9 @@ function simplified(text: string): string {
     .replace(/\bdirname\(\s*"([^"\n]*)"\s*\)/g, '"$1/.."')
     .replace(/\bbasename\(\s*"[^"\n]*"\s*\)|\b(?:split|join)\(\s*"\."/g, '')
     .replace(/\$\{\s*"([^"\n]*)"\s*\}/g, '$1')
-    .replace(/\b(?:join|resolve)\((?:["'][^"'\n]*["'],\s*)+["']/gi, (call) => call.replace(/["'],\s*["']/g, '/').replaceAll('"', call.slice(-1)))
+    .replace(/\b(?:join|resolve)\((?:["'][^"'\n]*["'],\s*)+["']/gi, (call) =>
+      call.replace(/["'],\s*["']/g, '/').replaceAll('"', call.slice(-1)),
+    )
     .replace(/\bjoin\(\s*"\/"\s*,\s*\[([^[\]()]*)\]\s*,?\s*\)/g, (_, items: string) => joined(items))
     .replace(/\bformat\(\s*"([^"\n%]*)%s([^"\n]*)",\s*"([^"\n]*)"/g, 'format("$1$3$2"');
 }
@@ -43,15 +45,19 @@ function joined(items: string): string {
   return `"${steps.map((step) => (step.startsWith('"') ? step.slice(1, -1) : `\${${step}}`)).join('/')}"`;
 }
 
-const blockStart = /^[ \t]*(locals|module|resource|data|variable|output|provider|terraform|inputs\s*=)(?:\s+"[^"\n]*")*\s*\{/gm;
+const blockStart =
+  /^[ \t]*(locals|module|resource|data|variable|output|provider|terraform|inputs\s*=)(?:\s+"[^"\n]*")*\s*\{/gm;
 const isInLocals = (before: string): boolean => [...before.matchAll(blockStart)].at(-1)?.[1] === 'locals';
 
 /** A local that only starts other paths, as `repo = "../.."` does, is not a use of its whole folder. */
 function withLocalsInlined(original: string): string {
   let text = original;
-  for (const { 0: definition, 1: name, 2: value = '', index } of original.matchAll(/(?<![\w-])([\w-]+)\s*=\s*"(\.[^"\n$]{0,1024})"(?=[ \t]*[\r\n}])/g)) {
+  for (const { 0: definition, 1: name, 2: value = '', index } of original.matchAll(
+    /(?<![\w-])([\w-]+)\s*=\s*"(\.[^"\n$]{0,1024})"(?=[ \t]*[\r\n}])/g,
+  )) {
     const inlined = text.replaceAll(`\${local.${name}}`, value).replaceAll(`dirname(local.${name})`, `"${value}/.."`);
-    if (inlined === text || inlined.length > original.length + maxGrowth || !isInLocals(original.slice(0, index))) continue;
+    if (inlined === text || inlined.length > original.length + maxGrowth || !isInLocals(original.slice(0, index)))
+      continue;
     text = new RegExp(String.raw`\blocal\.${name}\b`).test(inlined) ? inlined : inlined.replace(definition, '');
   }
   return text;
@@ -74,18 +80,24 @@ export function referencesIn(text: string): Reference[] {
     return '';
   };
   const lines = folded(text)
-    .replace(/\bfileset\(\s*"([^"\n]*)"\s*,\s*"([^"\n]*)"\s*,?\s*\)/g, (_, folder, glob) => take('files', `${folder}/${glob}`))
+    .replace(/\bfileset\(\s*"([^"\n]*)"\s*,\s*"([^"\n]*)"\s*,?\s*\)/g, (_, folder, glob) =>
+      take('files', `${folder}/${glob}`),
+    )
     .replace(/\b(?:source|config_path)"?\s*[=:]\s*"(\.[^"\n]*)"/g, (_, source) => take('module', source))
     .split('\n');
   for (const line of lines) {
     // What is inside an interpolation is read as a line of its own.
     for (const [, inner = ''] of line.matchAll(interpolation)) lines.push(inner);
     const flat = line.replace(interpolation, '**');
-    const strings = [...flat.matchAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`/g)].map(([, ...kinds]) => kinds.join(''));
+    const strings = [...flat.matchAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`/g)].map(([, ...kinds]) =>
+      kinds.join(''),
+    );
     const isAboutFiles = aboutFiles.test(flat);
     for (const token of new Set([
       ...strings,
-      ...flat.split(/[\s"'`=,;:()<>|&[\]\\]+/).filter((word) => !strings.some((one) => word.endsWith('/') && one.startsWith(word))),
+      ...flat
+        .split(/[\s"'`=,;:()<>|&[\]\\]+/)
+        .filter((word) => !strings.some((one) => word.endsWith('/') && one.startsWith(word))),
     ])) {
       const kind = kindOf(token, isAboutFiles && strings.some((one) => one.includes(token)));
       if (kind !== undefined) take(kind, token);
@@ -98,7 +110,9 @@ const interpolation = /\$\{((?:[^{}]|\{[^{}]*\})*)\}/g;
 
 /** The expressions of a template or heredoc that read files. They are evaluated even on lines that look like comments. */
 export const fileExpressionsIn = (template: string): string[] =>
-  (template.match(/(?<=[$%]\{)(?:[^{}]|\{[^{}]{0,4096}\}){0,4096}/g) ?? []).filter((expression) => /\b(?:template)?file\w*\(/.test(expression));
+  (template.match(/(?<=[$%]\{)(?:[^{}]|\{[^{}]{0,4096}\}){0,4096}/g) ?? []).filter((expression) =>
+    /\b(?:template)?file\w*\(/.test(expression),
+  );
 
 function kindOf(token: string, isAboutFiles: boolean): Reference['kind'] | undefined {
   if (/^(?:\.\/|\.\.(?:\/|$))/.test(token)) return 'path';

@@ -4,4 +4,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 export const maxSourceBytes = 64 * 1024 * 1024;
 
 export const sourceTooLarge = (): LockkeeperError =>
-  new LockkeeperError({ code: 'SOURCE_TOO_LARGE', message: `The repository's files exceed ${maxSourceBytes / 1024 / 1024} MB when compressed.` });
+  new LockkeeperError({
+    code: 'SOURCE_TOO_LARGE',
+    message: `The repository's files exceed ${maxSourceBytes / 1024 / 1024} MB when compressed.`,
+  });

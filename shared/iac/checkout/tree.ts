@@ -24,11 +24,17 @@ const lfsGap = (path: string): Gap => ({
 });
 
 const isLfsPointer = ({ body }: TarFile): boolean =>
-  body.length < 1024 && /^version https:\/\/(?:git-lfs|hawser)\.github\.com\/spec\/v1\r?\n/.test(new TextDecoder().decode(body));
+  body.length < 1024 &&
+  /^version https:\/\/(?:git-lfs|hawser)\.github\.com\/spec\/v1\r?\n/.test(new TextDecoder().decode(body));
 
 /** Indexes a checkout. LFS pointers, undecodable names and links out of the repository become gaps. @throws TarError */
 export function sourceTree({ files, gaps, commit }: Checkout): SourceTree {
-  const tree: SourceTree = { files: new Map(), gaps: new Map(gaps.map((gap) => [gap.path, gap])), folders: new Map([['.', new Set()]]), commit };
+  const tree: SourceTree = {
+    files: new Map(),
+    gaps: new Map(gaps.map((gap) => [gap.path, gap])),
+    folders: new Map([['.', new Set()]]),
+    commit,
+  };
   for (const file of files) {
     if (tree.files.has(file.path)) throw duplicate();
     if (`${file.path}${file.link}`.includes('\uFFFD')) tree.gaps.set(file.path, nameGap(file.path));
@@ -49,7 +55,8 @@ const duplicate = (): TarError => new TarError('the archive contains a duplicate
 function addName({ files, folders }: SourceTree, path: string): void {
   let folder = '.';
   for (const name of path.split('/')) {
-    if (name === '..' || name.toLowerCase() === '.git') throw new TarError('a file would be written outside the working tree');
+    if (name === '..' || name.toLowerCase() === '.git')
+      throw new TarError('a file would be written outside the working tree');
     if (files.has(folder)) throw duplicate();
     folders.set(folder, (folders.get(folder) ?? new Set<string>()).add(name));
     folder = posix.join(folder, name);
@@ -74,13 +81,16 @@ export function resolvePath({ files, gaps }: SourceTree, from: string, path: str
 }
 
 /** A folder and those above it, nearest first. */
-export const foldersUp = (folder: string): string[] => (folder === '.' ? ['.'] : [folder, ...foldersUp(posix.dirname(folder))]);
+export const foldersUp = (folder: string): string[] =>
+  folder === '.' ? ['.'] : [folder, ...foldersUp(posix.dirname(folder))];
 
 /** Returns the paths that match a glob with `*` and `**`, plus any gaps that might hide a match. */
 export function matchPaths(tree: SourceTree, from: string, pattern: string): string[] {
   const steps = pattern.split('/').filter((step) => step !== '');
   const inside = (folder: string, name: RegExp): string[] =>
-    [...(tree.folders.get(folder) ?? [])].flatMap((one) => (name.test(one) ? (resolvePath(tree, folder, one) ?? []) : []));
+    [...(tree.folders.get(folder) ?? [])].flatMap((one) =>
+      name.test(one) ? (resolvePath(tree, folder, one) ?? []) : [],
+    );
   let found = new Set([from]);
   for (const step of steps) {
     found = new Set([...found].filter((path) => tree.folders.has(path) || tree.gaps.get(path)?.folder));
@@ -88,8 +98,12 @@ export function matchPaths(tree: SourceTree, from: string, pattern: string): str
       for (const folder of found) for (const path of inside(folder, /^/)) found.add(path);
       continue;
     }
-    const name = step.includes('*') ? new RegExp(`^${step.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*')}$`, 's') : undefined;
-    found = new Set([...found].flatMap((at) => (name && !tree.gaps.has(at) ? inside(at, name) : (resolvePath(tree, at, step) ?? []))));
+    const name = step.includes('*')
+      ? new RegExp(`^${step.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*')}$`, 's')
+      : undefined;
+    found = new Set(
+      [...found].flatMap((at) => (name && !tree.gaps.has(at) ? inside(at, name) : (resolvePath(tree, at, step) ?? []))),
+    );
   }
   return [...found];
 }

@@ -54,13 +54,24 @@ function walkStack(
   mode: Pick<Walk, 'exhaustive' | 'speculative'>,
 ): Walk {
   const root = resolvePath(tree, '.', line.path) ?? line.path;
-  const walk: Walk = { tree, root, ...mode, gaps: new Set(), texts: new Map(), modules: new Set(), used: new Set(), named: new Set() };
+  const walk: Walk = {
+    tree,
+    root,
+    ...mode,
+    gaps: new Set(),
+    texts: new Map(),
+    modules: new Set(),
+    used: new Set(),
+    named: new Set(),
+  };
   if (isGap(walk, root)) return walk;
   if (tool === 'pulumi') useProgram(walk);
   else useRoot(walk, line.varFiles);
   follow(walk, `${JSON.stringify([variables, backendConfig, environment], undefined, 1)}\n${extraText}`, [root]);
   // These calls return an empty list for a missing folder instead of failing, so treat every bare word as a possible folder name.
-  const listsFolders = [...walk.texts.values()].some((text) => /\bfileset\(\s*(?!path\.|"(?:[^$]|\$\{path\.))\S|readdir|listdir|\bglob|\bwalk\(/i.test(text));
+  const listsFolders = [...walk.texts.values()].some((text) =>
+    /\bfileset\(\s*(?!path\.|"(?:[^$]|\$\{path\.))\S|readdir|listdir|\bglob|\bwalk\(/i.test(text),
+  );
   if (listsFolders) for (const path of walk.named) usePath(walk, path);
   return walk;
 }
@@ -71,7 +82,8 @@ function isGap({ tree, gaps }: Walk, path: string): boolean {
   return gap !== undefined;
 }
 
-const namesIn = ({ tree }: Walk, folder: string, pattern: RegExp): string[] => [...(tree.folders.get(folder) ?? [])].filter((name) => pattern.test(name));
+const namesIn = ({ tree }: Walk, folder: string, pattern: RegExp): string[] =>
+  [...(tree.folders.get(folder) ?? [])].filter((name) => pattern.test(name));
 
 function useRoot(walk: Walk, varFiles: readonly string[]): void {
   const { root } = walk;
@@ -80,7 +92,8 @@ function useRoot(walk: Walk, varFiles: readonly string[]): void {
   if (namesIn(walk, root, /^terragrunt\.hcl$/).length === 0) return;
   // Terragrunt copies the unit's folder, and looks for included files in the folders above it.
   usePath(walk, root);
-  for (const folder of foldersUp(root)) for (const name of namesIn(walk, folder, /^[^.].*\.hcl$/)) follow(walk, read(walk, folder, name), foldersUp(root));
+  for (const folder of foldersUp(root))
+    for (const name of namesIn(walk, folder, /^[^.].*\.hcl$/)) follow(walk, read(walk, folder, name), foldersUp(root));
 }
 
 function useModule(walk: Walk, folder: string): void {
@@ -94,7 +107,8 @@ function useModule(walk: Walk, folder: string): void {
 function useProgram(walk: Walk): void {
   if (walk.root !== '.') usePath(walk, walk.root);
   for (const path of walk.exhaustive ? matchPaths(walk.tree, walk.root, '**') : [])
-    if (programFile.test(path) && !path.includes('node_modules/')) follow(walk, read(walk, '.', path), [posix.dirname(path), walk.root]);
+    if (programFile.test(path) && !path.includes('node_modules/'))
+      follow(walk, read(walk, '.', path), [posix.dirname(path), walk.root]);
   for (const name of namesIn(walk, walk.root, programFile)) read(walk, walk.root, name);
 }
 
@@ -106,7 +120,10 @@ function read(walk: Walk, folder: string, name: string): string {
   if (target === undefined || isGap(walk, target) || tree.folders.has(target)) return '';
   const file = tree.files.get(target);
   if (file === undefined && tree.files.has(path) && moduleFile.test(name))
-    gaps.add({ path, reason: `a symbolic link to ${target}, which is not in the commit. Commit that file, or remove the link.` });
+    gaps.add({
+      path,
+      reason: `a symbolic link to ${target}, which is not in the commit. Commit that file, or remove the link.`,
+    });
   const text = withoutComments(new TextDecoder().decode(file?.body));
   texts.set(target, text);
   return text;
@@ -120,13 +137,16 @@ function follow(walk: Walk, text: string, folders: readonly string[], isScript =
       if (reference.kind === 'word') continue;
       followFile(walk, path, runs);
       // A module's source can come from a variable.
-      if (walk.speculative && /\/.*\w\/?$/.test(reference.pattern) && namesIn(walk, path, moduleFile).length > 0) useModule(walk, path);
+      if (walk.speculative && /\/.*\w\/?$/.test(reference.pattern) && namesIn(walk, path, moduleFile).length > 0)
+        useModule(walk, path);
     }
 }
 
 function pathsOf({ tree, speculative }: Walk, folders: readonly string[], { pattern, kind }: Reference): string[] {
   if (kind === 'guess') return speculative ? matchAnywhere(tree, pattern) : [];
-  return speculative ? possiblePaths(tree, folders, pattern) : folders.flatMap((folder) => matchPaths(tree, folder, pattern));
+  return speculative
+    ? possiblePaths(tree, folders, pattern)
+    : folders.flatMap((folder) => matchPaths(tree, folder, pattern));
 }
 
 /** @param runs whether the referring code can execute this file, for example through `local-exec`. */
@@ -138,13 +158,16 @@ function followFile(walk: Walk, path: string, runs: boolean): void {
   const holdsValues = valuesFile.test(path) && walk.exhaustive && file.body.length < 256 * 1024;
   // Terragrunt's functions return the unit's folder or one above it, wherever the included file is.
   const bases = isInclude && walk.speculative ? foldersUp(walk.root) : [walk.root];
-  if (isInclude || isScript || holdsValues) follow(walk, read(walk, '.', path), [posix.dirname(path), ...bases], isScript);
+  if (isInclude || isScript || holdsValues)
+    follow(walk, read(walk, '.', path), [posix.dirname(path), ...bases], isScript);
 }
 
 /** Any file that the stack uses can be a template that reads further files. */
 function followTemplates(walk: Walk, seen = new Set<string>()): void {
   const { tree, root, modules, used } = walk;
-  const paths = new Set([...modules, ...used].filter((path) => !seen.has(path)).flatMap((path) => [path, ...matchPaths(tree, path, '**')]));
+  const paths = new Set(
+    [...modules, ...used].filter((path) => !seen.has(path)).flatMap((path) => [path, ...matchPaths(tree, path, '**')]),
+  );
   for (const path of paths) {
     seen.add(path);
     const expressions = fileExpressionsIn(new TextDecoder().decode(tree.files.get(path)?.body));

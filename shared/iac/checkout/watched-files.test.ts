@@ -37,8 +37,16 @@ test.each<[string, Files, Partial<Stack>?, string[]?]>([
   ['data.csv', {}, { variables: { input: '../../data.csv' } }],
   ['extra/x/y.sql', { 'extra/z.sql': '' }, {}, ['../../extra/**/*.sql']],
   ['extra/x/y.sql', { 'extra/z.sql': '' }, {}, ['../../extra/**.sql']],
-  ['root.hcl', { 'live/a/terragrunt.hcl': 'include { path = find_in_parent_folders("root.hcl") }' }, { tool: 'terragrunt' }],
-  ['modules/m/main.tf', { 'live/a/terragrunt.hcl': 'terraform { source = "${get_repo_root()}/modules//m" }' }, { tool: 'terragrunt' }],
+  [
+    'root.hcl',
+    { 'live/a/terragrunt.hcl': 'include { path = find_in_parent_folders("root.hcl") }' },
+    { tool: 'terragrunt' },
+  ],
+  [
+    'modules/m/main.tf',
+    { 'live/a/terragrunt.hcl': 'terraform { source = "${get_repo_root()}/modules//m" }' },
+    { tool: 'terragrunt' },
+  ],
   [
     'modules/n/main.tf',
     {
@@ -47,7 +55,11 @@ test.each<[string, Files, Partial<Stack>?, string[]?]>([
     },
     { tool: 'terragrunt' },
   ],
-  ['lib/two.ts', { 'live/a/index.ts': "import '../../lib/one';", 'lib/one.ts': "import './two.js';" }, { tool: 'pulumi' }],
+  [
+    'lib/two.ts',
+    { 'live/a/index.ts': "import '../../lib/one';", 'lib/one.ts': "import './two.js';" },
+    { tool: 'pulumi' },
+  ],
   ['packages/net/index.ts', { 'package.json': '{}' }, { tool: 'pulumi' }],
 ])('adding or editing %s changes the digest, and editing another stack does not', (path, more, stack, patterns) => {
   const files = { ...main(''), 'live/b/Pulumi.yaml': '', ...more };
@@ -65,10 +77,16 @@ const nestedModule = {
 };
 
 test.each<[string, Files]>([
-  ['a template', { ...main('locals { t = templatefile("t.tftpl", {}) }'), 'live/a/t.tftpl': '# ${file("../../data/eu/x.json")}' }],
+  [
+    'a template',
+    { ...main('locals { t = templatefile("t.tftpl", {}) }'), 'live/a/t.tftpl': '# ${file("../../data/eu/x.json")}' },
+  ],
   [
     'nested templates with computed names',
-    { 'live/a/t': '${templatefile("../../t/${name}", {})}', 't/u': '%{ for x in jsondecode(file(\n"../../data/eu/x.json"\n)) }' },
+    {
+      'live/a/t': '${templatefile("../../t/${name}", {})}',
+      't/u': '%{ for x in jsondecode(file(\n"../../data/eu/x.json"\n)) }',
+    },
   ],
   ['a heredoc line that looks like a comment', main('locals {\n t = <<E\n# ${filemd5("../../data/eu/x.json")}\nE\n}')],
   ['a variable that contains a slash', reads('"../../data/${var.name}.json"')],
@@ -77,16 +95,31 @@ test.each<[string, Files]>([
   ['format', reads('format("%s/%s/%s/data/eu/x.json", path.module, "..", "..")')],
   ['nested dirname', reads('"${dirname(dirname(abspath(path.module)))}/${var.file}"')],
   ['dirname of a local', reads('"${dirname(local.live)}/${var.file}"', 'locals { live = dirname(path.cwd) }')],
-  ['a chain of locals', reads('"${local.c}/${var.file}"', 'locals {\n c = "${local.b}/../data"\n b = "${local.a}/.."\n a = path.module\n}')],
-  ['an argument named like a local', reads('"${local.dir}/y"', 'module "m" {\n dir = "../../data"\n}\nlocals {\n dir = "./files"\n}')],
+  [
+    'a chain of locals',
+    reads('"${local.c}/${var.file}"', 'locals {\n c = "${local.b}/../data"\n b = "${local.a}/.."\n a = path.module\n}'),
+  ],
+  [
+    'an argument named like a local',
+    reads('"${local.dir}/y"', 'module "m" {\n dir = "../../data"\n}\nlocals {\n dir = "./files"\n}'),
+  ],
   ['a computed start', reads('"${data.external.git.result.top}/data/eu/x.json"')],
   ['a computed start in a local', reads('local.x', 'locals { x = "${var.base}/../data/eu/x.json" }')],
   [
     'an argument that is relative to the module',
-    { ...main('module "m" {\n source = "../../m"\n f = "../data/eu/x.json"\n}'), 'm/main.tf': 'locals { x = file("${path.module}/${var.f}") }' },
+    {
+      ...main('module "m" {\n source = "../../m"\n f = "../data/eu/x.json"\n}'),
+      'm/main.tf': 'locals { x = file("${path.module}/${var.f}") }',
+    },
   ],
-  ['JSON syntax', { 'live/a/x.tf.json': JSON.stringify({ locals: { x: '${file("${path.module}/../../data/eu/x.json")}' } }) }],
-  ['a module source in a variable', { ...main('variable "m" { default = "../../modules/m" }\nmodule "m" { source = var.m }'), ...nestedModule }],
+  [
+    'JSON syntax',
+    { 'live/a/x.tf.json': JSON.stringify({ locals: { x: '${file("${path.module}/../../data/eu/x.json")}' } }) },
+  ],
+  [
+    'a module source in a variable',
+    { ...main('variable "m" { default = "../../modules/m" }\nmodule "m" { source = var.m }'), ...nestedModule },
+  ],
   [
     'a Terragrunt include in another folder',
     {
@@ -97,10 +130,16 @@ test.each<[string, Files]>([
   ],
   [
     'a script that another script runs',
-    { ...main('provisioner "local-exec" { command = "sh a.sh" }'), 'live/a/a.sh': '. ../../bin/b.sh', 'bin/b.sh': 'cat ../../data/eu/x.json' },
+    {
+      ...main('provisioner "local-exec" { command = "sh a.sh" }'),
+      'live/a/a.sh': '. ../../bin/b.sh',
+      'bin/b.sh': 'cat ../../data/eu/x.json',
+    },
   ],
 ])('watches a file that is read through %s', (_, files) => {
-  const results = [{}, { 'data/eu/x.json': '1' }, { 'data/eu/x.json': '2' }].map((edit) => JSON.stringify(watch({ ...files, ...edit })));
+  const results = [{}, { 'data/eu/x.json': '1' }, { 'data/eu/x.json': '2' }].map((edit) =>
+    JSON.stringify(watch({ ...files, ...edit })),
+  );
   expect(new Set(results).size).toBe(3);
 });
 
@@ -115,7 +154,11 @@ test.each([
 });
 
 test('neither a state key beside an unrelated gap nor a huge unclosed interpolation turns skipping off', () => {
-  const files = { 'live/a/terragrunt.hcl': 'key = "${local.name}/terraform.tfstate"', vendor: '->/outside', 'live/a/blob': '${'.padEnd(2e7, 'a') };
+  const files = {
+    'live/a/terragrunt.hcl': 'key = "${local.name}/terraform.tfstate"',
+    vendor: '->/outside',
+    'live/a/blob': '${'.padEnd(2e7, 'a'),
+  };
   expect(watch(files, { tool: 'terragrunt' })).toHaveProperty('digest');
 });
 

@@ -12,7 +12,9 @@ const packageFile =
   /^(?:package(?:-lock)?\.json|pnpm-(?:lock|workspace)\.yaml|(?:yarn|bun|poetry|uv)\.lock|requirements.*\.txt|pyproject\.toml|go\.(?:mod|sum|work)|pom\.xml|.*\.(?:[cf]sproj|sln|gradle(?:\.kts)?))$/;
 
 const findUp = (tree: SourceTree, from: string, name: RegExp): string[] =>
-  foldersUp(from).flatMap((folder) => [...(tree.folders.get(folder) ?? [])].filter((one) => name.test(one)).map((one) => posix.join(folder, one)));
+  foldersUp(from).flatMap((folder) =>
+    [...(tree.folders.get(folder) ?? [])].filter((one) => name.test(one)).map((one) => posix.join(folder, one)),
+  );
 
 /** Package manifests and lock files in a folder and above it, nearest first. */
 export const packageFiles = (tree: SourceTree, folder: string): string[] => findUp(tree, folder, packageFile);
@@ -29,24 +31,34 @@ export function digestFiles({ files }: SourceTree, paths: Iterable<string>): str
 export function watchFiles(tree: SourceTree, stack: Stack, patterns: readonly string[]): WatchedFiles {
   const root = resolvePath(tree, '.', stack.root.path) ?? stack.root.path;
   if (!tree.folders.has(root)) return { reason: `${stack.root.path} is not a folder in the commit` };
-  const unmatched = patterns.find((pattern) => matchAcrossFolders(tree, root, pattern).flatMap((path) => expand(tree, path)).length === 0);
-  if (unmatched !== undefined) return { reason: `\`${unmatched}\` matches no file. Patterns are relative to ${stack.root.path}` };
+  const unmatched = patterns.find(
+    (pattern) => matchAcrossFolders(tree, root, pattern).flatMap((path) => expand(tree, path)).length === 0,
+  );
+  if (unmatched !== undefined)
+    return { reason: `\`${unmatched}\` matches no file. Patterns are relative to ${stack.root.path}` };
   const { used, texts, gaps } = analyzeAllUsage(tree, stack);
-  const listed = [...patterns.flatMap((pattern) => matchAcrossFolders(tree, root, pattern)), ...findUp(tree, root, versionFile)];
+  const listed = [
+    ...patterns.flatMap((pattern) => matchAcrossFolders(tree, root, pattern)),
+    ...findUp(tree, root, versionFile),
+  ];
   const paths = new Set([root, ...used, ...texts.keys(), ...listed].flatMap((path) => expand(tree, path)));
   if (stack.tool === 'pulumi') addProgramFiles(tree, root, paths);
   const gap = [...gaps][0]?.path ?? [...paths].find((path) => tree.gaps.has(path));
   if (gap !== undefined) return { reason: `the content of ${gap.slice(0, 200)} is unavailable` };
   addLinks(tree, paths);
   const text = [...texts.values(), JSON.stringify(stack)].join('\n');
-  return { digest: digestFiles(tree, paths), ...(/rev-parse\b[^)\]]{0,80}\bHEAD\b/.test(text) ? { readsCommit: true } : {}) };
+  return {
+    digest: digestFiles(tree, paths),
+    ...(/rev-parse\b[^)\]]{0,80}\bHEAD\b/.test(text) ? { readsCommit: true } : {}),
+  };
 }
 
 /** The paths are resolved, so they do not show a link that now points to another watched file. */
 function addLinks(tree: SourceTree, paths: Set<string>): void {
   const targets = new Set([...paths].flatMap(foldersUp));
   for (const { path, link } of tree.files.values())
-    if (link !== undefined && (paths.has(posix.dirname(path)) || targets.has(resolvePath(tree, '.', path) ?? path))) paths.add(path);
+    if (link !== undefined && (paths.has(posix.dirname(path)) || targets.has(resolvePath(tree, '.', path) ?? path)))
+      paths.add(path);
 }
 
 /** A file, or a folder with everything in it. */

@@ -33,29 +33,36 @@ export function attributeDiffs(values: ResourceValues, segments: AttributePath =
   const pending = markAt(values.unknown, segments);
   const unknown = pending === true;
   const sides = [before, after].filter((side) => side !== undefined);
-  const isOpaque = segments.length > 0 && (unknown || values.sensitive.some((marks) => markAt(marks, segments) === true));
-  const steps = !isOpaque && (sides.every(isMap) || sides.every(isList)) ? [...new Set([...sides, pending].flatMap(stepsOf))] : [];
-  if (steps.length > 0 || segments.length === 0) return steps.sort((a, b) => (a < b ? -1 : 1)).flatMap((step) => attributeDiffs(values, [...segments, step]));
+  const isOpaque =
+    segments.length > 0 && (unknown || values.sensitive.some((marks) => markAt(marks, segments) === true));
+  const steps =
+    !isOpaque && (sides.every(isMap) || sides.every(isList)) ? [...new Set([...sides, pending].flatMap(stepsOf))] : [];
+  if (steps.length > 0 || segments.length === 0)
+    return steps.sort((a, b) => (a < b ? -1 : 1)).flatMap((step) => attributeDiffs(values, [...segments, step]));
   if (sides.length === 0 && !unknown) return [];
   const sensitive = values.sensitive.some((marks) => isMarked(marks, segments));
-  const rotated = sensitive && (values.changedSecrets ?? []).some((path) => overlaps(path, formatAttributePath(segments)));
+  const rotated =
+    sensitive && (values.changedSecrets ?? []).some((path) => overlaps(path, formatAttributePath(segments)));
   return [{ segments, before, after, changed: unknown || rotated || !jsonEquals(before, after), unknown, sensitive }];
 }
 
-const stepsOf = (value: Json | undefined): AttributePath => (isList(value) ? [...value.keys()] : isMap(value) ? Object.keys(value) : []);
+const stepsOf = (value: Json | undefined): AttributePath =>
+  isList(value) ? [...value.keys()] : isMap(value) ? Object.keys(value) : [];
 
 /** Masks each key and leaf separately: a secret too short to search for is still recognised as a whole value. */
 export function maskValue(value: Json, mask: Mask): Json {
   if (value === null || typeof value === 'boolean') return value;
   if (isList(value)) return value.map((item) => maskValue(item, mask));
-  if (isMap(value)) return Object.fromEntries(Object.entries(value).map(([key, item]) => [mask(key), maskValue(item, mask)]));
+  if (isMap(value))
+    return Object.fromEntries(Object.entries(value).map(([key, item]) => [mask(key), maskValue(item, mask)]));
   const text = typeof value === 'object' ? value.digits : String(value);
   const masked = mask(text);
   return masked === text ? value : masked;
 }
 
 /** Whether `path` is `parent` or lies below it. */
-export const isWithin = (path: string, parent: string): boolean => path.startsWith(parent) && ['', '.', '['].includes(path.charAt(parent.length));
+export const isWithin = (path: string, parent: string): boolean =>
+  path.startsWith(parent) && ['', '.', '['].includes(path.charAt(parent.length));
 
 /** Whether one of the paths contains the other. */
 export const overlaps = (one: string, other: string): boolean => isWithin(one, other) || isWithin(other, one);

@@ -25,13 +25,33 @@ function read(bytes: Uint8Array, show: readonly string[]) {
   const masking = createMasking();
   masking.mark('CANARY-of-the-job');
   markPlan(rootNode(json), masking);
-  const changes = changesOfPlan(json, { key: display.key, show: show.flatMap((text) => parseShowPattern(text) ?? []), mask: masking.maskText });
+  const changes = changesOfPlan(json, {
+    key: display.key,
+    show: show.flatMap((text) => parseShowPattern(text) ?? []),
+    mask: masking.maskText,
+  });
   return { changes, rows: rowsOf(changes), diff: fullDiff(changes, valuesOfPlan(json), masking.maskText) };
 }
 
 function planned(change: object, ...show: string[]) {
-  const row = { address: 'aws_sg.web', mode: 'managed', type: 'aws_sg', name: 'web', change: { actions: ['update'], ...change } };
-  return read(Buffer.from(JSON.stringify({ format_version: '1.2', terraform_version: '1.11.4', planned_values: {}, resource_changes: [row] })), show);
+  const row = {
+    address: 'aws_sg.web',
+    mode: 'managed',
+    type: 'aws_sg',
+    name: 'web',
+    change: { actions: ['update'], ...change },
+  };
+  return read(
+    Buffer.from(
+      JSON.stringify({
+        format_version: '1.2',
+        terraform_version: '1.11.4',
+        planned_values: {},
+        resource_changes: [row],
+      }),
+    ),
+    show,
+  );
 }
 
 const group = (cidr: string) => ({ id: 'sg-1', vpc: 'main', ingress: [{ port: 22, cidr_blocks: [cidr] }] });
@@ -45,26 +65,41 @@ const replaced = {
 };
 
 describe('values on public channels', () => {
-  test.each(['*', '*#*', 'aws_sg#*', 'aws_*#ingress', 'aws_sg#ingress[0]', 'aws_sg#ingress[*].cidr_blocks', '*#ingress.*.cidr_*'])(
-    '%s shows the value',
-    (entry) => {
-      expect(planned(opened, entry).rows).toEqual(['ingress[0].cidr_blocks[0]: "10.0.0.0/8" → "0.0.0.0/0"']);
-    },
-  );
+  test.each([
+    '*',
+    '*#*',
+    'aws_sg#*',
+    'aws_*#ingress',
+    'aws_sg#ingress[0]',
+    'aws_sg#ingress[*].cidr_blocks',
+    '*#ingress.*.cidr_*',
+  ])('%s shows the value', (entry) => {
+    expect(planned(opened, entry).rows).toEqual(['ingress[0].cidr_blocks[0]: "10.0.0.0/8" → "0.0.0.0/0"']);
+  });
 
-  test.each(['', 'google_*#*', 'aws_sg#ingres', 'aws_sg#ingress[1]', 'aws_sg#ingress[*].port', 'aws_sg#["*"]', 'aws_sg*sg#*'])('"%s" hides it', (entry) => {
+  test.each([
+    '',
+    'google_*#*',
+    'aws_sg#ingres',
+    'aws_sg#ingress[1]',
+    'aws_sg#ingress[*].port',
+    'aws_sg#["*"]',
+    'aws_sg*sg#*',
+  ])('"%s" hides it', (entry) => {
     expect(planned(opened, entry).rows).toEqual(['ingress[0].cidr_blocks[0]: (not shown) → (not shown)']);
   });
 
   test('a new block that is listed in part names its hidden attributes too', () => {
-    expect(planned({ ...opened, before: { ...opened.before, ingress: [] } }, 'aws_sg#ingress[*].cidr_blocks').rows).toEqual([
-      'ingress[0].cidr_blocks[0]: (none) → "0.0.0.0/0"',
-      'ingress[0].port: (not shown) → (not shown)',
-    ]);
+    expect(
+      planned({ ...opened, before: { ...opened.before, ingress: [] } }, 'aws_sg#ingress[*].cidr_blocks').rows,
+    ).toEqual(['ingress[0].cidr_blocks[0]: (none) → "0.0.0.0/0"', 'ingress[0].port: (not shown) → (not shown)']);
   });
 
   test('the reason for a replacement and unknown values are marked without any opt-in', () => {
-    expect(planned(replaced).rows).toEqual(['id: (not shown) → (known after apply)', 'zone.name: (not shown) → (not shown) # forces replacement']);
+    expect(planned(replaced).rows).toEqual([
+      'id: (not shown) → (known after apply)',
+      'zone.name: (not shown) → (not shown) # forces replacement',
+    ]);
   });
 
   test('"*" hides unmarked values that are named like secrets', () => {
@@ -82,7 +117,10 @@ describe('values on public channels', () => {
 
   test('a large plan still fits its line, and updates keep their values', () => {
     const shown = [{ path: 'body', after: 'x'.repeat(5000) }];
-    const created = Array.from({ length: 500 }, (_, n): StackChange => ({ address: `a.n${n}`, type: 'a', actions: ['create'], paths: [], shown }));
+    const created = Array.from(
+      { length: 500 },
+      (_, n): StackChange => ({ address: `a.n${n}`, type: 'a', actions: ['create'], paths: [], shown }),
+    );
     const stored = JSON.stringify(stackChanges('net', { changes: [...created, ...planned(opened, '*').changes] }));
     expect(stored.length).toBeLessThan(maxLineBytes / 2);
     expect(stored).toContain('0.0.0.0/0');
@@ -111,7 +149,9 @@ describe('the complete diff', () => {
 
   test('compares a JSON policy line by line', () => {
     const policy = (Action: string) => ({ policy: JSON.stringify({ Action, Effect: 'Allow' }) });
-    expect(planned({ before: policy('s3:Get'), after: policy('*') }).diff).toMatch(/- +"Action": "s3:Get",\n +\+ +"Action": "\*",\n +"Effect"/);
+    expect(planned({ before: policy('s3:Get'), after: policy('*') }).diff).toMatch(
+      /- +"Action": "s3:Get",\n +\+ +"Action": "\*",\n +"Effect"/,
+    );
   });
 
   test('masks marked values, their keys, their unmarked copies and the job’s secrets', () => {
@@ -124,7 +164,10 @@ describe('the complete diff', () => {
       note: 'x CANARY-of-the-job',
       map: { 'CANARY-of-the-job': 1 },
     };
-    const { diff, rows } = planned({ actions: ['create'], before: null, after, after_sensitive: { marked: true } }, '*');
+    const { diff, rows } = planned(
+      { actions: ['create'], before: null, after, after_sensitive: { marked: true } },
+      '*',
+    );
     expect(diff).toContain('+ marked = (sensitive value)');
     expect(diff).toContain('+ note = "x [REDACTED]"');
     expect([diff, ...rows].join('\n')).not.toMatch(/CANARY|917/);
@@ -142,7 +185,14 @@ describe('the complete diff', () => {
 
 test('a Pulumi preview gets the same notation, including a rotated secret', () => {
   const old = { inputs: { rule: { cidr: '10.0.0.0/8' }, pin: '[secret]', vpc: 'a', __provider: 'CANARY-1' } };
-  const now = { inputs: { rule: { cidr: '0.0.0.0/0' }, pin: '[secret]', vpc: '04da6b54-80e4-46f7-96ec-b56ff0331ba9', __provider: 'CANARY-2' } };
+  const now = {
+    inputs: {
+      rule: { cidr: '0.0.0.0/0' },
+      pin: '[secret]',
+      vpc: '04da6b54-80e4-46f7-96ec-b56ff0331ba9',
+      __provider: 'CANARY-2',
+    },
+  };
   const steps = ['create-replacement', 'replace', 'delete-replaced'].map((op) =>
     event('begun', op, urn('a'), old, now, { diffs: ['rule', 'pin', 'vpc'], keys: ['vpc'] }),
   );

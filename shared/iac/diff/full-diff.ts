@@ -2,7 +2,14 @@ import { parseEmbeddedJson } from '../../drift/format/sensitive-key.ts';
 import { ExactNumber, type Json } from '../../drift/readers/parsing/json.ts';
 import { formatAttributePath } from '../../drift/readers/parsing/paths.ts';
 import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
-import { type AttributeDiff, attributeDiffs, type Mask, maskValue, overlaps, type ResourceValues } from './attributes.ts';
+import {
+  type AttributeDiff,
+  attributeDiffs,
+  type Mask,
+  maskValue,
+  overlaps,
+  type ResourceValues,
+} from './attributes.ts';
 
 const notation: Readonly<Record<StackAction, readonly [symbol: string, verb: string]>> = {
   none: ['~', 'moved'],
@@ -20,23 +27,37 @@ const notation: Readonly<Record<StackAction, readonly [symbol: string, verb: str
  *
  * @param values by address.
  */
-export const fullDiff = (changes: readonly StackChange[], values: ReadonlyMap<string, ResourceValues>, mask: Mask): string =>
-  changes.map((change) => [heading(change), ...attributeRows(change, values.get(change.address), mask)].join('\n')).join('\n\n');
+export const fullDiff = (
+  changes: readonly StackChange[],
+  values: ReadonlyMap<string, ResourceValues>,
+  mask: Mask,
+): string =>
+  changes
+    .map((change) => [heading(change), ...attributeRows(change, values.get(change.address), mask)].join('\n'))
+    .join('\n\n');
 
 /** Addresses are public already. Masking them would hide a resource's name wherever a sensitive value happens to hold the same word. */
 function heading({ address, previousAddress, actions }: StackChange): string {
   const symbol = actions.map((action) => notation[action][0]).join('/');
-  const what = symbol === '-/+' || symbol === '+/-' ? 'must be replaced' : `will be ${actions.map((action) => notation[action][1]).join(' and ')}`;
+  const what =
+    symbol === '-/+' || symbol === '+/-'
+      ? 'must be replaced'
+      : `will be ${actions.map((action) => notation[action][1]).join(' and ')}`;
   return `${symbol.padStart(3)} ${address} ${what}${previousAddress === undefined ? '' : ` (was ${previousAddress})`}`;
 }
 
-function attributeRows({ actions, paths, replacePaths = [] }: StackChange, values: ResourceValues | undefined, mask: Mask): string[] {
+function attributeRows(
+  { actions, paths, replacePaths = [] }: StackChange,
+  values: ResourceValues | undefined,
+  mask: Mask,
+): string[] {
   if (values === undefined || actions.join() === 'forget') return [];
   const leaves = attributeDiffs(values);
   // Unchanged neighbours identify a list item: the port of the rule whose address range changes.
   const context = new Set(['id', 'name', ...leaves.filter(({ changed }) => changed).map(blockOf)]);
   const printed = leaves.filter((leaf) => actions.includes('import') || context.has(blockOf(leaf)));
-  const note = (path: string): string => (replacePaths.some((one) => overlaps(one, path)) ? ' # forces replacement' : '');
+  const note = (path: string): string =>
+    replacePaths.some((one) => overlaps(one, path)) ? ' # forces replacement' : '';
   const rows = printed.flatMap((leaf) => {
     const path = formatAttributePath(leaf.segments);
     const [first, ...rest] = valueRows(leaf, mask);
@@ -47,9 +68,11 @@ function attributeRows({ actions, paths, replacePaths = [] }: StackChange, value
     .filter((path) => !changed.some((one) => overlaps(one, path)))
     .map((path) => `~ ${mask(path)} = (the tool reports a change, but no value)${note(path)}`);
   const hidden = leaves.length - printed.length;
-  return [...rows, ...unexplained, ...(hidden === 0 ? [] : [`  # (${hidden} unchanged ${hidden === 1 ? 'attribute' : 'attributes'} hidden)`])].map(
-    (row) => `      ${row}`,
-  );
+  return [
+    ...rows,
+    ...unexplained,
+    ...(hidden === 0 ? [] : [`  # (${hidden} unchanged ${hidden === 1 ? 'attribute' : 'attributes'} hidden)`]),
+  ].map((row) => `      ${row}`);
 }
 
 /** The outermost list item that holds a leaf, or else the leaf itself. */
@@ -67,7 +90,8 @@ function valueRows({ before, after, changed, unknown, sensitive }: AttributeDiff
   const [was, is] = [before, after].map((value) => (value === undefined ? undefined : maskValue(value, mask)));
   const next = unknown ? '(known after apply)' : literal(is);
   const [old, fresh] = [linesOf(was), linesOf(is)];
-  if (changed && !unknown && old && fresh && Math.max(old.length, fresh.length) > 1) return ['<<-EOT', ...lineDiff(old, fresh), '  EOT'];
+  if (changed && !unknown && old && fresh && Math.max(old.length, fresh.length) > 1)
+    return ['<<-EOT', ...lineDiff(old, fresh), '  EOT'];
   return [was === undefined || !changed ? next : `${literal(was)} -> ${next}`];
 }
 

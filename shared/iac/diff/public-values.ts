@@ -1,10 +1,22 @@
-import { holdsSensitive, isSensitiveKey, isSensitivePath, parseEmbeddedJson } from '../../drift/format/sensitive-key.ts';
+import {
+  holdsSensitive,
+  isSensitiveKey,
+  isSensitivePath,
+  parseEmbeddedJson,
+} from '../../drift/format/sensitive-key.ts';
 import { toPlainJson } from '../../drift/readers/parsing/disclose.ts';
 import { type Json, jsonEquals } from '../../drift/readers/parsing/json.ts';
 import { formatAttributePath, valueAt } from '../../drift/readers/parsing/paths.ts';
 import { mayShow, type ShowPattern } from '../../drift/readers/parsing/show.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
-import { type AttributeDiff, attributeDiffs, isWithin, type Mask, maskValue, type ResourceValues } from './attributes.ts';
+import {
+  type AttributeDiff,
+  attributeDiffs,
+  isWithin,
+  type Mask,
+  maskValue,
+  type ResourceValues,
+} from './attributes.ts';
 
 /** Selects the values of a change that comments, checks and Slack may show under the policy, and records why the others are withheld. */
 export function publicValues(
@@ -21,7 +33,9 @@ export function publicValues(
   const named = leaves
     .filter(
       ({ path, listed, unknown, sensitive }) =>
-        listed || expanded.some((parent) => isWithin(path, parent)) || ((unknown || sensitive) && paths.some((one) => isWithin(one, path))),
+        listed ||
+        expanded.some((parent) => isWithin(path, parent)) ||
+        ((unknown || sensitive) && paths.some((one) => isWithin(one, path))),
     )
     .map((leaf) => ({
       ...leaf,
@@ -37,7 +51,11 @@ export function publicValues(
     }));
   const withheld = named
     .filter(({ listed, sensitive, unknown }) => !listed || sensitive || unknown)
-    .map(({ path, sensitive, unknown }) => ({ path, ...(sensitive ? { sensitive } : {}), ...(unknown ? { unknown } : {}) }));
+    .map(({ path, sensitive, unknown }) => ({
+      path,
+      ...(sensitive ? { sensitive } : {}),
+      ...(unknown ? { unknown } : {}),
+    }));
   return { ...(shown.length === 0 ? {} : { shown }), ...(withheld.length === 0 ? {} : { withheld }) };
 }
 
@@ -48,10 +66,13 @@ const longestPath = 4096;
 function looksSecret({ segments, before, after }: AttributeDiff, values: ResourceValues, mask: Mask): boolean {
   const names =
     segments.at(-1) === 'value'
-      ? [values.before, values.after].flatMap((side) => ['name', 'key'].map((key) => valueAt(side, [...segments.slice(0, -1), key])))
+      ? [values.before, values.after].flatMap((side) =>
+          ['name', 'key'].map((key) => valueAt(side, [...segments.slice(0, -1), key])),
+        )
       : [];
   const holdsSecret = (value: Json | undefined): boolean =>
-    value !== undefined && (holdsSensitive(value) || holdsSecretPair(value) || !jsonEquals(value, maskValue(value, mask)));
+    value !== undefined &&
+    (holdsSensitive(value) || holdsSecretPair(value) || !jsonEquals(value, maskValue(value, mask)));
   return (
     isSensitivePath(formatAttributePath(segments)) ||
     names.some((name) => typeof name === 'string' && isSensitiveKey(name)) ||
@@ -64,6 +85,8 @@ function holdsSecretPair(value: unknown): boolean {
   if (typeof value === 'string') return holdsSecretPair(parseEmbeddedJson(value));
   if (typeof value !== 'object' || value === null) return false;
   return Object.entries(value).some(
-    ([key, item]) => ('value' in value && (key === 'name' || key === 'key') && typeof item === 'string' && isSensitiveKey(item)) || holdsSecretPair(item),
+    ([key, item]) =>
+      ('value' in value && (key === 'name' || key === 'key') && typeof item === 'string' && isSensitiveKey(item)) ||
+      holdsSecretPair(item),
   );
 }

@@ -6,7 +6,9 @@ import { attributeDiffs, type Mask, type ResourceValues } from './attributes.ts'
  * Register them before anything is rendered: a provider may have copied them to other attributes.
  */
 export function replacedSecrets(resources: Iterable<ResourceValues>, mask: Mask): string[] {
-  const changed = [...resources].filter(({ before, after }) => before && after).flatMap((values) => attributeDiffs(values).filter((leaf) => leaf.changed));
+  const changed = [...resources]
+    .filter(({ before, after }) => before && after)
+    .flatMap((values) => attributeDiffs(values).filter((leaf) => leaf.changed));
   return changed.flatMap(({ before, after, sensitive }) => {
     if (sensitive || !isText(before) || !isText(after)) return [];
     const [was, is] = [mask(String(before)), mask(String(after))];

@@ -32,7 +32,9 @@ export function decryptObject(body: string, { object, key }: Pick<EncryptedObjec
   if (version !== format || !nonce || !ciphertext || more.length > 0) throw unreadable(object);
   const bytes = Buffer.from(ciphertext, 'base64url');
   try {
-    const decipher = createDecipheriv('aes-256-gcm', Buffer.from(key, 'base64'), Buffer.from(nonce, 'base64url'), { authTagLength: tagLength });
+    const decipher = createDecipheriv('aes-256-gcm', Buffer.from(key, 'base64'), Buffer.from(nonce, 'base64url'), {
+      authTagLength: tagLength,
+    });
     decipher.setAAD(Buffer.from(`${format}\n${object}`));
     decipher.setAuthTag(bytes.subarray(-tagLength));
     return Buffer.concat([decipher.update(bytes.subarray(0, -tagLength)), decipher.final()]);
@@ -44,4 +46,7 @@ export function decryptObject(body: string, { object, key }: Pick<EncryptedObjec
 export const sha256Of = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
 const unreadable = (object: string) =>
-  new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `Cannot decrypt object ${object}: the key is wrong or the object was altered.` });
+  new LockkeeperError({
+    code: 'SEAL_UNREADABLE',
+    message: `Cannot decrypt object ${object}: the key is wrong or the object was altered.`,
+  });

@@ -27,6 +27,7 @@ export function readJobEnvironment(environment: Readonly<Record<string, string |
     throw new Error(`the variable ${name} is not set: this program must be started by a tool runner`);
   };
   const purpose = required(purposeVariable);
-  if (purpose !== 'plan' && purpose !== 'apply') throw new Error(`${purposeVariable} is ${purpose}: it must be plan or apply`);
+  if (purpose !== 'plan' && purpose !== 'apply')
+    throw new Error(`${purposeVariable} is ${purpose}: it must be plan or apply`);
   return { purpose, token: required(tokenVariable), bucket: required(bucketVariable), job: required(jobVariable) };
 }

@@ -2,7 +2,16 @@ import type { z } from 'zod';
 import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
-import { closedMessage, deriveMessageKey, type hello, input, type Mailbox, mailboxKey, privateKeyOf, publicKeyOf } from './mailbox.ts';
+import {
+  closedMessage,
+  deriveMessageKey,
+  type hello,
+  input,
+  type Mailbox,
+  mailboxKey,
+  privateKeyOf,
+  publicKeyOf,
+} from './mailbox.ts';
 
 /** The job's side of the mailbox. */
 export interface JobMailbox {
@@ -26,7 +35,10 @@ export interface JobMailboxOptions {
  * Claims the mailbox by writing `hello`. Returns undefined if another process claimed it or the job was cancelled before it started.
  * @throws LockkeeperError STORE_UNREACHABLE
  */
-export async function openJobMailbox({ objects, job, random }: JobMailboxOptions, mailbox: Mailbox): Promise<JobMailbox | undefined> {
+export async function openJobMailbox(
+  { objects, job, random }: JobMailboxOptions,
+  mailbox: Mailbox,
+): Promise<JobMailbox | undefined> {
   const privateKey = privateKeyOf(random(32));
   const body = JSON.stringify({ format: 1, key: publicKeyOf(privateKey), job } satisfies z.infer<typeof hello>);
   const claim = await objects.put(mailboxKey(mailbox, 'hello'), body, { ifAbsent: true });
@@ -41,7 +53,13 @@ export async function openJobMailbox({ objects, job, random }: JobMailboxOptions
     const message = input.parse(JSON.parse(found.body));
     if ('closed' in message) return 'closed';
     worker = message.key;
-    return JSON.parse(decrypt(deriveMessageKey(mailbox, 'input', privateKey, message.key, nonce), message.sealed, mailboxKey(mailbox, 'input'))) as ToolWork;
+    return JSON.parse(
+      decrypt(
+        deriveMessageKey(mailbox, 'input', privateKey, message.key, nonce),
+        message.sealed,
+        mailboxKey(mailbox, 'input'),
+      ),
+    ) as ToolWork;
   }
 
   return {
@@ -54,7 +72,11 @@ export async function openJobMailbox({ objects, job, random }: JobMailboxOptions
     async sendOutcome(outcome) {
       if (worker === undefined) throw new Error('cannot send an outcome before receiving input');
       const objectKey = mailboxKey(mailbox, 'result');
-      const sealed = encrypt(deriveMessageKey(mailbox, 'result', privateKey, worker, nonce), JSON.stringify(outcome), objectKey);
+      const sealed = encrypt(
+        deriveMessageKey(mailbox, 'result', privateKey, worker, nonce),
+        JSON.stringify(outcome),
+        objectKey,
+      );
       await objects.put(objectKey, JSON.stringify({ format: 1, sealed }), { ifAbsent: true });
     },
   };

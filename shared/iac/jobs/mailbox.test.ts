@@ -11,7 +11,15 @@ import { createToolToken, parseToolToken } from './tool-token.ts';
 import { closeSlot, readHello, readInput, readResult, requestCancel, sendInput } from './worker-mailbox.ts';
 
 const box: Mailbox = { purpose: 'apply', token: createToolToken('4f1c', 3, () => stackKeys.sealing.nonce()) };
-const outcome: ToolOutcome = { format: 1, words: 'said', did: 'applied', changes: [], differs: [], outputs: {}, resources: ['a.b'] };
+const outcome: ToolOutcome = {
+  format: 1,
+  words: 'said',
+  did: 'applied',
+  changes: [],
+  differs: [],
+  outputs: {},
+  resources: ['a.b'],
+};
 
 let seeds = 0;
 const seed = (count: number): Uint8Array => createHash('sha512').update(String(++seeds)).digest().subarray(0, count);
@@ -44,7 +52,12 @@ describe('the tool job mailbox (P9)', () => {
       .keys()
       .flatMap((key) => bucket.bodies(key))
       .join();
-    for (const secret of ['canary-of-a-variable', 'canary-of-a-role', 'said', Buffer.from('canary-of-a-role').toString('base64')])
+    for (const secret of [
+      'canary-of-a-variable',
+      'canary-of-a-role',
+      'said',
+      Buffer.from('canary-of-a-role').toString('base64'),
+    ])
       expect(stored).not.toContain(secret);
   });
 
@@ -83,12 +96,12 @@ describe('the tool job mailbox (P9)', () => {
 
   test('returns the first cancellation time on repeated requests', async () => {
     const { worker, own } = await atWork();
-    expect([await own.isCancelled(), await requestCancel(worker, box, 5000), await requestCancel(worker, box, 9000), await own.isCancelled()]).toEqual([
-      false,
-      5000,
-      5000,
-      true,
-    ]);
+    expect([
+      await own.isCancelled(),
+      await requestCancel(worker, box, 5000),
+      await requestCancel(worker, box, 9000),
+      await own.isCancelled(),
+    ]).toEqual([false, 5000, 5000, true]);
   });
 
   test('reports an altered, invalid or undecryptable result as unreadable', async () => {
@@ -97,7 +110,10 @@ describe('the tool job mailbox (P9)', () => {
     await altered.own.sendOutcome(outcome);
     const key = mailboxKey(box, 'result');
     const { sealed } = JSON.parse(altered.bucket.bodies(key).at(-1) ?? '') as { sealed: string };
-    altered.bucket.plant(key, JSON.stringify({ format: 1, sealed: sealed.replace(/.$/, (last) => (last === 'A' ? 'Q' : 'A')) }));
+    altered.bucket.plant(
+      key,
+      JSON.stringify({ format: 1, sealed: sealed.replace(/.$/, (last) => (last === 'A' ? 'Q' : 'A')) }),
+    );
     expect(await readResult(altered.worker, box)).toBe('unreadable');
     altered.bucket.plant(key, '<html>');
     expect(await readResult(altered.worker, box)).toBe('unreadable');
@@ -140,7 +156,9 @@ describe('mailbox keys', () => {
     const again = publicKeyOf(workerKey(stackKeys.sealing, box.token));
     expect(publicKeyOf(workerKey(stackKeys.sealing, box.token))).toBe(again);
     expect(publicKeyOf(workerKey(stackKeys.sealing, 'another'))).not.toBe(again);
-    expect(publicKeyOf(workerKey(encryptionKey('another sealing key that is long enough', seed), box.token))).not.toBe(again);
+    expect(publicKeyOf(workerKey(encryptionKey('another sealing key that is long enough', seed), box.token))).not.toBe(
+      again,
+    );
   });
 });
 
@@ -155,7 +173,10 @@ describe('a token', () => {
     expect(new Set(tokens).size).toBe(2);
   });
 
-  test.each(['', 'a', 'a-1', 'a-b-cccccccccccccccccccccc', 'a-1-short', '../a-1-cccccccccccccccccccccc'])('%j is invalid', (text) => {
-    expect(parseToolToken(text)).toBeUndefined();
-  });
+  test.each(['', 'a', 'a-1', 'a-b-cccccccccccccccccccccc', 'a-1-short', '../a-1-cccccccccccccccccccccc'])(
+    '%j is invalid',
+    (text) => {
+      expect(parseToolToken(text)).toBeUndefined();
+    },
+  );
 });

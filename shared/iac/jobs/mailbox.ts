@@ -4,7 +4,15 @@
  * To stop a job early, a worker writes "closed" as `hello` or `input`. A late process or stalled worker then finds the slot taken, so only a
  * job that has `input` must be stopped and waited for.
  */
-import { createHash, createHmac, createPrivateKey, createPublicKey, diffieHellman, hkdfSync, type KeyObject } from 'node:crypto';
+import {
+  createHash,
+  createHmac,
+  createPrivateKey,
+  createPublicKey,
+  diffieHellman,
+  hkdfSync,
+  type KeyObject,
+} from 'node:crypto';
 import { z } from 'zod';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';
@@ -17,7 +25,8 @@ export interface Mailbox {
   readonly token: string;
 }
 
-export const mailboxKey = ({ purpose, token }: Mailbox, slot: MailboxSlot): string => `tools/${purpose}/${token}/${slot}`;
+export const mailboxKey = ({ purpose, token }: Mailbox, slot: MailboxSlot): string =>
+  `tools/${purpose}/${token}/${slot}`;
 
 const format = z.literal(1);
 const closed = z.strictObject({ format, closed: z.literal(true) });
@@ -38,7 +47,8 @@ const privatePrefix = Buffer.from('302e020100300506032b656e04220420', 'hex');
 const publicPrefix = Buffer.from('302a300506032b656e032100', 'hex');
 
 /** Builds an X25519 private key from 32 secret bytes. */
-export const privateKeyOf = (seed: Uint8Array): KeyObject => createPrivateKey({ key: Buffer.concat([privatePrefix, seed]), format: 'der', type: 'pkcs8' });
+export const privateKeyOf = (seed: Uint8Array): KeyObject =>
+  createPrivateKey({ key: Buffer.concat([privatePrefix, seed]), format: 'der', type: 'pkcs8' });
 
 export const publicKeyOf = (key: KeyObject): PublicKey =>
   createPublicKey(key).export({ format: 'der', type: 'spki' }).subarray(publicPrefix.length).toString('base64url');
@@ -48,10 +58,32 @@ export const workerKey = (sealing: EncryptionKey, token: string): KeyObject =>
   privateKeyOf(createHmac('sha256', sealing.key).update(`lockkeeper key of a mailbox\n${token}`).digest());
 
 /** Derives a message's encryption key with X25519 and HKDF. Both sides get the same key. */
-export function deriveMessageKey(mailbox: Mailbox, slot: 'input' | 'result', own: KeyObject, other: PublicKey, nonce: () => Uint8Array): EncryptionKey {
-  const publicKey = createPublicKey({ key: Buffer.concat([publicPrefix, Buffer.from(other, 'base64url')]), format: 'der', type: 'spki' });
+export function deriveMessageKey(
+  mailbox: Mailbox,
+  slot: 'input' | 'result',
+  own: KeyObject,
+  other: PublicKey,
+  nonce: () => Uint8Array,
+): EncryptionKey {
+  const publicKey = createPublicKey({
+    key: Buffer.concat([publicPrefix, Buffer.from(other, 'base64url')]),
+    format: 'der',
+    type: 'spki',
+  });
   const sharedSecret = diffieHellman({ privateKey: own, publicKey });
   const publicKeys = [publicKeyOf(own), other].sort().join('\n');
-  const key = new Uint8Array(hkdfSync('sha256', sharedSecret, mailbox.token, `lockkeeper mailbox, ${mailboxKey(mailbox, slot)}\n${publicKeys}`, 32));
-  return { id: createHash('sha256').update(`lockkeeper mailbox key id\n${publicKeys}`).digest('hex').slice(0, 8), key, nonce };
+  const key = new Uint8Array(
+    hkdfSync(
+      'sha256',
+      sharedSecret,
+      mailbox.token,
+      `lockkeeper mailbox, ${mailboxKey(mailbox, slot)}\n${publicKeys}`,
+      32,
+    ),
+  );
+  return {
+    id: createHash('sha256').update(`lockkeeper mailbox key id\n${publicKeys}`).digest('hex').slice(0, 8),
+    key,
+    nonce,
+  };
 }

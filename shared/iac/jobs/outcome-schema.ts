@@ -13,8 +13,17 @@ const fingerprint = z.object({ key: text, mac: z.string().regex(/^[0-9a-f]{64}$/
 const state = z.object({ lineage: text, serial: z.number() });
 const digest = z.string().regex(/^~?[0-9a-f]{12}$/);
 const sample = z.array(digest).max(maxSampled);
-const seen = z.object({ location: digest.optional(), lineage: text.optional(), serial: z.number().optional(), resources: sample, providers: sample });
-const outputs = z.record(z.string(), z.object({ value: scalar.nullable(), sensitive: z.boolean(), structured: z.literal(true).optional() }));
+const seen = z.object({
+  location: digest.optional(),
+  lineage: text.optional(),
+  serial: z.number().optional(),
+  resources: sample,
+  providers: sample,
+});
+const outputs = z.record(
+  z.string(),
+  z.object({ value: scalar.nullable(), sensitive: z.boolean(), structured: z.literal(true).optional() }),
+);
 
 const change = z.object({
   address: text,
@@ -26,8 +35,12 @@ const change = z.object({
   replacePaths: z.array(text).optional(),
   before: fingerprint.optional(),
   after: fingerprint.optional(),
-  withheld: z.array(z.object({ path: text, sensitive: z.literal(true).optional(), unknown: z.literal(true).optional() })).optional(),
-  shown: z.array(z.object({ path: text, before: z.unknown(), after: z.unknown() }).partial({ before: true, after: true })).optional(),
+  withheld: z
+    .array(z.object({ path: text, sensitive: z.literal(true).optional(), unknown: z.literal(true).optional() }))
+    .optional(),
+  shown: z
+    .array(z.object({ path: text, before: z.unknown(), after: z.unknown() }).partial({ before: true, after: true }))
+    .optional(),
 });
 
 /** `driftRecord` validates the remaining fields later. */
@@ -46,8 +59,27 @@ const plan = z.object({
 const failure = z.object({
   did: z.literal('failed'),
   cause: z.enum([
-    ...(['state-moved', 'not-approved', 'plan-altered', 'busy', 'tool-missing', 'tool-too-old', 'wrong-version', 'source-unusable', 'no-backend'] as const),
-    ...(['output-missing', 'init-failed', 'plan-failed', 'apply-failed', 'not-understood', 'output-too-large', 'timed-out', 'stopped'] as const),
+    ...([
+      'state-moved',
+      'not-approved',
+      'plan-altered',
+      'busy',
+      'tool-missing',
+      'tool-too-old',
+      'wrong-version',
+      'source-unusable',
+      'no-backend',
+    ] as const),
+    ...([
+      'output-missing',
+      'init-failed',
+      'plan-failed',
+      'apply-failed',
+      'not-understood',
+      'output-too-large',
+      'timed-out',
+      'stopped',
+    ] as const),
     ...(['state-unexpected', 'deletes-existing'] as const),
   ]),
   message: text,

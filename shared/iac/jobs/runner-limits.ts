@@ -26,7 +26,8 @@ export interface RunnerReport {
 
 /** @throws the error itself unless it is a refusal by `ToolRunner.start`. */
 export function startRefusal(error: unknown): StartRefusal {
-  if (!(error instanceof LockkeeperError) || (error.code !== 'PROVIDER_AGAIN' && error.code !== 'TOOL_FAILED')) throw error;
+  if (!(error instanceof LockkeeperError) || (error.code !== 'PROVIDER_AGAIN' && error.code !== 'TOOL_FAILED'))
+    throw error;
   return { message: error.problem.message, permanent: error.code === 'TOOL_FAILED' };
 }
 
@@ -40,7 +41,12 @@ export function toolTimeLimit(details: ToolJobDetails, timeLimitMs: number, now:
 }
 
 /** Asks the runner about a job that gave no result or timed out. Other results need no explanation. */
-export async function runnerReport(ports: ToolJobPorts, record: ToolRecord, ended: ToolJobResult, timeLimitMs: number): Promise<RunnerReport> {
+export async function runnerReport(
+  ports: ToolJobPorts,
+  record: ToolRecord,
+  ended: ToolJobResult,
+  timeLimitMs: number,
+): Promise<RunnerReport> {
   if ('outcome' in ended && (ended.outcome.did !== 'failed' || ended.outcome.cause !== 'timed-out')) return {};
   const hello = await readHello(ports, record);
   const job = (typeof hello === 'object' && hello.job) || record.job;

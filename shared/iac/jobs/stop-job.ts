@@ -17,19 +17,32 @@ export type StopProgress = ToolJobResult | { readonly atWork: true; readonly for
 const stopGraceMs = 2 * 60_000;
 
 /** Scales the grace period down for the short leases used in tests and the demo. */
-export const stopGraceFor = ({ leaseTtl }: { readonly leaseTtl: number }): number => Math.min(stopGraceMs, leaseTtl / 3);
+export const stopGraceFor = ({ leaseTtl }: { readonly leaseTtl: number }): number =>
+  Math.min(stopGraceMs, leaseTtl / 3);
 
-const terminalStates: ReadonlySet<ToolJobState> = new Set<ToolJobState>(['succeeded', 'failed', 'stopped', 'timed-out', 'unknown']);
+const terminalStates: ReadonlySet<ToolJobState> = new Set<ToolJobState>([
+  'succeeded',
+  'failed',
+  'stopped',
+  'timed-out',
+  'unknown',
+]);
 
 /**
  * Stops a job; call repeatedly until it has ended (P9). No lease is needed, because conditional writes to the mailbox decide all races.
  * Without `hello` or `input`, the missing message is closed, so the process exits without running the tool. Otherwise the job is asked to
  * cancel, force-stopped after `stopGraceMs`, and always waited for.
  */
-export async function stopToolJob(ports: ToolJobPorts, record: ToolRecord, now: number, stopGraceMs: number): Promise<StopProgress> {
+export async function stopToolJob(
+  ports: ToolJobPorts,
+  record: ToolRecord,
+  now: number,
+  stopGraceMs: number,
+): Promise<StopProgress> {
   await closeSlot(ports, record, 'hello');
   const process = await readHello(ports, record);
-  if (process === undefined || process === 'closed') return { lost: mailboxMayHaveExpired(record, now) ? 'gone' : 'not-begun' };
+  if (process === undefined || process === 'closed')
+    return { lost: mailboxMayHaveExpired(record, now) ? 'gone' : 'not-begun' };
   // mutation-point: tool-job.close-input
   await closeSlot(ports, record, 'input');
   if ((await readInput(ports, record)) !== 'given') return { lost: 'not-begun' };
@@ -45,15 +58,21 @@ export async function stopToolJob(ports: ToolJobPorts, record: ToolRecord, now: 
 /** Mailbox objects expire. After this time, a missing `hello` no longer proves that the job never ran. */
 const mailboxRetentionMs = 24 * 60 * 60_000;
 
-const mailboxMayHaveExpired = ({ job, started }: ToolRecord, now: number): boolean => job !== undefined && now - started > mailboxRetentionMs;
+const mailboxMayHaveExpired = ({ job, started }: ToolRecord, now: number): boolean =>
+  job !== undefined && now - started > mailboxRetentionMs;
 
-const lostAfterDeadline = ({ deadline }: ToolRecord, now: number): ToolJobResult | undefined => (now > deadline ? { lost: 'gone' } : undefined);
+const lostAfterDeadline = ({ deadline }: ToolRecord, now: number): ToolJobResult | undefined =>
+  now > deadline ? { lost: 'gone' } : undefined;
 
 /**
  * Returns the result of a job that received its input, or undefined while it runs. Reads the runner's state first, so that a result written
  * between the two reads is not missed.
  */
-export async function pollJobResult(ports: ToolJobPorts, mailbox: Mailbox, job: string): Promise<ToolJobResult | undefined> {
+export async function pollJobResult(
+  ports: ToolJobPorts,
+  mailbox: Mailbox,
+  job: string,
+): Promise<ToolJobResult | undefined> {
   const state = await ports.tools.state(job);
   const outcome = await readResult(ports, mailbox);
   // Untrusted code in the job may have written an unreadable result, so only the runner's state shows whether the tool has stopped.

@@ -48,7 +48,10 @@ export async function storeUserReadableObject(
 }
 
 /** Decrypts a stored object's data key. @throws LockkeeperError SEAL_UNREADABLE if the installation's key has changed. */
-export const unwrapObjectKey = ({ sealing }: ObjectStorePorts['keys'], { object, sealed, sha256 }: EncryptedArtifact): EncryptedObjectRef => ({
+export const unwrapObjectKey = (
+  { sealing }: ObjectStorePorts['keys'],
+  { object, sealed, sha256 }: EncryptedArtifact,
+): EncryptedObjectRef => ({
   object,
   key: decrypt(sealing, sealed, keyContext(object)),
   sha256,

@@ -1,5 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { applyWork, createToolJobFixture, jobTiming, type ToolJobFixture } from '../../../test/support/harness/tool-jobs.ts';
+import {
+  applyWork,
+  createToolJobFixture,
+  jobTiming,
+  type ToolJobFixture,
+} from '../../../test/support/harness/tool-jobs.ts';
 import { memoryObjects } from '../../../test/support/ports/memory-objects.ts';
 import { stackKeys } from '../../../test/support/ports/test-keys.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
@@ -24,11 +29,15 @@ describe('a tool job (P9)', () => {
     const harness = createToolJobFixture();
     await harness.prepare('one');
     const answer = await harness.toItsEnd('one');
-    expect(answer).toMatchObject({ outcome: { did: 'applied' }, record: { run: 'one', purpose: 'apply', fence: 1, job: 'job-1' } });
+    expect(answer).toMatchObject({
+      outcome: { did: 'applied' },
+      record: { run: 'one', purpose: 'apply', fence: 1, job: 'job-1' },
+    });
     workedOnce(harness);
     expect(harness.runner.began[0]?.work).toEqual(applyWork);
     expect(letters(harness)).toEqual(['hello', 'input', 'result']);
-    for (const key of harness.bucket.keys()) for (const body of harness.bucket.bodies(key)) expect(body).not.toContain('canary');
+    for (const key of harness.bucket.keys())
+      for (const body of harness.bucket.bodies(key)) expect(body).not.toContain('canary');
   });
 
   test('returns the same result on redelivery without starting again [MUT-35]', async () => {
@@ -142,7 +151,9 @@ describe('a tool job (P9)', () => {
     harness.runner.deaf = deaf;
     expect(await harness.deliver('one')).toHaveProperty('later');
     expect(letters(harness)).toContain('cancel');
-    expect(await harness.toItsEnd('one')).toMatchObject(deaf ? { lost: 'stopped' } : { outcome: { did: 'failed', cause: 'stopped' } });
+    expect(await harness.toItsEnd('one')).toMatchObject(
+      deaf ? { lost: 'stopped' } : { outcome: { did: 'failed', cause: 'stopped' } },
+    );
   });
 
   test('is stopped, or never started, if the run is cancelled', async () => {
@@ -161,9 +172,23 @@ describe('a tool job (P9)', () => {
     await harness.prepare('one');
     await deliverUntil(harness, 'one', 'working');
     expect(await harness.toItsEnd('one', { round: 2, ends: true })).toEqual({ lost: 'not-begun' });
-    expect(await harness.ledger()).toMatchObject({ external: { round: 1, ended: expect.any(Number) }, left: { run: 'one', did: 'failed', cause: 'stopped' } });
-    harness.runner.tool = () => ({ format: 1, words: '', did: 'applied', changes: [], differs: [], outputs: {}, resources: [] });
-    expect(await harness.toItsEnd('one', { round: 2 })).toMatchObject({ outcome: { did: 'applied' }, record: { round: 2 } });
+    expect(await harness.ledger()).toMatchObject({
+      external: { round: 1, ended: expect.any(Number) },
+      left: { run: 'one', did: 'failed', cause: 'stopped' },
+    });
+    harness.runner.tool = () => ({
+      format: 1,
+      words: '',
+      did: 'applied',
+      changes: [],
+      differs: [],
+      outputs: {},
+      resources: [],
+    });
+    expect(await harness.toItsEnd('one', { round: 2 })).toMatchObject({
+      outcome: { did: 'applied' },
+      record: { round: 2 },
+    });
     expect(harness.broken).toEqual([]);
   });
 });
@@ -198,7 +223,11 @@ describe('a new lease holder that finds another run’s job (P9, P3, I9)', () =>
     expect(refusals).toBeGreaterThan(2);
     expect(lease()).toMatchObject({ holder: 'two', fence: 2, sealedAt: 2 });
     const after = await harness.ledger();
-    expect(after).toMatchObject({ lastRun: 'one', left: { run: 'one', did: 'stopped' }, external: { run: 'one', ended: expect.any(Number) } });
+    expect(after).toMatchObject({
+      lastRun: 'one',
+      left: { run: 'one', did: 'stopped' },
+      external: { run: 'one', ended: expect.any(Number) },
+    });
     expect(after.version).not.toBe(before.version);
     expect(await harness.deliver('one')).toBe('lock lost');
     expect(harness.broken).toEqual([]);
@@ -207,7 +236,16 @@ describe('a new lease holder that finds another run’s job (P9, P3, I9)', () =>
   test('collects a result that has arrived, with its state version', async () => {
     const harness = createToolJobFixture();
     const state = { lineage: 'a lineage', serial: 7 };
-    harness.runner.tool = () => ({ format: 1, words: '', did: 'applied', changes: [], differs: [], outputs: {}, resources: [], state });
+    harness.runner.tool = () => ({
+      format: 1,
+      words: '',
+      did: 'applied',
+      changes: [],
+      differs: [],
+      outputs: {},
+      resources: [],
+      state,
+    });
     await harness.prepare('one');
     await deliverUntil(harness, 'one', 'working');
     await harness.runner.step();
@@ -270,7 +308,12 @@ describe('a new lease holder that finds another run’s job (P9, P3, I9)', () =>
     harness.clock.advance(leaseTtl + 1);
     const { grantLease } = await import('../../store/lease/lease.ts');
     const { table } = harness.memory;
-    const blind = { table, ids: { fresh: () => 'an id of twenty-six letters' }, clock: harness.clock, timing: jobTiming };
+    const blind = {
+      table,
+      ids: { fresh: () => 'an id of twenty-six letters' },
+      clock: harness.clock,
+      timing: jobTiming,
+    };
     await expect(grantLease(blind, 'repo#main#production#main', 'two')).rejects.toBeInstanceOf(RetryLater);
   });
 });
@@ -299,7 +342,10 @@ test('a process that sends no key gets no input (P9)', async () => {
 });
 
 /** Runs a scenario with each fault at each port call. */
-async function sweep(fates: readonly ('before' | 'after' | 'lost' | 'unsent')[], scenario: (harness: ToolJobFixture) => Promise<void>): Promise<string[]> {
+async function sweep(
+  fates: readonly ('before' | 'after' | 'lost' | 'unsent')[],
+  scenario: (harness: ToolJobFixture) => Promise<void>,
+): Promise<string[]> {
   const baseline = createToolJobFixture();
   await scenario(baseline);
   const wrong: string[] = [];
@@ -307,7 +353,9 @@ async function sweep(fates: readonly ('before' | 'after' | 'lost' | 'unsent')[],
     for (const fate of fates) {
       const harness = createToolJobFixture();
       harness.fate.plan(at, fate);
-      await scenario(harness).catch((error: unknown) => wrong.push(`${fate} ${at} ${name}: ${error instanceof Error ? error.message : error}`));
+      await scenario(harness).catch((error: unknown) =>
+        wrong.push(`${fate} ${at} ${name}: ${error instanceof Error ? error.message : error}`),
+      );
       wrong.push(...harness.broken.map((why) => `${fate} ${at} ${name}: ${why}`));
     }
   }
@@ -317,7 +365,17 @@ async function sweep(fates: readonly ('before' | 'after' | 'lost' | 'unsent')[],
 const worksFor =
   (steps: number) =>
   (_work: object, { step }: { step: number }) =>
-    step < steps ? ('works' as const) : { format: 1 as const, words: '', did: 'applied' as const, changes: [], differs: [], outputs: {}, resources: [] };
+    step < steps
+      ? ('works' as const)
+      : {
+          format: 1 as const,
+          words: '',
+          did: 'applied' as const,
+          changes: [],
+          differs: [],
+          outputs: {},
+          resources: [],
+        };
 
 describe('with a single fault at any call (P1, P9, I9, I11)', () => {
   test.each([false, true])('one tool runs and its result is collected (duplicate process: %s)', async (forgets) => {
@@ -370,7 +428,8 @@ describe('with a single fault at any call (P1, P9, I9, I11)', () => {
       await first;
       for (let times = 0; times < 5; times += 1) await harness.runner.step();
       if (second === 'lock lost' || !('outcome' in second)) wrong.push(`${at} ${name}: two was not heard`);
-      if (harness.runner.began.filter(({ token }) => token.startsWith('one-')).length > 1) wrong.push(`${at} ${name}: one worked twice`);
+      if (harness.runner.began.filter(({ token }) => token.startsWith('one-')).length > 1)
+        wrong.push(`${at} ${name}: one worked twice`);
       wrong.push(...harness.broken.map((why) => `${at} ${name}: ${why}`));
     }
     expect(wrong).toEqual([]);

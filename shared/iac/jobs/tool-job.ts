@@ -3,7 +3,14 @@ import type { ToolWork } from '../../model/iac/tool-work.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import { jobMargin, type StartRefusal, startRefusal, toolTimeLimit } from './runner-limits.ts';
-import { isTerminalJobState, pollJobResult, stopGraceFor, stopToolJob, type ToolJobPorts, type ToolJobResult } from './stop-job.ts';
+import {
+  isTerminalJobState,
+  pollJobResult,
+  stopGraceFor,
+  stopToolJob,
+  type ToolJobPorts,
+  type ToolJobResult,
+} from './stop-job.ts';
 import { createToolToken } from './tool-token.ts';
 import { closeSlot, readHello, readInput, sendInput } from './worker-mailbox.ts';
 
@@ -54,7 +61,11 @@ const queueMargin = 15 * 60_000;
  * Repeated calls return the same result. For a ledger record, the caller must save `{ ...record, ended }` in the same write as the result.
  * @throws LedgerConflict or RetryLater from the store; LockkeeperError STORE_UNREACHABLE.
  */
-export async function advanceToolJob(ports: AdvanceJobPorts, store: ToolRecordStore, request: ToolRequest): Promise<ToolJobProgress> {
+export async function advanceToolJob(
+  ports: AdvanceJobPorts,
+  store: ToolRecordStore,
+  request: ToolRequest,
+): Promise<ToolJobProgress> {
   const { found } = store;
   // mutation-point: tool-job.reuse-result
   if (found && isSameWork(found, store)) return resume(ports, store, found, request);
@@ -67,7 +78,11 @@ export async function advanceToolJob(ports: AdvanceJobPorts, store: ToolRecordSt
 const isSameWork = ({ run, round, phase, stack }: ToolRecord, { of }: ToolRecordStore): boolean =>
   run === of.run && round === of.round && phase === of.phase && stack === of.stack;
 
-async function stopAbandonedJob(ports: AdvanceJobPorts, store: ToolRecordStore, other: ToolRecord): Promise<ToolRecordStore | { readonly later: number }> {
+async function stopAbandonedJob(
+  ports: AdvanceJobPorts,
+  store: ToolRecordStore,
+  other: ToolRecord,
+): Promise<ToolRecordStore | { readonly later: number }> {
   const progress = await stopToolJob(ports, other, ports.clock.now(), stopGraceFor(ports.timing));
   return 'atWork' in progress ? { later: pollDelay(ports, other) } : store.saveAbandoned(other, progress);
 }
@@ -82,8 +97,15 @@ async function begin(ports: AdvanceJobPorts, store: ToolRecordStore, request: To
 }
 
 /** Starts the job, idempotently by token, and records its id. */
-async function start(ports: AdvanceJobPorts, store: ToolRecordStore, record: ToolRecord, { timeLimitMs }: ToolRequest): Promise<ToolJobProgress> {
-  const job = await ports.tools.start({ token: record.token, purpose: record.purpose, timeoutMs: timeLimitMs + jobMargin }).catch(startRefusal);
+async function start(
+  ports: AdvanceJobPorts,
+  store: ToolRecordStore,
+  record: ToolRecord,
+  { timeLimitMs }: ToolRequest,
+): Promise<ToolJobProgress> {
+  const job = await ports.tools
+    .start({ token: record.token, purpose: record.purpose, timeoutMs: timeLimitMs + jobMargin })
+    .catch(startRefusal);
   if (typeof job !== 'string') return { later: job.permanent ? 1 : capacityWait(ports), refusal: job };
   // Time spent waiting for capacity is not taken from the tool.
   await store.save({ ...record, job, deadline: deadlineFrom(ports.clock.now(), timeLimitMs) });
@@ -93,24 +115,40 @@ async function start(ports: AdvanceJobPorts, store: ToolRecordStore, record: Too
 const deadlineFrom = (now: number, timeLimitMs: number): number => now + timeLimitMs + jobMargin + queueMargin;
 
 /** Seconds between two starts while the runner has no free capacity. */
-const capacityWait = ({ timing }: AdvanceJobPorts): number => Math.max(1, Math.min(60, Math.floor(timing.leaseTtl / 3000)));
+const capacityWait = ({ timing }: AdvanceJobPorts): number =>
+  Math.max(1, Math.min(60, Math.floor(timing.leaseTtl / 3000)));
 
 /** Retries a start. Giving up closes the mailbox, because an earlier start whose response was lost may have created a process. */
-async function restart(ports: AdvanceJobPorts, store: ToolRecordStore, record: ToolRecord, request: ToolRequest): Promise<ToolJobProgress> {
+async function restart(
+  ports: AdvanceJobPorts,
+  store: ToolRecordStore,
+  record: ToolRecord,
+  request: ToolRequest,
+): Promise<ToolJobProgress> {
   const { refusal, ...started } = await start(ports, store, record, request);
   if (!refusal || (!refusal.permanent && ports.clock.now() < record.deadline - queueMargin)) return started;
   await closeSlot(ports, record, 'hello');
   return (await readHello(ports, record)) === 'closed' ? { lost: 'not-begun', record, refusal } : started;
 }
 
-async function resume(ports: AdvanceJobPorts, store: ToolRecordStore, record: ToolRecord, request: ToolRequest): Promise<ToolJobProgress> {
+async function resume(
+  ports: AdvanceJobPorts,
+  store: ToolRecordStore,
+  record: ToolRecord,
+  request: ToolRequest,
+): Promise<ToolJobProgress> {
   const now = ports.clock.now();
   if (!request.ends && now <= record.deadline) return poll(ports, store, record, request);
   const progress = await stopToolJob(ports, record, now, stopGraceFor(ports.timing));
   return 'atWork' in progress ? { later: pollDelay(ports, record) } : { ...progress, record };
 }
 
-async function poll(ports: AdvanceJobPorts, store: ToolRecordStore, record: ToolRecord, request: ToolRequest): Promise<ToolJobProgress> {
+async function poll(
+  ports: AdvanceJobPorts,
+  store: ToolRecordStore,
+  record: ToolRecord,
+  request: ToolRequest,
+): Promise<ToolJobProgress> {
   const process = await readHello(ports, record);
   if (process === 'closed') return { lost: 'not-begun', record };
   if (process === undefined) return awaitHello(ports, store, record, request);
@@ -133,11 +171,19 @@ async function sendWork(
   const details = process.key === '' ? undefined : await ports.tools.inspect(process.job);
   if (!details || isTerminalJobState(details.state)) return closeSlot(ports, record, 'input');
   const work = await request.work();
-  await sendInput(ports, record, process, { ...work, timeoutMs: toolTimeLimit(details, work.timeoutMs, ports.clock.now()) });
+  await sendInput(ports, record, process, {
+    ...work,
+    timeoutMs: toolTimeLimit(details, work.timeoutMs, ports.clock.now()),
+  });
 }
 
 /** Retries a start whose result is unknown. If the job ended without `hello`, closes that slot and polls again, in case a duplicate start claimed it first. */
-async function awaitHello(ports: AdvanceJobPorts, store: ToolRecordStore, record: ToolRecord, request: ToolRequest): Promise<ToolJobProgress> {
+async function awaitHello(
+  ports: AdvanceJobPorts,
+  store: ToolRecordStore,
+  record: ToolRecord,
+  request: ToolRequest,
+): Promise<ToolJobProgress> {
   if (record.job === undefined) return restart(ports, store, record, request);
   if (!isTerminalJobState(await ports.tools.state(record.job))) return { later: pollDelay(ports, record) };
   await closeSlot(ports, record, 'hello');

@@ -3,7 +3,18 @@ import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';
-import { cancel, closedMessage, deriveMessageKey, hello, input, type Mailbox, mailboxKey, publicKeyOf, result, workerKey } from './mailbox.ts';
+import {
+  cancel,
+  closedMessage,
+  deriveMessageKey,
+  hello,
+  input,
+  type Mailbox,
+  mailboxKey,
+  publicKeyOf,
+  result,
+  workerKey,
+} from './mailbox.ts';
 import { parseToolOutcome } from './outcome-schema.ts';
 
 /** Dependencies for the worker's side of a mailbox. Workers need only the installation's key. */
@@ -25,7 +36,10 @@ function tryParse<T extends z.ZodType>(schema: T, body: string): z.infer<T> | un
  * Returns the id and public key of the process that claimed the token (both empty if `hello` is invalid), `closed` if none may claim it, or
  * undefined if none has yet.
  */
-export async function readHello({ objects }: MailboxPorts, mailbox: Mailbox): Promise<{ readonly job: string; readonly key: string } | 'closed' | undefined> {
+export async function readHello(
+  { objects }: MailboxPorts,
+  mailbox: Mailbox,
+): Promise<{ readonly job: string; readonly key: string } | 'closed' | undefined> {
   const found = await objects.get(mailboxKey(mailbox, 'hello'));
   if (!found) return undefined;
   const message = tryParse(hello, found.body) ?? { job: '', key: '' };
@@ -33,7 +47,12 @@ export async function readHello({ objects }: MailboxPorts, mailbox: Mailbox): Pr
 }
 
 /** Encrypts the work for the process that sent `hello`. Does nothing if the input is already written or closed. */
-export async function sendInput({ objects, keys }: MailboxPorts, mailbox: Mailbox, to: { readonly key: string }, work: ToolWork): Promise<void> {
+export async function sendInput(
+  { objects, keys }: MailboxPorts,
+  mailbox: Mailbox,
+  to: { readonly key: string },
+  work: ToolWork,
+): Promise<void> {
   const privateKey = workerKey(keys.sealing, mailbox.token);
   const objectKey = mailboxKey(mailbox, 'input');
   const sealed = encrypt(
@@ -53,13 +72,19 @@ export async function readInput({ objects }: MailboxPorts, mailbox: Mailbox): Pr
 }
 
 /** Marks a slot as closed, unless it is already written. */
-export async function closeSlot({ objects }: MailboxPorts, mailbox: Mailbox, message: 'hello' | 'input'): Promise<void> {
+export async function closeSlot(
+  { objects }: MailboxPorts,
+  mailbox: Mailbox,
+  message: 'hello' | 'input',
+): Promise<void> {
   await objects.put(mailboxKey(mailbox, message), closedMessage, { ifAbsent: true });
 }
 
 /** Asks the job to stop its tool. Returns the time of the first request, epoch ms. */
 export async function requestCancel({ objects }: MailboxPorts, mailbox: Mailbox, now: number): Promise<number> {
-  const put = await objects.put(mailboxKey(mailbox, 'cancel'), JSON.stringify({ format: 1, at: now }), { ifAbsent: true });
+  const put = await objects.put(mailboxKey(mailbox, 'cancel'), JSON.stringify({ format: 1, at: now }), {
+    ifAbsent: true,
+  });
   if (put.stored) return now;
   const found = await objects.get(mailboxKey(mailbox, 'cancel'));
   return found ? (tryParse(cancel, found.body)?.at ?? 0) : now;
@@ -69,7 +94,10 @@ export async function requestCancel({ objects }: MailboxPorts, mailbox: Mailbox,
  * Returns the job's outcome, if written. `unreadable` means it is invalid or the installation's key has changed. That does not prove the job
  * has ended, because untrusted code runs in it.
  */
-export async function readResult(ports: MailboxPorts, mailbox: Mailbox): Promise<ToolOutcome | 'unreadable' | undefined> {
+export async function readResult(
+  ports: MailboxPorts,
+  mailbox: Mailbox,
+): Promise<ToolOutcome | 'unreadable' | undefined> {
   const found = await ports.objects.get(mailboxKey(mailbox, 'result'));
   if (!found) return undefined;
   const from = await readHello(ports, mailbox);
@@ -78,7 +106,9 @@ export async function readResult(ports: MailboxPorts, mailbox: Mailbox): Promise
   for (const sealing of [ports.keys.sealing, ...(ports.keys.sealing.previous ?? [])]) {
     try {
       const { sealed } = result.parse(JSON.parse(found.body));
-      const key = deriveMessageKey(mailbox, 'result', workerKey(sealing, mailbox.token), from.key, () => sealing.nonce());
+      const key = deriveMessageKey(mailbox, 'result', workerKey(sealing, mailbox.token), from.key, () =>
+        sealing.nonce(),
+      );
       return parseToolOutcome(decrypt(key, sealed, mailboxKey(mailbox, 'result'))) ?? 'unreadable';
     } catch {
       // Try the next key.

@@ -34,23 +34,37 @@ const outputType = 'output';
  * @param rootEnd the root resource's end event, the only one with the new outputs.
  * @throws UnreadableError for an unknown operation.
  */
-export function changesOf(steps: readonly PulumiStep[], rootEnd: PulumiStep | undefined, display: DisplayOptions): StackChange[] {
+export function changesOf(
+  steps: readonly PulumiStep[],
+  rootEnd: PulumiStep | undefined,
+  display: DisplayOptions,
+): StackChange[] {
   const resources = foldSteps(steps).filter(({ step }) => step.type !== rootType);
   const outputs = rootEnd === undefined ? [] : outputChanges(rootEnd, display);
-  return [...resources.map((one) => changeOf(one, display)), ...outputs].sort((a, b) => (a.address < b.address ? -1 : 1));
+  return [...resources.map((one) => changeOf(one, display)), ...outputs].sort((a, b) =>
+    a.address < b.address ? -1 : 1,
+  );
 }
 
 /** The unmasked values of each resource and output of a preview, by address. */
-export function valuesOfSteps(steps: readonly PulumiStep[], rootEnd: PulumiStep | undefined): Map<string, ResourceValues> {
+export function valuesOfSteps(
+  steps: readonly PulumiStep[],
+  rootEnd: PulumiStep | undefined,
+): Map<string, ResourceValues> {
   const resources = foldSteps(steps).map((one) => {
     const { before, after, paths } = sidesOf(one);
     return [one.address, resourceValues(before, after, paths)] as const;
   });
-  const outputs = rootEnd === undefined ? [] : outputsOf(rootEnd).map(({ name, values }) => [`output.${name}`, values] as const);
+  const outputs =
+    rootEnd === undefined ? [] : outputsOf(rootEnd).map(({ name, values }) => [`output.${name}`, values] as const);
   return new Map([...resources, ...outputs]);
 }
 
-function sidesOf({ actions, step }: ResourceActions): { before: PulumiState | undefined; after: PulumiState | undefined; paths: string[] } {
+function sidesOf({ actions, step }: ResourceActions): {
+  before: PulumiState | undefined;
+  after: PulumiState | undefined;
+  paths: string[];
+} {
   const isNew = actions.includes('create') && !actions.includes('delete') && !actions.includes('forget');
   const before = isNew ? undefined : step.old;
   const after = actions.at(-1) === 'delete' && !actions.includes('create') ? undefined : step.now;
@@ -83,7 +97,9 @@ export function changeOf(one: ResourceActions, display: DisplayOptions): StackCh
     ...(replacePaths.length === 0 ? {} : { replacePaths }),
     ...(before === undefined ? {} : { before: fingerprintBefore(key, before) }),
     ...(after === undefined ? {} : { after: fingerprintAfter(key, after) }),
-    ...(actions.join() === 'forget' ? {} : disclosed({ type: step.type, paths }, resourceValues(before, after, paths), display)),
+    ...(actions.join() === 'forget'
+      ? {}
+      : disclosed({ type: step.type, paths }, resourceValues(before, after, paths), display)),
   };
 }
 
@@ -94,7 +110,11 @@ function pathsOf(paths: readonly AttributePath[]): string[] {
 }
 
 /** Creates and deletes list no paths. */
-function changedPaths({ paths }: PulumiStep, before: PulumiState | undefined, after: PulumiState | undefined): readonly AttributePath[] {
+function changedPaths(
+  { paths }: PulumiStep,
+  before: PulumiState | undefined,
+  after: PulumiState | undefined,
+): readonly AttributePath[] {
   if (after === undefined || before === undefined) return [];
   if (paths.length > 0) return paths;
   const inputChanges = differences(before.inputs, after.inputs);
@@ -108,7 +128,11 @@ const driftedInputs = (before: PulumiState, after: PulumiState) =>
     return live === undefined ? [] : differences(live, value, [name]);
   });
 
-function outputsOf({ op, old, now }: PulumiStep): { name: string; was: Json | undefined; is: Json | undefined; values: ResourceValues }[] {
+function outputsOf({
+  op,
+  old,
+  now,
+}: PulumiStep): { name: string; was: Json | undefined; is: Json | undefined; values: ResourceValues }[] {
   const [before, after] = [old?.outputs ?? {}, deleteOps.has(op) ? {} : (now?.outputs ?? {})];
   return [...new Set([...Object.keys(before), ...Object.keys(after)])].map((name) => {
     const [was, is] = [memberOf(before, name), memberOf(after, name)];

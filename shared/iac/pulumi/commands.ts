@@ -62,9 +62,20 @@ export const upArgs = (stack: string, { plan, refresh, skipPreview }: UpCall): s
   ...(skipPreview ? ['--skip-preview'] : []),
 ];
 
-export const destroyPreviewArgs = (stack: string): string[] => ['destroy', '--preview-only', '--json', ...commonArgs(stack)];
+export const destroyPreviewArgs = (stack: string): string[] => [
+  'destroy',
+  '--preview-only',
+  '--json',
+  ...commonArgs(stack),
+];
 
-export const destroyArgs = (stack: string): string[] => ['destroy', '--yes', '--skip-preview', '--json', ...commonArgs(stack)];
+export const destroyArgs = (stack: string): string[] => [
+  'destroy',
+  '--yes',
+  '--skip-preview',
+  '--json',
+  ...commonArgs(stack),
+];
 
 export const outputArgs = (stack: string, { secrets }: { readonly secrets: boolean }): string[] => [
   'stack',
@@ -85,6 +96,9 @@ export const exportArgs = (stack: string, { secrets }: { readonly secrets: boole
 export const pulumiEnvironment: Readonly<Record<string, string>> = { PULUMI_SKIP_UPDATE_CHECK: 'true' };
 
 /** Makes a preview's `--json` emit events. The default single document does not identify drifted resources. */
-export const streamingEnvironment: Readonly<Record<string, string>> = { PULUMI_ENABLE_STREAMING_JSON_PREVIEW: 'true', PULUMI_SKIP_UPDATE_CHECK: 'true' };
+export const streamingEnvironment: Readonly<Record<string, string>> = {
+  PULUMI_ENABLE_STREAMING_JSON_PREVIEW: 'true',
+  PULUMI_SKIP_UPDATE_CHECK: 'true',
+};
 
 export const noSuchStackExitCode = 6;

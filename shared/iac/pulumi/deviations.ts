@@ -7,10 +7,16 @@ import { matchesPlanned } from './state.ts';
 export function findDeviations(planned: readonly PulumiStep[], done: readonly PulumiStep[]): string[] {
   const expected = new Map(foldSteps(planned).map((one) => [one.address, one]));
   return foldSteps(done)
-    .filter(({ step, actions }) => step.type !== rootType && actions.some((action) => action !== 'none' && action !== 'read'))
+    .filter(
+      ({ step, actions }) => step.type !== rootType && actions.some((action) => action !== 'none' && action !== 'read'),
+    )
     .filter(({ address, actions, step }) => {
       const one = expected.get(address);
-      return one === undefined || one.actions.join() !== actions.join() || !matchesPlanned(one.step.now?.inputs, step.now?.inputs);
+      return (
+        one === undefined ||
+        one.actions.join() !== actions.join() ||
+        !matchesPlanned(one.step.now?.inputs, step.now?.inputs)
+      );
     })
     .map(({ address }) => address);
 }

@@ -10,13 +10,24 @@ describe('Pulumi diagnostics', () => {
   it('expose only kind, resource and path, because plan violations print old secrets (I1)', () => {
     expect(recording('up-secret-moved.json').toString()).toContain('CANARY-rotated-1-aaa');
     expect(diagnosticsIn('up-secret-moved.json')).toEqual([
-      { severity: 'error', kind: 'violates-plan', address: `${demo}pulumi:providers:pulumi-nodejs::default`, path: 'drift-demo:password' },
+      {
+        severity: 'error',
+        kind: 'violates-plan',
+        address: `${demo}pulumi:providers:pulumi-nodejs::default`,
+        path: 'drift-demo:password',
+      },
     ]);
   });
 
   it.each([
-    ['up-violates-plan.json', { severity: 'error', kind: 'violates-plan', address: `${demo}pulumi-nodejs:dynamic:Obj::beta.v2`, path: 'size' }],
-    ['up-plan-already-applied.json', { severity: 'error', kind: 'expected-change-not-seen', address: `${demo}pulumi-nodejs:dynamic:Obj::beta.v2` }],
+    [
+      'up-violates-plan.json',
+      { severity: 'error', kind: 'violates-plan', address: `${demo}pulumi-nodejs:dynamic:Obj::beta.v2`, path: 'size' },
+    ],
+    [
+      'up-plan-already-applied.json',
+      { severity: 'error', kind: 'expected-change-not-seen', address: `${demo}pulumi-nodejs:dynamic:Obj::beta.v2` },
+    ],
   ])('are extracted from %s', (name, expected) => {
     expect(diagnosticsIn(name)).toEqual([expected]);
   });
@@ -27,7 +38,9 @@ describe('Pulumi diagnostics', () => {
       { severity: 'error', kind: 'violates-plan', address: `${demo}a:b:C::d`, path: 'a' },
     ]);
     const strange = 'error: resource x violates plan: properties changed: ~~CANARY value[{1}!={2}]';
-    expect(diagnosticsOf([{ severity: 'error', urn: undefined, message: strange }])).toEqual([{ severity: 'error', kind: 'violates-plan' }]);
+    expect(diagnosticsOf([{ severity: 'error', urn: undefined, message: strange }])).toEqual([
+      { severity: 'error', kind: 'violates-plan' },
+    ]);
   });
 
   it.each([
@@ -42,8 +55,17 @@ describe('Pulumi diagnostics', () => {
       'error: the stack is currently locked by 1 lock(s). Either wait for the other process(es) to end or delete the lock file with `pulumi cancel`.\n' +
       '  s3://states/.pulumi/locks/organization/shop/dev/22d8693a-7bae-4563-bc98-27045e703b9f.json: created by ada@laptop (pid 285) at 2026-11-30T20:00:00+01:00';
     expect(causeOf([diagnosticOfExit(255, text)], 'apply-failed')).toBe('busy');
-    expect(parseLockHolder(text)).toEqual({ who: 'ada@laptop', since: '2026-11-30T19:00:00.000Z', id: '22d8693a-7bae-4563-bc98-27045e703b9f' });
-    expect(causeOf([diagnosticOfExit(255, 'error: [409] Conflict: Another update is currently in progress.')], 'apply-failed')).toBe('busy');
+    expect(parseLockHolder(text)).toEqual({
+      who: 'ada@laptop',
+      since: '2026-11-30T19:00:00.000Z',
+      id: '22d8693a-7bae-4563-bc98-27045e703b9f',
+    });
+    expect(
+      causeOf(
+        [diagnosticOfExit(255, 'error: [409] Conflict: Another update is currently in progress.')],
+        'apply-failed',
+      ),
+    ).toBe('busy');
     expect(parseLockHolder('error: [409] Conflict: Another update is currently in progress.')).toEqual({});
   });
 });

@@ -22,7 +22,10 @@ const kinds: readonly (readonly [kind: string, words: RegExp])[] = [
   ['unknown-flag', /\bunknown (?:shorthand )?flag\b/],
   ['missing-configuration', /\bmissing required configuration (?:variable|key)\b/i],
   ['runtime-missing', /\bexecutable file not found\b|\bcould not find \S+ on the \$PATH/],
-  ['dependency', /\binstalling dependencies\b|\bnpm (?:ERR!|error)|\bCannot find module\b|\bModuleNotFoundError\b|\bSDK has not been installed\b/],
+  [
+    'dependency',
+    /\binstalling dependencies\b|\bnpm (?:ERR!|error)|\bCannot find module\b|\bModuleNotFoundError\b|\bSDK has not been installed\b/,
+  ],
   ['compile', /\berror (?:TS|CS)\d+|\bSyntaxError\b|\berror in compiling\b/],
   ['program', /\bunhandled (?:exception|error)\b|\bmost recent call last\b/],
   ['configuration', /\bon \S+\.yaml line \d|\bcould not (?:unmarshal|validate)\b/],
@@ -34,13 +37,24 @@ export const kindOf = (text: string): string => kinds.find(([, pattern]) => patt
 const maxReported = 50;
 
 /** Returns the publishable diagnostics without duplicates, errors first. */
-export function diagnosticsOf(messages: readonly PulumiMessage[], positionIn?: (text: string) => Pick<Diagnostic, 'file' | 'line'>): Diagnostic[] {
-  const ordered = [...messages.filter(({ severity }) => severity === 'error'), ...messages.filter(({ severity }) => severity === 'warning')];
+export function diagnosticsOf(
+  messages: readonly PulumiMessage[],
+  positionIn?: (text: string) => Pick<Diagnostic, 'file' | 'line'>,
+): Diagnostic[] {
+  const ordered = [
+    ...messages.filter(({ severity }) => severity === 'error'),
+    ...messages.filter(({ severity }) => severity === 'warning'),
+  ];
   const all = ordered.slice(0, maxReported).map(({ severity, urn, message }): Diagnostic => {
     const address = addressIn(urn, message);
     const path = pathIn(message);
     const about = { ...(address === undefined ? {} : { address }), ...(path === undefined ? {} : { path }) };
-    return { severity: severity === 'error' ? 'error' : 'warning', kind: kindOf(message), ...about, ...positionIn?.(message) };
+    return {
+      severity: severity === 'error' ? 'error' : 'warning',
+      kind: kindOf(message),
+      ...about,
+      ...positionIn?.(message),
+    };
   });
   const seen = new Set<string>();
   return all.filter((one) => {
@@ -56,11 +70,14 @@ export function diagnosticOfExit(exit: number | null, stderr: string): Diagnosti
 
 const addressIn = (urn: string | undefined, message: string): string | undefined => {
   const named = urn ?? /\bresource (urn:pulumi:\S+) violates plan\b/.exec(message)?.[1];
-  return named !== undefined && urnParts(named) !== undefined && named.length <= 2048 && !/\p{Cc}/u.test(named) ? named : undefined;
+  return named !== undefined && urnParts(named) !== undefined && named.length <= 2048 && !/\p{Cc}/u.test(named)
+    ? named
+    : undefined;
 };
 
 /** Extracts only the first property of a plan violation, because the text after it contains values. */
-const pathIn = (message: string): string | undefined => /\bviolates plan: properties changed: (?:~~|\+\+|--)([\w$./:-]{1,200})\[/.exec(message)?.[1];
+const pathIn = (message: string): string | undefined =>
+  /\bviolates plan: properties changed: (?:~~|\+\+|--)([\w$./:-]{1,200})\[/.exec(message)?.[1];
 
 export function causeOf(diagnostics: readonly Diagnostic[], defaultCause: ToolFailureCause): ToolFailureCause {
   const has = (kind: string): boolean => diagnostics.some((one) => one.severity === 'error' && one.kind === kind);
@@ -70,7 +87,10 @@ export function causeOf(diagnostics: readonly Diagnostic[], defaultCause: ToolFa
 
 /** Parses the lock holder from a self-managed backend's error. Pulumi Cloud does not report one. */
 export function parseLockHolder(text: string): ToolFailure['lock'] {
-  const [, id, who, since] = /([\w-]+)\.json: created by (\S{1,200}) \(pid \d+\) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))/.exec(text) ?? [];
+  const [, id, who, since] =
+    /([\w-]+)\.json: created by (\S{1,200}) \(pid \d+\) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))/.exec(
+      text,
+    ) ?? [];
   if (who === undefined || since === undefined) return {};
   return { who, since: new Date(since).toISOString(), ...(id === undefined ? {} : { id }) };
 }

@@ -54,7 +54,12 @@ export type PulumiEvent =
   | { readonly kind: 'message'; readonly message: PulumiMessage }
   | { readonly kind: 'summary'; readonly summary: Summary; readonly planning: boolean }
   /** A whole preview as one document. It has no end events. */
-  | { readonly kind: 'document'; readonly steps: readonly PulumiStep[]; readonly messages: readonly PulumiMessage[]; readonly summary: Summary | undefined };
+  | {
+      readonly kind: 'document';
+      readonly steps: readonly PulumiStep[];
+      readonly messages: readonly PulumiMessage[];
+      readonly summary: Summary | undefined;
+    };
 
 /**
  * Parses one JSON value of Pulumi's output. Returns undefined for irrelevant events.
@@ -63,15 +68,28 @@ export type PulumiEvent =
 export function parsePulumiEvent(value: Json): PulumiEvent | undefined {
   const root = rootNode(value);
   const map = mapIn(root);
-  if (memberOf(map, 'steps') !== undefined || memberOf(map, 'changeSummary') !== undefined || memberOf(map, 'duration') !== undefined) return documentAt(root);
+  if (
+    memberOf(map, 'steps') !== undefined ||
+    memberOf(map, 'changeSummary') !== undefined ||
+    memberOf(map, 'duration') !== undefined
+  )
+    return documentAt(root);
   const [kind, ...more] = Object.keys(map).filter((key) => key.endsWith('Event'));
   if (kind === undefined || more.length > 0) throw unreadable(root, 'expected exactly one event type');
   const body = childNode(root, kind);
   const planning = isMap(body.value) && flagIn(childNode(body, 'planning'));
-  if (kind === 'resourcePreEvent') return { kind: 'begun', step: stepAt(childNode(body, 'metadata'), fieldNames.event), planning };
-  if (kind === 'resOutputsEvent') return { kind: 'ended', step: stepAt(childNode(body, 'metadata'), fieldNames.event), planning };
-  if (kind === 'resOpFailedEvent') return { kind: 'failed', urn: resourceAt(childNode(childNode(body, 'metadata'), 'urn')).urn, planning };
-  if (kind === 'summaryEvent') return { kind: 'summary', summary: summaryAt(body, 'resourceChanges'), planning: flagIn(childNode(body, 'isPreview')) };
+  if (kind === 'resourcePreEvent')
+    return { kind: 'begun', step: stepAt(childNode(body, 'metadata'), fieldNames.event), planning };
+  if (kind === 'resOutputsEvent')
+    return { kind: 'ended', step: stepAt(childNode(body, 'metadata'), fieldNames.event), planning };
+  if (kind === 'resOpFailedEvent')
+    return { kind: 'failed', urn: resourceAt(childNode(childNode(body, 'metadata'), 'urn')).urn, planning };
+  if (kind === 'summaryEvent')
+    return {
+      kind: 'summary',
+      summary: summaryAt(body, 'resourceChanges'),
+      planning: flagIn(childNode(body, 'isPreview')),
+    };
   const message = kind === 'diagnosticEvent' ? messageAt(body) : undefined;
   return message === undefined ? undefined : { kind: 'message', message };
 }
@@ -87,7 +105,9 @@ function stepAt(node: JsonNode, name: (typeof fieldNames)[keyof typeof fieldName
   const detailed = membersIn(childNode(node, 'detailedDiff'));
   const named = itemsIn(childNode(node, name.diffs)).map(textIn);
   const replacing = itemsIn(childNode(node, name.replaces)).map(textIn);
-  const forcing = detailed.filter(([, diff]) => String(optionalChild(diff, name.diffKind).value).endsWith('-replace')).map(([path]) => path);
+  const forcing = detailed
+    .filter(([, diff]) => String(optionalChild(diff, name.diffKind).value).endsWith('-replace'))
+    .map(([path]) => path);
   return {
     op: textOf(childNode(node, 'op'), tokenPattern, 'an operation'),
     urn,
@@ -99,7 +119,8 @@ function stepAt(node: JsonNode, name: (typeof fieldNames)[keyof typeof fieldName
   };
 }
 
-const parsePaths = (paths: readonly string[]): AttributePath[] => [...new Set(paths)].map((path) => parseAttributePath(path) ?? [path]);
+const parsePaths = (paths: readonly string[]): AttributePath[] =>
+  [...new Set(paths)].map((path) => parseAttributePath(path) ?? [path]);
 
 function documentAt(root: JsonNode): PulumiEvent {
   const summary = childNode(root, 'changeSummary');
@@ -123,10 +144,18 @@ function messageAt(node: JsonNode): PulumiMessage | undefined {
   const severity = severities.get(childNode(node, 'severity').value);
   if (severity === undefined) return undefined;
   const [urn, message] = [childNode(node, 'urn').value, childNode(node, 'message').value];
-  return { severity, urn: typeof urn === 'string' && urn !== '' ? urn : undefined, message: typeof message === 'string' ? message : '' };
+  return {
+    severity,
+    urn: typeof urn === 'string' && urn !== '' ? urn : undefined,
+    message: typeof message === 'string' ? message : '',
+  };
 }
 
 function summaryAt(node: JsonNode, counted: string): Summary {
   const counts = new Map(membersIn(childNode(node, counted)).map(([op, count]) => [op, countIn(count)]));
-  return { counts, corrupt: flagIn(childNode(node, 'maybeCorrupt')), failed: textOrNone(childNode(node, 'result'), tokenPattern, 'a result') === 'failed' };
+  return {
+    counts,
+    corrupt: flagIn(childNode(node, 'maybeCorrupt')),
+    failed: textOrNone(childNode(node, 'result'), tokenPattern, 'a result') === 'failed',
+  };
 }

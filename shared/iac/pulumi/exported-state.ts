@@ -21,7 +21,10 @@ export function parseExportedState(document: Json): ExportedState {
     const resource = childNode(one, 'resource').value;
     return isMap(resource) ? String(resource['urn']) : '';
   });
-  return { resources: itemsIn(childNode(deployment, 'resources')).flatMap((one) => stateAt(one) ?? []), pending: new Set(pending) };
+  return {
+    resources: itemsIn(childNode(deployment, 'resources')).flatMap((one) => stateAt(one) ?? []),
+    pending: new Set(pending),
+  };
 }
 
 /** URNs of all current resources except the root stack and providers. */
@@ -43,8 +46,14 @@ export interface UpdateProgress {
  * Splits the planned changes into completed and remaining, using the update's events and the current state.
  * @param state undefined if unreadable; only the events count then.
  */
-export function updateProgress(planned: readonly PulumiStep[], ended: readonly PulumiStep[], state: ExportedState | undefined): UpdateProgress {
-  const changes = foldSteps(planned).filter(({ step, actions }) => step.type !== rootType && actions.some((action) => action !== 'read' && action !== 'none'));
+export function updateProgress(
+  planned: readonly PulumiStep[],
+  ended: readonly PulumiStep[],
+  state: ExportedState | undefined,
+): UpdateProgress {
+  const changes = foldSteps(planned).filter(
+    ({ step, actions }) => step.type !== rootType && actions.some((action) => action !== 'read' && action !== 'none'),
+  );
   const isDone = (one: ResourceActions): boolean => {
     const reported = isReportedDone(one, ended);
     return state === undefined ? reported : isDoneInState(one, state, reported);
@@ -54,7 +63,9 @@ export function updateProgress(planned: readonly PulumiStep[], ended: readonly P
 }
 
 function isReportedDone({ address, actions }: ResourceActions, ended: readonly PulumiStep[]): boolean {
-  const found = tryFold(ended.filter((step) => address === step.urn || address.startsWith(`${step.urn} (`))).find((one) => one.address === address);
+  const found = tryFold(ended.filter((step) => address === step.urn || address.startsWith(`${step.urn} (`))).find(
+    (one) => one.address === address,
+  );
   return found !== undefined && found.actions.join() === actions.join();
 }
 
@@ -67,7 +78,11 @@ function tryFold(steps: readonly PulumiStep[]): ResourceActions[] {
   }
 }
 
-function isDoneInState({ actions, step }: ResourceActions, { resources, pending }: ExportedState, reported: boolean): boolean {
+function isDoneInState(
+  { actions, step }: ResourceActions,
+  { resources, pending }: ExportedState,
+  reported: boolean,
+): boolean {
   if (pending.has(step.urn)) return false;
   const all = resources.filter(({ urn }) => urn === step.urn);
   const removed = step.old;
@@ -76,6 +91,7 @@ function isDoneInState({ actions, step }: ResourceActions, { resources, pending 
   const now = all.find(({ deposed }) => !deposed);
   if (now === undefined || all.some(({ deposed }) => deposed)) return false;
   const reached = matchesPlanned(step.now?.inputs, now.inputs);
-  const changed = removed === undefined || !jsonEquals(removed.inputs, now.inputs) || !jsonEquals(removed.outputs, now.outputs);
+  const changed =
+    removed === undefined || !jsonEquals(removed.inputs, now.inputs) || !jsonEquals(removed.outputs, now.outputs);
   return reached && (reported || changed);
 }

@@ -30,7 +30,12 @@ const actionOf: Readonly<Record<string, StackAction>> = {
   'discard-replaced': 'forget',
 };
 
-const createOps: ReadonlySet<string> = new Set(['create', 'create-replacement', 'read-replacement', 'import-replacement']);
+const createOps: ReadonlySet<string> = new Set([
+  'create',
+  'create-replacement',
+  'read-replacement',
+  'import-replacement',
+]);
 export const deleteOps: ReadonlySet<string> = new Set(['delete', 'delete-replaced']);
 
 /**
@@ -44,12 +49,15 @@ export function foldSteps(steps: readonly PulumiStep[]): ResourceActions[] {
 }
 
 function foldResource(steps: readonly PulumiStep[]): ResourceActions[] {
-  for (const { op } of steps) if (!noOps.has(op) && actionOf[op] === undefined) throw new UnreadableError(`unknown operation \`${op}\``);
+  for (const { op } of steps)
+    if (!noOps.has(op) && actionOf[op] === undefined) throw new UnreadableError(`unknown operation \`${op}\``);
   const deposed = steps.filter((step) => deletesDeposedCopy(step, steps));
   const own = steps.filter((step) => !deposed.includes(step));
   const done = own.filter(({ op }) => !noOps.has(op));
-  if (done.length === 0 && own.some(({ op }) => op === 'replace')) throw new UnreadableError('a replacement has no create and delete steps');
-  if (done.length > 2 || (done.length === 2 && new Set(done.map(actionIn)).size === 1)) throw new UnreadableError('conflicting steps for one resource');
+  if (done.length === 0 && own.some(({ op }) => op === 'replace'))
+    throw new UnreadableError('a replacement has no create and delete steps');
+  if (done.length > 2 || (done.length === 2 && new Set(done.map(actionIn)).size === 1))
+    throw new UnreadableError('conflicting steps for one resource');
   const step = done.find(({ op }) => createOps.has(op)) ?? done[0] ?? own[0];
   return [
     ...(step === undefined ? [] : toResourceActions(step, done)),
@@ -73,7 +81,10 @@ function deletesDeposedCopy(step: PulumiStep, all: readonly PulumiStep[]): boole
   if (!deleteOps.has(step.op)) return false;
   const replacementStep = all.find(({ op }) => createOps.has(op) && op !== 'create');
   if (step.op === 'delete-replaced')
-    return replacementStep === undefined || (step.old !== undefined && replacementStep.old !== undefined && step.old.id !== replacementStep.old.id);
+    return (
+      replacementStep === undefined ||
+      (step.old !== undefined && replacementStep.old !== undefined && step.old.id !== replacementStep.old.id)
+    );
   return step.old?.deposed === true;
 }
 

@@ -1,6 +1,14 @@
 import { inputBytes } from '../../drift/readers/parsing/input.ts';
 import type { Json, JsonMap } from '../../drift/readers/parsing/json.ts';
-import { childNode, itemsIn, mapIn, membersIn, rootNode, textOf, tokenPattern } from '../../drift/readers/parsing/json-node.ts';
+import {
+  childNode,
+  itemsIn,
+  mapIn,
+  membersIn,
+  rootNode,
+  textOf,
+  tokenPattern,
+} from '../../drift/readers/parsing/json-node.ts';
 import { UnreadableError } from '../../drift/readers/parsing/unreadable.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import type { DisplayOptions } from './change.ts';
@@ -36,7 +44,11 @@ export function parsePreviewOutput(output: Uint8Array): PreviewOutput {
   const begun: PulumiStep[] = [];
   const messages: PulumiMessage[] = [];
   const refreshing = new Set<string>();
-  let [rootEnd, summary, document]: [PulumiStep | undefined, Summary | undefined, boolean] = [undefined, undefined, false];
+  let [rootEnd, summary, document]: [PulumiStep | undefined, Summary | undefined, boolean] = [
+    undefined,
+    undefined,
+    false,
+  ];
   for (const value of splitJsonValues(inputBytes(output))) take(value);
 
   function take(value: Json): void {
@@ -75,7 +87,8 @@ export function buildPreview(output: PreviewOutput, display: DisplayOptions, sav
   const steps = output.document ? expandReplacements(output.steps, saved) : output.steps;
   for (const [op, count] of summary.counts) {
     const reported = output.steps.filter((step) => step.op === op).length;
-    if (!uncounted.has(op) && count > reported) throw new UnreadableError('the summary counts more changes than the events contain');
+    if (!uncounted.has(op) && count > reported)
+      throw new UnreadableError('the summary counts more changes than the events contain');
   }
   return { changes: changesOf(steps, rootEnd, display), steps, outputs: rootEnd?.now?.outputs };
 }

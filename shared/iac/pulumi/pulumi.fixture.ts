@@ -6,7 +6,8 @@ import type { DisplayOptions } from './change.ts';
 import { buildPreview, parsePreviewOutput } from './preview.ts';
 
 /** One of the recordings of Pulumi 3.259.0. */
-export const recording = (name: string): Buffer => readFileSync(new URL(`../../../test/recordings/pulumi/${name}`, import.meta.url));
+export const recording = (name: string): Buffer =>
+  readFileSync(new URL(`../../../test/recordings/pulumi/${name}`, import.meta.url));
 
 export const display: DisplayOptions = { key: fingerprintKey('a key of a stack, which is long enough'), show: [] };
 
@@ -26,18 +27,46 @@ const stateOf = (of: string, held: Held | undefined): object | null =>
   held === undefined ? null : { urn: of, custom: true, id: 'i', inputs: {}, outputs: {}, ...held };
 
 /** An event of a step: `begun` and `ended` are Pulumi's `resourcePreEvent` and `resOutputsEvent`. */
-export function event(kind: 'begun' | 'ended', op: string, of: string, old?: Held, now?: Held, more: object = {}): object {
-  const metadata = { op, urn: of, type: of.split('::')[2], old: stateOf(of, old), new: stateOf(of, now), detailedDiff: null, ...more };
-  return { sequence: 1, timestamp: 1796005154, [kind === 'begun' ? 'resourcePreEvent' : 'resOutputsEvent']: { metadata } };
+export function event(
+  kind: 'begun' | 'ended',
+  op: string,
+  of: string,
+  old?: Held,
+  now?: Held,
+  more: object = {},
+): object {
+  const metadata = {
+    op,
+    urn: of,
+    type: of.split('::')[2],
+    old: stateOf(of, old),
+    new: stateOf(of, now),
+    detailedDiff: null,
+    ...more,
+  };
+  return {
+    sequence: 1,
+    timestamp: 1796005154,
+    [kind === 'begun' ? 'resourcePreEvent' : 'resOutputsEvent']: { metadata },
+  };
 }
 
 export const summary = (resourceChanges: Readonly<Record<string, number>>, more: object = {}): object => ({
   sequence: 9,
   timestamp: 1796005154,
-  summaryEvent: { maybeCorrupt: false, durationSeconds: 1, resourceChanges, PolicyPacks: {}, isPreview: true, result: 'succeeded', ...more },
+  summaryEvent: {
+    maybeCorrupt: false,
+    durationSeconds: 1,
+    resourceChanges,
+    PolicyPacks: {},
+    isPreview: true,
+    result: 'succeeded',
+    ...more,
+  },
 });
 
-export const stream = (...events: readonly object[]): Buffer => Buffer.from(events.map((one) => `${JSON.stringify(one)}\n`).join(''));
+export const stream = (...events: readonly object[]): Buffer =>
+  Buffer.from(events.map((one) => `${JSON.stringify(one)}\n`).join(''));
 
 export const preview = (output: Uint8Array, more: Partial<DisplayOptions> = {}, saved?: Uint8Array) =>
   buildPreview(parsePreviewOutput(output), { ...display, ...more }, saved === undefined ? undefined : parseJson(saved));
@@ -46,5 +75,10 @@ export const preview = (output: Uint8Array, more: Partial<DisplayOptions> = {}, 
 export function line({ address, actions, previousAddress, paths, replacePaths = [] }: StackChange): string {
   const short = (text: string): string => text.replace(/^urn:pulumi:dev::(?:drift-demo|shop)::/, '');
   const from = previousAddress === undefined ? [] : [`(was ${short(previousAddress)})`];
-  return [actions.join('+'), short(address), ...from, ...paths.map((path) => `${path}${replacePaths.includes(path) ? '!' : ''}`)].join(' ');
+  return [
+    actions.join('+'),
+    short(address),
+    ...from,
+    ...paths.map((path) => `${path}${replacePaths.includes(path) ? '!' : ''}`),
+  ].join(' ');
 }

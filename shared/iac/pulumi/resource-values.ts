@@ -10,12 +10,22 @@ import { isUnknown, type PulumiState } from './state.ts';
  *
  * @param paths the changed paths.
  */
-export function resourceValues(before: PulumiState | undefined, after: PulumiState | undefined, paths: readonly string[]): ResourceValues {
+export function resourceValues(
+  before: PulumiState | undefined,
+  after: PulumiState | undefined,
+  paths: readonly string[],
+): ResourceValues {
   const wanted = after?.inputs ?? {};
-  const values = markedValues(withoutInternals(before ? (oldValue(before, wanted, paths) ?? {}) : {}), withoutInternals(wanted));
+  const values = markedValues(
+    withoutInternals(before ? (oldValue(before, wanted, paths) ?? {}) : {}),
+    withoutInternals(wanted),
+  );
   return {
     ...values,
-    sensitive: [...values.sensitive, ...[before?.inputs, before?.outputs, after?.outputs].map((side) => marksOf(side ?? {}, isSecret))],
+    sensitive: [
+      ...values.sensitive,
+      ...[before?.inputs, before?.outputs, after?.outputs].map((side) => marksOf(side ?? {}, isSecret)),
+    ],
     changedSecrets: paths,
   };
 }
@@ -29,21 +39,36 @@ export const markedValues = (before: Json, after: Json): ResourceValues => ({
 });
 
 /** Outputs also hold the provider's defaults. Those stay out unless the tool names them, or they would look like removals. */
-function oldValue(before: PulumiState, wanted: JsonMap, paths: readonly string[], segments: AttributePath = []): Json | undefined {
+function oldValue(
+  before: PulumiState,
+  wanted: JsonMap,
+  paths: readonly string[],
+  segments: AttributePath = [],
+): Json | undefined {
   const [input, live, next] = [before.inputs, before.outputs, wanted].map((side) => valueAt(side, segments));
   const path = formatAttributePath(segments);
   const isNamed = segments.length === 0 || paths.some((one) => isWithin(one, path));
   if (live === undefined || !isNamed) return input;
-  if (paths.includes(path)) return (typeof live !== 'object' || input === undefined || jsonEquals(input, next)) && !jsonEquals(live, next) ? live : input;
+  if (paths.includes(path))
+    return (typeof live !== 'object' || input === undefined || jsonEquals(input, next)) && !jsonEquals(live, next)
+      ? live
+      : input;
   const below = (step: AttributePath[number]): Json => oldValue(before, wanted, paths, [...segments, step]) ?? null;
-  if (isList(live)) return Array.from({ length: Math.max(live.length, isList(input) ? input.length : 0) }, (_, index) => below(index));
-  return isMap(live) ? Object.fromEntries(Object.keys({ ...(isMap(input) ? input : {}), ...live }).map((key) => [key, below(key)])) : input;
+  if (isList(live))
+    return Array.from({ length: Math.max(live.length, isList(input) ? input.length : 0) }, (_, index) => below(index));
+  return isMap(live)
+    ? Object.fromEntries(Object.keys({ ...(isMap(input) ? input : {}), ...live }).map((key) => [key, below(key)]))
+    : input;
 }
 
 function withoutInternals(value: Json, prefix = '__'): Json {
   if (isList(value)) return value.map((item) => withoutInternals(item, prefix));
   if (!isMap(value)) return value;
-  return Object.fromEntries(Object.entries(value).flatMap(([name, item]) => (name.startsWith(prefix) ? [] : [[name, withoutInternals(item, '__defaults')]])));
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([name, item]) =>
+      name.startsWith(prefix) ? [] : [[name, withoutInternals(item, '__defaults')]],
+    ),
+  );
 }
 
 function marksOf(value: Json, isMarked: (value: Json) => boolean): Json {

@@ -4,14 +4,23 @@ import { type StateFacts, sampleResources, shortDigest } from '../../model/iac/s
 import { rootType } from './change.ts';
 import { isManaged } from './exported-state.ts';
 
-const resource = z.object({ urn: z.string(), id: z.unknown().optional(), created: z.string().optional(), provider: z.string().default('') });
+const resource = z.object({
+  urn: z.string(),
+  id: z.unknown().optional(),
+  created: z.string().optional(),
+  provider: z.string().default(''),
+});
 const exported = z.object({ deployment: z.object({ resources: z.array(resource).nullish() }).nullish() });
 
 /**
  * Pulumi has no lineage. The creation time of the root resource serves as one, since it survives `stack rename` and `stack import`.
  * @param document the output of `stack export`.
  */
-export function stateFactsOf(document: unknown, location: string, isSecret: (id: string) => boolean): StateFacts | undefined {
+export function stateFactsOf(
+  document: unknown,
+  location: string,
+  isSecret: (id: string) => boolean,
+): StateFacts | undefined {
   const { data } = exported.safeParse(document);
   if (!data) return undefined;
   const all = data.deployment?.resources ?? [];
@@ -34,8 +43,17 @@ export function stateFactsOf(document: unknown, location: string, isSecret: (id:
  */
 export function stateLocation(project: string, stack: string, environment: Readonly<Record<string, string>>): string {
   const name = /^(?:name|\{?\s*"name")\s*:\s*["']?([\w.-]+)/m.exec(project)?.[1];
-  const url = environment['PULUMI_BACKEND_URL'] ?? /\bbackend"?\s*:[\s{]*"?url"?\s*:\s*["']?([^\s"',}]+)/.exec(project)?.[1] ?? '';
+  const url =
+    environment['PULUMI_BACKEND_URL'] ??
+    /\bbackend"?\s*:[\s{]*"?url"?\s*:\s*["']?([^\s"',}]+)/.exec(project)?.[1] ??
+    '';
   const parts = stack.split('/');
   // Self-managed backends call their only organization `organization`.
-  return shortDigest(['pulumi', url.replace(/\/\/[^/]*@/, '//').replace(/\/$/, ''), parts.length > 1 ? parts[0] : 'organization', name, parts.at(-1)]);
+  return shortDigest([
+    'pulumi',
+    url.replace(/\/\/[^/]*@/, '//').replace(/\/$/, ''),
+    parts.length > 1 ? parts[0] : 'organization',
+    name,
+    parts.at(-1),
+  ]);
 }

@@ -68,13 +68,21 @@ export function holdsUnknown(value: Json): boolean {
 /** Deep equality in which an unknown planned value matches anything. */
 export function matchesPlanned(planned: Json | undefined, actual: Json | undefined): boolean {
   if (isUnknown(planned)) return true;
-  if (isList(planned)) return isList(actual) && planned.length === actual.length && planned.every((one, index) => matchesPlanned(one, actual[index]));
+  if (isList(planned))
+    return (
+      isList(actual) &&
+      planned.length === actual.length &&
+      planned.every((one, index) => matchesPlanned(one, actual[index]))
+    );
   if (!isMap(planned) || !isMap(actual)) return jsonEquals(planned, actual);
-  return [...new Set([...Object.keys(planned), ...Object.keys(actual)])].every((key) => matchesPlanned(memberOf(planned, key), memberOf(actual, key)));
+  return [...new Set([...Object.keys(planned), ...Object.keys(actual)])].every((key) =>
+    matchesPlanned(memberOf(planned, key), memberOf(actual, key)),
+  );
 }
 
 export const fingerprintBefore = (key: FingerprintKey, { id, inputs, outputs }: PulumiState): Fingerprint =>
   fingerprint(key, canonicalJson(toPlainJson({ id, inputs, outputs })));
 
 /** Covers inputs only, because outputs are unknown before the update. */
-export const fingerprintAfter = (key: FingerprintKey, { inputs }: PulumiState): Fingerprint => fingerprint(key, canonicalJson(toPlainJson({ inputs })));
+export const fingerprintAfter = (key: FingerprintKey, { inputs }: PulumiState): Fingerprint =>
+  fingerprint(key, canonicalJson(toPlainJson({ inputs })));

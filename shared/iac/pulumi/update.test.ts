@@ -17,14 +17,18 @@ const read = (output: Uint8Array) => {
 const updating = (changes: Readonly<Record<string, number>>) => summary(changes, { isPreview: false });
 const stepsIn = (...events: readonly object[]) => parsePreviewOutput(stream(...events, summary({}))).steps;
 const endedIn = (...events: readonly object[]) => read(stream(...events.flatMap((one) => [begunOf(one), one]))).done;
-const begunOf = (ended: object): object => ({ resourcePreEvent: (ended as { resOutputsEvent: object }).resOutputsEvent });
+const begunOf = (ended: object): object => ({
+  resourcePreEvent: (ended as { resOutputsEvent: object }).resOutputsEvent,
+});
 const unknown = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
 
 describe('the update reader', () => {
   it('parses a recorded preview document and multi-line events', () => {
     const output = read(recording('up.json'));
     expect(output).toMatchObject({ wrote: true, unread: false, summary: { failed: false } });
-    expect(output.done.filter(({ op }) => op !== 'same').map(({ op, urn: of }) => `${op} ${of.split('::').at(-1)}`)).toEqual(['update secretive']);
+    expect(
+      output.done.filter(({ op }) => op !== 'same').map(({ op, urn: of }) => `${op} ${of.split('::').at(-1)}`),
+    ).toEqual(['update secretive']);
     expect([...output.failed]).toEqual([]);
   });
 
@@ -56,14 +60,26 @@ describe('the update reader', () => {
     );
     expect([...output.failed]).toEqual([urn('b'), urn('c')]);
     expect(output).toMatchObject({ wrote: true, summary: undefined });
-    expect(read(stream(event('begun', 'same', urn('s'), {}, {}), event('begun', 'read', urn('r'), undefined, {})))).toMatchObject({ wrote: false });
+    expect(
+      read(stream(event('begun', 'same', urn('s'), {}, {}), event('begun', 'read', urn('r'), undefined, {}))),
+    ).toMatchObject({ wrote: false });
   });
 
   it('ignores streamed preview events', () => {
     const planning = (one: object) =>
-      Object.fromEntries(Object.entries(one).map(([key, body]) => [key, typeof body === 'object' ? { ...body, planning: true } : body]));
-    const events = [event('begun', 'create', urn('a'), undefined, {}), event('ended', 'create', urn('a'), undefined, {})];
-    expect(read(stream(...events.map(planning), summary({ create: 1 })))).toMatchObject({ wrote: false, done: [], summary: undefined, unread: false });
+      Object.fromEntries(
+        Object.entries(one).map(([key, body]) => [key, typeof body === 'object' ? { ...body, planning: true } : body]),
+      );
+    const events = [
+      event('begun', 'create', urn('a'), undefined, {}),
+      event('ended', 'create', urn('a'), undefined, {}),
+    ];
+    expect(read(stream(...events.map(planning), summary({ create: 1 })))).toMatchObject({
+      wrote: false,
+      done: [],
+      summary: undefined,
+      unread: false,
+    });
   });
 
   it('ignores the refresh before an update', () => {
@@ -85,7 +101,10 @@ describe('the update reader', () => {
   it.each([
     ['a line that is not an event', Buffer.from('error: panic\n')],
     ['R2.13: a summary that counts more than its events', stream(updating({ create: 1 }))],
-    ['an event without a URN', stream({ resourcePreEvent: { metadata: { op: 'create', urn: 'x', old: null, new: null } } })],
+    [
+      'an event without a URN',
+      stream({ resourcePreEvent: { metadata: { op: 'create', urn: 'x', old: null, new: null } } }),
+    ],
   ])('marks the output as incomplete for %s', (_, output) => {
     expect(read(output)).toMatchObject({ unread: true, wrote: true });
   });
@@ -102,40 +121,83 @@ describe('findDeviations', () => {
   it.each([
     [
       'nothing, where every value came true',
-      [event('ended', 'create', urn('a'), undefined, { inputs: { size: 1, of: 'id-7', tags: [3, 'x'] } }), event('ended', 'same', urn('c'), {}, {})],
+      [
+        event('ended', 'create', urn('a'), undefined, { inputs: { size: 1, of: 'id-7', tags: [3, 'x'] } }),
+        event('ended', 'same', urn('c'), {}, {}),
+      ],
       [],
     ],
-    ['another value', [event('ended', 'create', urn('a'), undefined, { inputs: { size: 9, of: 'id-7', tags: [3, 'x'] } })], [urn('a')]],
-    ['one value more', [event('ended', 'create', urn('a'), undefined, { inputs: { size: 1, of: 'id-7', tags: [3, 'x'], more: 1 } })], [urn('a')]],
+    [
+      'another value',
+      [event('ended', 'create', urn('a'), undefined, { inputs: { size: 9, of: 'id-7', tags: [3, 'x'] } })],
+      [urn('a')],
+    ],
+    [
+      'one value more',
+      [event('ended', 'create', urn('a'), undefined, { inputs: { size: 1, of: 'id-7', tags: [3, 'x'], more: 1 } })],
+      [urn('a')],
+    ],
     ['another operation', [event('ended', 'delete', urn('b'), { inputs: { size: 1 } })], [urn('b')]],
-    ['an unplanned change', [event('ended', 'update', urn('c'), {}, {}), event('ended', 'create', urn('d'), undefined, {})], [urn('c'), urn('d')]],
-    ['reads are ignored', [event('ended', 'read', urn('e'), undefined, {}), event('ended', 'update', root, {}, {})], []],
+    [
+      'an unplanned change',
+      [event('ended', 'update', urn('c'), {}, {}), event('ended', 'create', urn('d'), undefined, {})],
+      [urn('c'), urn('d')],
+    ],
+    [
+      'reads are ignored',
+      [event('ended', 'read', urn('e'), undefined, {}), event('ended', 'update', root, {}, {})],
+      [],
+    ],
   ])('%s', (_, events, expected) => {
     expect(findDeviations(planned, endedIn(...events))).toEqual(expected);
   });
 });
 
 describe('the progress of an interrupted update', () => {
-  const resource = (of: string, held: Held = {}) => stateAt(rootNode({ urn: of, id: 'i', custom: true, inputs: {}, outputs: {}, ...held } as unknown as Json));
+  const resource = (of: string, held: Held = {}) =>
+    stateAt(rootNode({ urn: of, id: 'i', custom: true, inputs: {}, outputs: {}, ...held } as unknown as Json));
   const state = (...resources: readonly ReturnType<typeof resource>[]): ExportedState => ({
     resources: resources.flatMap((one) => one ?? []),
     pending: new Set(),
   });
   const created = stepsIn(event('begun', 'create', urn('a'), undefined, { inputs: { size: 1 } }));
-  const updated = stepsIn(event('begun', 'update', urn('a'), { inputs: { size: 1 }, outputs: { size: 1 } }, { inputs: { size: 2 } }));
+  const updated = stepsIn(
+    event('begun', 'update', urn('a'), { inputs: { size: 1 }, outputs: { size: 1 } }, { inputs: { size: 2 } }),
+  );
   const deleted = stepsIn(event('begun', 'delete', urn('a'), { id: 'i' }));
   const replaced = stepsIn(
     ...['create-replacement', 'replace', 'delete-replaced'].map((op) =>
-      event('begun', op, urn('a'), { id: 'i', inputs: { key: 1 } }, op === 'delete-replaced' ? undefined : { inputs: { key: 2 } }),
+      event(
+        'begun',
+        op,
+        urn('a'),
+        { id: 'i', inputs: { key: 1 } },
+        op === 'delete-replaced' ? undefined : { inputs: { key: 2 } },
+      ),
     ),
   );
 
   it.each([
     ['a create that is in the state', created, state(resource(urn('a'), { inputs: { size: 1 } })), true],
     ['a create that is not', created, state(), false],
-    ['an interrupted create', created, { ...state(resource(urn('a'), { inputs: { size: 1 } })), pending: new Set([urn('a')]) }, false],
-    ['an update that the state shows', updated, state(resource(urn('a'), { inputs: { size: 2 }, outputs: { size: 2 } })), true],
-    ['an update that it does not', updated, state(resource(urn('a'), { inputs: { size: 1 }, outputs: { size: 1 } })), false],
+    [
+      'an interrupted create',
+      created,
+      { ...state(resource(urn('a'), { inputs: { size: 1 } })), pending: new Set([urn('a')]) },
+      false,
+    ],
+    [
+      'an update that the state shows',
+      updated,
+      state(resource(urn('a'), { inputs: { size: 2 }, outputs: { size: 2 } })),
+      true,
+    ],
+    [
+      'an update that it does not',
+      updated,
+      state(resource(urn('a'), { inputs: { size: 1 }, outputs: { size: 1 } })),
+      false,
+    ],
     ['a deletion', deleted, state(), true],
     ['a deletion that has not been', deleted, state(resource(urn('a'))), false],
     ['a complete replacement', replaced, state(resource(urn('a'), { id: 'j', inputs: { key: 2 } })), true],
@@ -146,22 +208,38 @@ describe('the progress of an interrupted update', () => {
       false,
     ],
   ])('comes from the state: %s', (_, planned, now, is) => {
-    expect(updateProgress(planned, [], now)).toEqual(is ? { done: [urn('a')], notDone: [] } : { done: [], notDone: [urn('a')] });
+    expect(updateProgress(planned, [], now)).toEqual(
+      is ? { done: [urn('a')], notDone: [] } : { done: [], notDone: [urn('a')] },
+    );
   });
 
   it('comes from events if the state is unreadable or inconclusive', () => {
     const reported = endedIn(event('ended', 'create', urn('a'), undefined, { inputs: { size: 1 } }));
     expect(updateProgress(created, reported, undefined)).toMatchObject({ done: [urn('a')] });
     expect(updateProgress(created, [], undefined)).toMatchObject({ notDone: [urn('a')] });
-    const same = stepsIn(event('begun', 'update', urn('a'), { inputs: { password: '[secret]' } }, { inputs: { password: '[secret]' } }));
+    const same = stepsIn(
+      event('begun', 'update', urn('a'), { inputs: { password: '[secret]' } }, { inputs: { password: '[secret]' } }),
+    );
     const there = state(resource(urn('a'), { inputs: { password: '[secret]' } }));
     expect(updateProgress(same, [], there)).toMatchObject({ notDone: [urn('a')] });
-    expect(updateProgress(same, endedIn(event('ended', 'update', urn('a'), {}, {})), there)).toMatchObject({ done: [urn('a')] });
+    expect(updateProgress(same, endedIn(event('ended', 'update', urn('a'), {}, {})), there)).toMatchObject({
+      done: [urn('a')],
+    });
   });
 
   it('excludes the root stack, providers and deposed copies from managed resources', () => {
-    const of = (name: string, more: object = {}) => ({ urn: urn(name), type: 'aws:s3/bucket:Bucket', custom: true, ...more });
-    const resources = [{ urn: root }, { urn: urn('default', 'pulumi:providers:aws') }, of('a'), of('b', { delete: true })];
+    const of = (name: string, more: object = {}) => ({
+      urn: urn(name),
+      type: 'aws:s3/bucket:Bucket',
+      custom: true,
+      ...more,
+    });
+    const resources = [
+      { urn: root },
+      { urn: urn('default', 'pulumi:providers:aws') },
+      of('a'),
+      of('b', { delete: true }),
+    ];
     const exported = parseExportedState({
       version: 3,
       deployment: { resources, pending_operations: [{ resource: of('a'), type: 'creating' }] },

@@ -73,7 +73,14 @@ export function createUpdateReader(onMessage: (message: PulumiMessage) => void):
   function snapshot(): UpdateOutput {
     const incomplete = unread || (summary !== undefined && countsMore(summary, [...done, ...refreshed]));
     const begun = [...open.values()].filter(({ op }) => !readOnlyOps.has(op)).map(({ urn }) => urn);
-    return { done, failed: new Set([...failed, ...begun]), wrote: wrote || incomplete, messages, summary, unread: incomplete };
+    return {
+      done,
+      failed: new Set([...failed, ...begun]),
+      wrote: wrote || incomplete,
+      messages,
+      summary,
+      unread: incomplete,
+    };
   }
 
   return { take, snapshot };
@@ -83,7 +90,9 @@ export function createUpdateReader(onMessage: (message: PulumiMessage) => void):
 function countsMore({ counts }: Summary, ended: readonly PulumiStep[]): boolean {
   const countSteps = (op: string): number => ended.filter((step) => step.op === op).length;
   const reportedCount = (op: string): number =>
-    op === 'replace' ? Math.max(countSteps(op), countSteps('create-replacement'), countSteps('import-replacement')) : countSteps(op);
+    op === 'replace'
+      ? Math.max(countSteps(op), countSteps('create-replacement'), countSteps('import-replacement'))
+      : countSteps(op);
   return [...counts].some(([op, count]) => !readOnlyOps.has(op) && count > reportedCount(op));
 }
 

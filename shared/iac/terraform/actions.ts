@@ -1,4 +1,11 @@
-import { childNode, hasValue, itemsIn, type JsonNode, textIn, textOrNone } from '../../drift/readers/parsing/json-node.ts';
+import {
+  childNode,
+  hasValue,
+  itemsIn,
+  type JsonNode,
+  textIn,
+  textOrNone,
+} from '../../drift/readers/parsing/json-node.ts';
 import type { StackAction } from '../../model/iac/tool-work.ts';
 import { UnsupportedPlanError } from '../values/unsupported-plan.ts';
 
@@ -24,9 +31,14 @@ export function actionsOf(row: JsonNode, address: string): readonly StackAction[
   const change = childNode(row, 'change');
   const named = itemsIn(childNode(change, 'actions')).map(textIn).join(',');
   const actions = Object.hasOwn(known, named) ? known[named] : undefined;
-  if (actions === undefined) throw new UnsupportedPlanError('The plan contains an action that this version of Lockkeeper does not support.', address);
+  if (actions === undefined)
+    throw new UnsupportedPlanError(
+      'The plan contains an action that this version of Lockkeeper does not support.',
+      address,
+    );
   if (hasValue(childNode(change, 'importing'))) return ['import', ...actions];
   return actions.length === 0 && previousAddressOf(row) !== undefined ? ['none'] : actions;
 }
 
-export const previousAddressOf = (row: JsonNode): string | undefined => textOrNone(childNode(row, 'previous_address'), /^[^\p{Cc}]{1,4096}$/u, 'an address');
+export const previousAddressOf = (row: JsonNode): string | undefined =>
+  textOrNone(childNode(row, 'previous_address'), /^[^\p{Cc}]{1,4096}$/u, 'an address');

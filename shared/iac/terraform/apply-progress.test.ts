@@ -45,7 +45,12 @@ function became(
     ...(deposed === undefined ? {} : { deposed_key: deposed }),
   }));
   const finished = new Map(reported.length === 0 ? [] : [[address, reported] as const]);
-  const { done, unrecorded } = applyProgress([change], json(plan), json({ values: { root_module: { resources } } }), finished);
+  const { done, unrecorded } = applyProgress(
+    [change],
+    json(plan),
+    json({ values: { root_module: { resources } } }),
+    finished,
+  );
   return { done: done.length === 1, unrecorded: unrecorded.length === 1 };
 }
 
@@ -60,33 +65,72 @@ describe('applyProgress', () => {
     ['deleted and gone', true, [{ actions: ['delete'], before: old.values }, {}]],
     ['deleted and still there', false, [{ actions: ['delete'], before: old.values }, { [address]: old }]],
     ['forgotten and gone', true, [{ actions: ['forget'], before: old.values }, {}]],
-    ['taken over and there', true, [{ actions: ['import'], before: old.values, after: old.values }, { [address]: old }]],
+    [
+      'taken over and there',
+      true,
+      [{ actions: ['import'], before: old.values, after: old.values }, { [address]: old }],
+    ],
     ['moved', true, [{ actions: ['none'], previousAddress: 'aws_eip.was' }, { [address]: old }]],
     ['not moved yet', false, [{ actions: ['none'], previousAddress: 'aws_eip.was' }, { 'aws_eip.was': old }]],
     [
       'updated, as the state says',
       true,
-      [{ actions: ['update'], before: old.values, after: { id: 'a', size: 2 } }, { [address]: { values: { id: 'a', size: 2 } } }],
+      [
+        { actions: ['update'], before: old.values, after: { id: 'a', size: 2 } },
+        { [address]: { values: { id: 'a', size: 2 } } },
+      ],
     ],
-    ['updated, as before', false, [{ actions: ['update'], before: old.values, after: { id: 'a', size: 2 } }, { [address]: old }]],
+    [
+      'updated, as before',
+      false,
+      [{ actions: ['update'], before: old.values, after: { id: 'a', size: 2 } }, { [address]: old }],
+    ],
     [
       'updated to an unknown value',
       true,
-      [{ actions: ['update'], before: old.values, after: { id: 'a' }, unknown: { size: true } }, { [address]: { values: { id: 'a', size: 7 } } }],
+      [
+        { actions: ['update'], before: old.values, after: { id: 'a' }, unknown: { size: true } },
+        { [address]: { values: { id: 'a', size: 7 } } },
+      ],
     ],
-    ['updated in part', false, [{ actions: ['update'], before: { a: 1, b: 1 }, after: { a: 2, b: 2 } }, { [address]: { values: { a: 2, b: 1 } } }]],
+    [
+      'updated in part',
+      false,
+      [
+        { actions: ['update'], before: { a: 1, b: 1 }, after: { a: 2, b: 2 } },
+        { [address]: { values: { a: 2, b: 1 } } },
+      ],
+    ],
     [
       'updated, as the tool says, where the state has it otherwise',
       true,
-      [{ actions: ['update'], before: old.values, after: { size: 2 } }, { [address]: { values: { size: 3 } } }, ['update']],
+      [
+        { actions: ['update'], before: old.values, after: { size: 2 } },
+        { [address]: { values: { size: 3 } } },
+        ['update'],
+      ],
     ],
-    ['replaced', true, [{ actions: ['delete', 'create'], before: old.values, after: { size: 2 }, unknown: { id: true } }, { [address]: renewed }]],
+    [
+      'replaced',
+      true,
+      [
+        { actions: ['delete', 'create'], before: old.values, after: { size: 2 }, unknown: { id: true } },
+        { [address]: renewed },
+      ],
+    ],
     [
       'replaced, and the old one is there',
       false,
-      [{ actions: ['delete', 'create'], before: old.values, after: { size: 2 }, unknown: { id: true } }, { [address]: old }],
+      [
+        { actions: ['delete', 'create'], before: old.values, after: { size: 2 }, unknown: { id: true } },
+        { [address]: old },
+      ],
     ],
-    ['replaced, and neither is there', false, [{ actions: ['delete', 'create'], before: old.values, after: { size: 2 } }, {}]],
+    [
+      'replaced, and neither is there',
+      false,
+      [{ actions: ['delete', 'create'], before: old.values, after: { size: 2 } }, {}],
+    ],
     [
       'replaced by a new one first, and the old one left behind',
       false,
@@ -96,7 +140,11 @@ describe('applyProgress', () => {
         ['create'],
       ],
     ],
-    ['a deposed object that is deleted', true, [{ actions: ['delete'], before: old.values, deposed: '7838e396' }, { [address]: renewed }]],
+    [
+      'a deposed object that is deleted',
+      true,
+      [{ actions: ['delete'], before: old.values, deposed: '7838e396' }, { [address]: renewed }],
+    ],
     [
       'a deposed object that remains',
       false,
@@ -112,7 +160,10 @@ describe('applyProgress', () => {
   it('lists reported changes that are missing from the state', () => {
     expect(became({ actions: ['create'], after: {} }, {}, ['create'])).toEqual({ done: false, unrecorded: true });
     expect(became({ actions: ['create'], after: {} }, {}, [])).toEqual({ done: false, unrecorded: false });
-    expect(became({ actions: ['delete', 'create'], before: old.values, after: {} }, {}, ['delete'])).toEqual({ done: false, unrecorded: false });
+    expect(became({ actions: ['delete', 'create'], before: old.values, after: {} }, {}, ['delete'])).toEqual({
+      done: false,
+      unrecorded: false,
+    });
   });
 
   it('ignores reads and outputs', () => {
@@ -120,6 +171,10 @@ describe('applyProgress', () => {
       { address: 'data.aws_ami.a', type: 'aws_ami', actions: ['read'], paths: [] },
       { address: 'output.url', type: 'output', actions: ['create'], paths: [] },
     ];
-    expect(applyProgress(changes, json({ resource_changes: [] }), undefined, new Map())).toEqual({ done: [], notDone: [], unrecorded: [] });
+    expect(applyProgress(changes, json({ resource_changes: [] }), undefined, new Map())).toEqual({
+      done: [],
+      notDone: [],
+      unrecorded: [],
+    });
   });
 });

@@ -1,5 +1,12 @@
 import { isMap, type Json, jsonEquals } from '../../drift/readers/parsing/json.ts';
-import { childNode, hasValue, itemsIn, type JsonNode, optionalChild, rootNode } from '../../drift/readers/parsing/json-node.ts';
+import {
+  childNode,
+  hasValue,
+  itemsIn,
+  type JsonNode,
+  optionalChild,
+  rootNode,
+} from '../../drift/readers/parsing/json-node.ts';
 import { deposedAddress } from '../../drift/readers/parsing/reading.ts';
 import { objectsOfState } from '../../drift/readers/terraform.ts';
 import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
@@ -21,10 +28,21 @@ export interface ApplyProgress {
  * @param plan `show -json` of the plan.
  * @param state `show -json` of the state after the apply, or undefined if unreadable.
  */
-export function applyProgress(changes: readonly StackChange[], plan: Json, state: Json | undefined, finished: FinishedActions): ApplyProgress {
-  const planned = new Map(itemsIn(childNode(rootNode(plan), 'resource_changes')).map((row) => [addressOf(row), childNode(row, 'change')] as const));
+export function applyProgress(
+  changes: readonly StackChange[],
+  plan: Json,
+  state: Json | undefined,
+  finished: FinishedActions,
+): ApplyProgress {
+  const planned = new Map(
+    itemsIn(childNode(rootNode(plan), 'resource_changes')).map(
+      (row) => [addressOf(row), childNode(row, 'change')] as const,
+    ),
+  );
   const current = state === undefined ? undefined : stateObjects(state);
-  const writes = changes.filter(({ actions, type }) => type !== 'output' && !actions.every((action) => action === 'read'));
+  const writes = changes.filter(
+    ({ actions, type }) => type !== 'output' && !actions.every((action) => action === 'read'),
+  );
   const isDone = (change: StackChange): boolean => {
     const reported = isReported(change, finished);
     return current === undefined ? reported : isInState(change, planned.get(change.address), current, reported);
@@ -49,12 +67,19 @@ interface StateObject {
 function stateObjects(state: Json): Map<string, StateObject> {
   const values = optionalChild(rootNode(state), 'values');
   const objects = hasValue(values) ? objectsOfState(values) : [];
-  return new Map(objects.map(({ at, address }) => [address, { values: childNode(at, 'values').value, tainted: childNode(at, 'tainted').value === true }]));
+  return new Map(
+    objects.map(({ at, address }) => [
+      address,
+      { values: childNode(at, 'values').value, tainted: childNode(at, 'tainted').value === true },
+    ]),
+  );
 }
 
 const isReported = ({ address, actions }: StackChange, finished: FinishedActions): boolean => {
   const completed = finished.get(address) ?? [];
-  return actions.filter((action) => ['create', 'update', 'delete'].includes(action)).every((action) => completed.includes(action));
+  return actions
+    .filter((action) => ['create', 'update', 'delete'].includes(action))
+    .every((action) => completed.includes(action));
 };
 
 function isInState(
@@ -85,7 +110,9 @@ function reachedPlannedValues(change: JsonNode, values: Json | undefined): boole
 function matchesKnown(value: Json | undefined, known: Json | undefined, unknown: Json | undefined): boolean {
   if (unknown === true || known === undefined) return true;
   if (isMap(known) && isMap(value)) {
-    return Object.entries(known).every(([key, part]) => matchesKnown(value[key], part, isMap(unknown) ? unknown[key] : undefined));
+    return Object.entries(known).every(([key, part]) =>
+      matchesKnown(value[key], part, isMap(unknown) ? unknown[key] : undefined),
+    );
   }
   return unknown !== undefined || jsonEquals(value, known);
 }

@@ -8,8 +8,29 @@ import type { BackendConfig } from '../../model/iac/tool-work.ts';
 
 /** Settings that select a state, across the built-in backends. Stack identities depend on this list: changing it re-identifies stacks. */
 const locationKeys: ReadonlySet<string> = new Set([
-  ...['bucket', 'key', 'prefix', 'workspace_key_prefix', 'endpoint', 'endpoints', 'namespace', 'path', 'workspace_dir', 'address', 'datacenter'],
-  ...['storage_account_name', 'container_name', 'hostname', 'organization', 'workspaces', 'conn_str', 'schema_name', 'table_name'],
+  ...[
+    'bucket',
+    'key',
+    'prefix',
+    'workspace_key_prefix',
+    'endpoint',
+    'endpoints',
+    'namespace',
+    'path',
+    'workspace_dir',
+    'address',
+    'datacenter',
+  ],
+  ...[
+    'storage_account_name',
+    'container_name',
+    'hostname',
+    'organization',
+    'workspaces',
+    'conn_str',
+    'schema_name',
+    'table_name',
+  ],
   ...['secret_suffix', 'host', 'config_context'],
 ]);
 
@@ -21,7 +42,9 @@ export const locatesState = (setting: string): boolean => locationKeys.has(setti
  */
 export function backendId(config: BackendConfig): string | undefined {
   const files = config.flatMap((part) => (typeof part === 'string' ? [posix.normalize(part)] : []));
-  const values = config.flatMap((part) => (typeof part === 'string' ? [] : Object.entries(part))).filter(([name]) => locatesState(name));
+  const values = config
+    .flatMap((part) => (typeof part === 'string' ? [] : Object.entries(part)))
+    .filter(([name]) => locatesState(name));
   if (files.length + values.length === 0) return undefined;
   return sha256(canonicalJson([files, Object.fromEntries(values)])).slice(0, 12);
 }
@@ -55,9 +78,14 @@ export function recordedBackend(text: string): Backend | undefined {
 export const isHcp = ({ type }: Backend): boolean => type === 'cloud' || type === 'remote';
 
 /** The setting that would turn on state locking; undefined if the backend locks already. */
-export function missingLockSetting({ type, config }: Backend, environment: Readonly<Record<string, string>>): string | undefined {
-  if (type === 's3' && !config?.['use_lockfile'] && !config?.['dynamodb_table']) return '`use_lockfile = true` (before version 1.10, `dynamodb_table`)';
-  if (type === 'http' && !config?.['lock_address'] && !environment['TF_HTTP_LOCK_ADDRESS']) return '`lock_address` and `unlock_address`';
+export function missingLockSetting(
+  { type, config }: Backend,
+  environment: Readonly<Record<string, string>>,
+): string | undefined {
+  if (type === 's3' && !config?.['use_lockfile'] && !config?.['dynamodb_table'])
+    return '`use_lockfile = true` (before version 1.10, `dynamodb_table`)';
+  if (type === 'http' && !config?.['lock_address'] && !environment['TF_HTTP_LOCK_ADDRESS'])
+    return '`lock_address` and `unlock_address`';
   if (type === 'oss' && !config?.['tablestore_table']) return '`tablestore_table`';
   return type === 'consul' && config?.['lock'] === false ? '`lock = true`' : undefined;
 }

@@ -52,16 +52,23 @@ export function changesOfPlan(document: Json, context: ChangeContext): StackChan
   const masking = createMasking();
   markPlan(root, masking);
   const drifted = driftedIn(root);
-  const rows = itemsIn(childNode(root, 'resource_changes')).flatMap((row) => resourceChange(row, context.key, drifted) ?? []);
-  const outputs = membersIn(childNode(root, 'output_changes')).flatMap(([name, change]) => outputChange(name, change, context.key) ?? []);
+  const rows = itemsIn(childNode(root, 'resource_changes')).flatMap(
+    (row) => resourceChange(row, context.key, drifted) ?? [],
+  );
+  const outputs = membersIn(childNode(root, 'output_changes')).flatMap(
+    ([name, change]) => outputChange(name, change, context.key) ?? [],
+  );
   const changes = [...rows, ...outputs].sort((a, b) => (a.address < b.address ? -1 : 1));
   const duplicate = changes.find(({ address }, index) => changes[index + 1]?.address === address);
-  if (duplicate !== undefined) throw new UnsupportedPlanError('The plan contains a duplicate resource address.', duplicate.address);
+  if (duplicate !== undefined)
+    throw new UnsupportedPlanError('The plan contains a duplicate resource address.', duplicate.address);
   const values = valuesOfPlan(document);
   const mask: Mask = (text) => masking.maskText(context.mask?.(text) ?? text);
   return changes.map((change) => {
     const own = values.get(change.address);
-    return own === undefined || change.actions.join() === 'forget' ? change : { ...change, ...publicValues(change, own, context.show, mask) };
+    return own === undefined || change.actions.join() === 'forget'
+      ? change
+      : { ...change, ...publicValues(change, own, context.show, mask) };
   });
 }
 
@@ -79,7 +86,8 @@ export function valuesOfPlan(document: Json): Map<string, ResourceValues> {
       (row) => [addressOf(row), valuesOf((part) => childNode(childNode(row, 'change'), part).value)] as const,
     ),
     ...membersIn(childNode(root, 'output_changes')).map(
-      ([name, change]) => [`output.${name}`, valuesOf((part) => ({ [name]: childNode(change, part).value ?? null }))] as const,
+      ([name, change]) =>
+        [`output.${name}`, valuesOf((part) => ({ [name]: childNode(change, part).value ?? null }))] as const,
     ),
   ]);
 }
@@ -92,7 +100,10 @@ function rejectUnsupportedWork(root: JsonNode): void {
     if (first === undefined) continue;
     const at = part === 'deferred_changes' ? childNode(first, 'resource_change') : first;
     const address = textOrNone(childNode(at, 'address'), /^[^\p{Cc}]{1,4096}$/u, 'an address');
-    throw new UnsupportedPlanError('The plan has deferred changes or action invocations, which this version of Lockkeeper cannot display.', address);
+    throw new UnsupportedPlanError(
+      'The plan has deferred changes or action invocations, which this version of Lockkeeper cannot display.',
+      address,
+    );
   }
 }
 
@@ -114,7 +125,9 @@ function resourceChange(row: JsonNode, key: FingerprintKey, drifted: PriorValues
     paths: [...new Set([...pathsOf(change), ...replacePaths])].sort(),
     ...(replacePaths.length === 0 ? {} : { replacePaths }),
     ...sidesOf(change, key),
-    ...(previousAddress === undefined && onlyRevertsDrift(actions, change, drifted.get(address)) ? { putsBack: true } : {}),
+    ...(previousAddress === undefined && onlyRevertsDrift(actions, change, drifted.get(address))
+      ? { putsBack: true }
+      : {}),
   };
 }
 
@@ -128,7 +141,12 @@ function addressOf(row: JsonNode): string {
 type PriorValues = ReadonlyMap<string, Json | undefined>;
 
 const driftedIn = (root: JsonNode): PriorValues =>
-  new Map(itemsIn(childNode(root, 'resource_drift')).map((row) => [addressOf(row), childNode(childNode(row, 'change'), 'before').value]));
+  new Map(
+    itemsIn(childNode(root, 'resource_drift')).map((row) => [
+      addressOf(row),
+      childNode(childNode(row, 'change'), 'before').value,
+    ]),
+  );
 
 /** Whether every known changed value returns to the value recorded in the state. */
 function onlyRevertsDrift(actions: readonly StackAction[], change: JsonNode, recorded: Json | undefined): boolean {
@@ -137,7 +155,9 @@ function onlyRevertsDrift(actions: readonly StackAction[], change: JsonNode, rec
   if (actions[0] !== 'update' && actions[0] !== 'create') return false;
   const changed = actions[0] === 'update' ? differences(before, after) : differences(recorded, after);
   return changed.every(
-    ({ segments }) => isUnknown(childNode(change, 'after_unknown').value, segments) || jsonEquals(valueAt(recorded, segments), valueAt(after, segments)),
+    ({ segments }) =>
+      isUnknown(childNode(change, 'after_unknown').value, segments) ||
+      jsonEquals(valueAt(recorded, segments), valueAt(after, segments)),
   );
 }
 
@@ -159,12 +179,17 @@ function replacePathsOf(change: JsonNode): string[] {
  * Fingerprints the whole resource before and after, keeping unknown values distinct from known ones. Secrets are included, so a rotation
  * counts as a change.
  */
-function sidesOf(change: JsonNode, key: FingerprintKey): { readonly before?: Fingerprint; readonly after?: Fingerprint } {
+function sidesOf(
+  change: JsonNode,
+  key: FingerprintKey,
+): { readonly before?: Fingerprint; readonly after?: Fingerprint } {
   const [before, after, unknown] = ['before', 'after', 'after_unknown'].map((name) => childNode(change, name).value);
   const unknownParts = unknownIn(unknown);
   const known = after === null && unknownParts !== undefined ? undefined : after;
   return {
-    ...(before === null || before === undefined ? {} : { before: fingerprint(key, canonicalJson(toPlainJson(before))) }),
+    ...(before === null || before === undefined
+      ? {}
+      : { before: fingerprint(key, canonicalJson(toPlainJson(before))) }),
     ...(known === null && unknownParts === undefined
       ? {}
       : {
@@ -187,6 +212,10 @@ function outputChange(name: string, change: JsonNode, key: FingerprintKey): Stac
   const action = isList(actions) && actions.length === 1 ? String(actions[0]) : '';
   if (action === 'no-op') return undefined;
   const known = outputActions[action];
-  if (known === undefined) throw new UnsupportedPlanError('The plan contains an action that this version of Lockkeeper does not support.', `output.${name}`);
+  if (known === undefined)
+    throw new UnsupportedPlanError(
+      'The plan contains an action that this version of Lockkeeper does not support.',
+      `output.${name}`,
+    );
   return { address: `output.${name}`, type: 'output', actions: [known], paths: [], ...sidesOf(change, key) };
 }

@@ -38,7 +38,12 @@ export const planArgs = ({ out, lock, varFiles, destroys = false }: PlanCall): s
 ];
 
 /** Prints a plan file, or the state if none is given. Takes no lock. */
-export const showArgs = (planFile?: string): string[] => ['show', '-json', '-no-color', ...(planFile === undefined ? [] : [planFile])];
+export const showArgs = (planFile?: string): string[] => [
+  'show',
+  '-json',
+  '-no-color',
+  ...(planFile === undefined ? [] : [planFile]),
+];
 
 export const applyArgs = (planFile: string): string[] => ['apply', '-input=false', '-no-color', '-json', planFile];
 

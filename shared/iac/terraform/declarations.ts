@@ -33,7 +33,9 @@ export function declarationsIn(files: Readonly<Record<string, string>>): Declara
     if (attribute === 'type') variables.set(name, { ...variables.get(name), type: value.replace(/\W.*/s, '') });
     if (attribute === 'ephemeral') variables.set(name, { ...variables.get(name), ephemeral: value === 'true' });
   }
-  const decoded = Object.values(files).flatMap((text) => [...text.matchAll(/jsondecode\(\s*var\.([\w-]+)\s*\)/g)].map(([, name = '']) => name));
+  const decoded = Object.values(files).flatMap((text) =>
+    [...text.matchAll(/jsondecode\(\s*var\.([\w-]+)\s*\)/g)].map(([, name = '']) => name),
+  );
   return { variables, decoded: new Set(decoded) };
 }
 
@@ -61,7 +63,8 @@ function hclAttributes(text: string): Attribute[] {
     const word = token.replace(/^"|"$/g, '');
     if (token === '{') blocks.push(line);
     else if (token === '}') blocks.pop();
-    else if (line.length === 2 && line[1] === '=') attributes.push({ path: [...blocks.flat(), ...line.slice(0, 1)], value: word });
+    else if (line.length === 2 && line[1] === '=')
+      attributes.push({ path: [...blocks.flat(), ...line.slice(0, 1)], value: word });
     if (['{', '}', '\n'].includes(token)) line = [];
     else line.push(word);
   }

@@ -28,7 +28,10 @@ function errorOn(line: string): Omit<FailureSummary, 'needsInit'>[] {
     if (field('severity') !== 'error') return [];
     const [address, file, row] = [field('address'), field('range', 'filename'), field('range', 'start', 'line')];
     return [
-      { ...(typeof address === 'string' ? { address } : {}), ...(typeof file === 'string' && typeof row === 'number' ? { position: `${file}:${row}` } : {}) },
+      {
+        ...(typeof address === 'string' ? { address } : {}),
+        ...(typeof file === 'string' && typeof row === 'number' ? { position: `${file}:${row}` } : {}),
+      },
     ];
   } catch {
     return [];

@@ -19,7 +19,10 @@ test.each<[string, boolean, unknown]>([
 });
 
 test('JSON configuration is read, and override files win', () => {
-  const files = { 'a_override.tf': 'variable "v" { type = map(string) }', 'b.tf.json': '{"variable":{"v":{"type":"string","ephemeral":true}}}' };
+  const files = {
+    'a_override.tf': 'variable "v" { type = map(string) }',
+    'b.tf.json': '{"variable":{"v":{"type":"string","ephemeral":true}}}',
+  };
   expect(declarationsIn(files).variables.get('v')).toEqual({ type: 'map', ephemeral: true });
 });
 
@@ -54,5 +57,7 @@ test('backend arguments are found in TF_CLI_ARGS_init however they are quoted', 
 
 test('output of Terragrunt hooks is removed from a document', () => {
   const state = JSON.stringify({ version: 4, terraform_version: '1.11.4', outputs: { a: {} } }, null, 2);
-  expect(String(engineOutput(['state', 'pull'], Buffer.from(`{\n  "hook": 1\n}\nno newline${state}\nafter`)))).toBe(state);
+  expect(String(engineOutput(['state', 'pull'], Buffer.from(`{\n  "hook": 1\n}\nno newline${state}\nafter`)))).toBe(
+    state,
+  );
 });

@@ -6,7 +6,8 @@ import { tokensIn } from './declarations.ts';
  * Empties `mock_outputs` in every `dependency` block of a Terragrunt file. Terragrunt does not report when it merges mocks into real outputs or
  * uses those of a disabled dependency, so removing them is the only way to be sure. Line numbers stay the same in HCL.
  */
-export const withoutMockOutputs = (name: string, text: string): string => (name.endsWith('.json') ? inJson(text) : inHcl(text));
+export const withoutMockOutputs = (name: string, text: string): string =>
+  name.endsWith('.json') ? inJson(text) : inHcl(text);
 
 function inJson(text: string): string {
   const unit = parseEmbeddedJson(text);
@@ -17,7 +18,10 @@ function inJson(text: string): string {
 
 function inHcl(text: string): string {
   const emptied = (expression: string): string => ` {${expression.replace(/[^\n]/g, '')}}`;
-  return mockExpressions(text).reduceRight((all, [start, end]) => all.slice(0, start) + emptied(all.slice(start, end)) + all.slice(end), text);
+  return mockExpressions(text).reduceRight(
+    (all, [start, end]) => all.slice(0, start) + emptied(all.slice(start, end)) + all.slice(end),
+    text,
+  );
 }
 
 /** The start and end offsets of each value of `mock_outputs`. */

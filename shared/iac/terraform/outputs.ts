@@ -1,12 +1,20 @@
 import type { Json } from '../../drift/readers/parsing/json.ts';
-import { childNode, hasValue, type JsonNode, membersIn, optionalChild, rootNode } from '../../drift/readers/parsing/json-node.ts';
+import {
+  childNode,
+  hasValue,
+  type JsonNode,
+  membersIn,
+  optionalChild,
+  rootNode,
+} from '../../drift/readers/parsing/json-node.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
 import type { OutputNames } from '../values/output-check.ts';
 import { outputValue } from '../values/output-value.ts';
 import { unknownIn } from './unknown.ts';
 
 /** The root's outputs in `show -json` of a state. */
-export const outputsOfState = (document: Json): Record<string, StackOutput> => outputsIn(optionalChild(optionalChild(rootNode(document), 'values'), 'outputs'));
+export const outputsOfState = (document: Json): Record<string, StackOutput> =>
+  outputsIn(optionalChild(optionalChild(rootNode(document), 'values'), 'outputs'));
 
 /** Returns the outputs whose values are fully known at plan time. */
 export function outputsOfPlan(document: Json): Record<string, StackOutput> {
@@ -26,10 +34,16 @@ export function outputNamesOfPlan(document: Json): OutputNames | undefined {
   const root = rootNode(document);
   const configuration = optionalChild(root, 'configuration');
   if (!hasValue(configuration)) return undefined;
-  const declared = membersIn(optionalChild(optionalChild(configuration, 'root_module'), 'outputs')).map(([name]) => name);
+  const declared = membersIn(optionalChild(optionalChild(configuration, 'root_module'), 'outputs')).map(
+    ([name]) => name,
+  );
   const isNull = (change: JsonNode): boolean =>
-    (childNode(change, 'after').value ?? null) === null && unknownIn(childNode(change, 'after_unknown').value) === undefined;
-  return { declared, nulls: membersIn(childNode(root, 'output_changes')).flatMap(([name, change]) => (isNull(change) ? [name] : [])) };
+    (childNode(change, 'after').value ?? null) === null &&
+    unknownIn(childNode(change, 'after_unknown').value) === undefined;
+  return {
+    declared,
+    nulls: membersIn(childNode(root, 'output_changes')).flatMap(([name, change]) => (isNull(change) ? [name] : [])),
+  };
 }
 
 const outputsIn = (outputs: JsonNode): Record<string, StackOutput> =>
@@ -38,6 +52,11 @@ const outputsIn = (outputs: JsonNode): Record<string, StackOutput> =>
       const { value } = childNode(output, 'value');
       return value === undefined && hasValue(childNode(output, 'type')) === false
         ? []
-        : [[name, { ...outputValue(value ?? null), sensitive: childNode(output, 'sensitive').value === true }] as const];
+        : [
+            [
+              name,
+              { ...outputValue(value ?? null), sensitive: childNode(output, 'sensitive').value === true },
+            ] as const,
+          ];
     }),
   );

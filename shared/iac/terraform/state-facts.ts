@@ -7,7 +7,10 @@ import { credentialParts } from '../../redact/credentials.ts';
 import { type Backend, isHcp, locatesState } from './backend.ts';
 import { parseStateVersion } from './state-version.ts';
 
-const instance = z.object({ index_key: z.unknown().optional(), attributes: z.object({ id: z.unknown().optional(), arn: z.unknown().optional() }).nullish() });
+const instance = z.object({
+  index_key: z.unknown().optional(),
+  attributes: z.object({ id: z.unknown().optional(), arn: z.unknown().optional() }).nullish(),
+});
 const resource = z.object({
   module: z.string().optional(),
   mode: z.string(),
@@ -23,17 +26,31 @@ const stateFile = z.object({ resources: z.array(resource).default([]) });
  * @param isSecret whether a resource id holds a secret.
  * @returns undefined if the state cannot be parsed.
  */
-export function stateFactsOf(pulled: string, location: string | undefined, isSecret: (id: string) => boolean): StateFacts | undefined {
+export function stateFactsOf(
+  pulled: string,
+  location: string | undefined,
+  isSecret: (id: string) => boolean,
+): StateFacts | undefined {
   const { data } = stateFile.safeParse(pulled.trim() === '' ? {} : parseEmbeddedJson(pulled));
   if (!data) return undefined;
   const managed = data.resources.filter(({ mode }) => mode === 'managed');
   const resources = managed.flatMap(({ module = '', type, name, provider, instances }) =>
     instances.map(({ index_key = null, attributes }): StateResource => {
-      const ids = [attributes?.id, attributes?.arn].flatMap((id) => (typeof id === 'string' || typeof id === 'number' ? [String(id)] : []));
-      return { address: JSON.stringify([module, type, name, index_key]), ids: ids.filter((id) => !isSecret(id)), provider };
+      const ids = [attributes?.id, attributes?.arn].flatMap((id) =>
+        typeof id === 'string' || typeof id === 'number' ? [String(id)] : [],
+      );
+      return {
+        address: JSON.stringify([module, type, name, index_key]),
+        ids: ids.filter((id) => !isSecret(id)),
+        provider,
+      };
     }),
   );
-  return { ...(location === undefined ? {} : { location }), ...parseStateVersion(pulled), ...sampleResources(resources) };
+  return {
+    ...(location === undefined ? {} : { location }),
+    ...parseStateVersion(pulled),
+    ...sampleResources(resources),
+  };
 }
 
 /** Variables that a backend reads in place of a setting that selects the state. */
@@ -41,7 +58,12 @@ const locationVariables: Readonly<Record<string, Readonly<Record<string, string>
   http: { address: 'TF_HTTP_ADDRESS' },
   pg: { conn_str: 'PG_CONN_STR', schema_name: 'PG_SCHEMA_NAME', host: 'PGHOST', database: 'PGDATABASE' },
   consul: { address: 'CONSUL_HTTP_ADDR' },
-  kubernetes: { host: 'KUBE_HOST', config_context: 'KUBE_CTX', namespace: 'KUBE_NAMESPACE', config_path: 'KUBE_CONFIG_PATH' },
+  kubernetes: {
+    host: 'KUBE_HOST',
+    config_context: 'KUBE_CTX',
+    namespace: 'KUBE_NAMESPACE',
+    config_path: 'KUBE_CONFIG_PATH',
+  },
   s3: { endpoint: 'AWS_ENDPOINT_URL_S3' },
   cloud: { organization: 'TF_CLOUD_ORGANIZATION', hostname: 'TF_CLOUD_HOSTNAME' },
 };
@@ -51,7 +73,11 @@ const locationVariables: Readonly<Record<string, Readonly<Record<string, string>
  * @param backend as `init` recorded it.
  * @param workspace undefined for the default one.
  */
-export function stateLocation(backend: Backend, workspace: string | undefined, environment: Readonly<Record<string, string>>): string | undefined {
+export function stateLocation(
+  backend: Backend,
+  workspace: string | undefined,
+  environment: Readonly<Record<string, string>>,
+): string | undefined {
   const { type, config } = backend;
   const unused = workspace === undefined ? ['workspace_dir', 'workspace_key_prefix'] : type === 'local' ? ['path'] : [];
   const variables = Object.entries(Object.hasOwn(locationVariables, type) ? (locationVariables[type] ?? {}) : {});
@@ -65,4 +91,6 @@ export function stateLocation(backend: Backend, workspace: string | undefined, e
 
 /** A password in an address can be rotated. */
 const normalized = (type: string, value: string): string =>
-  type === 'local' ? posix.resolve(value) : credentialParts(value).reduce((text, part) => text.replaceAll(part, ''), value);
+  type === 'local'
+    ? posix.resolve(value)
+    : credentialParts(value).reduce((text, part) => text.replaceAll(part, ''), value);

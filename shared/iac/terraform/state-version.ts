@@ -4,7 +4,9 @@ import type { StateVersion } from '../../model/iac/tool-work.ts';
 export function parseStateVersion(pulled: string): StateVersion | undefined {
   try {
     const { lineage, serial } = JSON.parse(pulled) as { readonly lineage?: unknown; readonly serial?: unknown };
-    return typeof lineage === 'string' && lineage !== '' && typeof serial === 'number' && Number.isSafeInteger(serial) ? { lineage, serial } : undefined;
+    return typeof lineage === 'string' && lineage !== '' && typeof serial === 'number' && Number.isSafeInteger(serial)
+      ? { lineage, serial }
+      : undefined;
   } catch {
     return undefined;
   }

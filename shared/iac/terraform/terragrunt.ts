@@ -17,7 +17,8 @@ export const terragruntEnvironment: Readonly<Record<string, string>> = {
 export const terragruntArgs = (args: readonly string[]): string[] => ['run', '--', ...args];
 
 /** Undefined for builds from source, which report `latest`. */
-export const terragruntVersionIn = (printed: string): string | undefined => /version v?(\d+\.\d+\.\d+\S*)/.exec(printed)?.[1];
+export const terragruntVersionIn = (printed: string): string | undefined =>
+  /version v?(\d+\.\d+\.\d+\S*)/.exec(printed)?.[1];
 
 const unit = z.object({ terraform_binary: z.string(), working_dir: z.string() });
 
@@ -30,13 +31,21 @@ export interface Unit {
 /** @param printed by `terragrunt info print`. */
 export function unitIn(printed: string): Unit | undefined {
   const { data } = unit.safeParse(parseEmbeddedJson(documentIn(printed, 'working_dir')));
-  return data && { engine: basename(data.terraform_binary).includes('tofu') ? 'tofu' : 'terraform', folder: data.working_dir };
+  return (
+    data && {
+      engine: basename(data.terraform_binary).includes('tofu') ? 'tofu' : 'terraform',
+      folder: data.working_dir,
+    }
+  );
 }
 
 /** The engine's own output of a command that prints JSON. Hooks, `run_cmd` and auto-init write to the same stream. */
 export function engineOutput(args: readonly string[], printed: Buffer): Buffer {
-  if (args[0] === 'show' && args.includes('-json')) return Buffer.from(documentIn(printed.toString('utf8'), 'format_version'));
-  return args[0] === 'version' || args[1] === 'pull' ? Buffer.from(documentIn(printed.toString('utf8'), 'terraform_version')) : printed;
+  if (args[0] === 'show' && args.includes('-json'))
+    return Buffer.from(documentIn(printed.toString('utf8'), 'format_version'));
+  return args[0] === 'version' || args[1] === 'pull'
+    ? Buffer.from(documentIn(printed.toString('utf8'), 'terraform_version'))
+    : printed;
 }
 
 /** The last JSON object with this key: on one line, or indented with its closing brace in the first column. */

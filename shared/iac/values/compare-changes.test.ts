@@ -19,7 +19,9 @@ describe('two change sets', () => {
   });
 
   it('differ by the order of the actions on one address (R4.9)', () => {
-    expect(compareChanges([change('a', ['delete', 'create'])], [change('a', ['create', 'delete'])]).actions).toEqual(['a']);
+    expect(compareChanges([change('a', ['delete', 'create'])], [change('a', ['create', 'delete'])]).actions).toEqual([
+      'a',
+    ]);
   });
 
   it('differ by a read alone (R4.9)', () => {
@@ -32,12 +34,20 @@ describe('two change sets', () => {
   });
 
   it('use the first of duplicate addresses (R4.9)', () => {
-    expect(compareChanges([change('a', ['create']), change('a', ['delete'])], [change('a', ['create'])]).actions).toEqual([]);
+    expect(
+      compareChanges([change('a', ['create']), change('a', ['delete'])], [change('a', ['create'])]).actions,
+    ).toEqual([]);
   });
 
   it('differ by old or new values with the same actions (R4.10, R4.13)', () => {
-    const approved = [change('a', ['update'], { before: mac('1'), after: mac('2') }), change('b', ['update'], { before: mac('1'), after: mac('2') })];
-    const drifted = [change('a', ['update'], { before: mac('9'), after: mac('2') }), change('b', ['update'], { before: mac('1'), after: mac('9') })];
+    const approved = [
+      change('a', ['update'], { before: mac('1'), after: mac('2') }),
+      change('b', ['update'], { before: mac('1'), after: mac('2') }),
+    ];
+    const drifted = [
+      change('a', ['update'], { before: mac('9'), after: mac('2') }),
+      change('b', ['update'], { before: mac('1'), after: mac('9') }),
+    ];
     expect(compareChanges(approved, drifted)).toEqual({ actions: [], values: ['a', 'b'] });
   });
 
@@ -48,7 +58,12 @@ describe('two change sets', () => {
   });
 
   it('do not differ by fingerprints from different keys', () => {
-    expect(compareChanges([change('a', ['update'], { before: mac('1', 'old') })], [change('a', ['update'], { before: mac('2', 'new') })]).values).toEqual([]);
+    expect(
+      compareChanges(
+        [change('a', ['update'], { before: mac('1', 'old') })],
+        [change('a', ['update'], { before: mac('2', 'new') })],
+      ).values,
+    ).toEqual([]);
   });
 });
 
@@ -58,18 +73,33 @@ describe('unapprovedAddresses', () => {
     expect(unapprovedAddresses(approved, [change('a', ['create'])])).toEqual([]);
     expect(unapprovedAddresses(approved, [change('c', ['delete'])])).toEqual(['c']);
     expect(unapprovedAddresses(approved, [change('data.x.a', ['read'])])).toEqual([]);
-    expect(unapprovedAddresses(approved, [change('a', ['delete', 'create']), change('b', ['update'], { before: mac('2') })])).toEqual(['a', 'b']);
+    expect(
+      unapprovedAddresses(approved, [change('a', ['delete', 'create']), change('b', ['update'], { before: mac('2') })]),
+    ).toEqual(['a', 'b']);
   });
 });
 
 describe('created resources', () => {
   it('exclude updates, replacements, imports and outputs', () => {
-    const changes = [change('a', ['create']), change('b', ['update']), change('c', ['delete', 'create']), change('d', ['import'])];
+    const changes = [
+      change('a', ['create']),
+      change('b', ['update']),
+      change('c', ['delete', 'create']),
+      change('d', ['import']),
+    ];
     expect(createdAddresses([...changes, change('output.x', ['create'], { type: 'output' })])).toEqual(['a']);
   });
 
   it('limit what a destroy may delete or forget', () => {
-    const removal = [change('a', ['delete']), change('b', ['forget']), change('a (deposed 0a1b2c3d)', ['delete']), change('data.x.a', ['read'])];
-    expect(unownedAddresses(['a'], [...removal, change('output.x', ['delete'], { type: 'output' })], String)).toEqual(['a (deposed 0a1b2c3d)', 'b']);
+    const removal = [
+      change('a', ['delete']),
+      change('b', ['forget']),
+      change('a (deposed 0a1b2c3d)', ['delete']),
+      change('data.x.a', ['read']),
+    ];
+    expect(unownedAddresses(['a'], [...removal, change('output.x', ['delete'], { type: 'output' })], String)).toEqual([
+      'a (deposed 0a1b2c3d)',
+      'b',
+    ]);
   });
 });

@@ -17,7 +17,9 @@ export function compareChanges(approved: readonly StackChange[], fresh: readonly
   const [before, now] = [byAddress(approved), byAddress(fresh)];
   const addresses = [...new Set([...before.keys(), ...now.keys()])].sort();
   const actions = addresses.filter((address) => actionKey(before.get(address)) !== actionKey(now.get(address)));
-  const values = addresses.filter((address) => !actions.includes(address) && valuesDiffer(before.get(address), now.get(address)));
+  const values = addresses.filter(
+    (address) => !actions.includes(address) && valuesDiffer(before.get(address), now.get(address)),
+  );
   return { actions, values };
 }
 
@@ -32,17 +34,25 @@ export function unapprovedAddresses(approved: readonly StackChange[], fresh: rea
   return [...actions, ...values].sort();
 }
 
-const isOnlyRead = ({ actions, previousAddress }: StackChange): boolean => previousAddress === undefined && actions.every((action) => action === 'read');
+const isOnlyRead = ({ actions, previousAddress }: StackChange): boolean =>
+  previousAddress === undefined && actions.every((action) => action === 'read');
 
 /** Addresses of newly created resources, excluding replacements. */
 export const createdAddresses = (changes: readonly StackChange[]): string[] =>
   changes.filter(({ type, actions }) => type !== 'output' && actions.join() === 'create').map(({ address }) => address);
 
-export const hasImports = (changes: readonly StackChange[]): boolean => changes.some(({ actions }) => actions.includes('import'));
+export const hasImports = (changes: readonly StackChange[]): boolean =>
+  changes.some(({ actions }) => actions.includes('import'));
 
 /** Returns the resources outside `own` that a plan deletes without replacing them. A deposed object is the rest of a replacement. */
-export function unownedDeletions(own: readonly string[], changes: readonly StackChange[], mask: (address: string) => string): string[] {
-  const deletions = changes.filter(({ address, actions }) => actions.join() === 'delete' && !/ \(deposed[^)]*\)$/.test(address));
+export function unownedDeletions(
+  own: readonly string[],
+  changes: readonly StackChange[],
+  mask: (address: string) => string,
+): string[] {
+  const deletions = changes.filter(
+    ({ address, actions }) => actions.join() === 'delete' && !/ \(deposed[^)]*\)$/.test(address),
+  );
   return unownedAddresses(own, deletions, mask);
 }
 
@@ -50,7 +60,11 @@ export function unownedDeletions(own: readonly string[], changes: readonly Stack
  * Returns the resources that a destroy would touch but that are not in `own`.
  * @param mask masks an address as the ledger stores it, because addresses can contain secrets.
  */
-export function unownedAddresses(own: readonly string[], removal: readonly StackChange[], mask: (address: string) => string): string[] {
+export function unownedAddresses(
+  own: readonly string[],
+  removal: readonly StackChange[],
+  mask: (address: string) => string,
+): string[] {
   const ours = new Set(own);
   const touched = [...byAddress(removal.filter((change) => change.type !== 'output' && !isOnlyRead(change))).keys()];
   return touched.filter((address) => !ours.has(mask(address))).sort();

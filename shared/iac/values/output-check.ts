@@ -12,7 +12,10 @@ export const nullOutputsMessage = (names: readonly string[]): string =>
   `Another line uses ${listed(names)}, which the stack leaves null. Give the output a value, or remove the reference.`;
 
 /** Returns an error message if the line names an output that the stack lacks, or uses one that is null. */
-export function findOutputError({ outputs }: Pick<ToolWork, 'outputs'>, { declared, nulls }: OutputNames): string | undefined {
+export function findOutputError(
+  { outputs }: Pick<ToolWork, 'outputs'>,
+  { declared, nulls }: OutputNames,
+): string | undefined {
   const unknown = outputs?.named.find((name) => !declared.includes(name));
   if (unknown !== undefined) {
     const known = declared.length === 0 ? 'none' : listed(declared, 'and', 20);

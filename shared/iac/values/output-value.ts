@@ -5,7 +5,9 @@ import type { StackOutput } from '../../model/iac/tool-work.ts';
 
 /** Outputs of lines are scalars, so a list or map becomes JSON text, marked so that another stack can receive it as a list or map. */
 export const outputValue = (value: Json): Omit<StackOutput, 'sensitive'> =>
-  isList(value) || isMap(value) ? { value: JSON.stringify(value, withDigits), structured: true } : { value: toPlainJson(value) as StackOutput['value'] };
+  isList(value) || isMap(value)
+    ? { value: JSON.stringify(value, withDigits), structured: true }
+    : { value: toPlainJson(value) as StackOutput['value'] };
 
 /** `value` has been through `toJSON`, which quotes an exact number; the holder has the original. */
 function withDigits(this: JsonMap, key: string, value: unknown): unknown {

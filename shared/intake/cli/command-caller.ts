@@ -26,7 +26,11 @@ export async function resolveCommandRepository(
     });
   if (!(await isServed(ports, repository))) {
     const hint = `Add it to the parameter \`Repositories\` and deploy again. If it took the name of a renamed repository, add its id, ${repository.id}.`;
-    throw new LockkeeperError({ code: 'POLICY_DENIED', message: `Repository ${fullName} is not on this installation’s allow-list.`, hint });
+    throw new LockkeeperError({
+      code: 'POLICY_DENIED',
+      message: `Repository ${fullName} is not on this installation’s allow-list.`,
+      hint,
+    });
   }
   await recordRepository(ports, repository);
   return repository;
@@ -38,7 +42,10 @@ export async function resolveCommandRepository(
  *
  * @throws LockkeeperError APPROVER_NOT_A_PERSON.
  */
-export function identifyCaller(policy: Policy, { intent, person: { principal, name: claimed } }: CommandRecord): CommandRecord['person'] {
+export function identifyCaller(
+  policy: Policy,
+  { intent, person: { principal, name: claimed } }: CommandRecord,
+): CommandRecord['person'] {
   const name = loginForPrincipal(policy, principal);
   if (name !== undefined && (claimed ?? name).toLowerCase() === name.toLowerCase()) return { principal, name };
   if (intent === 'plan' || intent === 'drift') return { principal };

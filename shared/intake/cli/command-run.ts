@@ -25,17 +25,38 @@ export async function buildCommandRun(
   policy: Policy,
   given: CommandRecord & { readonly intent: RunKind | 'forget' | 'move' },
 ): Promise<NewRun> {
-  const command: RunCommand = { ...given, intent: given.intent === 'forget' || given.intent === 'move' ? 'prune' : given.intent };
-  const known = needsNoCommit.has(command.intent) ? listedPlan(policy.plans, command.path) : requirePlanAt(policy, command.path);
+  const command: RunCommand = {
+    ...given,
+    intent: given.intent === 'forget' || given.intent === 'move' ? 'prune' : given.intent,
+  };
+  const known = needsNoCommit.has(command.intent)
+    ? listedPlan(policy.plans, command.path)
+    : requirePlanAt(policy, command.path);
   const target =
-    command.pullRequest === undefined ? await onBranch(ports, repository, command) : await onPullRequest(ports, repository, command, command.pullRequest);
+    command.pullRequest === undefined
+      ? await onBranch(ports, repository, command)
+      : await onPullRequest(ports, repository, command, command.pullRequest);
   const { environment, commit, person } = command;
-  const scope = scopeName({ pullRequest: target.pullRequest, branch: target.branch, defaultBranch: repository.defaultBranch });
-  const plan = known ?? (await requireFormerPlan(ports, policy, { repository: repository.id, environment, scope }, command.path));
+  const scope = scopeName({
+    pullRequest: target.pullRequest,
+    branch: target.branch,
+    defaultBranch: repository.defaultBranch,
+  });
+  const plan =
+    known ?? (await requireFormerPlan(ports, policy, { repository: repository.id, environment, scope }, command.path));
   const { only, confirmed, recreate } = command;
-  const selection = { ...(only === undefined ? {} : { only }), ...(confirmed ? { confirmed } : {}), ...(recreate ? { recreate } : {}) };
+  const selection = {
+    ...(only === undefined ? {} : { only }),
+    ...(confirmed ? { confirmed } : {}),
+    ...(recreate ? { recreate } : {}),
+  };
   const busy = command.intent === 'recover' ? 'fail' : 'wait';
-  const options = { busy, ...(command.reconcile ? { reconcile: true } : {}), ...selection, ...handoverOptions(policy, given.intent, given) } as const;
+  const options = {
+    busy,
+    ...(command.reconcile ? { reconcile: true } : {}),
+    ...selection,
+    ...handoverOptions(policy, given.intent, given),
+  } as const;
   return {
     repository,
     plan: { name: plan.name, path: plan.path },
@@ -63,7 +84,11 @@ export function requirePlanAt({ plans }: Policy, path: string): PolicyPlan {
   const plan = planWithPath(plans, path);
   if (plan) return plan;
   const message = `lockkeeper.yaml on the default branch has no plan at ${quoted(path)}. It lists ${listed(plans.map((one) => one.path))}.`;
-  throw new LockkeeperError({ code: 'PLAN_MISSING', message, hint: 'Select a listed plan with --plan, or add the file to `plans`.' });
+  throw new LockkeeperError({
+    code: 'PLAN_MISSING',
+    message,
+    hint: 'Select a listed plan with --plan, or add the file to `plans`.',
+  });
 }
 
 /** These run kinds use only the ledger and receipts, so they work after the branch is deleted. */
@@ -71,7 +96,11 @@ const needsNoCommit: ReadonlySet<RunKind> = new Set<RunKind>(['destroy', 'prune'
 
 type RunTarget = Pick<NewRun, 'intent' | 'branch'> & { readonly pullRequest?: number };
 
-async function onBranch(ports: Pick<Ports, 'codeHost'>, repository: Repository, { intent, branch, commit }: RunCommand): Promise<RunTarget> {
+async function onBranch(
+  ports: Pick<Ports, 'codeHost'>,
+  repository: Repository,
+  { intent, branch, commit }: RunCommand,
+): Promise<RunTarget> {
   if (needsNoCommit.has(intent)) return { intent, branch };
   const tip = await ports.codeHost.branchTip(repository, branch);
   await assertPushed(ports, repository, commit, tip, `branch ${quoted(branch)}`);
@@ -79,10 +108,20 @@ async function onBranch(ports: Pick<Ports, 'codeHost'>, repository: Repository, 
 }
 
 /** An apply follows the pull request like a webhook run: only the head is applied, and resources are destroyed if it has since closed (P6). */
-async function onPullRequest(ports: Pick<Ports, 'codeHost'>, repository: Repository, { intent, commit }: RunCommand, number: number): Promise<RunTarget> {
+async function onPullRequest(
+  ports: Pick<Ports, 'codeHost'>,
+  repository: Repository,
+  { intent, commit }: RunCommand,
+  number: number,
+): Promise<RunTarget> {
   const pull = await ports.codeHost.pullRequest(repository, number);
   const label = `pull request #${number}`;
-  if (!pull) throw new LockkeeperError({ code: 'NOT_FOUND', message: `There is no ${label} in ${repository.owner}/${repository.name}.`, hint: 'Check --pr.' });
+  if (!pull)
+    throw new LockkeeperError({
+      code: 'NOT_FOUND',
+      message: `There is no ${label} in ${repository.owner}/${repository.name}.`,
+      hint: 'Check --pr.',
+    });
   if (pull.head.fork)
     throw new LockkeeperError({
       code: 'POLICY_DENIED',
@@ -92,14 +131,24 @@ async function onPullRequest(ports: Pick<Ports, 'codeHost'>, repository: Reposit
   const { branch } = pull.head;
   if (needsNoCommit.has(intent)) return { intent, branch, pullRequest: number };
   if (intent === 'apply' && !pull.open) {
-    throw new LockkeeperError({ code: 'USAGE', message: `Cannot apply ${label} because it is closed.`, hint: 'Reopen the pull request to apply it.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `Cannot apply ${label} because it is closed.`,
+      hint: 'Reopen the pull request to apply it.',
+    });
   }
   await assertPushed(ports, repository, commit, pull.head.sha, label);
   return { intent: intent === 'apply' ? 'follow' : intent, branch, pullRequest: number };
 }
 
 /** Requires the commit to be on the branch. Existence is not enough, because GitHub also serves commits from forks under the parent repository. */
-async function assertPushed(ports: Pick<Ports, 'codeHost'>, repository: Repository, commit: string, tip: string | undefined, where: string): Promise<void> {
+async function assertPushed(
+  ports: Pick<Ports, 'codeHost'>,
+  repository: Repository,
+  commit: string,
+  tip: string | undefined,
+  where: string,
+): Promise<void> {
   if (tip === commit) return;
   if (tip !== undefined && (await ports.codeHost.ancestry(repository, commit, tip)) === 'behind') return;
   const message = `Commit ${commit.slice(0, 7)} is not on ${where} of ${repository.owner}/${repository.name}.`;

@@ -19,7 +19,8 @@ export async function startCommandScan(
 ): Promise<string> {
   const plan = requirePlanAt(policy, path);
   const commit = await ports.codeHost.defaultTip(repository);
-  if (commit === undefined) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Branch ${repository.defaultBranch} was not found.` });
+  if (commit === undefined)
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: `Branch ${repository.defaultBranch} was not found.` });
   // Scans are read-only, so the caller does not have to be mapped to a user.
   const name = loginForPrincipal(policy, person.principal);
   return startScan(ports, {
@@ -27,6 +28,11 @@ export async function startCommandScan(
     plan: { name: plan.name, path: plan.path },
     environment,
     commit,
-    scan: { by: 'person', slot: id, ...(only === undefined ? {} : { lines: [only] }), ...(name === undefined ? {} : { person: name }) },
+    scan: {
+      by: 'person',
+      slot: id,
+      ...(only === undefined ? {} : { lines: [only] }),
+      ...(name === undefined ? {} : { person: name }),
+    },
   });
 }

@@ -116,7 +116,11 @@ describe('a command sent to an installation', () => {
 
 describe('a refused command stores the reason and changes nothing', () => {
   it.each<[string, string, Partial<CommandRecord>]>([
-    ['APPROVER_NOT_A_PERSON', 'the principal is unmapped', { person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' } }],
+    [
+      'APPROVER_NOT_A_PERSON',
+      'the principal is unmapped',
+      { person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' } },
+    ],
     ['APPROVER_NOT_A_PERSON', 'the principal is somebody else', { person: { principal: ada, name: 'grace' } }],
     ['PLAN_MISSING', 'policy names no such plan', { path: 'other.plan.yaml' }],
     ['POLICY_DENIED', 'the stack serves others', { repository: { id: 'other/thing', owner: 'other', name: 'thing' } }],
@@ -136,19 +140,36 @@ describe('a refused command stores the reason and changes nothing', () => {
 });
 
 test('a plan does not require a mapped user', async () => {
-  const { run } = await runCommand({ intent: 'plan', person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve' } });
+  const { run } = await runCommand({
+    intent: 'plan',
+    person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve' },
+  });
   expect(await harness.run(String(run))).toMatchObject({ kind: 'plan', outcome: 'complete' });
   expect(harness.provider.names()).toEqual([]);
 });
 
 describe('a drift read', () => {
-  beforeEach(() => harness.code.commit(commitOf('main'), 'release.plan.yaml', planOf([{ id: 'a', things: { x: '1' } }])));
+  beforeEach(() =>
+    harness.code.commit(commitOf('main'), 'release.plan.yaml', planOf([{ id: 'a', things: { x: '1' } }])),
+  );
   const eve = { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' };
 
   it('scans the default branch regardless of the checkout, and ignores a claimed user name (R2.3, I4)', async () => {
-    const { run } = await runCommand({ intent: 'drift', branch: 'feat-7', commit: commitOf('one'), person: eve, only: 'a' });
+    const { run } = await runCommand({
+      intent: 'drift',
+      branch: 'feat-7',
+      commit: commitOf('one'),
+      person: eve,
+      only: 'a',
+    });
     const scan = await harness.run(String(run));
-    expect(scan).toMatchObject({ kind: 'drift', outcome: 'complete', scope: 'main', branch: 'main', commit: commitOf('main') });
+    expect(scan).toMatchObject({
+      kind: 'drift',
+      outcome: 'complete',
+      scope: 'main',
+      branch: 'main',
+      commit: commitOf('main'),
+    });
     expect(scan.options.scan).toMatchObject({ by: 'person', lines: ['a'] });
     expect([scan.options.scan?.person, scan.triggeredBy]).toEqual([undefined, undefined]);
     expect(harness.provider.names()).toEqual([]);
@@ -157,7 +178,11 @@ describe('a drift read', () => {
   it('starts one scan despite duplicate messages (P6, I10)', async () => {
     const first = await runCommand({ intent: 'drift' });
     // Simulate a redelivery after the result write was lost.
-    await harness.memory.table.write(commandKey(first.id), { set: { status: 'recorded' }, remove: ['run'] }, { is: 'present' });
+    await harness.memory.table.write(
+      commandKey(first.id),
+      { set: { status: 'recorded' }, remove: ['run'] },
+      { is: 'present' },
+    );
     await harness.world().queues.control({ format: 1, run: first.id, group: first.repository.id });
     await harness.quiet();
     expect((await readCommand(first.id)).run).toBe(first.run);
@@ -166,7 +191,9 @@ describe('a drift read', () => {
   });
 
   it('reports an unlisted plan file or a missing default branch', async () => {
-    expect((await runCommand({ intent: 'drift', path: 'other.plan.yaml' })).problem).toMatchObject({ code: 'PLAN_MISSING' });
+    expect((await runCommand({ intent: 'drift', path: 'other.plan.yaml' })).problem).toMatchObject({
+      code: 'PLAN_MISSING',
+    });
     harness.code.tips.delete('main');
     expect((await runCommand({ intent: 'drift' })).problem?.code).toBe('NOT_FOUND');
   });
@@ -183,7 +210,12 @@ describe('a command on a pull request', () => {
 
   it('applies the head commit in the pull request’s scope and branch', async () => {
     const { run } = await runCommand({ pullRequest: 7, branch: 'what the terminal believes' });
-    expect(await harness.run(String(run))).toMatchObject({ scope: 'pr-7', branch: 'feat-7', intent: 'follow', outcome: 'complete' });
+    expect(await harness.run(String(run))).toMatchObject({
+      scope: 'pr-7',
+      branch: 'feat-7',
+      intent: 'follow',
+      outcome: 'complete',
+    });
   });
 
   it('is refused when it comes from a fork, or is closed [SEC-93]', async () => {

@@ -45,7 +45,12 @@ export async function commandStep(ports: Ports, id: string): Promise<void> {
 type CommandResult = { readonly run?: string } | Pick<RetireCommand, 'retired'> | { readonly problem: Problem };
 
 /** The first result written wins. */
-export async function storeCommandResult(ports: Pick<Ports, 'table' | 'ids'>, id: string, status: 'done' | 'died', result: CommandResult): Promise<void> {
+export async function storeCommandResult(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  id: string,
+  status: 'done' | 'died',
+  result: CommandResult,
+): Promise<void> {
   await write(ports, commandKey(id), { set: { status, ...result }, remove: ['since'] }, equal('status', 'recorded'));
 }
 
@@ -116,28 +121,57 @@ async function changeFreeze(
 ): Promise<undefined> {
   const by = actorOf(person);
   await authorizeActor(ports, by, { repository, policy, environments: [environment] });
-  await setFreeze(ports, { policy, repository, environment }, freeze ? { ...freeze, reason: ports.redactor.mask(freeze.reason) } : 'thaw', {
-    by,
-    start: id,
-    at: receivedAt,
+  await setFreeze(
+    ports,
+    { policy, repository, environment },
+    freeze ? { ...freeze, reason: ports.redactor.mask(freeze.reason) } : 'thaw',
+    {
+      by,
+      start: id,
+      at: receivedAt,
+    },
+  );
+  ports.log.info(freeze ? 'environment frozen' : 'environment unfrozen', {
+    environment,
+    repository: repository.id,
+    by: by.name,
   });
-  ports.log.info(freeze ? 'environment frozen' : 'environment unfrozen', { environment, repository: repository.id, by: by.name });
   return undefined;
 }
 
 /** Authorizes removal of protected resources before the run is created. The run still requires approval. */
-async function authorizeRunRemoval(ports: Pick<Ports, 'codeHost' | 'stack' | 'table'>, policy: Policy, run: NewRun, by: Actor): Promise<void> {
+async function authorizeRunRemoval(
+  ports: Pick<Ports, 'codeHost' | 'stack' | 'table'>,
+  policy: Policy,
+  run: NewRun,
+  by: Actor,
+): Promise<void> {
   if (run.intent === 'prune' && !run.options.confirmed) return;
   await authorizeRemoval(ports, by, run, policy, selectForRemoval(run, await readLedger(ports.table, runScope(run))));
 }
 
-const actorOf = ({ name, principal }: CommandRecord['person']): Actor => ({ name: name ?? '', through: 'aws', principal });
+const actorOf = ({ name, principal }: CommandRecord['person']): Actor => ({
+  name: name ?? '',
+  through: 'aws',
+  principal,
+});
 
 /** Records the line command before the run that uses it is created. */
-async function withLineCommand(ports: Ports, { id, person, receivedAt }: CommandRecord, run: NewRun, said: LineCommandRequest): Promise<NewRun> {
+async function withLineCommand(
+  ports: Ports,
+  { id, person, receivedAt }: CommandRecord,
+  run: NewRun,
+  said: LineCommandRequest,
+): Promise<NewRun> {
   await recordLineCommand(ports, run, said, actorOf(person), id, receivedAt);
   return { ...run, options: optionsForLineCommand(run.options, said) };
 }
 
 /** Other errors are reported immediately, because the user is waiting. */
-const retryableCodes: ReadonlySet<string> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'STORE_UNREACHABLE', 'INTERNAL']);
+const retryableCodes: ReadonlySet<string> = new Set([
+  'PROVIDER_AGAIN',
+  'PROVIDER_TRANSIENT',
+  'PROVIDER_TIMEOUT',
+  'STORE_UNREACHABLE',
+  'INTERNAL',
+]);

@@ -11,14 +11,22 @@ let command = '';
 async function first(harness: Harness): Promise<void> {
   await harness.release(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   harness.code.repository = { id: '9000' };
-  ({ command } = await recordRetirement(harness.world(), { requestId: 'r'.repeat(26), repository: 'acme/storefront', action: 'destroy' }, 'admin'));
+  ({ command } = await recordRetirement(
+    harness.world(),
+    { requestId: 'r'.repeat(26), repository: 'acme/storefront', action: 'destroy' },
+    'admin',
+  ));
 }
 
 sweepFaults(
   'retire, wherever one fault falls (P6)',
   {
     'each scope is destroyed by one run': async (harness) => {
-      harness.queues.deliver({ queue: 'control', at: harness.clock.now(), message: { format: controlFormat.wake, run: command, group: 'acme/storefront' } });
+      harness.queues.deliver({
+        queue: 'control',
+        at: harness.clock.now(),
+        message: { format: controlFormat.wake, run: command, group: 'acme/storefront' },
+      });
       await runUntilIdle(harness);
       const items = harness.memory.items();
       expect(items.find(({ pk }) => pk === commandKey(command).pk)).toMatchObject({ status: 'done' });

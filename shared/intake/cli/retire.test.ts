@@ -23,7 +23,11 @@ async function replaced(): Promise<Harness> {
 
 async function retire(harness: Harness, name: string) {
   const world = harness.world();
-  const { command } = (await stackAs(world, admin).api.retire({ requestId: world.ids.fresh().padStart(26, '0'), repository: name, action: 'destroy' })) as {
+  const { command } = (await stackAs(world, admin).api.retire({
+    requestId: world.ids.fresh().padStart(26, '0'),
+    repository: name,
+    action: 'destroy',
+  })) as {
     command: string;
   };
   await harness.quiet();
@@ -33,12 +37,22 @@ async function retire(harness: Harness, name: string) {
 it('finds a repository whose name was taken, leaves what the new one uses, and names the caller in the receipt', async () => {
   const harness = await replaced();
   harness.pull(8, 'two', [{ id: 'a', things: { x: '1' } }]);
-  const id = await harness.command({ repository: successor, commit: 'two', scope: 'pr-8', pullRequest: 8, branch: 'feat-8' });
+  const id = await harness.command({
+    repository: successor,
+    commit: 'two',
+    scope: 'pr-8',
+    pullRequest: 8,
+    branch: 'feat-8',
+  });
   await harness.quiet();
   expect(await harness.report(id)).toMatchObject({ status: 'complete', kind: 'apply' });
   expect(await retire(harness, 'acme/storefront')).toMatchObject({ retired: { id: repository.id } });
   expect(harness.provider.names()).toEqual(['x=1']);
-  const receipt = await harness.world().objects.get(latestKey(scopePath({ repository: repository.id, plan: 'main', environment: 'preview', scope: 'pr-7' })));
+  const receipt = await harness
+    .world()
+    .objects.get(
+      latestKey(scopePath({ repository: repository.id, plan: 'main', environment: 'preview', scope: 'pr-7' })),
+    );
   expect(JSON.parse(receipt?.body ?? '')).toMatchObject({ kind: 'destroy', pullRequest: 7, triggeredBy: admin });
   expect(await retire(harness, successor.id)).toMatchObject({ problem: { code: 'USAGE' } });
 });
@@ -54,9 +68,14 @@ it('cannot be requested through the route of ordinary commands', async () => {
     commit: commitOf('one'),
     reconcile: false,
   };
-  const event = { routeKey: 'POST /cli/run', isBase64Encoded: false, requestContext: { authorizer: { iam: { userArn: admin } } } };
+  const event = {
+    routeKey: 'POST /cli/run',
+    isBase64Encoded: false,
+    requestContext: { authorizer: { iam: { userArn: admin } } },
+  };
   const status = async (intent: string) =>
-    (await handleRequest(createHarness().world(), { ...event, body: JSON.stringify({ ...request, intent }) })).statusCode;
+    (await handleRequest(createHarness().world(), { ...event, body: JSON.stringify({ ...request, intent }) }))
+      .statusCode;
   expect([await status('destroy'), await status('retire')]).toEqual([200, 400]);
 });
 
@@ -64,8 +83,13 @@ it('takes a missing App installation for a deleted repository, but no other fail
   const world = createHarness().world();
   const failing = (cause: unknown) => ({
     ...world,
-    codeHost: { ...world.codeHost, repository: () => Promise.reject(new LockkeeperError({ code: 'CODE_HOST', message: 'failed' }, { cause })) },
+    codeHost: {
+      ...world.codeHost,
+      repository: () => Promise.reject(new LockkeeperError({ code: 'CODE_HOST', message: 'failed' }, { cause })),
+    },
   });
-  expect(await findOnCodeHost(failing(new LockkeeperError({ code: 'PROVIDER_NOT_FOUND', message: '404' })), repository)).toBeUndefined();
+  expect(
+    await findOnCodeHost(failing(new LockkeeperError({ code: 'PROVIDER_NOT_FOUND', message: '404' })), repository),
+  ).toBeUndefined();
   await expect(findOnCodeHost(failing(new Error('not JSON')), repository)).rejects.toThrow('failed');
 });

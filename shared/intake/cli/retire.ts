@@ -21,21 +21,34 @@ import { planOfScope } from '../requests/stored-plans.ts';
  * authorization of the route is the only one. Safe to repeat, because run ids derive from the command id.
  * @throws LockkeeperError NOT_FOUND; USAGE if the repository is reachable; the code host's error if it fails.
  */
-export async function retireRepository(ports: Ports, command: RetireCommand): Promise<NonNullable<RetireCommand['retired']>> {
+export async function retireRepository(
+  ports: Ports,
+  command: RetireCommand,
+): Promise<NonNullable<RetireCommand['retired']>> {
   const repository = await findGoneRepository(ports, command.repository.id);
   const { id, owner, name } = repository;
   if (command.action === 'check') return { id, owner, name, runs: [] };
   const scopes = await occupiedScopes(ports.table, id);
   await liftFreezes(ports, id, scopes, command);
   const runs = await inBatches(scopes, (scope) => startRemoval(ports, repository, scope, command));
-  ports.log.info('repository retired', { repository: id, action: command.action, by: command.person.principal, scopes: runs.length });
+  ports.log.info('repository retired', {
+    repository: id,
+    action: command.action,
+    by: command.person.principal,
+    scopes: runs.length,
+  });
   return { id, owner, name, runs };
 }
 
 /** Several repositories may have had the name. */
 async function findGoneRepository(ports: Ports, typed: string): Promise<Repository> {
-  const matching = (await everyRepository(ports.table)).filter(({ id, owner, name }) => id === typed || `${owner}/${name}`.toLowerCase() === typed);
-  const candidates = matching.length > 0 ? [...new Map(matching.map((one) => [one.id, one])).values()] : await fromReceipts(ports, typed);
+  const matching = (await everyRepository(ports.table)).filter(
+    ({ id, owner, name }) => id === typed || `${owner}/${name}`.toLowerCase() === typed,
+  );
+  const candidates =
+    matching.length > 0
+      ? [...new Map(matching.map((one) => [one.id, one])).values()]
+      : await fromReceipts(ports, typed);
   if (candidates.length === 0)
     throw new LockkeeperError({
       code: 'NOT_FOUND',
@@ -69,13 +82,26 @@ export const stillReachable = ({ owner, name }: Repository) =>
   }) as const;
 
 /** Nobody else can end a freeze any more. */
-async function liftFreezes(ports: Ports, repository: string, scopes: readonly OccupiedScope[], { id, person, receivedAt }: RetireCommand): Promise<void> {
+async function liftFreezes(
+  ports: Ports,
+  repository: string,
+  scopes: readonly OccupiedScope[],
+  { id, person, receivedAt }: RetireCommand,
+): Promise<void> {
   const by = { name: person.principal, through: 'aws', principal: person.principal } as const;
-  for (const environment of new Set(scopes.flatMap(({ address, lines }) => lines.flatMap((line) => environmentsOf(address, line)))))
-    if (await readFreeze(ports, repository, environment)) await unfreeze(ports, repository, environment, { by, start: id, at: receivedAt });
+  for (const environment of new Set(
+    scopes.flatMap(({ address, lines }) => lines.flatMap((line) => environmentsOf(address, line))),
+  ))
+    if (await readFreeze(ports, repository, environment))
+      await unfreeze(ports, repository, environment, { by, start: id, at: receivedAt });
 }
 
-async function startRemoval(ports: Ports, repository: Repository, { address }: OccupiedScope, { id, action, person }: RetireCommand): Promise<string> {
+async function startRemoval(
+  ports: Ports,
+  repository: Repository,
+  { address }: OccupiedScope,
+  { id, action, person }: RetireCommand,
+): Promise<string> {
   const { environment, scope } = address;
   const owner = scopeOwner(scope);
   const ref = typeof owner === 'object' ? owner : {};

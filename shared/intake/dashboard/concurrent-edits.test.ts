@@ -22,7 +22,13 @@ async function drifted(): Promise<Harness> {
   harness.clock.advance(60_000);
   const commit = harness.code.tips.get('main') as string;
   const scan = { by: 'schedule', slot: 'first' } as const;
-  await startScan(harness.world(), { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'staging', commit, scan });
+  await startScan(harness.world(), {
+    repository,
+    plan: { name: 'main', path: 'release.plan.yaml' },
+    environment: 'staging',
+    commit,
+    scan,
+  });
   await harness.quiet();
   return harness;
 }

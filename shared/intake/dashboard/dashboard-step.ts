@@ -24,5 +24,6 @@ async function advanceDashboardRequest(ports: Ports, repository: string, sk: str
   const request: DashboardRequest = parseDashboardRequest(item);
   // mutation-point: dashboard.process-once
   if (request.state === 'asked') return processDashboardRequest(ports, request, sk);
-  if (request.started !== undefined && (isActiveRequest(request) || request.say === undefined)) return finishDashboardRequest(ports, request);
+  if (request.started !== undefined && (isActiveRequest(request) || request.say === undefined))
+    return finishDashboardRequest(ports, request);
 }

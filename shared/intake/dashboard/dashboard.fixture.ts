@@ -30,7 +30,12 @@ export const effectOn = (name: string, after: string, before?: string): Effect =
 const writerOf = (harness: Harness) => ({ table: harness.memory.table, ids: harness.world().ids });
 
 /** Moves the default branch to a commit without sending a webhook. */
-export function onMain(harness: Harness, commit: string, changes: readonly object[], policy: object = { events: { push: ['preview'] } }): void {
+export function onMain(
+  harness: Harness,
+  commit: string,
+  changes: readonly object[],
+  policy: object = { events: { push: ['preview'] } },
+): void {
   putPolicy(harness, JSON.stringify({ version: 1, ...policy }));
   harness.code.commit(commitOf(commit), planPath, planOf(changes));
   harness.code.commit(commitOf(commit), policyPath, JSON.stringify({ version: 1, ...policy }));
@@ -57,12 +62,39 @@ export async function showRow(
   shown: { readonly pending?: LineEffects; readonly drift?: LineEffects },
   environment = 'preview',
 ): Promise<Readonly<Record<RowCheckboxKind, ShownCheckbox>>> {
-  const source = { run: `scan ${harness.clock.now()}`, commit: commitOf('seen'), asOf: { fence: 1, at: new Date(harness.clock.now()).toISOString() } };
+  const source = {
+    run: `scan ${harness.clock.now()}`,
+    commit: commitOf('seen'),
+    asOf: { fence: 1, at: new Date(harness.clock.now()).toISOString() },
+  };
   const { objects } = harness.bucket;
-  const pending = shown.pending && { ...source, digest: await storeEffects(objects, shown.pending), counts: {}, changes: [] };
-  const drift = shown.drift && { ...source, digest: await storeEffects(objects, shown.drift), counts: {}, resources: [] };
-  const row = { format: 1, repository: repository.id, plan: 'main', environment, ...(pending && { pending }), ...(drift && { drift }), seen: source };
-  await write(writerOf(harness), rowKey(repository.id, 'main', environment), (version) => ({ put: { ...row, version } }), always);
+  const pending = shown.pending && {
+    ...source,
+    digest: await storeEffects(objects, shown.pending),
+    counts: {},
+    changes: [],
+  };
+  const drift = shown.drift && {
+    ...source,
+    digest: await storeEffects(objects, shown.drift),
+    counts: {},
+    resources: [],
+  };
+  const row = {
+    format: 1,
+    repository: repository.id,
+    plan: 'main',
+    environment,
+    ...(pending && { pending }),
+    ...(drift && { drift }),
+    seen: source,
+  };
+  await write(
+    writerOf(harness),
+    rowKey(repository.id, 'main', environment),
+    (version) => ({ put: { ...row, version } }),
+    always,
+  );
   await write(writerOf(harness), issueKey(repository.id), { put: { format: 1, repository, number: 1 } }, always);
   const boxOf = (box: RowCheckboxKind, digest = ''): ShownCheckbox => ({ box, digest, run: source.run, environment });
   return { apply: boxOf('apply', pending?.digest), repair: boxOf('repair', drift?.digest) };
@@ -75,7 +107,15 @@ export async function submitRequest(
   by: { readonly login: string; readonly type?: string } = { login: 'kim' },
   more: Partial<DashboardRequest> = {},
 ): Promise<string> {
-  const marker = { box: shown.box, plan: 'main', environment: shown.environment, digest: shown.digest, run: shown.run, no: 0, ...more };
+  const marker = {
+    box: shown.box,
+    plan: 'main',
+    environment: shown.environment,
+    digest: shown.digest,
+    run: shown.run,
+    no: 0,
+    ...more,
+  };
   const key = dashboardRequestKey(repository.id, checkboxId(marker));
   const at = new Date(harness.clock.now()).toISOString();
   const put = { format: 1, repository: repository.id, by: { type: 'User', ...by }, at, state: 'asked', ...marker };

@@ -34,10 +34,18 @@ async function authorizeAndStart(ports: Ports, request: DashboardRequest, sk: st
   const by = identifyRequester(request);
   if ('code' in by) return by;
   // mutation-point: dashboard.late-request
-  if (request.late) return { code: 'TICK_STALE', message: 'The checkbox was selected on an outdated page, after an earlier request had finished.' };
+  if (request.late)
+    return {
+      code: 'TICK_STALE',
+      message: 'The checkbox was selected on an outdated page, after an earlier request had finished.',
+    };
   const expiresAt = Date.parse(request.at) + dashboardRequestLifetimeMs;
   if (expiresAt <= ports.clock.now())
-    return { code: 'EXPIRED', message: 'The request expired because it was not processed within an hour.', hint: 'Select the checkbox again.' };
+    return {
+      code: 'EXPIRED',
+      message: 'The request expired because it was not processed within an hour.',
+      hint: 'Select the checkbox again.',
+    };
   const repository = await repositoryOf(ports, request.repository);
   if (!repository) return { code: 'NOT_FOUND', message: 'The repository was not found on GitHub.' };
   const { box } = request;
@@ -67,7 +75,10 @@ async function withRetryDeadline(
 const isInternalFailure = ({ code }: Problem): boolean => code === 'INTERNAL' || code === 'STORE_UNREACHABLE';
 
 /** Fetches the repository again, because its name or default branch may have changed. */
-async function repositoryOf(ports: Pick<Ports, 'codeHost' | 'serves' | 'table'>, id: string): Promise<Repository | undefined> {
+async function repositoryOf(
+  ports: Pick<Ports, 'codeHost' | 'serves' | 'table'>,
+  id: string,
+): Promise<Repository | undefined> {
   const known = issueItemOf(await ports.table.get(issueKey(id)))?.repository;
   const found = known && (await ports.codeHost.repository(known));
   return found?.id === id && (await isServed(ports, found)) ? found : undefined;
@@ -84,9 +95,11 @@ async function rescanAll(
   const refused = await checkWriteAccess(ports, repository, login);
   if (refused) return refused;
   const commit = await ports.codeHost.defaultTip(repository);
-  if (commit === undefined) return { code: 'NOT_FOUND', message: `Branch ${repository.defaultBranch} no longer exists.` };
+  if (commit === undefined)
+    return { code: 'NOT_FOUND', message: `Branch ${repository.defaultBranch} no longer exists.` };
   const scan = { by: 'person', slot: sk, person: login } as const;
-  for (const place of await scanTargets(ports, repository)) await startScan(ports, { repository, ...place, commit, scan });
+  for (const place of await scanTargets(ports, repository))
+    await startScan(ports, { repository, ...place, commit, scan });
   await updateDashboardRequest(ports, request, { state: 'done' });
   return undefined;
 }

@@ -1,16 +1,28 @@
 import { expect, test } from 'vitest';
 import { commitOf, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import { createPulumiHarness, type PulumiHarness, pulumiLine } from '../../../test/support/harness/pulumi.ts';
-import { bodyNow, edited, enableDashboard, pushed, requestsNow, rowsNow, selecting, setPolicy } from '../../reporting/dashboard/dashboard.fixture.ts';
+import {
+  bodyNow,
+  edited,
+  enableDashboard,
+  pushed,
+  requestsNow,
+  rowsNow,
+  selecting,
+  setPolicy,
+} from '../../reporting/dashboard/dashboard.fixture.ts';
 import { type Row, rowState } from '../../store/dashboard/row.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 
 /** Dashboard tests that use the real Pulumi driver with a fake Pulumi CLI. */
 
 const bucket = (properties: object) => ({ type: 'aws:s3/bucket:Bucket', properties });
-const program = { resources: { a: bucket({ size: 1 }), b: bucket({ size: 1, password: { 'fn::secret': 'CANARY-secret' } }) } };
+const program = {
+  resources: { a: bucket({ size: 1 }), b: bucket({ size: 1, password: { 'fn::secret': 'CANARY-secret' } }) },
+};
 
-const policyOf = (environment: object): string => `{drift: {enabled: true}, stacks: {env: ${JSON.stringify(environment)}}}`;
+const policyOf = (environment: object): string =>
+  `{drift: {enabled: true}, stacks: {env: ${JSON.stringify(environment)}}}`;
 
 let scans = 0;
 
@@ -18,7 +30,13 @@ async function scanned({ harness }: PulumiHarness): Promise<void> {
   harness.clock.advance(60_000);
   const commit = harness.code.tips.get('main') as string;
   const scan = { by: 'schedule', slot: `pulumi slot ${++scans}` } as const;
-  await startScan(harness.world(), { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'staging', commit, scan });
+  await startScan(harness.world(), {
+    repository,
+    plan: { name: 'main', path: 'release.plan.yaml' },
+    environment: 'staging',
+    commit,
+    scan,
+  });
   await harness.quiet();
 }
 
@@ -99,7 +117,13 @@ function merged({ harness, environment, program: writes }: PulumiHarness, commit
 test('drift in a masked secret is detected without revealing it (R2.15)', async () => {
   const self = await released();
   const { b } = self.backend().world();
-  self.edit('b', { ...b, password: { '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270', ciphertext: 'v1:22434e4152592d6f7468657222' } });
+  self.edit('b', {
+    ...b,
+    password: {
+      '4dabf18193072939515e22adb298388d': '1b47061264138c4ac30d75fd1eb44270',
+      ciphertext: 'v1:22434e4152592d6f7468657222',
+    },
+  });
   await scanned(self);
   expect(state(self)).toBe('drift');
   expect(row(self)?.drift).toMatchObject({ counts: { changed: 1 } });

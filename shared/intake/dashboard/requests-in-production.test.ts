@@ -3,11 +3,22 @@ import { commitOf, createHarness, type Harness } from '../../../test/support/har
 import type { Run } from '../../model/run/run.ts';
 import { decisionTexts } from '../../render/text/approval-text.ts';
 import { freeze } from '../../store/freezes/freeze.ts';
-import { effectOn, onMain, readRequest, released, type ShownCheckbox, showRow, submitRequest } from './dashboard.fixture.ts';
+import {
+  effectOn,
+  onMain,
+  readRequest,
+  released,
+  type ShownCheckbox,
+  showRow,
+  submitRequest,
+} from './dashboard.fixture.ts';
 
 const plan = [{ id: 'a', things: { x: '1' } }];
 const approvers = [{ github: 'kim' }, { github: 'robin' }, { github: 'alex' }];
-const policyOf = (production: object = {}, push = ['production']) => ({ events: { push }, environments: { production: { approvers, ...production } } });
+const policyOf = (production: object = {}, push = ['production']) => ({
+  events: { push },
+  environments: { production: { approvers, ...production } },
+});
 
 /** Sets up a production row with drift. */
 async function drifted(production: object = {}): Promise<{ readonly harness: Harness; readonly box: ShownCheckbox }> {
@@ -29,11 +40,16 @@ async function drifted(production: object = {}): Promise<{ readonly harness: Har
   await harness.sweep();
   expect(harness.provider.names()).toEqual(['x=1']);
   harness.provider.edit('x', 'by hand');
-  const boxes = await showRow(harness, { drift: [{ id: 'a', effects: [effectOn('x', '1', 'by hand')] }] }, 'production');
+  const boxes = await showRow(
+    harness,
+    { drift: [{ id: 'a', effects: [effectOn('x', '1', 'by hand')] }] },
+    'production',
+  );
   return { harness, box: boxes.repair };
 }
 
-const runOf = async (harness: Harness, sk: string): Promise<Run> => harness.run((await readRequest(harness, sk)).started ?? 'none');
+const runOf = async (harness: Harness, sk: string): Promise<Run> =>
+  harness.run((await readRequest(harness, sk)).started ?? 'none');
 
 test('a request from an approver approves its run and appears in the receipt (I7)', async () => {
   const { harness, box } = await drifted();
@@ -79,17 +95,30 @@ test.each([
   const { harness, box } = await drifted();
   const sk = await submitRequest(harness, box, { login });
   await harness.quiet();
-  expect(await readRequest(harness, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('NOT_AN_APPROVER') });
+  expect(await readRequest(harness, sk)).toMatchObject({
+    state: 'refused',
+    say: expect.stringContaining('NOT_AN_APPROVER'),
+  });
   expect(harness.provider.names()).toEqual(['x=by hand']);
 });
 
 test('a request during a freeze is refused with the end time', async () => {
   const { harness, box } = await drifted();
   const now = new Date(harness.clock.now()).toISOString();
-  await freeze(harness.world(), '7101', 'production', { by: { name: 'ada', through: 'aws' }, start: 'freeze', at: now }, '2h', 'year end');
+  await freeze(
+    harness.world(),
+    '7101',
+    'production',
+    { by: { name: 'ada', through: 'aws' }, start: 'freeze', at: now },
+    '2h',
+    'year end',
+  );
   const sk = await submitRequest(harness, box);
   await harness.quiet();
-  expect(await readRequest(harness, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('is frozen until') });
+  expect(await readRequest(harness, sk)).toMatchObject({
+    state: 'refused',
+    say: expect.stringContaining('is frozen until'),
+  });
   expect(harness.provider.names()).toEqual(['x=by hand']);
 });
 
@@ -99,11 +128,23 @@ test('a request approves a run that is waiting on the same changes', async () =>
   harness.clock.advance(60_000);
   onMain(harness, 'two', [{ id: 'a', things: { x: '2' } }], policyOf());
   for (const login of ['kim', 'robin', 'alex']) harness.code.people.set(login, 'write');
-  const id = await harness.command({ intent: 'follow', commit: 'two', environment: 'production', scope: 'main', branch: 'main' });
+  const id = await harness.command({
+    intent: 'follow',
+    commit: 'two',
+    environment: 'production',
+    scope: 'main',
+    branch: 'main',
+  });
   await harness.quiet();
   const boxes = await showRow(harness, { pending: [{ id: 'a', effects: [effectOn('x', '2', '1')] }] }, 'production');
   const key = { pk: 'DASH#7101', sk: 'ROW#main#production' };
-  const open = { run: id, kind: 'apply', commit: commitOf('two'), startedAt: (await harness.run(id)).startedAt, rests: 'asking' };
+  const open = {
+    run: id,
+    kind: 'apply',
+    commit: commitOf('two'),
+    startedAt: (await harness.run(id)).startedAt,
+    rests: 'asking',
+  };
   await harness.memory.table.write(key, { set: { open } }, { is: 'always' });
   const sk = await submitRequest(harness, boxes.apply);
   await harness.quiet();
@@ -140,12 +181,22 @@ test('a repair does not supersede a waiting release, which then needs a new appr
   onMain(harness, 'two', [plan[0] as object, { id: 'b', things: { y: '2' } }], policyOf());
   harness.code.people.set('alex', 'write');
   harness.provider.edit('x', '1');
-  const release = await harness.command({ intent: 'follow', commit: 'two', environment: 'production', scope: 'main', branch: 'main' });
+  const release = await harness.command({
+    intent: 'follow',
+    commit: 'two',
+    environment: 'production',
+    scope: 'main',
+    branch: 'main',
+  });
   await harness.quiet();
   expect(await harness.run(release)).toMatchObject({ phase: 'awaiting' });
   harness.provider.edit('x', 'by hand');
   harness.clock.advance(60_000);
-  const boxes = await showRow(harness, { drift: [{ id: 'a', effects: [effectOn('x', '1', 'by hand')] }] }, 'production');
+  const boxes = await showRow(
+    harness,
+    { drift: [{ id: 'a', effects: [effectOn('x', '1', 'by hand')] }] },
+    'production',
+  );
   const sk = await submitRequest(harness, boxes.repair);
   await harness.quiet();
   expect(await runOf(harness, sk)).toMatchObject({ outcome: 'complete' });

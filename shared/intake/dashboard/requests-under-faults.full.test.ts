@@ -1,7 +1,15 @@
 import { expect } from 'vitest';
 import { mayFail, runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import type { Harness } from '../../../test/support/harness/harness.ts';
-import { effectOn, onMain, readRequest, released, type ShownCheckbox, showRow, submitRequest } from './dashboard.fixture.ts';
+import {
+  effectOn,
+  onMain,
+  readRequest,
+  released,
+  type ShownCheckbox,
+  showRow,
+  submitRequest,
+} from './dashboard.fixture.ts';
 
 const plan = [{ id: 'a', things: { x: '1' } }];
 
@@ -21,11 +29,17 @@ async function repaired(harness: Harness): Promise<void> {
   await runUntilIdle(harness);
   for (let times = 0; times < 4 && (await readRequest(harness, sk)).state !== 'done'; times += 1) await harness.sweep();
   const tick = await readRequest(harness, sk);
-  const runs = harness.memory.items().filter(({ sk: key, options }) => key === 'META' && (options as { ticked?: object } | undefined)?.ticked);
+  const runs = harness.memory
+    .items()
+    .filter(({ sk: key, options }) => key === 'META' && (options as { ticked?: object } | undefined)?.ticked);
   expect(runs.map(({ id }) => id)).toEqual([tick.started]);
   if (mayFail(harness) && tick.state !== 'done') return expect(tick.say).toBeDefined();
   expect(tick.state).toBe('done');
   expect(harness.provider.names()).toEqual(['x=1']);
 }
 
-sweepFaults('ticked and repaired once, wherever one fault falls (I7, I10, I11)', { 'a tick of drift': repaired }, { first });
+sweepFaults(
+  'ticked and repaired once, wherever one fault falls (I7, I10, I11)',
+  { 'a tick of drift': repaired },
+  { first },
+);

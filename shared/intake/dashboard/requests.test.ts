@@ -4,7 +4,16 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { grantLease } from '../../store/lease/lease.ts';
-import { effectOn, onMain, queueRequest, readRequest, released, type ShownCheckbox, showRow, submitRequest } from './dashboard.fixture.ts';
+import {
+  effectOn,
+  onMain,
+  queueRequest,
+  readRequest,
+  released,
+  type ShownCheckbox,
+  showRow,
+  submitRequest,
+} from './dashboard.fixture.ts';
 
 const plan = [
   { id: 'a', things: { x: '1' } },
@@ -12,13 +21,18 @@ const plan = [
 ];
 
 /** Sets up drift in `x` and a pending change to `y`. */
-async function drifted(more: object = {}): Promise<{ readonly harness: Harness; readonly boxes: Readonly<Record<'apply' | 'repair', ShownCheckbox>> }> {
+async function drifted(
+  more: object = {},
+): Promise<{ readonly harness: Harness; readonly boxes: Readonly<Record<'apply' | 'repair', ShownCheckbox>> }> {
   const harness = createHarness('deployed');
   onMain(harness, 'one', plan, { events: { push: ['preview'] }, ...more });
   await released(harness, 'one');
   harness.clock.advance(60_000);
   harness.provider.edit('x', 'by hand');
-  onMain(harness, 'two', [plan[0] as object, { id: 'b', things: { y: '3' } }], { events: { push: ['preview'] }, ...more });
+  onMain(harness, 'two', [plan[0] as object, { id: 'b', things: { y: '3' } }], {
+    events: { push: ['preview'] },
+    ...more,
+  });
   const boxes = await showRow(harness, {
     drift: [{ id: 'a', effects: [effectOn('x', '1', 'by hand')] }],
     pending: [{ id: 'b', effects: [effectOn('y', '3', '2')] }],
@@ -50,7 +64,10 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
     const run = await runOf(harness, sk);
     expect(run).toMatchObject({ phase: 'done', outcome: 'complete' });
-    expect(await harness.report(run.id)).toMatchObject({ ticked: { box: 'repair', by: 'kim', digest: boxes.repair.digest }, lines: [{ id: 'a' }] });
+    expect(await harness.report(run.id)).toMatchObject({
+      ticked: { box: 'repair', by: 'kim', digest: boxes.repair.digest },
+      lines: [{ id: 'a' }],
+    });
     expect(await readRequest(harness, sk)).toMatchObject({ state: 'done' });
     // The format stops older code, which would apply the whole plan.
     expect(await harness.memory.table.get({ pk: `RUN#${run.id}`, sk: 'META' })).toMatchObject({ format: 4 });
@@ -104,7 +121,10 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     await harness.quiet();
     expect(await runOf(harness, sk)).toMatchObject({ outcome: 'stale', problem: { code: 'TICK_STALE' } });
     expect(harness.provider.names()).toEqual(['x=by somebody else', 'y=2']);
-    expect(await readRequest(harness, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_STALE') });
+    expect(await readRequest(harness, sk)).toMatchObject({
+      state: 'refused',
+      say: expect.stringContaining('TICK_STALE'),
+    });
   });
 
   test('starts one run when delivered twice (I10)', async () => {
@@ -138,7 +158,10 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     for (const tampered of [{ digest: boxes.apply.digest }, { run: 'another' }, { environment: 'production' }]) {
       const sk = await submitRequest(harness, { ...boxes.repair, ...tampered });
       await harness.quiet();
-      expect(await readRequest(harness, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_STALE') });
+      expect(await readRequest(harness, sk)).toMatchObject({
+        state: 'refused',
+        say: expect.stringContaining('TICK_STALE'),
+      });
     }
     expect(harness.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
@@ -162,7 +185,10 @@ describe('between a request and its apply', () => {
     const sk = await submitRequest(harness, boxes.repair);
     await harness.quiet();
     expect(await runOf(harness, sk)).toMatchObject({ outcome: 'failed', problem: { code: 'NOT_AN_APPROVER' } });
-    expect(await readRequest(harness, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('NOT_AN_APPROVER') });
+    expect(await readRequest(harness, sk)).toMatchObject({
+      state: 'refused',
+      say: expect.stringContaining('NOT_AN_APPROVER'),
+    });
     expect(harness.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
@@ -207,7 +233,10 @@ describe('between a request and its apply', () => {
     const sk = await submitRequest(harness, boxes.repair);
     await harness.quiet();
     expect(await runOf(harness, sk)).toMatchObject({ outcome: 'superseded' });
-    expect(await readRequest(harness, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('SUPERSEDED') });
+    expect(await readRequest(harness, sk)).toMatchObject({
+      state: 'refused',
+      say: expect.stringContaining('SUPERSEDED'),
+    });
     expect(harness.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 });
@@ -225,7 +254,10 @@ describe('when GitHub is unavailable', () => {
       await queueRequest(harness, sk);
       await harness.quiet();
     }
-    expect(await readRequest(harness, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_UNVERIFIED') });
+    expect(await readRequest(harness, sk)).toMatchObject({
+      state: 'refused',
+      say: expect.stringContaining('TICK_UNVERIFIED'),
+    });
     expect((await readRequest(harness, sk)).started).toBeUndefined();
   });
 });
@@ -267,11 +299,18 @@ test('a repair changes only the drifted resource of a line', async () => {
 
 test('a failed drift check fails the run and notifies the requester (R2.22)', async () => {
   const { harness, boxes } = await drifted();
-  harness.provider.faults.fail(({ method }) => method === 'GET', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }), 99);
+  harness.provider.faults.fail(
+    ({ method }) => method === 'GET',
+    new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }),
+    99,
+  );
   const sk = await submitRequest(harness, boxes.repair);
   await harness.quiet();
   expect(await runOf(harness, sk)).toMatchObject({ outcome: 'failed' });
-  expect(await readRequest(harness, sk)).toMatchObject({ state: 'refused', say: expect.stringMatching(/PROVIDER_INVALID.*Line a: no/) });
+  expect(await readRequest(harness, sk)).toMatchObject({
+    state: 'refused',
+    say: expect.stringMatching(/PROVIDER_INVALID.*Line a: no/),
+  });
   expect(harness.provider.names()).toEqual(['x=by hand', 'y=2']);
 });
 
@@ -310,16 +349,31 @@ test('a request during an active run is refused and can be repeated', async () =
     { id: 'a', things: { x: '1' } },
     { id: 'b', things: { w: { from: 'a.url' } } },
   ]);
-  const run = await harness.command({ intent: 'follow', commit: 'one', environment: 'preview', scope: 'main', branch: 'main' });
+  const run = await harness.command({
+    intent: 'follow',
+    commit: 'one',
+    environment: 'preview',
+    scope: 'main',
+    branch: 'main',
+  });
   await harness.quiet();
   expect(await harness.run(run)).toMatchObject({ phase: 'waiting' });
   harness.provider.edit('x', 'by hand');
   const boxes = await showRow(harness, { drift: [{ id: 'a', effects: [effectOn('x', '1', 'by hand')] }] });
-  const open = { run, kind: 'apply', commit: commitOf('one'), startedAt: (await harness.run(run)).startedAt, rests: 'waiting' };
+  const open = {
+    run,
+    kind: 'apply',
+    commit: commitOf('one'),
+    startedAt: (await harness.run(run)).startedAt,
+    rests: 'waiting',
+  };
   await harness.memory.table.write({ pk: 'DASH#7101', sk: 'ROW#main#preview' }, { set: { open } }, { is: 'always' });
   const sk = await submitRequest(harness, boxes.repair);
   await harness.quiet();
-  expect(await readRequest(harness, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('RUN_NOT_OVER') });
+  expect(await readRequest(harness, sk)).toMatchObject({
+    state: 'refused',
+    say: expect.stringContaining('RUN_NOT_OVER'),
+  });
   expect(harness.provider.names()).toEqual(['x=by hand']);
 });
 

@@ -27,7 +27,13 @@ async function scanned(harness: Harness): Promise<void> {
   harness.clock.advance(60_000);
   const commit = harness.code.tips.get('main') as string;
   const scan = { by: 'schedule', slot: `slot ${++scans}` } as const;
-  await startScan(harness.world(), { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'staging', commit, scan });
+  await startScan(harness.world(), {
+    repository,
+    plan: { name: 'main', path: 'release.plan.yaml' },
+    environment: 'staging',
+    commit,
+    scan,
+  });
   await harness.quiet();
 }
 
@@ -67,7 +73,9 @@ test('a stale repair refreshes the row, clears the checkbox and notifies the req
   expect(after?.drift?.digest).toMatch(/^[0-9a-f]{64}$/);
   expect(after?.drift?.digest).not.toBe(before?.drift?.digest);
   expect(boxesNow(harness).filter(({ ticked }) => ticked)).toEqual([]);
-  expect([...harness.code.comments.values()].filter((body) => body.includes('@mona') && body.includes('TICK_STALE'))).toHaveLength(1);
+  expect(
+    [...harness.code.comments.values()].filter((body) => body.includes('@mona') && body.includes('TICK_STALE')),
+  ).toHaveLength(1);
   await edited(harness, 'mona', selecting('repair'));
   await harness.quiet();
   expect(harness.provider.names()).toEqual(['x=1', 'y=2']);

@@ -4,7 +4,17 @@ import { createStackHarness, type StackHarness, stackLine } from '../../../test/
 import type { ReadDocument } from '../../drift/format/read-document.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import { always } from '../../ports/condition.ts';
-import { bodyNow, boxesNow, edited, enableDashboard, pushed, requestsNow, rowsNow, selecting, setPolicy } from '../../reporting/dashboard/dashboard.fixture.ts';
+import {
+  bodyNow,
+  boxesNow,
+  edited,
+  enableDashboard,
+  pushed,
+  requestsNow,
+  rowsNow,
+  selecting,
+  setPolicy,
+} from '../../reporting/dashboard/dashboard.fixture.ts';
 import { type Row, rowState } from '../../store/dashboard/row.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 
@@ -18,7 +28,13 @@ async function scanned({ harness }: StackHarness): Promise<string> {
   harness.clock.advance(60_000);
   const commit = harness.code.tips.get('main') as string;
   const scan = { by: 'schedule', slot: `stack slot ${++scans}` } as const;
-  const id = await startScan(harness.world(), { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'staging', commit, scan });
+  const id = await startScan(harness.world(), {
+    repository,
+    plan: { name: 'main', path: 'release.plan.yaml' },
+    environment: 'staging',
+    commit,
+    scan,
+  });
   await harness.quiet();
   return String(id);
 }
@@ -35,8 +51,10 @@ async function released(policy = watched): Promise<StackHarness> {
   return self;
 }
 
-const rows = ({ harness }: StackHarness): Record<string, Row> => Object.fromEntries(rowsNow(harness).map((row) => [row.line ?? 'plan', row]));
-const states = (self: StackHarness): Record<string, string> => Object.fromEntries(Object.entries(rows(self)).map(([name, row]) => [name, rowState(row)]));
+const rows = ({ harness }: StackHarness): Record<string, Row> =>
+  Object.fromEntries(rowsNow(harness).map((row) => [row.line ?? 'plan', row]));
+const states = (self: StackHarness): Record<string, string> =>
+  Object.fromEntries(Object.entries(rows(self)).map(([name, row]) => [name, rowState(row)]));
 const documents = ({ harness }: StackHarness): ReadDocument[] =>
   harness.bucket
     .keys()
@@ -54,7 +72,10 @@ test('a scan finds drift and a repair brings the stack back in sync (R2.17, R2.2
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'drift' });
-  expect(rows(self)['net']?.drift).toMatchObject({ counts: { changed: 1 }, resources: [{ line: 'net', label: 'thing.a', kind: 'changed' }] });
+  expect(rows(self)['net']?.drift).toMatchObject({
+    counts: { changed: 1 },
+    resources: [{ line: 'net', label: 'thing.a', kind: 'changed' }],
+  });
   await edited(self.harness, 'mona', selecting('repair'));
   await self.harness.quiet();
   expect(self.state().live.get('thing.a')).toBe('1');
@@ -102,7 +123,9 @@ test('requests for a stack and for the other lines do not affect each other', as
   self.harness.provider.edit('x', 'by hand');
   await scanned(self);
   expect(states(self)).toEqual({ plan: 'drift', net: 'drift' });
-  await edited(self.harness, 'mona', (body) => body.replace(/- \[ \] ([^\r\n]*<!-- lockkeeper:repair [^\r\n]*line="net")/, '- [x] $1'));
+  await edited(self.harness, 'mona', (body) =>
+    body.replace(/- \[ \] ([^\r\n]*<!-- lockkeeper:repair [^\r\n]*line="net")/, '- [x] $1'),
+  );
   await self.harness.quiet();
   expect([self.state().live.get('thing.a'), self.harness.provider.names()]).toEqual(['1', ['x=by hand']]);
   expect(states(self)).toEqual({ plan: 'drift', net: 'in-sync' });
@@ -116,13 +139,18 @@ test('a request for a dependent line reads stack outputs without applying the st
   const self = createStackHarness({}, 'deployed');
   enableDashboard(self.harness, watched);
   self.harness.code.people.set('mona', 'write').set('sam', 'read');
-  const taking = [stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }), { id: 'app', things: { x: { from: 'net.a' }, y: '1' } }];
+  const taking = [
+    stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }),
+    { id: 'app', things: { x: { from: 'net.a' }, y: '1' } },
+  ];
   await pushed(self.harness, 'one', taking);
   self.state().live.set('thing.b', 'by hand');
   self.harness.provider.edit('y', 'by hand');
   await scanned(self);
   expect(states(self)).toEqual({ plan: 'drift', net: 'drift' });
-  await edited(self.harness, 'mona', (body) => body.replace(/- \[ \] ([^\r\n]*<!-- lockkeeper:repair (?![^\r\n]*line=)[^\r\n]*)/, '- [x] $1'));
+  await edited(self.harness, 'mona', (body) =>
+    body.replace(/- \[ \] ([^\r\n]*<!-- lockkeeper:repair (?![^\r\n]*line=)[^\r\n]*)/, '- [x] $1'),
+  );
   await self.harness.quiet();
   expect([self.state().live.get('thing.b'), self.harness.provider.names().sort()]).toEqual(['by hand', ['x=1', 'y=1']]);
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'drift' });
@@ -141,7 +169,9 @@ test('a stale repair changes nothing, refreshes the row and notifies the request
   expect(rows(self)['net']?.drift?.digest).toMatch(/^[0-9a-f]{64}$/);
   expect(rows(self)['net']?.drift?.digest).not.toBe(before);
   expect(
-    [...self.harness.code.comments.values()].filter((body) => body.includes('@mona') && body.includes('TICK_STALE') && body.includes('**net**')),
+    [...self.harness.code.comments.values()].filter(
+      (body) => body.includes('@mona') && body.includes('TICK_STALE') && body.includes('**net**'),
+    ),
   ).toHaveLength(1);
 });
 
@@ -166,7 +196,9 @@ test('a failed drift check fails the requested run without changes (R2.22)', asy
   await edited(self.harness, 'mona', selecting('repair'));
   await self.harness.quiet();
   expect(self.state().live.get('thing.a')).toBe('by hand');
-  expect(requestsNow(self.harness)).toMatchObject([{ state: 'refused', say: expect.stringMatching(/TOOL_FAILED.*Line net: /) }]);
+  expect(requestsNow(self.harness)).toMatchObject([
+    { state: 'refused', say: expect.stringMatching(/TOOL_FAILED.*Line net: /) },
+  ]);
 });
 
 const failedPlan = (more: Partial<ToolFailure> = {}): ToolOutcome => ({
@@ -223,7 +255,14 @@ test('resources known only from the state are reported as recorded (R3.9, R3.23)
       .at(-1)
       ?.records.filter(({ member }) => member === 'net'),
   ).toEqual([
-    expect.objectContaining({ engine: 'terraform', address: 'thing.a', read: 'state', status: 'recorded', fellBackFrom: 'plan', node: 'net/net/thing.a' }),
+    expect.objectContaining({
+      engine: 'terraform',
+      address: 'thing.a',
+      read: 'state',
+      status: 'recorded',
+      fellBackFrom: 'plan',
+      node: 'net/net/thing.a',
+    }),
   ]);
 });
 
@@ -243,7 +282,11 @@ test('the scan document holds the drift records of the tool, grouped by line (R3
   self.state().live.delete('thing.b');
   await scanned(self);
   const records = documents(self).at(-1)?.records ?? [];
-  expect(records.filter(({ member }) => member === 'net').map(({ engine, address, status, node }) => [engine, address, status, node])).toEqual([
+  expect(
+    records
+      .filter(({ member }) => member === 'net')
+      .map(({ engine, address, status, node }) => [engine, address, status, node]),
+  ).toEqual([
     ['terraform', 'thing.a', 'drifted', 'net/net/thing.a'],
     ['terraform', 'thing.b', 'missing', 'net/net/thing.b'],
   ]);
@@ -263,7 +306,8 @@ test('drift is reported once until it changes (R2.28)', async () => {
 });
 
 test('ignored drift produces no finding, notice or checkbox (R2.2)', async () => {
-  const ignoring = '{drift: {enabled: true, ignore: [{line: net, resource: thing.a, reason: somebody turns it}]}, stacks: {}}';
+  const ignoring =
+    '{drift: {enabled: true, ignore: [{line: net, resource: thing.a, reason: somebody turns it}]}, stacks: {}}';
   const self = await released(ignoring);
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -296,7 +340,11 @@ test('a scan is discarded if another run overlapped it (R2.8)', async () => {
 async function leased({ harness }: StackHarness): Promise<void> {
   const lease = harness.memory.items().find(({ sk }) => sk === 'LEASE');
   if (!lease) throw new Error('there is no lease');
-  await harness.memory.table.write({ pk: lease.pk, sk: lease.sk }, { set: { fence: Number(lease['fence']) + 1 } }, always);
+  await harness.memory.table.write(
+    { pk: lease.pk, sk: lease.sk },
+    { set: { fence: Number(lease['fence']) + 1 } },
+    always,
+  );
 }
 
 test('removing a stack line deletes its row', async () => {

@@ -17,7 +17,10 @@ import type { AuthorizedRequest, RowRequest } from './validate-request.ts';
 const maxAttempts = 100;
 
 /** The idempotency key of a checkbox's nth run. */
-const startOf = ({ repository, box, plan, environment, line, digest, run }: DashboardRequest, attempt: number): string =>
+const startOf = (
+  { repository, box, plan, environment, line, digest, run }: DashboardRequest,
+  attempt: number,
+): string =>
   `tick#${sha256(JSON.stringify([repository, box, plan, environment, digest, run, attempt, ...(line === undefined ? [] : [line])]))}`;
 
 /** Identifies a checkbox's existing or next run. */
@@ -34,7 +37,11 @@ export interface CheckboxRun {
  * Finds the checkbox's unfinished run, so that concurrent requesters share it, or else the next free run id. A redelivered request gets its
  * original run, even if finished.
  */
-async function findCheckboxRun(ports: Pick<BasePorts, 'table'>, request: DashboardRequest, sk: string): Promise<CheckboxRun> {
+async function findCheckboxRun(
+  ports: Pick<BasePorts, 'table'>,
+  request: DashboardRequest,
+  sk: string,
+): Promise<CheckboxRun> {
   for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
     const start = startOf(request, attempt);
     const id = runIdOf(start, { plan: { name: request.plan }, environment: request.environment });
@@ -42,9 +49,12 @@ async function findCheckboxRun(ports: Pick<BasePorts, 'table'>, request: Dashboa
     if (!run) return { start, id };
     const isMine = (await readRequesters(ports.table, run)).some((one) => one.tick === sk);
     // mutation-point: dashboard.reuse-run
-    if (run.phase !== 'done' || isMine) return { start, id, ...(run.phase === 'done' ? {} : { open: run }), ...(isMine ? { mine: id } : {}) };
+    if (run.phase !== 'done' || isMine)
+      return { start, id, ...(run.phase === 'done' ? {} : { open: run }), ...(isMine ? { mine: id } : {}) };
   }
-  throw new Error(`a checkbox for ${request.plan} in ${request.environment} has already started ${maxAttempts} runs for the same changes`);
+  throw new Error(
+    `a checkbox for ${request.plan} in ${request.environment} has already started ${maxAttempts} runs for the same changes`,
+  );
 }
 
 /** Resumes a request that had started or approved a run before a crash. Returns false if there is no such run. */
@@ -75,7 +85,10 @@ export async function startRequestedRun(
     const { box, digest, at, line } = request;
     await createRun(ports, start, {
       ...run,
-      options: { busy: 'wait', ticked: { box, digest, by, at, tick: sk, expiresAt, ...(line === undefined ? {} : { line }) } },
+      options: {
+        busy: 'wait',
+        ticked: { box, digest, by, at, tick: sk, expiresAt, ...(line === undefined ? {} : { line }) },
+      },
     });
   }
   await attachToRun(ports, request, sk, id, by);
@@ -103,14 +116,26 @@ async function approveWaitingRun(
   login: string,
 ): Promise<void> {
   await recordRequester(ports, run.id, { login, at: request.at, tick: sk });
-  const named = request.started === run.id ? request : await updateDashboardRequest(ports, request, { state: 'asked', started: run.id });
+  const named =
+    request.started === run.id
+      ? request
+      : await updateDashboardRequest(ports, request, { state: 'asked', started: run.id });
   if (!named) return;
-  await submitDecision(ports, run, approvalRequestOf(run), { verdict: 'approve', person: { name: login, through: 'tick' }, told: sk, at: request.at });
+  await submitDecision(ports, run, approvalRequestOf(run), {
+    verdict: 'approve',
+    person: { name: login, through: 'tick' },
+    told: sk,
+    at: request.at,
+  });
   await updateDashboardRequest(ports, named, { state: 'done', started: run.id });
 }
 
 /** If the request's decision is already stored, wakes the run, finishes the request and returns true. */
-async function finishIfDecided(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, request: DashboardRequest, login: string): Promise<boolean> {
+async function finishIfDecided(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  request: DashboardRequest,
+  login: string,
+): Promise<boolean> {
   const run = request.started === undefined ? undefined : await readRun(ports.table, request.started);
   if (!run?.question) return false;
   const decisions = await readDecisions(ports.table, { ...run.question, run: run.id });

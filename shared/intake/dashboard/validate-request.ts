@@ -33,7 +33,12 @@ export interface AuthorizedRequest {
  * data that matches the stored row is trusted.
  * @throws code host, plan file and policy errors.
  */
-export async function validateDashboardRequest(ports: Ports, request: RowRequest, repository: Repository, login: string): Promise<AuthorizedRequest | Problem> {
+export async function validateDashboardRequest(
+  ports: Ports,
+  request: RowRequest,
+  repository: Repository,
+  login: string,
+): Promise<AuthorizedRequest | Problem> {
   const found = await ports.table.get(rowKey(repository.id, request.plan, request.environment, request.line));
   const row = found && parseRow(found);
   const old = staleCheckboxProblem(request, row);
@@ -50,14 +55,16 @@ export async function validateDashboardRequest(ports: Ports, request: RowRequest
   const refused = await authorizeRequester(ports, policy, { ...run, protects }, login);
   // mutation-point: dashboard.authorize
   if (refused) return refused;
-  const asking = open && request.box === 'apply' && (await awaitsApprovalFor(ports, open, request.digest)) ? { asking: open } : {};
+  const asking =
+    open && request.box === 'apply' && (await awaitsApprovalFor(ports, open, request.digest)) ? { asking: open } : {};
   return { run, ...asking };
 }
 
 function staleCheckboxProblem({ box, digest, run }: RowRequest, row: Row | undefined): Problem | undefined {
   const now = box === 'apply' ? row?.pending : row?.drift;
   if (now?.digest === digest && now.run === run) return undefined;
-  const message = now === undefined ? 'The row no longer has these changes.' : 'The row has changed since the checkbox was shown.';
+  const message =
+    now === undefined ? 'The row no longer has these changes.' : 'The row has changed since the checkbox was shown.';
   return { code: 'TICK_STALE', message };
 }
 
@@ -76,7 +83,8 @@ async function runOf(
   const branch = repository.defaultBranch;
   const commit = await ports.codeHost.branchTip(repository, branch);
   const path = (await loadPolicy(ports, repository)).plans.find(({ name }) => name === plan)?.path;
-  if (commit === undefined || path === undefined) return { code: 'PLAN_MISSING', message: `Plan ${plan} is no longer in lockkeeper.yaml on ${branch}.` };
+  if (commit === undefined || path === undefined)
+    return { code: 'PLAN_MISSING', message: `Plan ${plan} is no longer in lockkeeper.yaml on ${branch}.` };
   return { intent: 'follow', repository, plan: { name: plan, path }, environment, scope: mainScope, commit, branch };
 }
 
@@ -92,8 +100,15 @@ async function protectedOf(
 }
 
 /** Whether the run awaits approval for exactly the requested changes. */
-async function awaitsApprovalFor(ports: Pick<Ports, 'objects'>, { phase, question }: Run, digest: string): Promise<boolean> {
+async function awaitsApprovalFor(
+  ports: Pick<Ports, 'objects'>,
+  { phase, question }: Run,
+  digest: string,
+): Promise<boolean> {
   if (phase !== 'awaiting' || !question) return false;
   const { document } = await findPlanDocument(ports.objects, question.digest);
-  return document !== undefined && effectsDigest({ lines: normalizeWrites(document.lines) as typeof document.lines }) === digest;
+  return (
+    document !== undefined &&
+    effectsDigest({ lines: normalizeWrites(document.lines) as typeof document.lines }) === digest
+  );
 }

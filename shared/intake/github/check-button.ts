@@ -22,16 +22,25 @@ import { optionsForLineCommand, recordLineCommand } from '../requests/record-lin
 import { recordGitHubDecision } from '../requests/submit-decision.ts';
 import { isTransientProblem } from '../requests/transient.ts';
 
-export type CheckButtonEvent = InboundEventOf<'check_run'> & { readonly check: { readonly pressed: CheckButton; readonly id: number } };
+export type CheckButtonEvent = InboundEventOf<'check_run'> & {
+  readonly check: { readonly pressed: CheckButton; readonly id: number };
+};
 
 /** Handles a click on a check's button. The check's run must match the repository and commit. A refusal is shown on the same check. */
 export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, repository: Repository): Promise<void> {
   const { sha, externalId, pressed } = event.check;
   const run = await readRun(ports.table, externalId);
-  if (run?.repository.id !== repository.id || run.commit !== sha) return ports.log.warn('ignored a button click on an unknown check', { intake: event.id });
-  const problem = pressed.verb === 'reconcile' ? await reconcile(ports, event, run) : await decide(ports, event, run, pressed);
+  if (run?.repository.id !== repository.id || run.commit !== sha)
+    return ports.log.warn('ignored a button click on an unknown check', { intake: event.id });
+  const problem =
+    pressed.verb === 'reconcile' ? await reconcile(ports, event, run) : await decide(ports, event, run, pressed);
   if (!problem) return;
-  ports.log.info('refused a check button click', { intake: event.id, run: run.id, verb: pressed.verb, code: problem.code });
+  ports.log.info('refused a check button click', {
+    intake: event.id,
+    run: run.id,
+    verb: pressed.verb,
+    code: problem.code,
+  });
   const commandText = pressed.verb === 'reconcile' ? pressed.verb : `${pressed.verb} ${pressed.digest}`;
   // Reload the run, because the decision may have advanced it.
   const current = (await readRun(ports.table, run.id)) ?? run;
@@ -39,7 +48,13 @@ export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, r
     ports,
     current,
     refusedCommandText(
-      { author: event.sender.login, asked: commandText, problem: maskProblem(ports, problem), stack: ports.stackName, about: contextOfRun(current) },
+      {
+        author: event.sender.login,
+        asked: commandText,
+        problem: maskProblem(ports, problem),
+        stack: ports.stackName,
+        about: contextOfRun(current),
+      },
       run.pullRequest !== undefined,
     ),
     event.check.id,
@@ -55,9 +70,13 @@ async function decide(
 ): Promise<Problem | undefined> {
   const samePlan = run.question?.digest.startsWith(digest) ? run.question : undefined;
   const request = samePlan && approvalRequestTag({ run: run.id, q: samePlan.q }) === tag ? samePlan : undefined;
-  if (request && (await openRequestOf(ports, run))) return recordGitHubDecision(ports, event, run, request, verb, 'check');
+  if (request && (await openRequestOf(ports, run)))
+    return recordGitHubDecision(ports, event, run, request, verb, 'check');
   if (request && (await hasSameDecision(ports, event, run, request, verb))) return undefined;
-  const staleMessage = samePlan && !request ? `This button belongs to an earlier approval request. Plan ${digest} has a new request.` : undefined;
+  const staleMessage =
+    samePlan && !request
+      ? `This button belongs to an earlier approval request. Plan ${digest} has a new request.`
+      : undefined;
   const explanation = staleMessage ?? (await explainClosedRequestInRun(ports, run, digest));
   return {
     code: 'QUESTION_UNKNOWN',
@@ -75,7 +94,9 @@ async function hasSameDecision(
   verdict: Decision['verdict'],
 ): Promise<boolean> {
   const account = accountOf({ name: sender.login, through: 'github' });
-  return (await readDecisions(ports.table, { digest, run: run.id, q })).some((one) => accountOf(one.person) === account && one.verdict === verdict);
+  return (await readDecisions(ports.table, { digest, run: run.id, q })).some(
+    (one) => accountOf(one.person) === account && one.verdict === verdict,
+  );
 }
 
 /** Equivalent to commenting `/lockkeeper reconcile <line>` for each line changed outside Lockkeeper. */
@@ -83,18 +104,43 @@ async function reconcile(ports: Ports, event: CheckButtonEvent, run: Run): Promi
   const lines = hasEnded(run) ? linesBlockedByDrift(await readCurrentReport(ports, run)) : [];
   const start = `${event.id}#${run.scope}`;
   if (lines.length === 0)
-    return { code: 'USAGE', message: 'Nothing to reconcile: no line in this run was blocked by a change made outside Lockkeeper.', hint: 'Re-run the check.' };
+    return {
+      code: 'USAGE',
+      message: 'Nothing to reconcile: no line in this run was blocked by a change made outside Lockkeeper.',
+      hint: 'Re-run the check.',
+    };
   try {
     for (const line of lines)
-      await recordLineCommand(ports, run, { verb: 'reconcile', line }, { name: event.sender.login, through: 'github' }, start, event.receivedAt);
+      await recordLineCommand(
+        ports,
+        run,
+        { verb: 'reconcile', line },
+        { name: event.sender.login, through: 'github' },
+        start,
+        event.receivedAt,
+      );
   } catch (error) {
     const problem = problemOf(error);
     if (isTransientProblem(problem)) throw error;
     return problem;
   }
   const { intent, repository, plan, environment, scope, commit, branch, pullRequest } = run;
-  const fixed = { intent, repository, plan: { name: plan.name, path: plan.path }, environment, scope, commit, branch, triggeredBy: event.sender.login };
+  const fixed = {
+    intent,
+    repository,
+    plan: { name: plan.name, path: plan.path },
+    environment,
+    scope,
+    commit,
+    branch,
+    triggeredBy: event.sender.login,
+  };
   const options = { ...optionsForLineCommand({ busy: 'wait' }, { verb: 'reconcile', line: '' }), reconcile: lines };
-  await createRun(ports, start, { ...fixed, options, retryOf: run.id, ...(pullRequest === undefined ? {} : { pullRequest }) });
+  await createRun(ports, start, {
+    ...fixed,
+    options,
+    retryOf: run.id,
+    ...(pullRequest === undefined ? {} : { pullRequest }),
+  });
   return undefined;
 }

@@ -10,8 +10,13 @@ import type { CommentRequest } from './comment-request.ts';
 const maxChoices = 30;
 
 /** The digests or runs that a command without its argument could name: those of this pull request and of the default branch. */
-export async function listChoices(ports: Pick<Ports, 'table'>, { event, repository }: CommentRequest, verb = ''): Promise<Choices | undefined> {
-  const isRelevant = ({ pullRequest, scope }: Run): boolean => (pullRequest === undefined ? scope === mainScope : pullRequest === event.comment.pullRequest);
+export async function listChoices(
+  ports: Pick<Ports, 'table'>,
+  { event, repository }: CommentRequest,
+  verb = '',
+): Promise<Choices | undefined> {
+  const isRelevant = ({ pullRequest, scope }: Run): boolean =>
+    pullRequest === undefined ? scope === mainScope : pullRequest === event.comment.pullRequest;
   if (['approve', 'reject', 'withdraw'].includes(verb)) {
     const pending = (await listPendingApprovals(ports, repository.id)).filter(({ run }) => isRelevant(run));
     return { of: 'digest', items: pending.slice(0, maxChoices).map(({ digest, run }) => ({ id: digest, run })) };

@@ -1,5 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { configureApprovers, principalOf, runAwaitingApproval, throughAws, writeDecision } from '../../../test/support/harness/approvals.ts';
+import {
+  configureApprovers,
+  principalOf,
+  runAwaitingApproval,
+  throughAws,
+  writeDecision,
+} from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { withdrawDecisionByDigest } from '../../approvals/withdraw-decision.ts';
 import { cancelRun } from '../../lifecycle/control/cancel.ts';
@@ -45,13 +51,17 @@ async function comment(
 }
 
 const digestOf = (run: Run) => run.question?.digest.slice(0, 12) as string;
-const replies = (harness: Harness) => [...harness.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
+const replies = (harness: Harness) =>
+  [...harness.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
 
 describe('a decision comment', () => {
   test('from an approver counts, even without write access', async () => {
     const { harness, run } = await awaitingApproval();
     await comment(harness, 'ada', 'approve', digestOf(run));
-    expect(await harness.run(run.id)).toMatchObject({ outcome: 'complete', honoured: { decisions: [{ person: { name: 'ada', through: 'github' } }] } });
+    expect(await harness.run(run.id)).toMatchObject({
+      outcome: 'complete',
+      honoured: { decisions: [{ person: { name: 'ada', through: 'github' } }] },
+    });
     expect(replies(harness)).toEqual([]);
   });
 
@@ -81,14 +91,17 @@ describe('a decision comment', () => {
     expect(harness.memory.items().filter(({ sk }) => String(sk).startsWith('DECISION#'))).toEqual([]);
   });
 
-  test.each(['approve', 'reject'] as const)('counts even if an unmapped principal forged a rejection in its author’s name (%s) [SEC-96]', async (verdict) => {
-    const { harness, run } = await awaitingApproval();
-    // Write directly to the table, without waking the run.
-    await writeDecision(harness, run, 'reject', throughAws('ada', principalOf('mallory')));
-    await comment(harness, 'ada', verdict, digestOf(run));
-    expect(await harness.run(run.id)).toMatchObject({ outcome: verdict === 'approve' ? 'complete' : 'rejected' });
-    expect(replies(harness)).toEqual([]);
-  });
+  test.each(['approve', 'reject'] as const)(
+    'counts even if an unmapped principal forged a rejection in its author’s name (%s) [SEC-96]',
+    async (verdict) => {
+      const { harness, run } = await awaitingApproval();
+      // Write directly to the table, without waking the run.
+      await writeDecision(harness, run, 'reject', throughAws('ada', principalOf('mallory')));
+      await comment(harness, 'ada', verdict, digestOf(run));
+      expect(await harness.run(run.id)).toMatchObject({ outcome: verdict === 'approve' ? 'complete' : 'rejected' });
+      expect(replies(harness)).toEqual([]);
+    },
+  );
 
   test('repeated after the run continued gets no reply', async () => {
     const { harness, run } = await awaitingApproval();
@@ -138,10 +151,23 @@ describe('a comment written before the approval request', () => {
   test('is assumed when the gap is within the clock skew (I7, P7)', async () => {
     const { harness, run } = await requestedAgain();
     const { skew } = harness.world().timing;
-    const { askedAt } = (await readApprovalRequest(harness.memory.table, run.question?.digest ?? '', run.id, 1)) as ApprovalRequest;
-    await comment(harness, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(Date.parse(askedAt) + skew - 1) });
+    const { askedAt } = (await readApprovalRequest(
+      harness.memory.table,
+      run.question?.digest ?? '',
+      run.id,
+      1,
+    )) as ApprovalRequest;
+    await comment(harness, 'ada', 'approve', digestOf(run), {
+      login: 'ada',
+      body: body(run),
+      at: at(Date.parse(askedAt) + skew - 1),
+    });
     expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting' });
-    await comment(harness, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(Date.parse(askedAt) + skew) });
+    await comment(harness, 'ada', 'approve', digestOf(run), {
+      login: 'ada',
+      body: body(run),
+      at: at(Date.parse(askedAt) + skew),
+    });
     expect(await harness.run(run.id)).toMatchObject({ outcome: 'complete' });
   });
 
@@ -150,17 +176,29 @@ describe('a comment written before the approval request', () => {
     const before = harness.clock.now();
     await comment(harness, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(before + 2000) });
     harness.clock.advance(60_000);
-    await withdrawDecisionByDigest(harness.world(), run.repository.id, digestOf(run), { name: 'ada', through: 'github' });
+    await withdrawDecisionByDigest(harness.world(), run.repository.id, digestOf(run), {
+      name: 'ada',
+      through: 'github',
+    });
     await harness.quiet();
     harness.clock.advance(60_000);
     await comment(harness, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(before + 3000) });
-    const decisions = await readDecisions(harness.memory.table, { digest: run.question?.digest ?? '', run: run.id, q: 1 });
+    const decisions = await readDecisions(harness.memory.table, {
+      digest: run.question?.digest ?? '',
+      run: run.id,
+      q: 1,
+    });
     expect(decisions).toEqual([]);
   });
 
   test('does not decide a first request either, unless written in the same second', async () => {
     const { harness, run } = await awaitingApproval();
-    const { askedAt } = (await readApprovalRequest(harness.memory.table, run.question?.digest ?? '', run.id, 1)) as ApprovalRequest;
+    const { askedAt } = (await readApprovalRequest(
+      harness.memory.table,
+      run.question?.digest ?? '',
+      run.id,
+      1,
+    )) as ApprovalRequest;
     const second = Math.floor(Date.parse(askedAt) / 1000) * 1000;
     await comment(harness, 'ada', 'approve', digestOf(run), { login: 'ada', body: body(run), at: at(second - 1000) });
     expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting' });

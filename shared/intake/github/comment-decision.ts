@@ -17,7 +17,11 @@ type CommentDecision = NonNullable<CommentEvent['comment']['answered']>;
 const maxReasonLength = 500;
 
 /** Handles `/lockkeeper approve|reject <digest>` for this pull request or its merge commit. */
-export async function handleDecisionComment(ports: Ports, request: CommentRequest, decision: CommentDecision): Promise<string | undefined> {
+export async function handleDecisionComment(
+  ports: Ports,
+  request: CommentRequest,
+  decision: CommentDecision,
+): Promise<string | undefined> {
   const problem = await decide(ports, request, decision);
   return problem && refusal(ports, request, problem);
 }
@@ -38,17 +42,31 @@ async function decide(
   if (later) return later;
   // Use the comment's time, because GitHub may deliver it after the user has withdrawn the decision.
   const receivedAt = new Date(Math.min(at, Date.parse(event.receivedAt))).toISOString();
-  return recordGitHubDecision(ports, { ...event, receivedAt }, found.run, found, verdict, 'comment', posted.reason && storedReason(ports, posted.reason));
+  return recordGitHubDecision(
+    ports,
+    { ...event, receivedAt },
+    found.run,
+    found,
+    verdict,
+    'comment',
+    posted.reason && storedReason(ports, posted.reason),
+  );
 }
 
 /** Masks first, because a secret that was cut or joined may no longer be recognized. */
 function storedReason({ redactor }: Pick<Ports, 'redactor'>, reason: string): string {
   const characters = [...maskUrlPasswords(redactor.mask(reason)).replace(/[\s\p{Cc}]+/gu, ' ')];
-  return characters.length > maxReasonLength ? `${characters.slice(0, maxReasonLength - 1).join('')}…` : characters.join('');
+  return characters.length > maxReasonLength
+    ? `${characters.slice(0, maxReasonLength - 1).join('')}…`
+    : characters.join('');
 }
 
 const personOf = ({ sender }: CommentEvent) => ({ name: sender.login, through: 'github', via: 'comment' }) as const;
-const decisionOf = (event: CommentEvent, verdict: CommentDecision['verdict']) => ({ verdict, person: personOf(event), at: event.receivedAt });
+const decisionOf = (event: CommentEvent, verdict: CommentDecision['verdict']) => ({
+  verdict,
+  person: personOf(event),
+  at: event.receivedAt,
+});
 
 /** Returns `answered` if the user already gave the same decision and the run has continued. */
 async function findPendingRequest(
@@ -63,7 +81,10 @@ async function findPendingRequest(
   } catch (error) {
     const problem = problemOf(error);
     if (isTransientProblem(problem)) throw error;
-    const before = problem.code === 'QUESTION_UNKNOWN' ? await findPreviousDecision(ports, repository.id, digest, { person: personOf(event) }) : undefined;
+    const before =
+      problem.code === 'QUESTION_UNKNOWN'
+        ? await findPreviousDecision(ports, repository.id, digest, { person: personOf(event) })
+        : undefined;
     return before?.decision.verdict === verdict ? 'answered' : problem;
   }
 }
@@ -97,7 +118,8 @@ async function checkPullRequest(
 ): Promise<Problem | undefined> {
   const at = run.pullRequest ?? (await ports.codeHost.mergedPullRequest(repository, run.commit));
   if (at === comment.pullRequest) return undefined;
-  const where = at === undefined ? `on commit ${run.commit.slice(0, 7)}, which has no pull request` : `on pull request #${at}`;
+  const where =
+    at === undefined ? `on commit ${run.commit.slice(0, 7)}, which has no pull request` : `on pull request #${at}`;
   return {
     code: 'USAGE',
     message: `Plan ${digest.slice(0, 12)} is waiting for approval ${where}.`,

@@ -25,7 +25,11 @@ type Command = NonNullable<CommentEvent['comment']['handover']>;
  * Handles `/lockkeeper forget` and `/lockkeeper move` for the pull request's own scope, in each environment. They are authorized like a prune,
  * and also work after closing, when a resource could not be deleted. A refusal starts no run and gets a reply.
  */
-export async function handleHandoverComment(ports: Ports, request: CommentRequest, command: Command): Promise<undefined> {
+export async function handleHandoverComment(
+  ports: Ports,
+  request: CommentRequest,
+  command: Command,
+): Promise<undefined> {
   const { event, repository } = request;
   const { pull } = await findTarget(ports, request);
   if (command.line === undefined && !command.all) throw usage(command.verb);
@@ -33,7 +37,8 @@ export async function handleHandoverComment(ports: Ports, request: CommentReques
   const by = { name: event.sender.login, through: 'github' } as const;
   const runs = await buildRuns(ports, { repository, policy, pull, by: by.name }, command);
   await refuseNamesInText(ports, request, runs, command.line);
-  for (const run of runs) await authorizeRemoval(ports, by, run, policy, selectForRemoval(run, await readLedger(ports.table, runScope(run))));
+  for (const run of runs)
+    await authorizeRemoval(ports, by, run, policy, selectForRemoval(run, await readLedger(ports.table, runScope(run))));
   for (const run of runs) await createRun(ports, startOf(request, run), run);
 }
 
@@ -53,16 +58,30 @@ async function buildRuns(ports: Ports, { repository, policy, pull, by }: Target,
     ...(command.line === undefined ? {} : { only: command.line }),
     ...handoverOptions(policy, command.verb, command),
   } as const;
-  const environments = new Set((await listScopeAddresses(ports, repository, scope, [])).map(({ environment }) => environment));
+  const environments = new Set(
+    (await listScopeAddresses(ports, repository, scope, [])).map(({ environment }) => environment),
+  );
   const runs: NewRun[] = [];
   for (const environment of environments) {
     if (command.env !== undefined && command.env !== environment) continue;
     const holders = await findHolders(ports, policy, { repository: repository.id, environment, scope }, command);
     // The receiving plan may have a line with the same id.
-    const [plan, ...others] = holders.length > 1 ? holders.filter(({ name }) => name !== options.moveTo?.plan.name) : holders;
+    const [plan, ...others] =
+      holders.length > 1 ? holders.filter(({ name }) => name !== options.moveTo?.plan.name) : holders;
     if (plan && others.length > 0) throw ambiguous([plan, ...others]);
     if (plan)
-      runs.push({ intent: 'prune', repository, plan, environment, scope, commit: head.sha, branch: head.branch, pullRequest, triggeredBy: by, options });
+      runs.push({
+        intent: 'prune',
+        repository,
+        plan,
+        environment,
+        scope,
+        commit: head.sha,
+        branch: head.branch,
+        pullRequest,
+        triggeredBy: by,
+        options,
+      });
   }
   if (runs.length > 0) return runs;
   throw new LockkeeperError({
@@ -73,10 +92,18 @@ async function buildRuns(ports: Ports, { repository, policy, pull, by }: Target,
 }
 
 /** The plans that have the resources, among those that `--plan` selects. */
-async function findHolders(ports: Ports, { plans }: Policy, place: Parameters<typeof storedPlans>[1], { line, plan }: Command): Promise<PlanSource[]> {
+async function findHolders(
+  ports: Ports,
+  { plans }: Policy,
+  place: Parameters<typeof storedPlans>[1],
+  { line, plan }: Command,
+): Promise<PlanSource[]> {
   const stored = await storedPlans(ports, place);
-  const find = (nameOrPath: string): PlanSource[] => [listedPlan(plans, nameOrPath) ?? formerPlan(plans, stored, nameOrPath) ?? []].flat();
-  const holders = stored.filter(({ lines }) => (line === undefined ? lines.length > 0 : lines.includes(line))).flatMap(({ name }) => find(name));
+  const find = (nameOrPath: string): PlanSource[] =>
+    [listedPlan(plans, nameOrPath) ?? formerPlan(plans, stored, nameOrPath) ?? []].flat();
+  const holders = stored
+    .filter(({ lines }) => (line === undefined ? lines.length > 0 : lines.includes(line)))
+    .flatMap(({ name }) => find(name));
   return plan === undefined ? holders : holders.filter(({ name }) => name === find(plan)[0]?.name);
 }
 

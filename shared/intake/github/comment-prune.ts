@@ -10,7 +10,15 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
 import { attempt, type CommentRequest, refusal, usageError } from './comment-request.ts';
-import { closedError, defaultBranchScopes, findTarget, ownScopes, refuseNamesInText, selectScopes, startOf } from './comment-scopes.ts';
+import {
+  closedError,
+  defaultBranchScopes,
+  findTarget,
+  ownScopes,
+  refuseNamesInText,
+  selectScopes,
+  startOf,
+} from './comment-scopes.ts';
 
 /**
  * Handles `/lockkeeper prune [<line> | --all]`. Starts a prune in each plan and environment that has such orphans. Without an argument it only
@@ -25,9 +33,11 @@ export async function handlePruneComment(
   const target = await findTarget(ports, request);
   const { pull, tip } = target;
   if (!pull.open && tip === undefined) throw closedError();
-  const scopes = tip === undefined ? await ownScopes(ports, request, pull) : await defaultBranchScopes(ports, request, tip);
+  const scopes =
+    tip === undefined ? await ownScopes(ports, request, pull) : await defaultBranchScopes(ports, request, tip);
   await refuseNamesInText(ports, request, scopes, line);
-  const selection: Pick<RunOptions, 'only' | 'confirmed'> = line === undefined ? (all ? { confirmed: true } : {}) : { only: line, confirmed: true };
+  const selection: Pick<RunOptions, 'only' | 'confirmed'> =
+    line === undefined ? (all ? { confirmed: true } : {}) : { only: line, confirmed: true };
   const prunes = await Promise.all(
     selectScopes(request, target, scopes).map(async (scope) => {
       const run: NewRun = { ...scope, intent: 'prune', options: { busy: 'wait', ...selection } };
@@ -45,9 +55,14 @@ export async function handlePruneComment(
   const by = { name: event.sender.login, through: 'github' } as const;
   // With no orphans anywhere, the runs say so. They first wait for an apply in progress, which may leave some.
   for (const { run, orphans } of withOrphans.length > 0 ? withOrphans : prunes) {
-    const problem = selection.confirmed && (await attempt(async () => authorizeRemoval(ports, by, run, await loadPolicy(ports, repository), orphans)));
+    const problem =
+      selection.confirmed &&
+      (await attempt(async () => authorizeRemoval(ports, by, run, await loadPolicy(ports, repository), orphans)));
     if (problem) refusals.push(refusal(ports, request, problem, {}, prunes.length > 1 ? run : undefined));
     else started.push({ id: await createRun(ports, startOf(request, run), run), run });
   }
-  return [...(tip !== undefined && started.length > 0 ? [startedText(event, started)] : []), ...refusals].join('\n') || undefined;
+  return (
+    [...(tip !== undefined && started.length > 0 ? [startedText(event, started)] : []), ...refusals].join('\n') ||
+    undefined
+  );
 }

@@ -40,7 +40,11 @@ export function refusal(
 ): string {
   ports.log.info('refused a comment command', { intake: event.id, code: problem.code });
   const asked = ports.redactor.mask(commandName(event.comment));
-  return refusedCommandText({ author: event.sender.login, asked, problem: maskProblem(ports, problem), stack: ports.stackName, about, place }, true);
+  return refusedCommandText(
+    { author: event.sender.login, asked, problem: maskProblem(ports, problem), stack: ports.stackName, about, place },
+    true,
+  );
 }
 
-export const usageError = (message: string, hint: string): LockkeeperError => new LockkeeperError({ code: 'USAGE', message, hint });
+export const usageError = (message: string, hint: string): LockkeeperError =>
+  new LockkeeperError({ code: 'USAGE', message, hint });

@@ -21,18 +21,27 @@ export async function handleRetryComment(ports: Ports, request: CommentRequest):
   else if (!pull.open && candidates.length === 0) throw closedError();
   const runs = selectScopes(request, target, candidates);
   const newest = newestPerScope(runs);
-  const preferences = [newest.filter(hasFailed), pull.open ? newestPerScope(runs.filter(hasEnded)) : [], newest.filter(isWaitingForEvent)];
+  const preferences = [
+    newest.filter(hasFailed),
+    pull.open ? newestPerScope(runs.filter(hasEnded)) : [],
+    newest.filter(isWaitingForEvent),
+  ];
   const chosen = preferences.find((some) => some.length > 0);
   if (!chosen) throw nothingToRetry(newest);
   const started = [];
-  for (const run of chosen) started.push({ id: await retryRun(ports, { ...run, repository }, startOf(request, run), event.sender.login), run });
+  for (const run of chosen)
+    started.push({ id: await retryRun(ports, { ...run, repository }, startOf(request, run), event.sender.login), run });
   return tip === undefined ? undefined : startedText(event, started);
 }
 
 const hasFailed = (run: Run): boolean => hasEnded(run) && run.outcome !== 'complete';
 
 function nothingToRetry(runs: readonly Run[]): Error {
-  const states = runs.map((run) => `${run.plan.name} in ${run.environment} ${hasEnded(run) ? 'succeeded' : `is ${phaseLabels[run.phase]}`}`);
-  const hint = runs.every(hasEnded) ? 'To repeat a run that succeeded, use Re-run on its check.' : 'See the checks of that commit.';
+  const states = runs.map(
+    (run) => `${run.plan.name} in ${run.environment} ${hasEnded(run) ? 'succeeded' : `is ${phaseLabels[run.phase]}`}`,
+  );
+  const hint = runs.every(hasEnded)
+    ? 'To repeat a run that succeeded, use Re-run on its check.'
+    : 'See the checks of that commit.';
   return usageError(`No run of commit ${runs[0]?.commit.slice(0, 7)} has failed: ${states.join(', ')}.`, hint);
 }

@@ -1,13 +1,23 @@
 import { describe, expect, test } from 'vitest';
 import type { RunComment } from '../../../events/comment-commands.ts';
-import { answer, principalOf, putPolicy, runAwaitingApproval, throughAws } from '../../../test/support/harness/approvals.ts';
+import {
+  answer,
+  principalOf,
+  putPolicy,
+  runAwaitingApproval,
+  throughAws,
+} from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { submitDecision } from '../../approvals/submit-decision.ts';
 import { givenBefore } from '../../approvals/withdraw-decision.ts';
 import type { Run } from '../../model/run/run.ts';
 
 /** A production run that requires two approvals and has ada's. */
-async function partlyApproved(): Promise<{ harness: Harness; run: Run; decision: () => Record<string, unknown> | undefined }> {
+async function partlyApproved(): Promise<{
+  harness: Harness;
+  run: Run;
+  decision: () => Record<string, unknown> | undefined;
+}> {
   const harness = createHarness('deployed');
   const approvers = ['ada', 'kim'].map((github) => ({ github, aws: principalOf(github) }));
   putPolicy(harness, JSON.stringify({ version: 1, environments: { production: { required: 2, approvers } } }));
@@ -17,16 +27,33 @@ async function partlyApproved(): Promise<{ harness: Harness; run: Run; decision:
   return { harness, run, decision: () => harness.memory.items().find(({ sk }) => sk.startsWith('DECISION#')) };
 }
 
-async function postCommand(harness: Harness, wished: RunComment, written?: { login: string; body: string; at?: string }): Promise<void> {
+async function postCommand(
+  harness: Harness,
+  wished: RunComment,
+  written?: { login: string; body: string; at?: string },
+): Promise<void> {
   harness.code.written.set(1, written ?? { login: 'ada', body: `/lockkeeper ${wished.verb} ${wished.of}\nwhatever` });
   const sender = { login: 'ada', type: 'User' };
-  await harness.happens({ format: 5, event: 'issue_comment', action: 'created', repository, sender, comment: { pullRequest: 7, id: 1, wished } });
+  await harness.happens({
+    format: 5,
+    event: 'issue_comment',
+    action: 'created',
+    repository,
+    sender,
+    comment: { pullRequest: 7, id: 1, wished },
+  });
   await harness.quiet();
 }
 
 describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) => {
-  const of = ({ id, question }: Run): RunComment => ({ verb, of: (verb === 'withdraw' ? question?.digest : id)?.slice(0, 12) as string });
-  const stands = async (harness: Harness, run: Run, decision: Record<string, unknown> | undefined) => [(await harness.run(run.id)).phase, decision];
+  const of = ({ id, question }: Run): RunComment => ({
+    verb,
+    of: (verb === 'withdraw' ? question?.digest : id)?.slice(0, 12) as string,
+  });
+  const stands = async (harness: Harness, run: Run, decision: Record<string, unknown> | undefined) => [
+    (await harness.run(run.id)).phase,
+    decision,
+  ];
 
   test('is attributed to the author', async () => {
     const { harness, run, decision } = await partlyApproved();
@@ -49,9 +76,14 @@ describe.each(['withdraw', 'cancel'] as const)('%s in a comment (P6)', (verb) =>
 });
 
 describe('a withdrawal comment delivered late', () => {
-  const seconds = (harness: Harness, count: number) => new Date(Math.floor(harness.clock.now() / 1000 + count) * 1000).toISOString();
-  const withdraw = ({ question }: Run): RunComment => ({ verb: 'withdraw', of: question?.digest.slice(0, 12) as string });
-  const told = (harness: Harness) => [...harness.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
+  const seconds = (harness: Harness, count: number) =>
+    new Date(Math.floor(harness.clock.now() / 1000 + count) * 1000).toISOString();
+  const withdraw = ({ question }: Run): RunComment => ({
+    verb: 'withdraw',
+    of: question?.digest.slice(0, 12) as string,
+  });
+  const told = (harness: Harness) =>
+    [...harness.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
 
   test('does not withdraw a newer decision, and gets a reply (P7)', async () => {
     const { harness, run, decision } = await partlyApproved();
@@ -61,7 +93,11 @@ describe('a withdrawal comment delivered late', () => {
     expect(decision()).toHaveProperty('withdrawn');
     harness.clock.advance(3_600_000);
     await answer(harness, run, 'approve', throughAws('ada'));
-    await postCommand(harness, withdraw(run), { login: 'ada', body: `/lockkeeper withdraw ${withdraw(run).of}`, at: written });
+    await postCommand(harness, withdraw(run), {
+      login: 'ada',
+      body: `/lockkeeper withdraw ${withdraw(run).of}`,
+      at: written,
+    });
     expect(decision()).not.toHaveProperty('withdrawn');
     expect(told(harness)).toEqual([expect.stringMatching(/TOO_LATE.*newer than this withdrawal/s)]);
   });
@@ -73,10 +109,19 @@ describe('a withdrawal comment delivered late', () => {
     harness.clock.advance(60_000);
     const given = new Date(harness.clock.now()).toISOString();
     harness.clock.advance(3_600_000);
-    await postCommand(harness, withdraw(run), { login: 'ada', body: `/lockkeeper withdraw ${withdraw(run).of}`, at: written });
+    await postCommand(harness, withdraw(run), {
+      login: 'ada',
+      body: `/lockkeeper withdraw ${withdraw(run).of}`,
+      at: written,
+    });
     expect(decision()).toHaveProperty('withdrawn');
     const person = throughAws('ada');
-    await submitDecision(harness.world(), run, run.question as NonNullable<Run['question']>, { verdict: 'approve', person, told: 'a message', at: given });
+    await submitDecision(harness.world(), run, run.question as NonNullable<Run['question']>, {
+      verdict: 'approve',
+      person,
+      told: 'a message',
+      at: given,
+    });
     expect(decision()).toMatchObject({ verdict: 'approve', at: given });
     expect(decision()).not.toHaveProperty('withdrawn');
   });
@@ -84,13 +129,20 @@ describe('a withdrawal comment delivered late', () => {
   test('withdraws an approval given in the same second (P7)', async () => {
     const { harness, run, decision } = await partlyApproved();
     const written = new Date(Date.parse(String(decision()?.['at'])) - 999).toISOString();
-    await postCommand(harness, withdraw(run), { login: 'ada', body: `/lockkeeper withdraw ${withdraw(run).of}`, at: written });
+    await postCommand(harness, withdraw(run), {
+      login: 'ada',
+      body: `/lockkeeper withdraw ${withdraw(run).of}`,
+      at: written,
+    });
     expect(decision()).toHaveProperty('withdrawn');
     expect(told(harness)).toEqual([]);
   });
 
   test('errs toward not applying within 30 seconds of clock skew', () => {
     const at = '2026-01-01T00:01:00.000Z';
-    expect(givenBefore(Date.parse(at), { skew: 30_000 })).toEqual({ approve: '2026-01-01T00:01:31.000Z', reject: '2026-01-01T00:00:30.000Z' });
+    expect(givenBefore(Date.parse(at), { skew: 30_000 })).toEqual({
+      approve: '2026-01-01T00:01:31.000Z',
+      reject: '2026-01-01T00:00:30.000Z',
+    });
   });
 });

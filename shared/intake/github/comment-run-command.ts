@@ -17,12 +17,22 @@ type CommentEvent = InboundEventOf<'issue_comment'>;
 type CommentCommand = NonNullable<CommentEvent['comment']['wished']>;
 
 /** Handles `/lockkeeper withdraw <digest>`, `cancel <run>`, `retry <run>` and `undo <run> [--restore]`. Authorizes it like the CLI command. */
-export async function handleRunComment(ports: Ports, request: CommentRequest, { verb, of }: CommentCommand): Promise<string | undefined> {
-  const problem = await attempt(() => (verb === 'withdraw' ? withdraw(ports, request, of) : actOnRun(ports, request.event, verb, of, request.repository)));
+export async function handleRunComment(
+  ports: Ports,
+  request: CommentRequest,
+  { verb, of }: CommentCommand,
+): Promise<string | undefined> {
+  const problem = await attempt(() =>
+    verb === 'withdraw' ? withdraw(ports, request, of) : actOnRun(ports, request.event, verb, of, request.repository),
+  );
   return problem && refusal(ports, request, problem, verb === 'withdraw' ? { digest: of } : { run: of });
 }
 
-async function withdraw(ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>, { event, repository, posted }: CommentRequest, digest: string): Promise<void> {
+async function withdraw(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
+  { event, repository, posted }: CommentRequest,
+  digest: string,
+): Promise<void> {
   const by = { name: event.sender.login, through: 'github' } as const;
   const given = givenBefore(Math.min(Date.parse(posted.at), Date.parse(event.receivedAt)), ports.timing);
   const run = await withdrawDecisionByDigest(ports, repository.id, digest, by, given);
@@ -43,7 +53,8 @@ async function actOnRun(
   const environments = verb === 'retry' && followsBranch(run) ? [] : affectedEnvironments(run);
   await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments });
   if (verb === 'retry') return void (await retryRun(ports, run, id, sender.login));
-  if (verb === 'undo') return void (await undoRun(ports, run, { start: id, restore: comment.wished?.restore, triggeredBy: sender.login }));
+  if (verb === 'undo')
+    return void (await undoRun(ports, run, { start: id, restore: comment.wished?.restore, triggeredBy: sender.login }));
   if ((await cancelRun(ports, run, { name: sender.login })) === 'stopped') return;
   const message = `Run ${run.id.slice(0, 12)} was not cancelled because it is already finishing. It will start no more changes.`;
   throw new LockkeeperError({ code: 'RUN_OVER', message });

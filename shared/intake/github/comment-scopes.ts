@@ -20,44 +20,83 @@ export interface CommentTarget {
   readonly tip?: string;
 }
 
-export async function findTarget({ codeHost }: Pick<Ports, 'codeHost'>, { event, repository }: CommentRequest): Promise<CommentTarget> {
+export async function findTarget(
+  { codeHost }: Pick<Ports, 'codeHost'>,
+  { event, repository }: CommentRequest,
+): Promise<CommentTarget> {
   const pull = await codeHost.pullRequest(repository, event.comment.pullRequest);
   if (!pull) throw usageError('GitHub did not find this pull request.', 'Post the comment again.');
   const tip = pull.open ? undefined : await codeHost.branchTip(repository, repository.defaultBranch);
   const isMerged = pull.merged && pull.base === repository.defaultBranch;
-  if (tip !== undefined && (isMerged || (await codeHost.mergedPullRequest(repository, tip)) === pull.number)) return { pull, tip };
+  if (tip !== undefined && (isMerged || (await codeHost.mergedPullRequest(repository, tip)) === pull.number))
+    return { pull, tip };
   if (pull.head.fork)
-    throw usageError('Lockkeeper does not run the plans of a fork.', 'Push the branch to this repository, or post the command after the merge.');
+    throw usageError(
+      'Lockkeeper does not run the plans of a fork.',
+      'Push the branch to this repository, or post the command after the merge.',
+    );
   return { pull };
 }
 
 export const closedError = (): Error =>
-  usageError('This pull request is closed and was not merged into the default branch.', 'Reopen it, or post the command on a merged pull request.');
+  usageError(
+    'This pull request is closed and was not merged into the default branch.',
+    'Reopen it, or post the command on a merged pull request.',
+  );
 
 /** The idempotency key of the run that a comment starts in a scope. */
 export const startOf = ({ event }: CommentRequest, { scope }: Pick<Run, 'scope'>): string => `${event.id}#${scope}`;
 
 /** A commit's event runs, newest first. Leaves out those that this comment started, so that a repeated event makes the same choice. */
-export async function runsOf(ports: Pick<Ports, 'table'>, request: CommentRequest, commit: string, pullRequest?: number): Promise<Run[]> {
-  const runs = await listEventRuns(ports, request.repository, (run) => run.commit === commit && run.pullRequest === pullRequest);
+export async function runsOf(
+  ports: Pick<Ports, 'table'>,
+  request: CommentRequest,
+  commit: string,
+  pullRequest?: number,
+): Promise<Run[]> {
+  const runs = await listEventRuns(
+    ports,
+    request.repository,
+    (run) => run.commit === commit && run.pullRequest === pullRequest,
+  );
   return runs.filter((run) => run.id !== runIdOf(startOf(request, run), run));
 }
 
 /** One new run for each plan and environment of the pull request's head commit. */
-export async function ownScopes(ports: Pick<Ports, 'table'>, request: CommentRequest, { head, number }: PullRequest): Promise<NewRun[]> {
-  const common = { repository: request.repository, pullRequest: number, triggeredBy: request.event.sender.login, options: { busy: 'wait' } } as const;
-  return newestPerScope(await runsOf(ports, request, head.sha, number)).map(({ intent, plan: { name, path }, environment, scope, commit, branch }) => ({
-    ...common,
-    ...{ intent, plan: { name, path }, environment, scope, commit, branch },
-  }));
+export async function ownScopes(
+  ports: Pick<Ports, 'table'>,
+  request: CommentRequest,
+  { head, number }: PullRequest,
+): Promise<NewRun[]> {
+  const common = {
+    repository: request.repository,
+    pullRequest: number,
+    triggeredBy: request.event.sender.login,
+    options: { busy: 'wait' },
+  } as const;
+  return newestPerScope(await runsOf(ports, request, head.sha, number)).map(
+    ({ intent, plan: { name, path }, environment, scope, commit, branch }) => ({
+      ...common,
+      ...{ intent, plan: { name, path }, environment, scope, commit, branch },
+    }),
+  );
 }
 
 /** One new run for each plan and environment that a push of the tip would release. */
-export async function defaultBranchScopes(ports: Ports, { event, repository }: CommentRequest, tip: string): Promise<NewRun[]> {
+export async function defaultBranchScopes(
+  ports: Ports,
+  { event, repository }: CommentRequest,
+  tip: string,
+): Promise<NewRun[]> {
   const { defaultBranch } = repository;
   const runs: NewRun[] = [];
-  for (const each of runsFor(await loadPolicy(ports, repository), { kind: 'push', branch: defaultBranch, defaultBranch }))
-    if (await planFileAt(ports.codeHost, repository, each.path, tip)) runs.push(buildDefaultBranchRun(triggerOf(event), repository, each, tip));
+  for (const each of runsFor(await loadPolicy(ports, repository), {
+    kind: 'push',
+    branch: defaultBranch,
+    defaultBranch,
+  }))
+    if (await planFileAt(ports.codeHost, repository, each.path, tip))
+      runs.push(buildDefaultBranchRun(triggerOf(event), repository, each, tip));
   return runs;
 }
 
@@ -72,19 +111,37 @@ export function selectScopes<Scope extends Pick<NewRun, 'plan' | 'environment'>>
       `The default branch’s latest commit, ${tip.slice(0, 7)}, has no release.`,
       'Check that it has a plan file, and that the policy releases it on push.',
     );
-  if (all.length === 0) throw usageError('This pull request’s latest commit has no run.', 'Push a commit or re-run the checks.');
+  if (all.length === 0)
+    throw usageError('This pull request’s latest commit has no run.', 'Push a commit or re-run the checks.');
   const { plan, env } = event.comment.only ?? {};
-  const selected = all.filter((one) => (env ?? one.environment) === one.environment && (plan === undefined || [one.plan.name, one.plan.path].includes(plan)));
+  const selected = all.filter(
+    (one) =>
+      (env ?? one.environment) === one.environment &&
+      (plan === undefined || [one.plan.name, one.plan.path].includes(plan)),
+  );
   if (selected.length > 0) return selected;
   const names = all.map((one) => `${one.plan.name} in ${one.environment}`).join(', ');
-  throw usageError(`No plan and environment match the flags. This comment can act on ${names}.`, 'Correct --plan or --env.');
+  throw usageError(
+    `No plan and environment match the flags. This comment can act on ${names}.`,
+    'Correct --plan or --env.',
+  );
 }
 
 /** @throws LockkeeperError USAGE if the text after the command names a line, plan or environment, since it may then be part of the command. */
-export async function refuseNamesInText(ports: Ports, { posted }: CommentRequest, scopes: readonly NewRun[], line: string | undefined): Promise<void> {
+export async function refuseNamesInText(
+  ports: Ports,
+  { posted }: CommentRequest,
+  scopes: readonly NewRun[],
+  line: string | undefined,
+): Promise<void> {
   const words = posted.trailing?.map((word) => word.toLowerCase()).filter((word) => word !== line) ?? [];
   for (const run of words.length === 0 ? [] : scopes) {
-    const names = [run.environment, run.plan.name, run.plan.path, ...(await readLedger(ports.table, runScope(run))).map((one) => one.line)];
+    const names = [
+      run.environment,
+      run.plan.name,
+      run.plan.path,
+      ...(await readLedger(ports.table, runScope(run))).map((one) => one.line),
+    ];
     await attempt(async () => names.push(...(await loadPlan(ports, run)).lines.map(({ id }) => id)));
     const named = names.find((name) => words.includes(name.toLowerCase()));
     if (named !== undefined)

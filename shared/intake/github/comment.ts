@@ -18,18 +18,26 @@ import { handleRetryComment } from './comment-retry.ts';
 import { handleRunComment } from './comment-run-command.ts';
 
 /** Handles a `/lockkeeper` comment. One that is not obeyed gets one reply, if its author can push or approve. */
-export async function handleComment(ports: Ports, event: InboundEventOf<'issue_comment'>, repository: Repository): Promise<void> {
+export async function handleComment(
+  ports: Ports,
+  event: InboundEventOf<'issue_comment'>,
+  repository: Repository,
+): Promise<void> {
   const { id, sender, comment } = event;
   if (sender.type !== 'User') return ports.log.info('ignored a comment command from a bot', { intake: id });
   const posted = await verifyComment(ports, event, repository);
   if (!posted) return;
   const canPush = hasWriteAccess(await ports.codeHost.permission(repository, sender.login));
   const parts =
-    posted === 'edited' ? [editedText(sender.login)] : [await answer(ports, { event, repository, posted, canPush }), posted.more ? onlyFirstText : undefined];
+    posted === 'edited'
+      ? [editedText(sender.login)]
+      : [await answer(ports, { event, repository, posted, canPush }), posted.more ? onlyFirstText : undefined];
   const texts = parts.filter((part) => part !== undefined);
   if (texts.length === 0) return;
   if (!canPush && !(await isApprover(ports, repository, sender.login)))
-    return ports.log.info('did not reply to a comment: the author has no write access and is not an approver', { intake: id });
+    return ports.log.info('did not reply to a comment: the author has no write access and is not an approver', {
+      intake: id,
+    });
   // Each edit is a new event, but all share one reply.
   const { marker, body } = renderReply(posted === 'edited' ? `comment ${comment.id}` : id, texts);
   await ports.codeHost.surfaces?.upsertComment(repository, comment.pullRequest, marker, body);
@@ -47,8 +55,14 @@ async function answer(ports: Ports, request: CommentRequest): Promise<string | u
 async function execute(ports: Ports, request: CommentRequest): Promise<string | undefined> {
   const { comment, sender } = request.event;
   const { answered, wished, handover, prune, said } = comment;
-  const unclear = answered?.digest === noDigest ? ({ why: 'argument', verb: answered.verdict } as const) : comment.unclear;
-  if (unclear) return unclearText(sender.login, unclear, unclear.why === 'argument' ? await listChoices(ports, request, unclear.verb) : undefined);
+  const unclear =
+    answered?.digest === noDigest ? ({ why: 'argument', verb: answered.verdict } as const) : comment.unclear;
+  if (unclear)
+    return unclearText(
+      sender.login,
+      unclear,
+      unclear.why === 'argument' ? await listChoices(ports, request, unclear.verb) : undefined,
+    );
   if (answered) return handleDecisionComment(ports, request, answered);
   if (wished) return handleRunComment(ports, request, wished);
   if (!request.canPush) return refusal(ports, request, noWriteAccess(sender.login));
@@ -70,6 +84,11 @@ async function isApprover(ports: Ports, repository: Repository, name: string): P
   });
   if (!policy) return false;
   for (const environment of Object.keys(policy.environments).filter((one) => isProtected(policy, one)))
-    if (!(await attempt(() => authorizeActor(ports, { name, through: 'github' }, { repository, policy, environments: [environment] })))) return true;
+    if (
+      !(await attempt(() =>
+        authorizeActor(ports, { name, through: 'github' }, { repository, policy, environments: [environment] }),
+      ))
+    )
+      return true;
   return false;
 }

@@ -27,11 +27,13 @@ export async function handleDeployment(
   const note = `deployment:${sha}:${state}`;
   const { defaultBranch } = repository;
   const policy = (await policyIfAny(ports, repository)) ?? policyOf();
-  const scopes = (scope: string, named: readonly EventRun[]) => listScopeAddresses(ports, repository, scope, named).then((found) => found.map(scopeKey));
+  const scopes = (scope: string, named: readonly EventRun[]) =>
+    listScopeAddresses(ports, repository, scope, named).then((found) => found.map(scopeKey));
 
   for (const { number, head } of await ports.codeHost.pullRequestsAt(repository, sha)) {
     const scope = scopeName({ pullRequest: number, branch: head.branch, defaultBranch });
-    for (const key of await scopes(scope, runsFor(policy, { kind: 'pull_request' }))) await notifyScope(ports, key, note);
+    for (const key of await scopes(scope, runsFor(policy, { kind: 'pull_request' })))
+      await notifyScope(ports, key, note);
   }
   const isTip = (await ports.codeHost.branchTip(repository, defaultBranch)) === sha;
   const main = scopeName({ pullRequest: undefined, branch: defaultBranch, defaultBranch });
@@ -46,7 +48,11 @@ async function hasOpenRunOf(ports: Pick<Ports, 'table'>, scope: string, commit: 
   return runs.some((run) => run?.commit === commit);
 }
 
-async function notifyScope(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, scope: string, note: string): Promise<void> {
+async function notifyScope(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  scope: string,
+  note: string,
+): Promise<void> {
   // mutation-point: deployment.note
   if (!(await noteEvent(ports, scope, note))) return;
   const head = await readHead(ports.table, scope);

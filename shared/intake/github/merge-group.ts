@@ -7,7 +7,12 @@ import { policyOf, runsFor } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { afterMergeName } from '../../render/github/after-merge.ts';
 import { checkName } from '../../render/github/check.ts';
-import { type QueueCheck, renderInvalidInQueue, renderMissingInQueue, renderValidInQueue } from '../../render/github/merge-group.ts';
+import {
+  type QueueCheck,
+  renderInvalidInQueue,
+  renderMissingInQueue,
+  renderValidInQueue,
+} from '../../render/github/merge-group.ts';
 import { renderInvalidPolicy } from '../../render/github/policy-check.ts';
 import { postCheck } from '../../reporting/publish/outbox-check.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
@@ -39,7 +44,8 @@ export async function checkMergeGroup(
   // GitHub must confirm the commit: otherwise a forged event could pass the required check of any pull request.
   const queued = number > 0 && (await ports.codeHost.branchTip(repository, branch)) === commit;
   const pull = queued ? await ports.codeHost.pullRequest(repository, number) : undefined;
-  if (!pull) return ports.log.info('ignored a merge group that is not in the queue', { repository: repository.id, commit });
+  if (!pull)
+    return ports.log.info('ignored a merge group that is not in the queue', { repository: repository.id, commit });
 
   // An invalid policy names no checks. Failing the default ones spares most queues a time-out.
   const { policy = policyOf(), broken } = await findPolicy(ports, repository);
@@ -50,13 +56,19 @@ export async function checkMergeGroup(
   const previews = runsFor(policy, { kind: 'pull_request' });
   if (previews.length === 0) await showNothingToDo(ports, repository, policy, commit);
   for (const each of previews)
-    await report(checkName(each.plan, each.environment), buildPullRequestRun(trigger, repository, { number, commit, branch: pull.head.branch }, each));
+    await report(
+      checkName(each.plan, each.environment),
+      buildPullRequestRun(trigger, repository, { number, commit, branch: pull.head.branch }, each),
+    );
   if (!targetsDefaultBranch(repository, pull)) return;
   for (const each of mergeRuns(policy, repository.defaultBranch))
     await report(afterMergeName(each.plan, each.environment), buildDefaultBranchRun(trigger, repository, each, commit));
 }
 
-async function validate(ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'redactor' | 'registry'>, run: NewRun): Promise<QueueCheck> {
+async function validate(
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'redactor' | 'registry'>,
+  run: NewRun,
+): Promise<QueueCheck> {
   const { path } = run.plan;
   if (!(await planFileAt(ports.codeHost, run.repository, path, run.commit))) return renderMissingInQueue(path);
   try {

@@ -25,27 +25,46 @@ export const isPlannedLaterCheck = (id: string, commit: string): boolean => id =
  * Previews a merge in each environment that runs on push but not on pull requests. If the policy allows planning before the merge, starts a
  * plan-only run in the default branch's scope. Otherwise publishes a check that lists the lines.
  */
-export async function planMerge(ports: Ports, trigger: RunTrigger, repository: Repository, policy: Policy, commit: string): Promise<void> {
+export async function planMerge(
+  ports: Ports,
+  trigger: RunTrigger,
+  repository: Repository,
+  policy: Policy,
+  commit: string,
+): Promise<void> {
   for (const each of mergeRuns(policy, repository.defaultBranch)) {
-    const run: NewRun = { ...buildDefaultBranchRun(trigger, repository, each, commit), intent: 'plan', options: { busy: 'wait', afterMerge: true } };
+    const run: NewRun = {
+      ...buildDefaultBranchRun(trigger, repository, each, commit),
+      intent: 'plan',
+      options: { busy: 'wait', afterMerge: true },
+    };
     if (await trigger.exists?.(run)) continue;
     if (!canPlanBeforeMerge(policy, each.environment)) await showPlannedLater(ports, run, policy);
-    else if (await planFileAt(ports.codeHost, repository, each.path, commit)) await createRun(ports, `${trigger.start}#after-merge`, run);
+    else if (await planFileAt(ports.codeHost, repository, each.path, commit))
+      await createRun(ports, `${trigger.start}#after-merge`, run);
   }
 }
 
-async function showPlannedLater(ports: OutboxPorts & Pick<Ports, 'objects' | 'variable' | 'registry'>, run: NewRun, policy: Policy): Promise<void> {
+async function showPlannedLater(
+  ports: OutboxPorts & Pick<Ports, 'objects' | 'variable' | 'registry'>,
+  run: NewRun,
+  policy: Policy,
+): Promise<void> {
   const { repository, plan, environment, commit } = run;
   const lines = await linesIfAny(ports, run);
   if (lines.length === 0) return;
   const variables = (line: ActiveLine) => credentialVariables(ports, [line]);
   const denied = new Map(
-    authorizeLines(policy, environment, lines, variables, (line) => isStack(ports, line)).map(({ message, details }) => [details?.['line'], message]),
+    authorizeLines(policy, environment, lines, variables, (line) => isStack(ports, line)).map(
+      ({ message, details }) => [details?.['line'], message],
+    ),
   );
   const later = lines.map((line): DeferredLine => {
     const refused = denied.get(line.id);
     const why =
-      refused ?? deferralReason(policy, environment, line, variables(line), isStack(ports, line)) ?? 'the policy does not allow planning before the merge';
+      refused ??
+      deferralReason(policy, environment, line, variables(line), isStack(ports, line)) ??
+      'the policy does not allow planning before the merge';
     return { id: ports.redactor.mask(line.id), why: ports.redactor.mask(why), refused: refused !== undefined };
   });
   const check = renderPlannedLater(plan.name, environment, commit, later);
@@ -53,7 +72,10 @@ async function showPlannedLater(ports: OutboxPorts & Pick<Ports, 'objects' | 'va
 }
 
 /** Returns no lines for a missing or invalid plan file. The pull request's own check reports the error. */
-async function linesIfAny(ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry'>, run: NewRun): Promise<readonly ActiveLine[]> {
+async function linesIfAny(
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry'>,
+  run: NewRun,
+): Promise<readonly ActiveLine[]> {
   try {
     return (await readPlanLines(ports, run)).lines;
   } catch (error) {

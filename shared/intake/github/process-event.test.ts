@@ -2,7 +2,9 @@ import { expect, it } from 'vitest';
 import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 
 const processedLogs = ({ logged }: Harness) =>
-  logged.filter(({ message }) => message.startsWith('event processed')).map(({ message, fields }) => [message, fields?.['woken']]);
+  logged
+    .filter(({ message }) => message.startsWith('event processed'))
+    .map(({ message, fields }) => [message, fields?.['woken']]);
 
 it('the log names the runs that an event started', async () => {
   const harness = createHarness();

@@ -31,15 +31,25 @@ export async function processInboundEvent(base: Ports, item: Item): Promise<void
   const repository = await resolveRepository(ports, recorded);
   if (repository && !(await isServed(ports, repository))) {
     const next = `To allow it, add its id ${repository.id} to the Repositories parameter.`;
-    ports.log.warn('ignored an event: the allow-list does not have the repository, or its name belongs to a renamed one', { intake: recorded.id, next });
+    ports.log.warn(
+      'ignored an event: the allow-list does not have the repository, or its name belongs to a renamed one',
+      { intake: recorded.id, next },
+    );
   } else if (repository) {
     const { tracked, woken } = trackQueued(ports);
     // Runs carry their repository and do not read this record. The event stays open until both are done.
     await together([recordRepository(ports, repository), dispatch(tracked, recorded, repository)]);
     const { id, event } = recorded;
-    ports.log.info(woken.length > 0 ? 'event processed' : 'event processed: nothing was started', { intake: id, event, woken });
+    ports.log.info(woken.length > 0 ? 'event processed' : 'event processed: nothing was started', {
+      intake: id,
+      event,
+      woken,
+    });
   } else {
-    ports.log.warn('repository not found on GitHub, or its id does not match the event', { intake: recorded.id, repository: recorded.repository.id });
+    ports.log.warn('repository not found on GitHub, or its id does not match the event', {
+      intake: recorded.id,
+      repository: recorded.repository.id,
+    });
   }
   const open = any(equal('status', 'recorded'), equal('status', 'died'));
   await write(ports, runKey(recorded.id), { set: { status: 'done' }, remove: ['since'] }, open);
@@ -62,7 +72,10 @@ function trackQueued(ports: Ports): { readonly tracked: Ports; readonly woken: r
  * Reads the repository from GitHub. The default branch selects the policy and the id selects the scopes, so neither is trusted from a payload
  * that anyone with the webhook secret could forge.
  */
-async function resolveRepository(ports: Pick<Ports, 'codeHost'>, { repository }: InboundEvent): Promise<Repository | undefined> {
+async function resolveRepository(
+  ports: Pick<Ports, 'codeHost'>,
+  { repository }: InboundEvent,
+): Promise<Repository | undefined> {
   const found = await ports.codeHost.repository(repository);
   return found?.id === repository.id ? found : undefined;
 }
@@ -76,7 +89,9 @@ function dispatch(ports: Ports, event: InboundEvent, repository: Repository): Pr
     case 'deployment_status':
       return handleDeployment(ports, event, repository);
     case 'check_run':
-      return event.check.pressed ? handleCheckButton(ports, event as CheckButtonEvent, repository) : handleCheckRerun(ports, event, repository);
+      return event.check.pressed
+        ? handleCheckButton(ports, event as CheckButtonEvent, repository)
+        : handleCheckRerun(ports, event, repository);
     case 'check_suite':
       return handleSuiteRerun(ports, event, repository);
     case 'merge_group':
@@ -95,6 +110,7 @@ async function handleDashboardEvent(
   repository: Repository,
 ): Promise<void> {
   const item = issueItemOf(await ports.table.get(issueKey(repository.id)));
-  if (item?.number !== event.issue.number) return ports.log.info('ignored an issue that is not the dashboard', { intake: event.id });
+  if (item?.number !== event.issue.number)
+    return ports.log.info('ignored an issue that is not the dashboard', { intake: event.id });
   await markDashboardDirty(ports, repository);
 }

@@ -2,7 +2,14 @@ import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { scopeName } from '../../plan/scope.ts';
-import { type EventRun, environmentPolicy, isExcludedBot, isProtected, policyOf, runsFor } from '../../policy/policy.ts';
+import {
+  type EventRun,
+  environmentPolicy,
+  isExcludedBot,
+  isProtected,
+  policyOf,
+  runsFor,
+} from '../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../ports/code-host.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -24,7 +31,11 @@ interface PullRequestCommit {
 }
 
 /** Handles a pull request event using the current state from GitHub. Each run decides what to do once it holds the lease. */
-export async function handlePullRequest(ports: Ports, event: InboundEventOf<'pull_request'>, repository: Repository): Promise<void> {
+export async function handlePullRequest(
+  ports: Ports,
+  event: InboundEventOf<'pull_request'>,
+  repository: Repository,
+): Promise<void> {
   const { number, fork, headSha, headBranch } = event.pullRequest;
   const pull = fork ? undefined : await ports.codeHost.pullRequest(repository, number);
   if (fork || pull?.head.fork) return handleFork(ports, event, repository);
@@ -39,15 +50,28 @@ export async function handlePullRequest(ports: Ports, event: InboundEventOf<'pul
       { repository, scope, state: closedState },
       async (trigger) => void (await startCleanupRuns(ports, trigger, repository, at)),
     );
-  if (!pull) return ports.log.warn('pull request not found on GitHub', { intake: event.id, repository: repository.id, pullRequest: number });
+  if (!pull)
+    return ports.log.warn('pull request not found on GitHub', {
+      intake: event.id,
+      repository: repository.id,
+      pullRequest: number,
+    });
   if (event.action === 'edited') return previewMerge(ports, triggerOf(event), repository, pull, headSha);
   const start = (trigger: RunTrigger) => startPullRequestRuns(ports, trigger, repository, pull, headSha);
   const isCurrentHead = pull.open && pull.head.sha === headSha;
-  await (isCurrentHead ? handleState(ports, event, { repository, scope, state: pullRequestState(repository, pull) }, start) : start(triggerOf(event)));
+  await (isCurrentHead
+    ? handleState(ports, event, { repository, scope, state: pullRequestState(repository, pull) }, start)
+    : start(triggerOf(event)));
 }
 
 /** Refreshes only the merge preview, for example after the base branch changed. */
-export async function previewMerge(ports: Ports, trigger: RunTrigger, repository: Repository, pull: PullRequest, commit: string): Promise<void> {
+export async function previewMerge(
+  ports: Ports,
+  trigger: RunTrigger,
+  repository: Repository,
+  pull: PullRequest,
+  commit: string,
+): Promise<void> {
   const { policy, broken } = await findPolicy(ports, repository);
   if (!pull.open || pull.head.sha !== commit) return;
   if (broken) return showBrokenPolicy(ports, repository, commit, broken);
@@ -55,10 +79,15 @@ export async function previewMerge(ports: Ports, trigger: RunTrigger, repository
   if (targetsDefaultBranch(repository, pull)) await planMerge(ports, trigger, repository, policy, commit);
 }
 
-export const targetsDefaultBranch = ({ defaultBranch }: Repository, { base }: PullRequest): boolean => (base ?? defaultBranch) === defaultBranch;
+export const targetsDefaultBranch = ({ defaultBranch }: Repository, { base }: PullRequest): boolean =>
+  (base ?? defaultBranch) === defaultBranch;
 
 /** Pull requests from forks get no run, only a check that explains why. */
-async function handleFork(ports: Ports, { id, action, pullRequest }: InboundEventOf<'pull_request'>, repository: Repository): Promise<void> {
+async function handleFork(
+  ports: Ports,
+  { id, action, pullRequest }: InboundEventOf<'pull_request'>,
+  repository: Repository,
+): Promise<void> {
   ports.log.info('skipped a pull request from a fork', { intake: id });
   if (action !== 'closed') await showFork(ports, repository, pullRequest.headSha);
 }
@@ -81,13 +110,23 @@ export async function startPullRequestRuns(
     return policy;
   }
   for (const each of runs) {
-    const run = buildPullRequestRun(trigger, repository, { number: pull.number, commit, branch: pull.head.branch }, each);
+    const run = buildPullRequestRun(
+      trigger,
+      repository,
+      { number: pull.number, commit, branch: pull.head.branch },
+      each,
+    );
     if (await trigger.exists?.(run)) continue;
     if (await planFileAt(ports.codeHost, repository, each.path, commit))
-      await createRun(ports, trigger.start, isCurrentHead && mayLeaseFirst(ports, policy, each) ? { ...run, leaseFirst: true } : run);
+      await createRun(
+        ports,
+        trigger.start,
+        isCurrentHead && mayLeaseFirst(ports, policy, each) ? { ...run, leaseFirst: true } : run,
+      );
     else if (isCurrentHead) await showStillManaged(ports, run, policy);
   }
-  if (isCurrentHead && targetsDefaultBranch(repository, pull)) await planMerge(ports, trigger, repository, policy, commit);
+  if (isCurrentHead && targetsDefaultBranch(repository, pull))
+    await planMerge(ports, trigger, repository, policy, commit);
   return policy;
 }
 
@@ -109,7 +148,12 @@ async function startCleanupRuns(
   at: PullRequestCommit,
 ): Promise<void> {
   const policy = (await policyIfAny(ports, repository)) ?? policyOf();
-  for (const address of await listScopeAddresses(ports, repository, scopeOf(repository, at), runsFor(policy, { kind: 'pull_request' }))) {
+  for (const address of await listScopeAddresses(
+    ports,
+    repository,
+    scopeOf(repository, at),
+    runsFor(policy, { kind: 'pull_request' }),
+  )) {
     const { plan, environment } = address;
     if (!(await readHead(ports.table, scopeKey(address)))) continue;
     const { path } = await planOfScope(ports, policy.plans, address);
@@ -119,7 +163,12 @@ async function startCleanupRuns(
   }
 }
 
-export function buildPullRequestRun({ by }: RunTrigger, repository: Repository, at: PullRequestCommit, { plan, path, environment }: EventRun): NewRun {
+export function buildPullRequestRun(
+  { by }: RunTrigger,
+  repository: Repository,
+  at: PullRequestCommit,
+  { plan, path, environment }: EventRun,
+): NewRun {
   return {
     intent: 'follow',
     repository,
@@ -134,4 +183,5 @@ export function buildPullRequestRun({ by }: RunTrigger, repository: Repository, 
   };
 }
 
-const scopeOf = ({ defaultBranch }: Repository, { number, branch }: PullRequestCommit): string => scopeName({ pullRequest: number, branch, defaultBranch });
+const scopeOf = ({ defaultBranch }: Repository, { number, branch }: PullRequestCommit): string =>
+  scopeName({ pullRequest: number, branch, defaultBranch });

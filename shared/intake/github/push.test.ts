@@ -1,5 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { commitOf, createHarness, type Harness, mona, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  mona,
+  planOf,
+  planPath,
+  scopeOf,
+} from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { submitDecision } from '../../approvals/submit-decision.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -7,8 +15,10 @@ import { readHead } from '../../store/ledger/head.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const production = scopeOf('main', 'production');
-const runsOf = (harness: Harness): Run[] => harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
-const checkOf = (harness: Harness, commit: string) => harness.code.checks.get(`${commitOf(commit)} lockkeeper / production`);
+const runsOf = (harness: Harness): Run[] =>
+  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+const checkOf = (harness: Harness, commit: string) =>
+  harness.code.checks.get(`${commitOf(commit)} lockkeeper / production`);
 const commentOn = (harness: Harness, pullRequest: number): string | undefined =>
   [...harness.code.comments].find(([key]) => key.startsWith(`${pullRequest} `) && key.includes('after the merge'))?.[1];
 
@@ -26,16 +36,28 @@ async function decide(harness: Harness, run: Run, verdict: 'approve' | 'reject' 
   return harness.run(run.id);
 }
 
-const released = async (harness: Harness, commit: string, changes: readonly object[] = lines) => decide(harness, await pushed(harness, commit, changes));
+const released = async (harness: Harness, commit: string, changes: readonly object[] = lines) =>
+  decide(harness, await pushed(harness, commit, changes));
 
 describe('a push to the default branch', () => {
   test('is planned for production and applied after approval', async () => {
     const harness = createHarness();
     const asked = await pushed(harness, 'one');
-    expect(asked).toMatchObject({ phase: 'awaiting', environment: 'production', scope: 'main', branch: 'main', commit: commitOf('one'), triggeredBy: 'mona' });
+    expect(asked).toMatchObject({
+      phase: 'awaiting',
+      environment: 'production',
+      scope: 'main',
+      branch: 'main',
+      commit: commitOf('one'),
+      triggeredBy: 'mona',
+    });
     expect(asked.pullRequest).toBeUndefined();
     expect(harness.provider.names()).toEqual([]);
-    expect(checkOf(harness, 'one')).toMatchObject({ status: 'completed', conclusion: 'action_required', externalId: asked.id });
+    expect(checkOf(harness, 'one')).toMatchObject({
+      status: 'completed',
+      conclusion: 'action_required',
+      externalId: asked.id,
+    });
 
     expect(await decide(harness, asked)).toMatchObject({ phase: 'done', outcome: 'complete' });
     expect(harness.provider.names()).toEqual(['x=1']);
@@ -79,7 +101,11 @@ describe('a push to the default branch', () => {
     const run = await pushed(harness, 'one');
     const [intake] = harness.memory.items().filter((item) => item['kind'] === 'intake');
     for (const message of [intake?.['id'], run.id])
-      harness.queues.deliver({ queue: 'control', at: harness.clock.now(), message: { format: 1, run: message as string, group: '7101' } });
+      harness.queues.deliver({
+        queue: 'control',
+        at: harness.clock.now(),
+        message: { format: 1, run: message as string, group: '7101' },
+      });
     await harness.quiet();
     expect(runsOf(harness)).toHaveLength(1);
     expect((await harness.run(run.id)).question?.q).toBe(1);
@@ -114,7 +140,9 @@ describe('a push to the default branch', () => {
     expect(await harness.run(first.id)).toMatchObject({ outcome: 'superseded' });
     expect(checkOf(harness, 'one')).toMatchObject({ status: 'completed', conclusion: 'neutral' });
     expect(checkOf(harness, 'two')).toMatchObject({ conclusion: 'action_required' });
-    expect(harness.code.checks.get(`${commitOf('two')} lockkeeper / production`)).toMatchObject({ externalId: second.id });
+    expect(harness.code.checks.get(`${commitOf('two')} lockkeeper / production`)).toMatchObject({
+      externalId: second.id,
+    });
     expect((await decide(harness, second)).outcome).toBe('complete');
   });
 
@@ -142,7 +170,10 @@ describe('a push to the default branch', () => {
     await harness.push('two');
     await harness.quiet();
     expect(harness.provider.writes).toHaveLength(writes);
-    expect(checkOf(harness, 'two')).toMatchObject({ conclusion: 'neutral', title: 'No plan file; 1 resource still managed' });
+    expect(checkOf(harness, 'two')).toMatchObject({
+      conclusion: 'neutral',
+      title: 'No plan file; 1 resource still managed',
+    });
     expect(checkOf(harness, 'two')?.summary).not.toContain('close the pull request');
   });
 
@@ -158,7 +189,8 @@ describe('a push to the default branch', () => {
     const id = await harness.push('one', lines);
     let asked = 0;
     harness.code.onAsk = (question) => {
-      if (question === 'branchTip' && runsOf(harness).length > 0 && ++asked < 40) throw new Error('GitHub is unavailable');
+      if (question === 'branchTip' && runsOf(harness).length > 0 && ++asked < 40)
+        throw new Error('GitHub is unavailable');
     };
     await harness.quiet();
     expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'failed' });
@@ -172,7 +204,11 @@ describe('a pushed commit’s approval request', () => {
   /** A merged pull request whose merge is commit `one`. */
   function merged(): Harness {
     const harness = createHarness();
-    harness.code.pulls.set(7, { number: 7, open: false, head: { sha: commitOf('head'), branch: 'feat-7', fork: false } });
+    harness.code.pulls.set(7, {
+      number: 7,
+      open: false,
+      head: { sha: commitOf('head'), branch: 'feat-7', fork: false },
+    });
     harness.code.merged.set(commitOf('one'), 7);
     return harness;
   }
@@ -250,7 +286,12 @@ describe('a run that waits in production for a deployment', () => {
     expect(run).toMatchObject({ phase: 'waiting', outcome: 'partial' });
     await harness.deployed('one', 'success');
     await harness.quiet();
-    expect(await harness.run(run.id)).toMatchObject({ phase: 'done', outcome: 'complete', round: 2, question: { q: 1 } });
+    expect(await harness.run(run.id)).toMatchObject({
+      phase: 'done',
+      outcome: 'complete',
+      round: 2,
+      question: { q: 1 },
+    });
     expect(harness.provider.names()).toHaveLength(2);
   });
 

@@ -23,7 +23,8 @@ export async function handlePush(
   repository: Repository,
 ): Promise<void> {
   const { branch, sha } = event.push;
-  if (branch !== repository.defaultBranch) return ports.log.info('ignored a push to a non-default branch', { intake: event.id });
+  if (branch !== repository.defaultBranch)
+    return ports.log.info('ignored a push to a non-default branch', { intake: event.id });
   const handled = { repository, scope: mainScope, state: branchState(repository, sha) };
   await handleState(ports, event, handled, (trigger) => startDefaultBranchRuns(ports, trigger, repository, sha));
 }
@@ -52,7 +53,9 @@ export async function startDefaultBranchRuns(
   for (const each of runs) {
     const run = buildDefaultBranchRun(trigger, repository, each, commit);
     if (await trigger.exists?.(run)) continue;
-    await ((await planFileAt(ports.codeHost, repository, each.path, commit)) ? createRun(ports, trigger.start, run) : showStillManaged(ports, run, policy));
+    await ((await planFileAt(ports.codeHost, repository, each.path, commit))
+      ? createRun(ports, trigger.start, run)
+      : showStillManaged(ports, run, policy));
   }
   await rescanDrifted(ports, repository, policy, commit);
   return policy;

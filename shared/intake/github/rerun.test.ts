@@ -4,22 +4,43 @@ import { submitDecision } from '../../approvals/submit-decision.ts';
 import type { Run } from '../../model/run/run.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
-const runsOf = (harness: Harness): Run[] => harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
-const checkOf = (harness: Harness, commit: string, environment = 'preview') => harness.code.checks.get(`${commitOf(commit)} lockkeeper / ${environment}`);
+const runsOf = (harness: Harness): Run[] =>
+  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+const checkOf = (harness: Harness, commit: string, environment = 'preview') =>
+  harness.code.checks.get(`${commitOf(commit)} lockkeeper / ${environment}`);
 
 async function rerunCheck(harness: Harness, commit: string, externalId: string): Promise<void> {
-  await harness.happens({ format: 2, event: 'check_run', action: 'rerequested', ...mona, check: { sha: commitOf(commit), externalId } });
+  await harness.happens({
+    format: 2,
+    event: 'check_run',
+    action: 'rerequested',
+    ...mona,
+    check: { sha: commitOf(commit), externalId },
+  });
   await harness.quiet();
 }
 
 async function rerunAll(harness: Harness, commit: string): Promise<void> {
-  await harness.happens({ format: 2, event: 'check_suite', action: 'rerequested', ...mona, suite: { sha: commitOf(commit) } });
+  await harness.happens({
+    format: 2,
+    event: 'check_suite',
+    action: 'rerequested',
+    ...mona,
+    suite: { sha: commitOf(commit) },
+  });
   await harness.quiet();
 }
 
 async function comment(harness: Harness, pullRequest: number, login = 'mona', type = 'User'): Promise<void> {
   harness.code.written.set(1, { login, body: '/lockkeeper retry' });
-  await harness.happens({ format: 2, event: 'issue_comment', action: 'created', ...mona, sender: { login, type }, comment: { pullRequest, id: 1 } });
+  await harness.happens({
+    format: 2,
+    event: 'issue_comment',
+    action: 'created',
+    ...mona,
+    sender: { login, type },
+    comment: { pullRequest, id: 1 },
+  });
   await harness.quiet();
 }
 
@@ -48,8 +69,16 @@ describe('"Re-run" on a check', () => {
     const first = await failed(harness);
     await rerunCheck(harness, 'one', first.id);
     const intake = harness.memory.items().find((item) => item['event'] === 'check_run');
-    await harness.memory.table.write({ pk: intake?.pk as string, sk: 'META' }, { set: { status: 'recorded' } }, { is: 'always' });
-    harness.queues.deliver({ queue: 'control', at: harness.clock.now(), message: { format: 1, run: intake?.['id'] as string, group: '7101' } });
+    await harness.memory.table.write(
+      { pk: intake?.pk as string, sk: 'META' },
+      { set: { status: 'recorded' } },
+      { is: 'always' },
+    );
+    harness.queues.deliver({
+      queue: 'control',
+      at: harness.clock.now(),
+      message: { format: 1, run: intake?.['id'] as string, group: '7101' },
+    });
     await harness.quiet();
     expect(runsOf(harness)).toHaveLength(2);
   });
@@ -67,7 +96,11 @@ describe('"Re-run" on a check', () => {
   test('of another repository’s run starts nothing', async () => {
     const harness = createHarness();
     const first = await failed(harness);
-    await harness.memory.table.write({ pk: `RUN#${first.id}`, sk: 'META' }, { set: { repository: { ...first.repository, id: '4711' } } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: `RUN#${first.id}`, sk: 'META' },
+      { set: { repository: { ...first.repository, id: '4711' } } },
+      { is: 'always' },
+    );
     await rerunCheck(harness, 'one', first.id);
     expect(runsOf(harness)).toHaveLength(1);
   });
@@ -99,7 +132,11 @@ describe('"Re-run" on a check', () => {
     harness.code.checks.clear();
     await rerunCheck(harness, 'one', id);
     expect(runsOf(harness)).toHaveLength(1);
-    expect(checkOf(harness, 'one', 'production')).toMatchObject({ status: 'completed', conclusion: 'action_required', externalId: id });
+    expect(checkOf(harness, 'one', 'production')).toMatchObject({
+      status: 'completed',
+      conclusion: 'action_required',
+      externalId: id,
+    });
   });
 
   test('that lists still-managed resources refreshes it', async () => {
@@ -151,27 +188,33 @@ describe('"Re-run all checks" of a commit', () => {
 });
 
 describe('/lockkeeper retry on a pull request', () => {
-  test.each(['write', 'maintain', 'admin'] as const)('retries the head’s newest run for a user with %s', async (permission) => {
-    const harness = createHarness();
-    harness.code.people.set('mona', permission);
-    await failed(harness);
-    await comment(harness, 7);
-    expect(
-      runsOf(harness)
-        .map(({ outcome }) => outcome)
-        .sort(),
-    ).toEqual(['complete', 'failed']);
-    expect(harness.provider.names()).toEqual(['x=1']);
-  });
+  test.each(['write', 'maintain', 'admin'] as const)(
+    'retries the head’s newest run for a user with %s',
+    async (permission) => {
+      const harness = createHarness();
+      harness.code.people.set('mona', permission);
+      await failed(harness);
+      await comment(harness, 7);
+      expect(
+        runsOf(harness)
+          .map(({ outcome }) => outcome)
+          .sort(),
+      ).toEqual(['complete', 'failed']);
+      expect(harness.provider.names()).toEqual(['x=1']);
+    },
+  );
 
-  test.each(['triage', 'read', 'none'] as const)('is ignored for a user with %s, regardless of the payload [SEC-4]', async (permission) => {
-    const harness = createHarness();
-    harness.code.people.set('mona', permission);
-    await failed(harness);
-    await comment(harness, 7);
-    expect(runsOf(harness)).toHaveLength(1);
-    expect(harness.logged.some(({ message }) => message.includes('has no write access'))).toBe(true);
-  });
+  test.each(['triage', 'read', 'none'] as const)(
+    'is ignored for a user with %s, regardless of the payload [SEC-4]',
+    async (permission) => {
+      const harness = createHarness();
+      harness.code.people.set('mona', permission);
+      await failed(harness);
+      await comment(harness, 7);
+      expect(runsOf(harness)).toHaveLength(1);
+      expect(harness.logged.some(({ message }) => message.includes('has no write access'))).toBe(true);
+    },
+  );
 
   test('is ignored for a bot, a closed pull request, or without a finished run', async () => {
     const harness = createHarness();

@@ -22,10 +22,19 @@ export const isStillManagedCheck = (id: string, commit: string): boolean => id =
  */
 export async function showStillManaged(ports: OutboxPorts, run: NewRun, policy: Policy): Promise<void> {
   const ledger = await readLedger(ports.table, runScope(run));
-  const managed = ledger.filter((line) => line.entries.length > 0).map((line) => ({ id: line.line, keys: line.entries.map((entry) => entry.key) }));
+  const managed = ledger
+    .filter((line) => line.entries.length > 0)
+    .map((line) => ({ id: line.line, keys: line.entries.map((entry) => entry.key) }));
   if ((managed.length === 0 && policy.checks !== 'always') || !ports.codeHost.surfaces) return;
   const { plan, environment, scope, commit, repository, pullRequest } = run;
-  const shown = { plan: { name: plan.name, path: plan.path }, environment, scope, commit, ofPullRequest: pullRequest !== undefined, lines: managed };
+  const shown = {
+    plan: { name: plan.name, path: plan.path },
+    environment,
+    scope,
+    commit,
+    ofPullRequest: pullRequest !== undefined,
+    lines: managed,
+  };
   const at = { pullRequest, branch: run.branch, stack: ports.stackName };
   await postCheck(ports, repository, {
     ...renderStillManaged({ ...shown, at }),
@@ -36,25 +45,51 @@ export async function showStillManaged(ports: OutboxPorts, run: NewRun, policy: 
 }
 
 /** With `checks: always`, publishes a check even though the event targets no environment. */
-export async function showNothingToDo(ports: OutboxPorts, repository: Repository, policy: Policy, commit: string): Promise<void> {
+export async function showNothingToDo(
+  ports: OutboxPorts,
+  repository: Repository,
+  policy: Policy,
+  commit: string,
+): Promise<void> {
   if (policy.checks !== 'always') return;
-  await postCheck(ports, repository, { ...renderNothingToDo(), commit, externalId: externalId(commit), status: 'completed' });
+  await postCheck(ports, repository, {
+    ...renderNothingToDo(),
+    commit,
+    externalId: externalId(commit),
+    status: 'completed',
+  });
 }
 
 /** Publishes each expected check with a note that pull requests from forks are skipped. */
 export async function showFork(ports: OutboxPorts, repository: Repository, commit: string): Promise<void> {
   const policy = (await policyIfAny(ports, repository)) ?? policyOf();
   for (const { plan, environment } of runsFor(policy, { kind: 'pull_request' })) {
-    const check = { ...renderFork(plan, environment), commit, externalId: externalId(commit), status: 'completed' as const };
+    const check = {
+      ...renderFork(plan, environment),
+      commit,
+      externalId: externalId(commit),
+      status: 'completed' as const,
+    };
     await postCheck(ports, repository, check);
   }
 }
 
 /** Reports every check of an excluded bot's pull request as neutral, so that a required check does not block it. */
-export async function showExcludedBot(ports: OutboxPorts, repository: Repository, policy: Policy, { head: { sha: commit } }: PullRequest): Promise<void> {
+export async function showExcludedBot(
+  ports: OutboxPorts,
+  repository: Repository,
+  policy: Policy,
+  { head: { sha: commit } }: PullRequest,
+): Promise<void> {
   const names = [
     ...runsFor(policy, { kind: 'pull_request' }).map(({ plan, environment }) => checkName(plan, environment)),
     ...mergeRuns(policy, repository.defaultBranch).map(({ plan, environment }) => afterMergeName(plan, environment)),
   ];
-  for (const name of names) await postCheck(ports, repository, { ...renderExcludedBot(name), commit, externalId: externalId(commit), status: 'completed' });
+  for (const name of names)
+    await postCheck(ports, repository, {
+      ...renderExcludedBot(name),
+      commit,
+      externalId: externalId(commit),
+      status: 'completed',
+    });
 }

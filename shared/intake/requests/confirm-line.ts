@@ -38,7 +38,11 @@ export interface Confirmation {
  * Finds the unfinished run that is waiting for this manual step, or its undo, to be confirmed. The run may still be applying other lines.
  * @throws LockkeeperError USAGE if the line is not a manual step or no run is waiting for it.
  */
-export async function findStep(ports: Pick<BasePorts, 'table' | 'clock' | 'timing' | 'ids'>, scope: string, line: string): Promise<PendingStep | DoneStep> {
+export async function findStep(
+  ports: Pick<BasePorts, 'table' | 'clock' | 'timing' | 'ids'>,
+  scope: string,
+  line: string,
+): Promise<PendingStep | DoneStep> {
   const head = await readHead(ports.table, scope);
   const holder = (await readLease(ports, scope))?.holder;
   for (const id of [...(head?.openRuns ?? []), ...(holder === undefined ? [] : [holder])]) {
@@ -46,7 +50,8 @@ export async function findStep(ports: Pick<BasePorts, 'table' | 'clock' | 'timin
     const runLine = run && (await readRunLine(ports.table, id, line));
     if (!run || hasEnded(run) || runLine?.round !== run.round) continue;
     if (runLine.result?.manual) return { run, line: runLine, manual: runLine.result.manual };
-    if (runLine.result?.status === 'waiting' && runLine.result.waitingFor === 'confirmation') throw notManual(line, runLine.spec, runLine.result.waitingOn);
+    if (runLine.result?.status === 'waiting' && runLine.result.waitingFor === 'confirmation')
+      throw notManual(line, runLine.spec, runLine.result.waitingOn);
   }
   const ledger = await readLedgerLine(ports.table, scope, line);
   const done = ledger?.entries.find((entry) => entry.manual)?.manual;
@@ -59,11 +64,18 @@ export async function findStep(ports: Pick<BasePorts, 'table' | 'clock' | 'timin
   });
 }
 
-const notManual = (line: string, { adapter, op }: { readonly adapter: string; readonly op: string }, on?: string): LockkeeperError =>
+const notManual = (
+  line: string,
+  { adapter, op }: { readonly adapter: string; readonly op: string },
+  on?: string,
+): LockkeeperError =>
   new LockkeeperError({
     code: 'USAGE',
     message: `Line ${line} is not a manual step: it uses ${adapter}.${op}.`,
-    hint: on === undefined ? 'Only `manual.step` lines can be confirmed.' : `It is waiting for line ${on}. Run \`lockkeeper confirm ${on}\`.`,
+    hint:
+      on === undefined
+        ? 'Only `manual.step` lines can be confirmed.'
+        : `It is waiting for line ${on}. Run \`lockkeeper confirm ${on}\`.`,
   });
 
 /**
@@ -80,7 +92,14 @@ export async function confirmStep(
   const isRetry = before?.said.endsWith(`#${start}`) === true;
   // A retry must not confirm instructions that changed since the first attempt.
   if (isRetry && before.shown?.mac !== manual.shown.mac) return;
-  if (!isRetry) await writeOverride(ports, scope, start, { kind: 'confirm', line: line.spec.id, by, at: timestampAfter(before, at), shown: manual.shown });
+  if (!isRetry)
+    await writeOverride(ports, scope, start, {
+      kind: 'confirm',
+      line: line.spec.id,
+      by,
+      at: timestampAfter(before, at),
+      shown: manual.shown,
+    });
   await noteEvent(ports, scope, `confirmed ${line.spec.id} ${start}`);
   await resumeById(ports, run.id);
   ports.log.info('manual step confirmed', { scope, line: line.spec.id, run: run.id, through: by.through });

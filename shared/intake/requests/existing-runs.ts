@@ -14,16 +14,22 @@ const runsAt = (runs: readonly Run[], { plan, environment, scope }: Place): Run[
 /** The applies and destroys that count in a scope, newest first. A run that failed or was rejected counts: only a person repeats it. */
 export const effectiveRuns = (runs: readonly Run[], place: Place): Run[] =>
   runsAt(runs, place).filter(
-    (run) => ['follow', 'apply', 'destroy'].includes(run.intent) && !isDashboardRun(run) && run.outcome !== 'superseded' && run.outcome !== 'stale',
+    (run) =>
+      ['follow', 'apply', 'destroy'].includes(run.intent) &&
+      !isDashboardRun(run) &&
+      run.outcome !== 'superseded' &&
+      run.outcome !== 'stale',
   );
 
 /** Whether the commit already has this run, and no later event has undone it. */
 export async function hasRun(table: Table, runs: readonly Run[], wanted: NewRun): Promise<boolean> {
   const { commit, branch } = wanted;
-  if (wanted.options.afterMerge) return runsAt(runs, wanted).some((run) => run.options.afterMerge && run.commit === commit);
+  if (wanted.options.afterMerge)
+    return runsAt(runs, wanted).some((run) => run.options.afterMerge && run.commit === commit);
   // An unfinished run of a former default branch, or one of another commit that has not started, is about to be superseded.
   const isObsolete = (run: Run): boolean =>
-    (run.pullRequest === undefined && run.branch !== branch && !hasEnded(run)) || (run.phase === 'preparing' && run.commit !== commit);
+    (run.pullRequest === undefined && run.branch !== branch && !hasEnded(run)) ||
+    (run.phase === 'preparing' && run.commit !== commit);
   const effective = effectiveRuns(runs, wanted).filter((run) => !isObsolete(run));
   const [newest] = effective;
   if (!newest) return hasOlderRun(table, wanted);
@@ -37,11 +43,16 @@ async function hasOlderRun(table: Table, wanted: NewRun): Promise<boolean> {
   const head = await readHead(table, runScope(wanted));
   if (head?.history.at(-1)?.sha === wanted.commit && (!head.tombstone || wanted.pullRequest === undefined)) return true;
   const open = await Promise.all((head?.openRuns ?? []).map((id) => readRun(table, id)));
-  return open.some((run) => run?.commit === wanted.commit && run.branch === wanted.branch && run.kind === 'apply' && !hasEnded(run));
+  return open.some(
+    (run) => run?.commit === wanted.commit && run.branch === wanted.branch && run.kind === 'apply' && !hasEnded(run),
+  );
 }
 
 /** Whether a closed pull request's scope has its destroy. A run that has not started will find the pull request closed. */
 export function hasDestroy(runs: readonly Run[], place: Place): boolean {
   const [newest] = effectiveRuns(runs, place);
-  return newest !== undefined && (newest.kind === 'destroy' || (followsBranch(newest) && newest.kind === undefined && !hasEnded(newest)));
+  return (
+    newest !== undefined &&
+    (newest.kind === 'destroy' || (followsBranch(newest) && newest.kind === undefined && !hasEnded(newest)))
+  );
 }

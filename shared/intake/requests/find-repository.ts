@@ -8,7 +8,10 @@ import { everyRepository } from '../../store/repositories/known-repository.ts';
  * deleted repository and of one where the App is not installed.
  * @throws LockkeeperError if GitHub fails or refuses to answer.
  */
-export async function findOnCodeHost(ports: Pick<Ports, 'codeHost' | 'table'>, repository: Repository): Promise<Repository | undefined> {
+export async function findOnCodeHost(
+  ports: Pick<Ports, 'codeHost' | 'table'>,
+  repository: Repository,
+): Promise<Repository | undefined> {
   const recorded = (await everyRepository(ports.table)).filter(({ id }) => id === repository.id);
   for (const named of new Map([...recorded, repository].map((one) => [`${one.owner}/${one.name}`, one])).values()) {
     const found = await ports.codeHost.repository(named).catch(undefinedIfNotInstalled);

@@ -17,7 +17,14 @@ export const isRecovered = ({ deliveryId }: InboundEvent): boolean => deliveryId
 /** Changes when a policy would give pull requests other runs or checks. `policy` is undefined if it is invalid. */
 export function pullRequestRules(policy: Policy | undefined, { defaultBranch }: Repository): string {
   if (!policy) return 'invalid';
-  return sha256(JSON.stringify([runsFor(policy, { kind: 'pull_request' }), mergeRuns(policy, defaultBranch), policy.excludeBots, policy.checks])).slice(0, 16);
+  return sha256(
+    JSON.stringify([
+      runsFor(policy, { kind: 'pull_request' }),
+      mergeRuns(policy, defaultBranch),
+      policy.excludeBots,
+      policy.checks,
+    ]),
+  ).slice(0, 16);
 }
 
 /**
@@ -33,10 +40,18 @@ export async function handleState(
 ): Promise<void> {
   const recovered = isRecovered(event);
   const before = recovered ? undefined : await readHandledRef(ports.table, repository.id, scope);
-  const runs = recovered || (before?.recovered && before.state === state) ? await recentRuns(ports.table, repository.id) : undefined;
+  const runs =
+    recovered || (before?.recovered && before.state === state)
+      ? await recentRuns(ports.table, repository.id)
+      : undefined;
   const trigger = triggerOf(event);
   const policy = await start(
-    runs ? { ...trigger, exists: async (run) => (state === closedState ? hasDestroy(runs, run) : hasRun(ports.table, runs, run)) } : trigger,
+    runs
+      ? {
+          ...trigger,
+          exists: async (run) => (state === closedState ? hasDestroy(runs, run) : hasRun(ports.table, runs, run)),
+        }
+      : trigger,
   );
   const handled = { state, rules: pullRequestRules(policy, repository), recovered: runs !== undefined };
   await updateHandledRef(ports, repository.id, scope, handled, recovered ? ['noticed'] : ['noticed', 'compared']);

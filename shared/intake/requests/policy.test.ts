@@ -27,7 +27,11 @@ environments:
 async function openBoth(harness: Harness): Promise<void> {
   harness.pull(7, 'one', things('root'));
   harness.code.commit(commitOf('one'), 'site/release.plan.yaml', planOf(things('site')));
-  harness.code.commit(commitOf('one'), 'docs/release.plan.yaml', planOf(things('docs')).replace('{', '{"environments":["staging"],'));
+  harness.code.commit(
+    commitOf('one'),
+    'docs/release.plan.yaml',
+    planOf(things('docs')).replace('{', '{"environments":["staging"],'),
+  );
   await harness.event('opened', 7, 'one');
   await harness.quiet();
 }
@@ -36,7 +40,9 @@ const runs = (harness: Harness) =>
   harness.memory
     .items()
     .filter((item) => item['item'] === 'run')
-    .map((item) => `${(item['plan'] as { name: string }).name} ${item['environment']} ${item['kind']} ${item['outcome']}`)
+    .map(
+      (item) => `${(item['plan'] as { name: string }).name} ${item['environment']} ${item['kind']} ${item['outcome']}`,
+    )
     .sort();
 
 async function close(harness: Harness, commit = 'one'): Promise<void> {
@@ -70,7 +76,10 @@ describe('the policy of the default branch', () => {
     policy(harness, 'version: 1\n', 'later');
     await close(harness);
     expect(harness.provider.names()).toEqual([]);
-    expect(runs(harness).filter((run) => run.includes('destroy'))).toEqual(['docs staging destroy complete', 'site preview destroy complete']);
+    expect(runs(harness).filter((run) => run.includes('destroy'))).toEqual([
+      'docs staging destroy complete',
+      'site preview destroy complete',
+    ]);
   });
 });
 
@@ -83,7 +92,13 @@ describe('an invalid policy', () => {
     await harness.quiet();
     expect(runs(harness)).toEqual([]);
     expect([...harness.code.checks.values()]).toMatchObject([
-      { name: 'lockkeeper / policy', commit: commitOf('one'), externalId: `policy-${commitOf('one')}`, status: 'completed', conclusion: 'failure' },
+      {
+        name: 'lockkeeper / policy',
+        commit: commitOf('one'),
+        externalId: `policy-${commitOf('one')}`,
+        status: 'completed',
+        conclusion: 'failure',
+      },
     ]);
     const [check] = harness.code.checks.values();
     expect(check?.title).toBe('2 errors in lockkeeper.yaml');
@@ -125,7 +140,8 @@ describe('an invalid policy', () => {
     const harness = createHarness();
     await harness.release(7, 'one', things('x'));
     harness.code.onAsk = (question) => {
-      if (question === 'defaultTip') throw new LockkeeperError({ code: 'CODE_HOST', message: 'there is no default branch' });
+      if (question === 'defaultTip')
+        throw new LockkeeperError({ code: 'CODE_HOST', message: 'there is no default branch' });
     };
     const pull = harness.code.pulls.get(7);
     if (pull) harness.code.pulls.set(7, { ...pull, open: false });

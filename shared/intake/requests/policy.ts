@@ -9,10 +9,15 @@ import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 
 /** The default branch's policy, or its first validation error. `details.problems` lists all errors. */
-export type PolicyResult = { readonly policy: Policy; readonly broken?: never } | { readonly policy?: never; readonly broken: Problem };
+export type PolicyResult =
+  | { readonly policy: Policy; readonly broken?: never }
+  | { readonly policy?: never; readonly broken: Problem };
 
 /** Returns validation errors as a result. Code host errors are thrown. */
-export async function findPolicy(ports: Pick<Ports, 'codeHost' | 'timing'>, repository: Repository): Promise<PolicyResult> {
+export async function findPolicy(
+  ports: Pick<Ports, 'codeHost' | 'timing'>,
+  repository: Repository,
+): Promise<PolicyResult> {
   try {
     return { policy: await loadPolicy(ports, repository) };
   } catch (error) {
@@ -26,7 +31,10 @@ export async function findPolicy(ports: Pick<Ports, 'codeHost' | 'timing'>, repo
  * Returns undefined if the policy is invalid or unreadable. Used for work that must continue regardless: cleanup of closed pull requests and
  * deployment events.
  */
-export async function policyIfAny(ports: Pick<Ports, 'codeHost' | 'timing'>, repository: Repository): Promise<Policy | undefined> {
+export async function policyIfAny(
+  ports: Pick<Ports, 'codeHost' | 'timing'>,
+  repository: Repository,
+): Promise<Policy | undefined> {
   try {
     return await loadPolicy(ports, repository);
   } catch (error) {
@@ -40,7 +48,12 @@ const externalId = (commit: string): string => `policy-${commit}`;
 export const isPolicyCheck = (id: string, commit: string): boolean => id === externalId(commit);
 
 /** Publishes a failed check with every policy error and its location. An invalid policy never falls back to the defaults. */
-export async function showBrokenPolicy(ports: OutboxPorts, repository: Repository, commit: string, broken: Problem): Promise<void> {
+export async function showBrokenPolicy(
+  ports: OutboxPorts,
+  repository: Repository,
+  commit: string,
+  broken: Problem,
+): Promise<void> {
   ports.log.warn('no run started: the policy is invalid', { repository: repository.id, commit, code: broken.code });
   const check = renderInvalidPolicy(maskProblem(ports, broken));
   await postCheck(ports, repository, { ...check, commit, externalId: externalId(commit), status: 'completed' });
@@ -48,5 +61,10 @@ export async function showBrokenPolicy(ports: OutboxPorts, repository: Repositor
 
 /** Updates the invalid-policy check when it is re-run after the policy was fixed. */
 export async function showFixedPolicy(ports: OutboxPorts, repository: Repository, commit: string): Promise<void> {
-  await postCheck(ports, repository, { ...renderValidPolicy(), commit, externalId: externalId(commit), status: 'completed' });
+  await postCheck(ports, repository, {
+    ...renderValidPolicy(),
+    commit,
+    externalId: externalId(commit),
+    status: 'completed',
+  });
 }

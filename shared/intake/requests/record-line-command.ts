@@ -18,7 +18,14 @@ import { runIdOf } from '../../store/runs/create-run.ts';
  * @throws LockkeeperError USAGE for an unknown line or invalid acceptance, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a plan file or code host
  * error.
  */
-export async function recordLineCommand(ports: Ports, run: PlanLocation, command: LineCommandRequest, by: Actor, start: string, at: string): Promise<void> {
+export async function recordLineCommand(
+  ports: Ports,
+  run: PlanLocation,
+  command: LineCommandRequest,
+  by: Actor,
+  start: string,
+  at: string,
+): Promise<void> {
   const override = overrideForLineCommand(command, by, at);
   const { lines, policy } = await loadPlan(ports, run);
   assertLineExists(
@@ -26,7 +33,8 @@ export async function recordLineCommand(ports: Ports, run: PlanLocation, command
     lines.map(({ id }) => id),
   );
   const line = lines.find(({ id }) => id === command.line);
-  const writes = line && ports.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));
+  const writes =
+    line && ports.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));
   const scope = runScope(run);
   const wrote = (await readLedgerLine(ports.table, scope, command.line))?.wrote ?? [];
   await authorizeActor(ports, by, {
@@ -35,7 +43,8 @@ export async function recordLineCommand(ports: Ports, run: PlanLocation, command
     environments: environmentsOf(run, { ...(writes === undefined ? {} : { writes }), wrote }),
   });
   if (!override) return;
-  const masked = override.reason === undefined ? override : { ...override, reason: ports.redactor.mask(override.reason) };
+  const masked =
+    override.reason === undefined ? override : { ...override, reason: ports.redactor.mask(override.reason) };
   await recordOverrideForRun(ports, scope, start, runIdOf(start, run), masked);
   ports.log.info('override recorded', { scope, line: command.line, kind: override.kind, through: by.through });
 }

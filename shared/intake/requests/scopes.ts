@@ -15,7 +15,9 @@ export async function listScopeAddresses(
   named: readonly EventRun[],
 ): Promise<ScopeAddress[]> {
   const listed = await listHeads(ports.table, repository.id, scope);
-  const byPolicy = named.map(({ plan, environment }): ScopeAddress => ({ repository: repository.id, plan, environment, scope }));
+  const byPolicy = named.map(
+    ({ plan, environment }): ScopeAddress => ({ repository: repository.id, plan, environment, scope }),
+  );
   const all = [...byPolicy, ...listed.map((item) => item['address'] as ScopeAddress)];
   return [...new Map(all.map((address) => [scopeKey(address), address])).values()];
 }

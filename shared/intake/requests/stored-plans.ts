@@ -24,7 +24,10 @@ export interface StoredPlan {
 type StatePorts = Pick<Ports, 'table' | 'objects'>;
 
 /** Damaged state is listed too, so that `recover` can select it. */
-export async function storedPlans(ports: StatePorts, { repository, environment, scope }: Omit<ScopeAddress, 'plan'>): Promise<StoredPlan[]> {
+export async function storedPlans(
+  ports: StatePorts,
+  { repository, environment, scope }: Omit<ScopeAddress, 'plan'>,
+): Promise<StoredPlan[]> {
   const heads = await listEveryHead(ports.table, repository, scope);
   const found = heads.flatMap((head) => {
     const address = head['address'] as ScopeAddress | undefined;
@@ -42,7 +45,13 @@ async function describe(ports: StatePorts, address: ScopeAddress, head: Item): P
   // Files that share a ledger orphan each other's resources.
   const mayBeShared = ledger?.some(({ entries }) => entries.some(isOrphan)) === true;
   const active = !ledger || lines.length > 0 || head['openRuns'] !== undefined;
-  return { name: address.plan, paths: await appliedPaths(ports, address, mayBeShared), lines, active, hasReceipt: head['receipt'] !== undefined };
+  return {
+    name: address.plan,
+    paths: await appliedPaths(ports, address, mayBeShared),
+    lines,
+    active,
+    hasReceipt: head['receipt'] !== undefined,
+  };
 }
 
 const maxReceiptsRead = 50;
@@ -60,11 +69,13 @@ async function appliedPaths({ objects }: StatePorts, address: ScopeAddress, all:
 }
 
 /** Whether two paths name the same plan file, in either spelling. */
-export const isSameFile = (one: string, other: string): boolean => planSpellings(one).includes(other) || planSpellings(other).includes(one);
+export const isSameFile = (one: string, other: string): boolean =>
+  planSpellings(one).includes(other) || planSpellings(other).includes(one);
 
 /** The plan that last applied a file, else one that applied it earlier. Plans that still have resources come first. */
 export function planThatApplied(stored: readonly StoredPlan[], path: string): StoredPlan | undefined {
-  const rank = ({ paths, active }: StoredPlan): number => (active ? 0 : maxReceiptsRead) + paths.findIndex((one) => isSameFile(one, path));
+  const rank = ({ paths, active }: StoredPlan): number =>
+    (active ? 0 : maxReceiptsRead) + paths.findIndex((one) => isSameFile(one, path));
   return stored.filter(({ paths }) => paths.some((one) => isSameFile(one, path))).sort((a, b) => rank(a) - rank(b))[0];
 }
 
@@ -72,7 +83,11 @@ export function planThatApplied(stored: readonly StoredPlan[], path: string): St
  * Finds a plan that left the policy, by its name or last path. Suggested commands repeat the returned path, so it is the plan's name if the
  * last path now selects another plan.
  */
-export function formerPlan(listed: readonly PlanSource[], stored: readonly StoredPlan[], nameOrPath: string): PlanSource | undefined {
+export function formerPlan(
+  listed: readonly PlanSource[],
+  stored: readonly StoredPlan[],
+  nameOrPath: string,
+): PlanSource | undefined {
   const former = stored.filter(({ name }) => !listed.some((plan) => plan.name === name));
   const found = former.find(({ name }) => name === nameOrPath) ?? planThatApplied(former, nameOrPath);
   if (!found) return undefined;
@@ -88,8 +103,13 @@ export function listedPlan(listed: readonly PlanSource[], nameOrPath: string): P
 }
 
 /** The plan of a stored scope. Receipts and suggested commands repeat its path, so one that left the policy must not get another plan's. */
-export async function planOfScope(ports: StatePorts, listed: readonly PlanSource[], address: ScopeAddress): Promise<PlanSource> {
+export async function planOfScope(
+  ports: StatePorts,
+  listed: readonly PlanSource[],
+  address: ScopeAddress,
+): Promise<PlanSource> {
   const { plan: name } = address;
-  const found = listed.find((plan) => plan.name === name) ?? formerPlan(listed, await storedPlans(ports, address), name);
+  const found =
+    listed.find((plan) => plan.name === name) ?? formerPlan(listed, await storedPlans(ports, address), name);
   return { name, path: found?.path ?? name };
 }

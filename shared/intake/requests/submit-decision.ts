@@ -24,7 +24,8 @@ export async function submitChannelDecision(
   decision: Pick<Decision, 'verdict' | 'person' | 'told' | 'at' | 'reason'>,
 ): Promise<Decision | Problem> {
   const refusal = await refusedReplacement(ports, run, { digest, q }, decision);
-  if (refusal !== undefined) return { code: 'NOT_AN_APPROVER', message: refusal, hint: 'Your earlier decision is unchanged.' };
+  if (refusal !== undefined)
+    return { code: 'NOT_AN_APPROVER', message: refusal, hint: 'Your earlier decision is unchanged.' };
   const record = () => submitDecision(ports, run, { digest, q }, decision);
   const first = await record();
   const isFromOtherIdentity = !isSameChannel(first.person, decision.person) && first.withdrawn === undefined;
@@ -40,7 +41,9 @@ async function refusedReplacement(
   request: Pick<PendingApproval, 'digest' | 'q'>,
   { person, verdict }: Pick<Decision, 'person' | 'verdict'>,
 ): Promise<string | undefined> {
-  const earlier = (await readDecisions(ports.table, { ...request, run: run.id })).find((one) => accountOf(one.person) === accountOf(person));
+  const earlier = (await readDecisions(ports.table, { ...request, run: run.id })).find(
+    (one) => accountOf(one.person) === accountOf(person),
+  );
   if (!earlier || isSameChannel(earlier.person, person)) return undefined;
   // Without a readable policy the decision is recorded and evaluated later: a rejection must not wait for GitHub.
   const policy = await loadPolicy(ports, run.repository).catch(() => undefined);

@@ -15,7 +15,12 @@ export interface RunTrigger {
 export const triggerOf = ({ id, sender }: InboundEvent): RunTrigger => ({ start: id, by: sender.login });
 
 /** Builds a run in the default branch's scope, for its tip or a commit about to be merged. */
-export function buildDefaultBranchRun({ by }: RunTrigger, repository: Repository, { plan, path, environment }: EventRun, commit: string): NewRun {
+export function buildDefaultBranchRun(
+  { by }: RunTrigger,
+  repository: Repository,
+  { plan, path, environment }: EventRun,
+  commit: string,
+): NewRun {
   const branch = repository.defaultBranch;
   return {
     intent: 'follow',

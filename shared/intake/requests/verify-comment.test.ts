@@ -13,7 +13,8 @@ async function failed(): Promise<Harness> {
   return harness;
 }
 
-const runsIn = (harness: Harness): Run[] => harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+const runsIn = (harness: Harness): Run[] =>
+  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 /** Delivers a comment event. `written` is the comment that GitHub returns. */
 async function deliverComment(
@@ -23,7 +24,13 @@ async function deliverComment(
 ): Promise<void> {
   if (written) harness.code.written.set(3, written);
   const format = Object.keys(what).length === 0 ? 2 : 3;
-  await harness.happens({ format, event: 'issue_comment', action: 'created', ...mona, comment: { pullRequest: 7, id: 3, ...what } });
+  await harness.happens({
+    format,
+    event: 'issue_comment',
+    action: 'created',
+    ...mona,
+    comment: { pullRequest: 7, id: 3, ...what },
+  });
   await harness.quiet();
 }
 
@@ -53,7 +60,8 @@ describe.each([
 
   test('gets one reply and starts nothing if it was edited since', async () => {
     const harness = await failed();
-    for (const _ of [1, 2]) await deliverComment(harness, what, { login: 'mona', body: '/lockkeeper prune other', edited: true });
+    for (const _ of [1, 2])
+      await deliverComment(harness, what, { login: 'mona', body: '/lockkeeper prune other', edited: true });
     expect(runsIn(harness)).toHaveLength(1);
     expect([...harness.code.comments].filter(([key]) => key.includes('answer to')).map(([, text]) => text)).toEqual([
       expect.stringContaining('as a new comment'),

@@ -45,7 +45,8 @@ export async function destroyIfAbandoned(
   if (await isDestroyRetryScheduled(ports, head)) return 'tended';
   const left = await findAbandonedRef(ports, repository, address, head);
   if (left === 'kept' || left === 'refused') return left;
-  if (touchesProtectedEnvironment(policy, address, ledger)) return refuse(ports, address, 'the scope has resources in a protected environment');
+  if (touchesProtectedEnvironment(policy, address, ledger))
+    return refuse(ports, address, 'the scope has resources in a protected environment');
   const run: NewRun = {
     intent: 'follow',
     repository,
@@ -75,7 +76,8 @@ async function findAbandonedRef(
 ): Promise<Pick<NewRun, 'commit' | 'branch' | 'pullRequest'> | 'kept' | 'refused'> {
   const owner = scopeOwner(address.scope);
   if (owner === 'default branch') return 'refused'; // Not logged: every repository has this scope.
-  if (owner === undefined) return refuse(ports, address, 'the scope name identifies neither a pull request nor a branch');
+  if (owner === undefined)
+    return refuse(ports, address, 'the scope name identifies neither a pull request nor a branch');
   if ('pullRequest' in owner) {
     const pull = await ports.codeHost.pullRequest(repository, owner.pullRequest);
     if (!pull || pull.open) return 'kept';
@@ -88,7 +90,8 @@ async function findAbandonedRef(
 }
 
 const touchesProtectedEnvironment = (policy: Policy, address: ScopeAddress, ledger: readonly LedgerLine[]): boolean =>
-  isProtected(policy, address.environment) || ledger.some((line) => environmentsOf(address, line).some((environment) => isProtected(policy, environment)));
+  isProtected(policy, address.environment) ||
+  ledger.some((line) => environmentsOf(address, line).some((environment) => isProtected(policy, environment)));
 
 function refuse(ports: Pick<Ports, 'log'>, address: ScopeAddress, why: string): 'refused' {
   ports.log.warn('clean-up skipped a scope', { ...address, why });

@@ -17,8 +17,10 @@ async function cleanUp(harness: Harness): Promise<void> {
 }
 
 const liveNames = (harness: Harness) => harness.provider.names().map((name) => name.slice(0, name.indexOf('=')));
-const destroys = (harness: Harness) => harness.memory.items().filter((item) => item['item'] === 'run' && item['kind'] === 'destroy') as unknown as Run[];
-const counts = (harness: Harness) => harness.logged.filter(({ message }) => message === 'clean-up finished').at(-1)?.fields;
+const destroys = (harness: Harness) =>
+  harness.memory.items().filter((item) => item['item'] === 'run' && item['kind'] === 'destroy') as unknown as Run[];
+const counts = (harness: Harness) =>
+  harness.logged.filter(({ message }) => message === 'clean-up finished').at(-1)?.fields;
 
 function closeWithoutEvent(harness: Harness, number: number): void {
   const pull = harness.code.pulls.get(number);
@@ -89,8 +91,15 @@ describe('the nightly clean-up', () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines('x'));
     await harness.close(7, 'one');
-    await harness.memory.table.write(headKey(scopeOf(7)), { set: { order: 'scope#pr-7#main#preview' } }, { is: 'present' });
-    const listed = async () => [(await listHeads(harness.memory.table, '7101')).length, (await listEveryHead(harness.memory.table, '7101')).length];
+    await harness.memory.table.write(
+      headKey(scopeOf(7)),
+      { set: { order: 'scope#pr-7#main#preview' } },
+      { is: 'present' },
+    );
+    const listed = async () => [
+      (await listHeads(harness.memory.table, '7101')).length,
+      (await listEveryHead(harness.memory.table, '7101')).length,
+    ];
     await cleanUp(harness);
     expect([counts(harness)?.['empty'], await listed()]).toEqual([1, [0, 1]]);
     await harness.release(7, 'two', lines('x'));
@@ -125,11 +134,20 @@ describe('the nightly clean-up', () => {
     await harness.release(7, 'one', lines('x'));
     closeWithoutEvent(harness, 7);
     harness.code.tips.set('main', commitOf('policy'));
-    harness.code.commit(commitOf('policy'), 'lockkeeper.yaml', 'version: 1\nenvironments: { preview: { protected: true } }\n');
+    harness.code.commit(
+      commitOf('policy'),
+      'lockkeeper.yaml',
+      'version: 1\nenvironments: { preview: { protected: true } }\n',
+    );
     await cleanUp(harness);
     expect(liveNames(harness)).toEqual(['x']);
     expect(destroys(harness)).toEqual([]);
-    expect(harness.logged).toContainEqual(expect.objectContaining({ message: 'clean-up skipped a scope', fields: expect.objectContaining({ scope: 'pr-7' }) }));
+    expect(harness.logged).toContainEqual(
+      expect.objectContaining({
+        message: 'clean-up skipped a scope',
+        fields: expect.objectContaining({ scope: 'pr-7' }),
+      }),
+    );
   });
 
   test('removes nothing if the policy is unreadable', async () => {
@@ -172,7 +190,9 @@ describe('the nightly clean-up', () => {
     );
     await cleanUp(harness);
     expect(liveNames(harness).filter((name) => !stuck.has(name))).toEqual([]);
-    expect(harness.logged.filter(({ message }) => message === 'clean-up batch finished').length).toBeGreaterThanOrEqual(2);
+    expect(harness.logged.filter(({ message }) => message === 'clean-up batch finished').length).toBeGreaterThanOrEqual(
+      2,
+    );
     const first = destroys(harness).length;
     harness.provider.faults.clear();
     await cleanUp(harness);
@@ -204,7 +224,11 @@ describe('the nightly clean-up', () => {
   test('leaves a destroy that failed to the sweep, which tries it again', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines('x'));
-    harness.provider.faults.fail(({ method }) => method === 'DELETE', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }), 1);
+    harness.provider.faults.fail(
+      ({ method }) => method === 'DELETE',
+      new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }),
+      1,
+    );
     await harness.close(7, 'one');
     await cleanUp(harness);
     expect([destroys(harness).length, counts(harness)?.['tended']]).toEqual([1, 1]);

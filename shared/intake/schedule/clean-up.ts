@@ -36,7 +36,8 @@ export async function cleanUp(
     const scopes = await scopesAfter(ports, repository, last?.repository === repository.id ? last : undefined);
     const target = scopes.length === 0 ? undefined : await loadRepositoryAndPolicy(ports, repository);
     for (const { order, address } of scopes) {
-      if (visited > 0 && (visited >= maxScopesPerMessage || ports.clock.now() > until)) return queueNextBatch(ports, counts, last as Cursor);
+      if (visited > 0 && (visited >= maxScopesPerMessage || ports.clock.now() > until))
+        return queueNextBatch(ports, counts, last as Cursor);
       counts[target ? await cleanUpScope(ports, target, address) : 'failed'] += 1;
       visited += 1;
       last = { repository: repository.id, order };
@@ -64,7 +65,9 @@ async function scopesAfter(
 ): Promise<{ order: string; address: ScopeAddress }[]> {
   const listed = await listHeads(ports.table, repository.id);
   const heads = listed.map((item) => ({ order: String(item['order']), address: item['address'] as ScopeAddress }));
-  return heads.filter(({ order }) => after === undefined || order > after.order).sort((a, b) => (a.order < b.order ? -1 : 1));
+  return heads
+    .filter(({ order }) => after === undefined || order > after.order)
+    .sort((a, b) => (a.order < b.order ? -1 : 1));
 }
 
 /** Returns undefined if either cannot be read; the repository is then skipped until the next night. */
@@ -77,7 +80,8 @@ async function loadRepositoryAndPolicy(
     if (repository) return { repository, policy: await loadPolicy(ports, repository) };
     const next = `lockkeeper retire ${known.id} --stack ${ports.stackName ?? '<name>'}`;
     const about = { repository: known.id, name: `${known.owner}/${known.name}`, next };
-    if ((await occupiedScopes(ports.table, known.id)).length > 0) ports.log.warn('repository was deleted or the GitHub App has no access to it', about);
+    if ((await occupiedScopes(ports.table, known.id)).length > 0)
+      ports.log.warn('repository was deleted or the GitHub App has no access to it', about);
     return undefined;
   });
 }
@@ -86,10 +90,15 @@ const cleanUpScope = async (
   ports: BasePorts & Pick<Ports, 'codeHost' | 'objects'>,
   target: Parameters<typeof destroyIfAbandoned>[1],
   address: ScopeAddress,
-): Promise<keyof Counts> => (await logFailure(ports, { ...address }, () => destroyIfAbandoned(ports, target, address))) ?? 'failed';
+): Promise<keyof Counts> =>
+  (await logFailure(ports, { ...address }, () => destroyIfAbandoned(ports, target, address))) ?? 'failed';
 
 /** Logs and swallows errors so that the clean-up continues. */
-async function logFailure<T>(ports: Pick<Ports, 'log'>, about: Record<string, string>, action: () => Promise<T>): Promise<T | undefined> {
+async function logFailure<T>(
+  ports: Pick<Ports, 'log'>,
+  about: Record<string, string>,
+  action: () => Promise<T>,
+): Promise<T | undefined> {
   try {
     return await action();
   } catch (error) {

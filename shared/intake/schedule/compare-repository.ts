@@ -52,23 +52,47 @@ interface Comparison {
  * queries and no GitHub request.
  * @returns the number of events recorded.
  */
-export async function compareRepository(ports: Comparison['ports'], { repository, tip, pushedAt, pulls }: RepositoryState): Promise<number> {
+export async function compareRepository(
+  ports: Comparison['ports'],
+  { repository, tip, pushedAt, pulls }: RepositoryState,
+): Promise<number> {
   let listed: Promise<Run[]> | undefined;
   const handled = await readHandledRefs(ports.table, repository.id);
-  const comparison: Comparison = { ports, repository, handled, runs: () => (listed ??= recentRuns(ports.table, repository.id)) };
+  const comparison: Comparison = {
+    ports,
+    repository,
+    handled,
+    runs: () => (listed ??= recentRuns(ports.table, repository.id)),
+  };
   const { defaultBranch } = repository;
-  const main = { scope: mainScope, branch: defaultBranch, commit: tip, state: branchState(repository, tip), changedAt: pushedAt };
+  const main = {
+    scope: mainScope,
+    branch: defaultBranch,
+    commit: tip,
+    state: branchState(repository, tip),
+    changedAt: pushedAt,
+  };
   const recorded = [await compareRef(comparison, { ...main, event: missedPush(repository, tip) })];
   const scopeOf = (pullRequest: number): string => scopeName({ pullRequest, branch: '', defaultBranch });
   // mutation-point: sweep.closed-pull-requests
   recorded.push(...(await compareClosed(comparison, new Set(pulls.map(({ number }) => scopeOf(number))))));
 
   const active = pulls.filter(({ head, updatedAt }) => !head.fork && updatedAt >= ports.clock.now() - maxIdleMs);
-  const rules = active.some(({ number }) => handled.has(scopeOf(number))) ? await currentRules(comparison, main.state) : undefined;
+  const rules = active.some(({ number }) => handled.has(scopeOf(number)))
+    ? await currentRules(comparison, main.state)
+    : undefined;
   for (const pull of active) {
     const { number, head, updatedAt, openedBy } = pull;
-    const ref = { scope: scopeOf(number), branch: head.branch, commit: head.sha, state: pullRequestState(repository, pull), changedAt: updatedAt };
-    recorded.push(await compareRef(comparison, { ...ref, event: missedPullRequest(pull), author: openedBy?.login }, rules));
+    const ref = {
+      scope: scopeOf(number),
+      branch: head.branch,
+      commit: head.sha,
+      state: pullRequestState(repository, pull),
+      changedAt: updatedAt,
+    };
+    recorded.push(
+      await compareRef(comparison, { ...ref, event: missedPullRequest(pull), author: openedBy?.login }, rules),
+    );
   }
   return recorded.filter(Boolean).length;
 }
@@ -76,7 +100,9 @@ export async function compareRepository(ports: Comparison['ports'], { repository
 /** The policy is read only if the push that brought the tip has not been handled. */
 async function currentRules({ ports, repository, handled }: Comparison, state: string): Promise<string | undefined> {
   const main = handled.get(mainScope);
-  return main?.state === state ? main.rules : pullRequestRules((await findPolicy(ports, repository)).policy, repository);
+  return main?.state === state
+    ? main.rules
+    : pullRequestRules((await findPolicy(ports, repository)).policy, repository);
 }
 
 /** Returns whether an event was recorded. */
@@ -98,9 +124,14 @@ async function compareRef(comparison: Comparison, ref: Ref, rules?: string): Pro
 }
 
 /** A state that was handled needs new runs if it went away and came back unreported, as when a pull request is closed and reopened. */
-async function wasUndone({ ports, repository, runs }: Comparison, { scope, commit, branch, changedAt }: Ref): Promise<boolean> {
+async function wasUndone(
+  { ports, repository, runs }: Comparison,
+  { scope, commit, branch, changedAt }: Ref,
+): Promise<boolean> {
   const all = await runs();
-  const own = all.filter((run) => run.scope === scope && run.commit === commit && followsBranch(run) && !isDashboardRun(run));
+  const own = all.filter(
+    (run) => run.scope === scope && run.commit === commit && followsBranch(run) && !isDashboardRun(run),
+  );
   for (const run of own) if (!(await hasRun(ports.table, all, { ...run, branch }))) return true;
   if (own.every(hasEnded)) await updateHandledRef(ports, repository.id, scope, { compared: changedAt }, ['noticed']);
   return false;
@@ -110,13 +141,20 @@ async function wasUndone({ ports, repository, runs }: Comparison, { scope, commi
 async function compareClosed(comparison: Comparison, open: ReadonlySet<string>): Promise<boolean[]> {
   const { ports, repository, handled } = comparison;
   const previews = Map.groupBy(await livePreviews(ports.table, repository.id), ({ scope }) => scope);
-  for (const scope of handled.keys()) if (scope !== mainScope && !open.has(scope) && !previews.has(scope)) await forgetHandledRef(ports, repository.id, scope);
+  for (const scope of handled.keys())
+    if (scope !== mainScope && !open.has(scope) && !previews.has(scope))
+      await forgetHandledRef(ports, repository.id, scope);
   const recorded: boolean[] = [];
-  for (const [scope, addresses] of previews) if (!open.has(scope)) recorded.push(await comparePreview(comparison, scope, addresses));
+  for (const [scope, addresses] of previews)
+    if (!open.has(scope)) recorded.push(await comparePreview(comparison, scope, addresses));
   return recorded;
 }
 
-async function comparePreview({ ports, repository, handled, runs }: Comparison, scope: string, addresses: readonly ScopeAddress[]): Promise<boolean> {
+async function comparePreview(
+  { ports, repository, handled, runs }: Comparison,
+  scope: string,
+  addresses: readonly ScopeAddress[],
+): Promise<boolean> {
   const all = await runs();
   const wasClosed = handled.get(scope)?.state === closedState;
   const needsDestroy = ({ plan, environment }: ScopeAddress): boolean => {

@@ -9,11 +9,16 @@ import { recoverMissedEvents } from './missed-events.ts';
 const lines = [{ id: 'a', things: { x: '1' } }];
 const minute = 60_000;
 const day = 24 * 60 * minute;
-const runsOf = (harness: Harness): Run[] => harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+const runsOf = (harness: Harness): Run[] =>
+  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 /** Triggers the controller's poll for missed events. */
 async function poll(harness: Harness): Promise<void> {
-  harness.queues.deliver({ queue: 'control', at: harness.clock.now(), message: { format: 3, look: 'lost', group: 'schedule' } });
+  harness.queues.deliver({
+    queue: 'control',
+    at: harness.clock.now(),
+    message: { format: 3, look: 'lost', group: 'schedule' },
+  });
   await harness.quiet();
 }
 
@@ -48,7 +53,10 @@ describe('deliveries that failed', () => {
       },
     ],
     ['failed only just now', (harness: Harness) => addDelivery(harness, 'one', 502, 2)],
-    ['are older than GitHub repeats them', (harness: Harness) => addDelivery(harness, 'one', 502, (3 * day) / minute + 1)],
+    [
+      'are older than GitHub repeats them',
+      (harness: Harness) => addDelivery(harness, 'one', 502, (3 * day) / minute + 1),
+    ],
     [
       'failed as often as is tried',
       (harness: Harness) => {
@@ -81,7 +89,12 @@ describe('an open pull request whose head has no run', () => {
     await harness.happens({ format: 2, event: 'push', ...mona, push: { branch: 'elsewhere', sha: commitOf('zero') } });
     await harness.quiet();
     harness.pull(7, 'one', plan ?? []);
-    if (!plan) harness.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('planless'), branch: 'feat-7', fork: false } });
+    if (!plan)
+      harness.code.pulls.set(7, {
+        number: 7,
+        open: true,
+        head: { sha: commitOf('planless'), branch: 'feat-7', fork: false },
+      });
     harness.code.updated.set(7, harness.clock.now() - minutes * minute);
     return harness;
   }
@@ -89,7 +102,9 @@ describe('an open pull request whose head has no run', () => {
   test('gets the run that its lost event should have started', async () => {
     const harness = await withMissedPullRequest(20);
     await poll(harness);
-    expect(runsOf(harness)).toMatchObject([{ pullRequest: 7, commit: commitOf('one'), outcome: 'complete', triggeredBy: 'mona' }]);
+    expect(runsOf(harness)).toMatchObject([
+      { pullRequest: 7, commit: commitOf('one'), outcome: 'complete', triggeredBy: 'mona' },
+    ]);
     expect(harness.provider.names()).toEqual(['x=1']);
   });
 
@@ -191,7 +206,14 @@ describe('a busy organisation', () => {
     const harness = createHarness();
     const at = harness.clock.now() - 6 * minute;
     for (let count = 0; count < 3000; count += 1)
-      harness.code.deliveries.push({ id: `${count}`, guid: `${count}`, at, status: count % 2 ? 502 : 204, event: 'check_run', action: 'completed' });
+      harness.code.deliveries.push({
+        id: `${count}`,
+        guid: `${count}`,
+        at,
+        status: count % 2 ? 502 : 204,
+        event: 'check_run',
+        action: 'completed',
+      });
     addDelivery(harness, 'lost', 502, 14);
     await poll(harness);
     expect(harness.code.askedAgain).toEqual(['lost-3000']);
@@ -210,15 +232,23 @@ describe('a busy organisation', () => {
 
   test('has every repository compared, in several messages if time runs out', async () => {
     const harness = createHarness();
-    for (let id = 1; id < 45; id += 1) harness.code.installed.push({ ...repository, id: `${id}`, name: `service-${id}` });
+    for (let id = 1; id < 45; id += 1)
+      harness.code.installed.push({ ...repository, id: `${id}`, name: `service-${id}` });
     harness.code.onAsk = (question) => void (question === 'inventory' && harness.clock.advance(minute));
     await poll(harness);
-    expect(harness.logged.filter(({ message }) => message === 'checked for missed events').map(({ fields }) => fields?.['untold'])).toEqual([20, 20, 5]);
+    expect(
+      harness.logged
+        .filter(({ message }) => message === 'checked for missed events')
+        .map(({ fields }) => fields?.['untold']),
+    ).toEqual([20, 20, 5]);
   });
 });
 
 describe('a name on the allow-list', () => {
-  const servesName = (harness: Harness) => ({ ...harness.world(), serves: ({ owner, name }: typeof repository) => `${owner}/${name}` === 'acme/storefront' });
+  const servesName = (harness: Harness) => ({
+    ...harness.world(),
+    serves: ({ owner, name }: typeof repository) => `${owner}/${name}` === 'acme/storefront',
+  });
   const [moved, newcomer] = [
     { ...repository, owner: 'globex', name: 'shop' },
     { ...repository, id: '9' },
@@ -229,7 +259,11 @@ describe('a name on the allow-list', () => {
     await recordRepository(harness.world(), repository);
     harness.code.installed.splice(0, 1, moved, newcomer);
     const others = [newcomer, { ...moved, id: '10' }];
-    expect(await Promise.all([moved, ...others].map((one) => isServed(servesName(harness), one)))).toEqual([true, false, false]);
+    expect(await Promise.all([moved, ...others].map((one) => isServed(servesName(harness), one)))).toEqual([
+      true,
+      false,
+      false,
+    ]);
   });
 
   test('passes to a repository that replaces a deleted one', async () => {

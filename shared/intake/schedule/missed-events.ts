@@ -14,17 +14,30 @@ type PollPorts = BasePorts & Pick<Ports, 'codeHost' | 'serves'>;
  * Errors are only logged, because the next sweep tries again.
  * @param after the last repository id that an earlier message of this sweep compared before it ran out of time.
  */
-export async function recoverMissedEvents(ports: PollPorts, { after }: { readonly after?: string | undefined } = {}): Promise<void> {
+export async function recoverMissedEvents(
+  ports: PollPorts,
+  { after }: { readonly after?: string | undefined } = {},
+): Promise<void> {
   const { inventory } = ports.codeHost;
   const share = (part: number): number => ports.clock.now() + ports.timing.functionTimeout * part;
   const [deliveriesUntil, until] = [share(1 / 4), share(1 / 2)];
-  const redelivered = after === undefined ? await attempt(ports, 'failed deliveries', () => redeliverFailedWebhooks(ports, deliveriesUntil)) : 0;
-  const untold = inventory && (await attempt(ports, 'repositories', () => compareRepositories(ports, inventory, after ?? '', until)));
+  const redelivered =
+    after === undefined
+      ? await attempt(ports, 'failed deliveries', () => redeliverFailedWebhooks(ports, deliveriesUntil))
+      : 0;
+  const untold =
+    inventory &&
+    (await attempt(ports, 'repositories', () => compareRepositories(ports, inventory, after ?? '', until)));
   ports.log.info('checked for missed events', { redelivered: redelivered ?? 0, untold: untold ?? 0 });
 }
 
 /** Returns the number of events recorded. A batch or repository that fails does not stop the others. */
-async function compareRepositories(ports: PollPorts, inventory: HostInventory, after: string, until: number): Promise<number> {
+async function compareRepositories(
+  ports: PollPorts,
+  inventory: HostInventory,
+  after: string,
+  until: number,
+): Promise<number> {
   const installed = await inventory.repositories((error) => warn(ports, 'an installation', error));
   const known = new Set((await everyRepository(ports.table)).map(({ id }) => id));
   const left = installed
@@ -33,16 +46,29 @@ async function compareRepositories(ports: PollPorts, inventory: HostInventory, a
   let recorded = 0;
   for (let start = 0; start < left.length; start += maxRepositoriesPerRead) {
     if (start > 0 && ports.clock.now() > until) {
-      await ports.queues.control({ format: controlFormat.missedEvents, look: 'lost', after: left[start - 1]?.repository.id as string, group: 'schedule' });
+      await ports.queues.control({
+        format: controlFormat.missedEvents,
+        look: 'lost',
+        after: left[start - 1]?.repository.id as string,
+        group: 'schedule',
+      });
       break;
     }
-    for (const batch of Map.groupBy(left.slice(start, start + maxRepositoriesPerRead), ({ repository }) => repository.owner).values())
-      recorded += (await attempt(ports, 'branches and pull requests', () => compareBatch(ports, inventory, batch))) ?? 0;
+    for (const batch of Map.groupBy(
+      left.slice(start, start + maxRepositoriesPerRead),
+      ({ repository }) => repository.owner,
+    ).values())
+      recorded +=
+        (await attempt(ports, 'branches and pull requests', () => compareBatch(ports, inventory, batch))) ?? 0;
   }
   return recorded;
 }
 
-async function compareBatch(ports: PollPorts, inventory: HostInventory, batch: readonly InstalledRepository[]): Promise<number> {
+async function compareBatch(
+  ports: PollPorts,
+  inventory: HostInventory,
+  batch: readonly InstalledRepository[],
+): Promise<number> {
   const served = await Promise.all(batch.map(({ repository }) => isServed(ports, repository)));
   let recorded = 0;
   for (const state of await inventory.states(batch.filter((_, at) => served[at]))) {
@@ -55,7 +81,12 @@ async function compareBatch(ports: PollPorts, inventory: HostInventory, batch: r
   return recorded;
 }
 
-async function attempt(ports: Pick<Ports, 'log'>, what: string, check: () => Promise<number>, about: Record<string, string> = {}): Promise<number | undefined> {
+async function attempt(
+  ports: Pick<Ports, 'log'>,
+  what: string,
+  check: () => Promise<number>,
+  about: Record<string, string> = {},
+): Promise<number | undefined> {
   try {
     return await check();
   } catch (error) {

@@ -10,7 +10,8 @@ import { recoveredPrefix } from '../requests/handled-state.ts';
 const ninetyDays = 90 * 24 * 3600;
 
 /** The push or pull request event that GitHub would have sent. */
-export const missedPush = ({ defaultBranch }: Repository, sha: string) => ({ format: 2, event: 'push', push: { branch: defaultBranch, sha } }) as const;
+export const missedPush = ({ defaultBranch }: Repository, sha: string) =>
+  ({ format: 2, event: 'push', push: { branch: defaultBranch, sha } }) as const;
 export const missedPullRequest = ({ number, open, head }: PullRequest) =>
   ({
     format: 1,
@@ -25,15 +26,30 @@ export type MissedEvent = ReturnType<typeof missedPush> | ReturnType<typeof miss
  * Stores and queues an event in place of a lost webhook. Duplicates of one sweep record it once, and a later sweep records it again if it had
  * no effect. After a crash before queuing, the next sweep queues it.
  */
-export async function recordMissedEvent(ports: BasePorts, repository: Repository, event: MissedEvent, login: string): Promise<void> {
+export async function recordMissedEvent(
+  ports: BasePorts,
+  repository: Repository,
+  event: MissedEvent,
+  login: string,
+): Promise<void> {
   const now = ports.clock.now();
   const deliveryId = `${recoveredPrefix}${repository.id}:${sha256(JSON.stringify(event)).slice(0, 16)}:${Math.floor(now / 60_000)}`;
   const id = sha256(deliveryId).slice(0, 32);
   const receivedAt = new Date(now).toISOString();
   const sender = { login, type: login.endsWith('[bot]') ? 'Bot' : 'User' };
   const recorded = { status: 'recorded', receivedAt, since: receivedAt, ttl: Math.floor(now / 1000) + ninetyDays };
-  await write(ports, runKey(id), { put: { kind: 'intake', id, source: 'github', deliveryId, repository, sender, ...event, ...recorded } }, absent);
+  await write(
+    ports,
+    runKey(id),
+    { put: { kind: 'intake', id, source: 'github', deliveryId, repository, sender, ...event, ...recorded } },
+    absent,
+  );
   const pullRequest = 'pullRequest' in event ? { pullRequest: event.pullRequest.number } : {};
-  ports.log.info('recorded an event in place of a missed webhook', { intake: id, repository: repository.id, event: event.event, ...pullRequest });
+  ports.log.info('recorded an event in place of a missed webhook', {
+    intake: id,
+    repository: repository.id,
+    event: event.event,
+    ...pullRequest,
+  });
   await ports.queues.control({ format: controlFormat.wake, run: id, group: repository.id });
 }

@@ -19,10 +19,21 @@ export async function rescanDrifted(
   for (const environment of Object.keys(policy.environments)) {
     if (!environmentPolicy(policy, environment).drift.enabled) continue;
     for (const { name, path } of await plansReleasedIn(ports, repository, policy, environment)) {
-      const known = await readDriftStates(ports.table, scopeKey({ repository: repository.id, plan: name, environment, scope: mainScope }));
-      const lines = [...known.values()].filter((one) => one.drifted !== undefined || one.failed !== undefined).map(({ line }) => line);
+      const known = await readDriftStates(
+        ports.table,
+        scopeKey({ repository: repository.id, plan: name, environment, scope: mainScope }),
+      );
+      const lines = [...known.values()]
+        .filter((one) => one.drifted !== undefined || one.failed !== undefined)
+        .map(({ line }) => line);
       if (lines.length === 0 || !(await planFileAt(ports.codeHost, repository, path, commit))) continue;
-      await startScan(ports, { repository, plan: { name, path }, environment, commit, scan: { by: 'push', slot: commit, lines } });
+      await startScan(ports, {
+        repository,
+        plan: { name, path },
+        environment,
+        commit,
+        scan: { by: 'push', slot: commit, lines },
+      });
     }
   }
 }

@@ -19,7 +19,10 @@ import { findPolicy } from '../requests/policy.ts';
  * Starts an environment's scans for one time slot under the current policy, then advances the schedule. Safe to repeat after a crash, because
  * run ids are derived from the slot. Skips slots that were already handled or are more than one interval old.
  */
-export async function startScheduledScans(ports: BasePorts & Pick<Ports, 'codeHost' | 'serves'>, { group, environment, slot }: ScanMessage): Promise<void> {
+export async function startScheduledScans(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'serves'>,
+  { group, environment, slot }: ScanMessage,
+): Promise<void> {
   const item = await readScanSchedule(ports, group, environment);
   if (!item || item.next > slot) return;
   const logFields = { repository: group, environment, slot };
@@ -28,7 +31,8 @@ export async function startScheduledScans(ports: BasePorts & Pick<Ports, 'codeHo
     return void (await advanceScanSchedule(ports, item, nextSlot(slotAt(item, ports.clock.now()), item.scheduleMs)));
   }
   const repository = await findOnCodeHost(ports, item.repository);
-  if (!repository && !hasLapsed(item, ports.clock.now())) return ports.log.warn('delayed a scan: the GitHub App cannot read the repository', logFields);
+  if (!repository && !hasLapsed(item, ports.clock.now()))
+    return ports.log.warn('delayed a scan: the GitHub App cannot read the repository', logFields);
   if (!repository || !(await isServed(ports, repository))) {
     ports.log.warn('disabled scans: the repository is missing, inaccessible or not on the allow-list', logFields);
     // If the repository returns, the sweep handles its default branch again, which restores the schedule.
@@ -81,7 +85,10 @@ export async function plansReleasedIn(
   const has = await Promise.all(
     policy.plans.map(async ({ name, events }) => {
       if (events.push.includes(environment)) return true;
-      return (await readHead(table, scopeKey({ repository: repository.id, plan: name, environment, scope: mainScope }))) !== undefined;
+      return (
+        (await readHead(table, scopeKey({ repository: repository.id, plan: name, environment, scope: mainScope }))) !==
+        undefined
+      );
     }),
   );
   return policy.plans.filter((_, at) => has[at]);

@@ -37,8 +37,11 @@ export async function clickStep(ports: Ports, id: string): Promise<void> {
 async function handle(ports: Ports, chat: Chat, click: SlackClick): Promise<void> {
   const run = await readRun(ports.table, click.question.run);
   const refusal = await decide(ports, chat, click, run);
-  if (refusal) ports.log.info('refused a Slack click', { delivery: click.id, run: click.question.run, code: refusal.code });
-  const text = refusal ? refusalText(maskProblem(ports, refusal).message) : decisionRecordedText(click.verdict, click.question.digest);
+  if (refusal)
+    ports.log.info('refused a Slack click', { delivery: click.id, run: click.question.run, code: refusal.code });
+  const text = refusal
+    ? refusalText(maskProblem(ports, refusal).message)
+    : decisionRecordedText(click.verdict, click.question.digest);
   try {
     await chat.postEphemeral(click.channel, click.user, text);
   } catch (error) {
@@ -51,7 +54,8 @@ async function handle(ports: Ports, chat: Chat, click: SlackClick): Promise<void
 async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | undefined): Promise<Problem | undefined> {
   const { q, digest } = click.question;
   if (run?.repository.id !== click.repository.id) return unknown('This approval request was not found.');
-  if ((await chat.team()) !== click.team) return notAPerson('Your account is not in the Slack workspace connected to this installation.');
+  if ((await chat.team()) !== click.team)
+    return notAPerson('Your account is not in the Slack workspace connected to this installation.');
   // mutation-point: slack.open-request
   const question = await openRequestOf(ports, run);
   // mutation-point: slack.match-request
@@ -67,21 +71,30 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
   }
   const person = { name, through: 'slack', principal: click.user } as const;
   // mutation-point: slack.record-decision
-  const current = await submitChannelDecision(ports, run, { digest, q }, { verdict: click.verdict, person, told: click.id, at: click.receivedAt });
+  const current = await submitChannelDecision(
+    ports,
+    run,
+    { digest, q },
+    { verdict: click.verdict, person, told: click.id, at: click.receivedAt },
+  );
   return 'code' in current ? current : whyIgnored(ports, run, current);
 }
 
 /** Also wakes the run, which may not have noticed the expiry yet. */
 async function refuseExpired(ports: Pick<Ports, 'queues'>, run: Run, expiresAt: number): Promise<Problem> {
   await queueStep(ports, run);
-  return unknown(`This approval request expired at ${formatUtc(new Date(expiresAt).toISOString())}. The plan will not be applied.`);
+  return unknown(
+    `This approval request expired at ${formatUtc(new Date(expiresAt).toISOString())}. The plan will not be applied.`,
+  );
 }
 
 /** Also refreshes the stale card, in case its final update was lost. */
 async function refuseStale(ports: Ports, { channel, message, question }: SlackClick, run: Run): Promise<Problem> {
   await refreshClickedCard(ports, run, { channel, ts: message });
   const explanation = await explainClosedRequestInRun(ports, run, question.digest);
-  return unknown(explanation ?? 'This approval request is no longer pending. See the GitHub check for the current state.');
+  return unknown(
+    explanation ?? 'This approval request is no longer pending. See the GitHub check for the current state.',
+  );
 }
 
 /** Returns policy errors and rethrows transient ones. */
@@ -91,7 +104,10 @@ async function orProblem<T extends object>(read: () => Promise<T>): Promise<T | 
   } catch (error) {
     const problem = problemOf(error);
     if (isTransientProblem(problem)) throw error;
-    return { ...problem, message: `Plans cannot be approved or rejected until lockkeeper.yaml is fixed. ${problem.message}` };
+    return {
+      ...problem,
+      message: `Plans cannot be approved or rejected until lockkeeper.yaml is fixed. ${problem.message}`,
+    };
   }
 }
 

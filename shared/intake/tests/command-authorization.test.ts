@@ -2,7 +2,14 @@ import { describe, expect, test } from 'vitest';
 import type { CommandRecord } from '../../../events/command-record.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { answer, principalOf, throughAws } from '../../../test/support/harness/approvals.ts';
-import { commitOf, createHarness, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  planOf,
+  planPath,
+  repository,
+} from '../../../test/support/harness/harness.ts';
 import { commandIdOf, commandKey } from '../../table/keys.ts';
 
 const stranger = 'arn:aws:iam::123456789012:user/nobody';
@@ -15,7 +22,10 @@ const lines = (prefix: string) => [
 async function setUp(): Promise<Harness> {
   const harness = createHarness('deployed');
   const listed = (...logins: string[]) => logins.map((github) => ({ github, aws: principalOf(github) }));
-  const policy = { version: 1, environments: { production: { approvers: listed('kim', 'ada') }, staging: { approvers: listed('bob') } } };
+  const policy = {
+    version: 1,
+    environments: { production: { approvers: listed('kim', 'ada') }, staging: { approvers: listed('bob') } },
+  };
   harness.code.repository = { id: repository.id, defaultBranch: 'main' };
   harness.code.commit(commitOf('tip'), 'lockkeeper.yaml', JSON.stringify(policy));
   for (const login of ['kim', 'ada', 'bob']) harness.code.people.set(login, 'write');
@@ -46,11 +56,17 @@ const commands = {
   prune: { intent: 'prune' as const, format: 2 as const, confirmed: true as const },
 };
 
-async function runCommand(harness: Harness, change: Partial<CommandRecord>, login: string, environment: string): Promise<CommandRecord> {
+async function runCommand(
+  harness: Harness,
+  change: Partial<CommandRecord>,
+  login: string,
+  environment: string,
+): Promise<CommandRecord> {
   const world = harness.world();
   const now = new Date(harness.clock.now()).toISOString();
   const person = login === 'nobody' ? { principal: stranger } : { principal: principalOf(login), name: login };
-  const where = environment === 'production' ? { environment, branch: 'main' } : { environment, branch: 'feat-7', pullRequest: 7 };
+  const where =
+    environment === 'production' ? { environment, branch: 'main' } : { environment, branch: 'feat-7', pullRequest: 7 };
   const command: CommandRecord = {
     format: 1,
     kind: 'command',
@@ -81,7 +97,14 @@ describe('cancel and undo use the same authorization (I7)', () => {
     return runCommand(harness, { intent: 'undo', format: 2, again: String(run?.['id']) }, login, 'production');
   };
   const cancelled = async (harness: Harness, login: string) => {
-    const id = await harness.command({ commit: 'tip', environment: 'production', scope: 'main', branch: 'main', intent: 'destroy', options: { busy: 'wait' } });
+    const id = await harness.command({
+      commit: 'tip',
+      environment: 'production',
+      scope: 'main',
+      branch: 'main',
+      intent: 'destroy',
+      options: { busy: 'wait' },
+    });
     await harness.quiet();
     return runCommand(harness, { intent: 'cancel', format: 2, again: id }, login, 'production');
   };

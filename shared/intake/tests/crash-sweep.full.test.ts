@@ -4,7 +4,8 @@ import { commitOf, type Harness, mona } from '../../../test/support/harness/harn
 import type { Run } from '../../model/run/run.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
-const runsOf = (harness: Harness): Run[] => harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+const runsOf = (harness: Harness): Run[] =>
+  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 const events = (harness: Harness) => harness.memory.items().filter((item) => item['kind'] === 'intake');
 
 /** Drains the queues, then runs the schedule a few times while work is pending. */
@@ -29,11 +30,19 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
   'a push creates one approval request, shown on its commit and on the merged pull request': async (harness) => {
     harness.code.merged.set(commitOf('one'), 7);
     const id = await harness.push('one', lines);
-    await settled(harness, () => hasUnprocessedEvent(harness) || !runsOf(harness).some((run) => run.phase === 'awaiting'));
+    await settled(
+      harness,
+      () => hasUnprocessedEvent(harness) || !runsOf(harness).some((run) => run.phase === 'awaiting'),
+    );
     if ((await harness.run(id)).outcome === 'failed' && mayFail(harness)) return;
     expect(runsOf(harness)).toMatchObject([{ id, phase: 'awaiting', question: { q: 1 } }]);
-    expect(harness.code.checks.get(`${commitOf('one')} lockkeeper / production`)).toMatchObject({ conclusion: 'action_required', externalId: id });
-    expect([...harness.code.comments.keys()]).toEqual([expect.stringContaining('7 <!-- lockkeeper after the merge: main/production')]);
+    expect(harness.code.checks.get(`${commitOf('one')} lockkeeper / production`)).toMatchObject({
+      conclusion: 'action_required',
+      externalId: id,
+    });
+    expect([...harness.code.comments.keys()]).toEqual([
+      expect.stringContaining('7 <!-- lockkeeper after the merge: main/production'),
+    ]);
     expect(harness.provider.writes).toEqual([]);
   },
 
@@ -47,7 +56,13 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
 
   'a re-run runs once': async (harness) => {
     const first = await failed(harness);
-    await harness.happens({ format: 2, event: 'check_run', action: 'rerequested', ...mona, check: { sha: commitOf('one'), externalId: first.id } });
+    await harness.happens({
+      format: 2,
+      event: 'check_run',
+      action: 'rerequested',
+      ...mona,
+      check: { sha: commitOf('one'), externalId: first.id },
+    });
     await settled(harness, () => hasUnprocessedEvent(harness) || runsOf(harness).some((run) => run.phase !== 'done'));
     await runUntilIdle(harness);
     const again = runsOf(harness).filter(({ retryOf }) => retryOf === first.id);
@@ -63,7 +78,11 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
     harness.pull(7, 'one', lines);
     harness.code.updated.set(7, harness.clock.now() - 20 * 60_000);
     for (let times = 0; times < 3; times += 1) {
-      harness.queues.deliver({ queue: 'control', at: harness.clock.now(), message: { format: 3, look: 'lost', group: 'schedule' } });
+      harness.queues.deliver({
+        queue: 'control',
+        at: harness.clock.now(),
+        message: { format: 3, look: 'lost', group: 'schedule' },
+      });
       await settled(harness, () => hasUnprocessedEvent(harness) || runsOf(harness).some((run) => run.phase !== 'done'));
     }
     await runUntilIdle(harness);

@@ -15,7 +15,11 @@ async function awaitingApproval(): Promise<{ harness: Harness; run: Run }> {
   return { harness, run: await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]) };
 }
 
-const requestOf = ({ id, question }: Run) => ({ run: id, q: question?.q as number, digest: question?.digest as string });
+const requestOf = ({ id, question }: Run) => ({
+  run: id,
+  q: question?.q as number,
+  digest: question?.digest as string,
+});
 const decisionsOf = (harness: Harness, run: Run) => readDecisions(harness.memory.table, requestOf(run));
 
 const nextMessage = (harness: Harness) => harness.deliver(harness.queues.takeAt(0) as Queued);
@@ -23,7 +27,11 @@ const nextMessage = (harness: Harness) => harness.deliver(harness.queues.takeAt(
 /** Processes the next message but crashes before marking its record done, so it is redelivered. */
 async function crashBeforeDone(harness: Harness, item: string): Promise<void> {
   harness.memory.faults.fail(
-    (call) => call.op === 'write' && call.key.pk.startsWith(item) && 'set' in call.change && call.change.set?.['status'] === 'done',
+    (call) =>
+      call.op === 'write' &&
+      call.key.pk.startsWith(item) &&
+      'set' in call.change &&
+      call.change.set?.['status'] === 'done',
     new Error('gone'),
   );
   await nextMessage(harness);
@@ -31,7 +39,10 @@ async function crashBeforeDone(harness: Harness, item: string): Promise<void> {
 
 async function withdraw(harness: Harness, run: Run): Promise<void> {
   harness.clock.advance(1000);
-  await withdrawDecisionByDigest(harness.world(), repository.id, requestOf(run).digest, { name: 'alex', through: 'github' });
+  await withdrawDecisionByDigest(harness.world(), repository.id, requestOf(run).digest, {
+    name: 'alex',
+    through: 'github',
+  });
 }
 
 async function drain(harness: Harness): Promise<void> {
@@ -70,7 +81,14 @@ test('a redelivered check button click does not restore a withdrawn approval (P7
     id: 1,
     pressed: { verb: 'approve', digest, question: approvalRequestTag({ run: run.id, q: run.question?.q ?? 0 }) },
   } as const;
-  await harness.happens({ format: 4, event: 'check_run', action: 'requested_action', repository, sender: { login: 'alex', type: 'User' }, check });
+  await harness.happens({
+    format: 4,
+    event: 'check_run',
+    action: 'requested_action',
+    repository,
+    sender: { login: 'alex', type: 'User' },
+    check,
+  });
   await crashBeforeDone(harness, 'RUN#');
   expect(await decisionsOf(harness, run)).toHaveLength(1);
   await withdraw(harness, run);
@@ -86,5 +104,7 @@ test('a new click after a withdrawal approves', async () => {
   harness.clock.advance(1000);
   await press(harness, { user: 'U0000ALEX', button: 'Approve' });
   await drain(harness);
-  expect(await decisionsOf(harness, run)).toMatchObject([{ verdict: 'approve', person: { name: 'alex', through: 'slack' } }]);
+  expect(await decisionsOf(harness, run)).toMatchObject([
+    { verdict: 'approve', person: { name: 'alex', through: 'slack' } },
+  ]);
 });

@@ -1,6 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { commitOf, createHarness, type Harness, mona, planOf, planPath, repository, scopeOf } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  mona,
+  planOf,
+  planPath,
+  repository,
+  scopeOf,
+} from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -21,12 +30,22 @@ type Action =
   | { readonly does: 'deliver'; readonly picks: readonly number[] };
 
 const actions: fc.Arbitrary<Action> = fc.oneof(
-  { weight: 3, arbitrary: fc.record({ does: fc.constant('head' as const), commit: fc.constantFrom('one', 'two', 'elsewhere', 'none') }) },
+  {
+    weight: 3,
+    arbitrary: fc.record({
+      does: fc.constant('head' as const),
+      commit: fc.constantFrom('one', 'two', 'elsewhere', 'none'),
+    }),
+  },
   fc.record({ does: fc.constantFrom('close' as const, 'reopen' as const) }),
-  { weight: 2, arbitrary: fc.record({ does: fc.constant('deliver' as const), picks: fc.array(fc.nat(99), { maxLength: 12 }) }) },
+  {
+    weight: 2,
+    arbitrary: fc.record({ does: fc.constant('deliver' as const), picks: fc.array(fc.nat(99), { maxLength: 12 }) }),
+  },
 );
 
-const runsOf = (harness: Harness): Run[] => harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+const runsOf = (harness: Harness): Run[] =>
+  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 /** Changes the pull request and queues its event without processing it. */
 async function perform(harness: Harness, action: Action, head: { commit: Commit; open: boolean }): Promise<void> {
@@ -34,9 +53,14 @@ async function perform(harness: Harness, action: Action, head: { commit: Commit;
   const was = { ...head };
   if (action.does === 'head') head.commit = action.commit;
   else head.open = action.does === 'reopen';
-  harness.code.pulls.set(7, { number: 7, open: head.open, head: { sha: commitOf(head.commit), branch: 'feat-7', fork: false } });
+  harness.code.pulls.set(7, {
+    number: 7,
+    open: head.open,
+    head: { sha: commitOf(head.commit), branch: 'feat-7', fork: false },
+  });
   if (action.does === 'head' && head.open) await harness.event('synchronize', 7, head.commit);
-  if (action.does !== 'head' && was.open !== head.open) await harness.event(head.open ? 'reopened' : 'closed', 7, head.commit);
+  if (action.does !== 'head' && was.open !== head.open)
+    await harness.event(head.open ? 'reopened' : 'closed', 7, head.commit);
 }
 
 /** Delivers messages in the chosen order and duplicates every fourth. */
@@ -52,7 +76,9 @@ async function deliver(harness: Harness, picks: readonly number[]): Promise<void
 
 /** The resources that a commit's plan creates, in the provider's format. */
 const expectedResources = (commit: Commit): string[] =>
-  (plans[commit] ?? []).flatMap((line) => Object.entries((line as { things: Record<string, string> }).things).map(([name, value]) => `${name}=${value}`));
+  (plans[commit] ?? []).flatMap((line) =>
+    Object.entries((line as { things: Record<string, string> }).things).map(([name, value]) => `${name}=${value}`),
+  );
 
 describe('pull request events in any order', () => {
   test('converge on the head’s plan, or on no resources once closed (P6, I8, I10)', async () => {
@@ -60,9 +86,14 @@ describe('pull request events in any order', () => {
     await fc.assert(
       fc.asyncProperty(happening, fc.array(fc.nat(99), { minLength: 20, maxLength: 20 }), async (story, order) => {
         const harness = createHarness();
-        for (const [commit, plan] of Object.entries(plans)) if (plan) harness.code.commit(commitOf(commit), planPath, planOf(plan));
+        for (const [commit, plan] of Object.entries(plans))
+          if (plan) harness.code.commit(commitOf(commit), planPath, planOf(plan));
         const head: { commit: Commit; open: boolean } = { commit: 'one', open: true };
-        harness.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: false } });
+        harness.code.pulls.set(7, {
+          number: 7,
+          open: true,
+          head: { sha: commitOf('one'), branch: 'feat-7', fork: false },
+        });
         await harness.event('opened', 7, 'one');
         for (const action of story) await perform(harness, action, head);
         let at = 0;
@@ -71,7 +102,8 @@ describe('pull request events in any order', () => {
         expect(consistencyViolations(harness)).toEqual([]);
         if (!head.open) expect(harness.provider.names()).toEqual([]);
         // Orphans remain until pruned, so extra resources are allowed.
-        else if (plans[head.commit]) expect(harness.provider.names()).toEqual(expect.arrayContaining(expectedResources(head.commit)));
+        else if (plans[head.commit])
+          expect(harness.provider.names()).toEqual(expect.arrayContaining(expectedResources(head.commit)));
       }),
       { numRuns: 150 },
     );
@@ -175,7 +207,11 @@ plans:
     });
     await harness.quiet();
     expect(harness.provider.names()).toEqual(['docs=1', 'site=2']);
-    expect(harness.code.checks.get(`${commitOf('two')} lockkeeper / docs / preview`)).toMatchObject({ title: 'No plan file; 1 resource still managed' });
-    expect(harness.code.checks.get(`${commitOf('two')} lockkeeper / site / preview`)).toMatchObject({ conclusion: 'success' });
+    expect(harness.code.checks.get(`${commitOf('two')} lockkeeper / docs / preview`)).toMatchObject({
+      title: 'No plan file; 1 resource still managed',
+    });
+    expect(harness.code.checks.get(`${commitOf('two')} lockkeeper / site / preview`)).toMatchObject({
+      conclusion: 'success',
+    });
   });
 });

@@ -15,10 +15,15 @@ import { grantLease } from '../../store/lease/lease.ts';
 async function waitingForLease(): Promise<{ harness: Harness; run: Run; goOn: () => Promise<Run> }> {
   const harness = createHarness('deployed');
   enableSlackApprovals(harness);
-  const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }], 'one', { options: { busy: 'wait' } });
+  const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }], 'one', {
+    options: { busy: 'wait' },
+  });
   harness.code.merged.set(run.commit, 7);
   await grantLease(harness.world({ leaseTtl: 900_000 }), runScope(run), 'another');
-  await submitDecision(harness.world(), run, digestAndQ(run), { verdict: 'approve', person: { name: 'robin', through: 'github' } });
+  await submitDecision(harness.world(), run, digestAndQ(run), {
+    verdict: 'approve',
+    person: { name: 'robin', through: 'github' },
+  });
   await waits(harness, run);
   const goOn = async () => {
     await releaseAndWake(harness.world(), { ...run, id: 'another' });
@@ -29,7 +34,8 @@ async function waitingForLease(): Promise<{ harness: Harness; run: Run; goOn: ()
 }
 
 const digestAndQ = ({ question }: Run) => question as NonNullable<Run['question']>;
-const waits = (harness: Harness, run: Run) => deliverUntil(harness, async () => (await harness.run(run.id)).waitsUntil !== undefined);
+const waits = (harness: Harness, run: Run) =>
+  deliverUntil(harness, async () => (await harness.run(run.id)).waitsUntil !== undefined);
 const alex = { login: 'alex', type: 'User' } as const;
 
 const channels: readonly [string, (harness: Harness, run: Run) => Promise<unknown>][] = [
@@ -38,9 +44,20 @@ const channels: readonly [string, (harness: Harness, run: Run) => Promise<unknow
     'by a button of the check',
     (harness, run) => {
       const { digest, q } = digestAndQ(run);
-      const button = { verb: 'reject', digest: digest.slice(0, 12), question: approvalRequestTag({ run: run.id, q }) } as const;
+      const button = {
+        verb: 'reject',
+        digest: digest.slice(0, 12),
+        question: approvalRequestTag({ run: run.id, q }),
+      } as const;
       const check = { sha: run.commit, externalId: run.id, id: 1, pressed: button };
-      return harness.happens({ format: 4, event: 'check_run', action: 'requested_action', repository, sender: alex, check });
+      return harness.happens({
+        format: 4,
+        event: 'check_run',
+        action: 'requested_action',
+        repository,
+        sender: alex,
+        check,
+      });
     },
   ],
   [
@@ -48,32 +65,47 @@ const channels: readonly [string, (harness: Harness, run: Run) => Promise<unknow
     (harness, run) => {
       const answered = { verdict: 'reject', digest: digestAndQ(run).digest.slice(0, 12) } as const;
       harness.code.written.set(1, { login: 'alex', body: `/lockkeeper reject ${answered.digest}` });
-      return harness.happens({ format: 4, event: 'issue_comment', action: 'created', repository, sender: alex, comment: { pullRequest: 7, id: 1, answered } });
+      return harness.happens({
+        format: 4,
+        event: 'issue_comment',
+        action: 'created',
+        repository,
+        sender: alex,
+        comment: { pullRequest: 7, id: 1, answered },
+      });
     },
   ],
   [
     'at a terminal',
     async (harness, run) => {
       const question = await findPendingApproval(harness.world(), repository.id, digestAndQ(run).digest);
-      return submitDecision(harness.world(), question.run, question, { verdict: 'reject', person: { name: 'alex', through: 'github' } });
+      return submitDecision(harness.world(), question.run, question, {
+        verdict: 'reject',
+        person: { name: 'alex', through: 'github' },
+      });
     },
   ],
 ];
 
-test.each(channels)('a rejection given %s while the approval check waits for the lease stops the run (P7)', async (_, reject) => {
-  const { harness, run, goOn } = await waitingForLease();
-  await reject(harness, run);
-  await harness.quiet();
-  expect(await goOn()).toMatchObject({ phase: 'done', outcome: 'rejected' });
-  expect(harness.provider.writes).toEqual([]);
-});
+test.each(channels)(
+  'a rejection given %s while the approval check waits for the lease stops the run (P7)',
+  async (_, reject) => {
+    const { harness, run, goOn } = await waitingForLease();
+    await reject(harness, run);
+    await harness.quiet();
+    expect(await goOn()).toMatchObject({ phase: 'done', outcome: 'rejected' });
+    expect(harness.provider.writes).toEqual([]);
+  },
+);
 
 test.each(channels)('a rejection given %s after the lines have started has no effect (P7)', async (_, reject) => {
   const { harness, run, goOn } = await waitingForLease();
   expect(await goOn()).toMatchObject({ outcome: 'complete' });
   await reject(harness, run).catch(() => undefined);
   await harness.quiet();
-  expect(harness.memory.items().filter(({ sk, verdict }) => sk.startsWith('DECISION#') && verdict === 'reject')).toEqual([]);
+  expect(
+    harness.memory.items().filter(({ sk, verdict }) => sk.startsWith('DECISION#') && verdict === 'reject'),
+  ).toEqual([]);
 });
 
 test('a run in its approval check is not listed as pending', async () => {

@@ -29,4 +29,5 @@ export async function deferIfPaused(ports: WorkerPorts, run: Run, line: RunLine)
 }
 
 /** A removal runs a tool if the ledger holds a stack, even if the line now uses another op. */
-export const runsTool = (ports: Pick<Ports, 'registry'>, { spec }: RunLine): boolean => spec.stack !== undefined || isStack(ports, spec);
+export const runsTool = (ports: Pick<Ports, 'registry'>, { spec }: RunLine): boolean =>
+  spec.stack !== undefined || isStack(ports, spec);

@@ -22,11 +22,20 @@ export async function cancelRun(
   run: Pick<Run, 'id' | 'repository' | 'round'>,
   by: Pick<Person, 'name'>,
 ): Promise<'stopped' | 'ending'> {
-  const stopping: Stopping = { cause: 'cancelled', round: run.round, problem: { code: 'CANCELLED', message: `${by.name} cancelled the run.` } };
+  const stopping: Stopping = {
+    cause: 'cancelled',
+    round: run.round,
+    problem: { code: 'CANCELLED', message: `${by.name} cancelled the run.` },
+  };
   const inTime = all(present, lacks('stopping'), any(...cancellablePhases.map((phase) => equal('phase', phase))));
   // The new version makes a concurrent step's save fail. `since` makes a waiting run visible to the sweep.
   const since = new Date(ports.clock.now()).toISOString();
-  const stopped = await write(ports, runKey(run.id), (writeId) => ({ set: { stopping, since, version: writeId } }), inTime);
+  const stopped = await write(
+    ports,
+    runKey(run.id),
+    (writeId) => ({ set: { stopping, since, version: writeId } }),
+    inTime,
+  );
   if (stopped.won) await logEvent(ports, run, 'cancelled', { detail: `by ${by.name}` });
   const now = stopped.won ? undefined : await readRun(ports.table, run.id);
   if (now?.phase === 'done' && !isCancelled(now)) throw runOver(now);
@@ -35,11 +44,16 @@ export async function cancelRun(
 }
 
 /** The environments in which a user needs permission to cancel the run. */
-export const affectedEnvironments = ({ environment, protects = [] }: Pick<Run, 'environment' | 'protects'>): readonly string[] => [
-  ...new Set([environment, ...protects]),
-];
+export const affectedEnvironments = ({
+  environment,
+  protects = [],
+}: Pick<Run, 'environment' | 'protects'>): readonly string[] => [...new Set([environment, ...protects])];
 
 function runOver({ id, outcome }: Run): LockkeeperError {
   const message = `Run ${id.slice(0, 12)} has already ended (${outcome ?? 'done'}) and cannot be cancelled.`;
-  return new LockkeeperError({ code: 'RUN_OVER', message, hint: `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created.` });
+  return new LockkeeperError({
+    code: 'RUN_OVER',
+    message,
+    hint: `Run \`lockkeeper undo ${id.slice(0, 12)}\` to remove what it created.`,
+  });
 }

@@ -17,7 +17,11 @@ export async function requeueOpenWork(
   // mutation-point: phase.repeat-tails
   for (const line of finished.filter((one) => holding.has(one.spec.id))) await completeLine(ports, run, line);
   const now = ports.clock.now();
-  const idle = new Set(lines.filter((line) => line.result === undefined && line.until + 2 * ports.timing.skew < now).map((line) => line.spec.id));
+  const idle = new Set(
+    lines
+      .filter((line) => line.result === undefined && line.until + 2 * ports.timing.skew < now)
+      .map((line) => line.spec.id),
+  );
   await queueLines(
     ports,
     run,

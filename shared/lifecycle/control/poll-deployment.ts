@@ -25,15 +25,32 @@ export async function isWaitOver(ports: Ports, run: Run): Promise<boolean> {
 }
 
 /** Binds a line's op for polling, outside any round. */
-export async function readOnlyCall(ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp'>, run: Run, line: RunLine): ReturnType<typeof bindLineOp> {
+export async function readOnlyCall(
+  ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp'>,
+  run: Run,
+  line: RunLine,
+): ReturnType<typeof bindLineOp> {
   const variables = credentialsOf(opOf(ports, line.spec), line.spec.provider).map(({ variable }) => variable);
-  return bindLineOp(ports, run, line, await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor), readOnlyGuard);
+  return bindLineOp(
+    ports,
+    run,
+    line,
+    await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor),
+    readOnlyGuard,
+  );
 }
 
 /** Polls the provider once per awaited line. Passing errors are left to the next poll. */
-async function eventHappened(ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp' | 'table'>, run: Run): Promise<boolean> {
+async function eventHappened(
+  ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp' | 'table'>,
+  run: Run,
+): Promise<boolean> {
   const lines = await readLinesOfRound(ports.table, run);
-  const awaited = new Set(lines.flatMap(({ result }) => (result?.status === 'waiting' && result.waitingFor === 'deploy' ? (result.waitingOn ?? []) : [])));
+  const awaited = new Set(
+    lines.flatMap(({ result }) =>
+      result?.status === 'waiting' && result.waitingFor === 'deploy' ? (result.waitingOn ?? []) : [],
+    ),
+  );
   for (const line of lines.filter(({ spec }) => awaited.has(spec.id))) {
     if (await hasDeploymentEnded(ports, run, line, lines)) return true;
   }
@@ -58,7 +75,9 @@ async function hasDeploymentEnded(
     const { call } = await readOnlyCall(ports, run, line);
     isBound = true;
     const outputs = await op.awaitExternal(params, call);
-    const wanted = lines.flatMap(({ spec, result }) => (result?.status === 'waiting' ? outputsIn(spec.params) : [])).filter((one) => one.line === line.spec.id);
+    const wanted = lines
+      .flatMap(({ spec, result }) => (result?.status === 'waiting' ? outputsIn(spec.params) : []))
+      .filter((one) => one.line === line.spec.id);
     return outputs !== undefined && wanted.some(({ output }) => outputs[output] !== undefined);
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;

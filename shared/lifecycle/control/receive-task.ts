@@ -23,7 +23,11 @@ export const isFromOldExecution = (run: Run, { execution }: StateMachineTask): b
  * Handles a state machine task under the step claim. Tasks can arrive late, twice or out of order: one that matches the run's phase is stored,
  * and any other is completed so the execution catches up. `processApprovalRequest` stores the RequestApproval token.
  */
-export async function receiveTask(ports: Pick<Ports, 'machine' | 'table' | 'clock' | 'ids'>, run: Run, task: StateMachineTask): Promise<Run> {
+export async function receiveTask(
+  ports: Pick<Ports, 'machine' | 'table' | 'clock' | 'ids'>,
+  run: Run,
+  task: StateMachineTask,
+): Promise<Run> {
   if (isFromOldExecution(run, task)) return completeTask(ports, run, task, 'done');
   const expected = isRechecking(run) ? 'guard' : phaseTraits[run.phase].task;
   if (task.step === expected) return expected === 'ask' ? run : storeTaskToken(ports, run, task);
@@ -33,7 +37,12 @@ export async function receiveTask(ports: Pick<Ports, 'machine' | 'table' | 'cloc
     : completeTask(ports, run, task, 'ask');
 }
 
-async function completeTask(ports: Pick<Ports, 'machine' | 'clock'>, run: Run, { token }: StateMachineTask, next: 'done' | 'replan' | 'ask'): Promise<Run> {
+async function completeTask(
+  ports: Pick<Ports, 'machine' | 'clock'>,
+  run: Run,
+  { token }: StateMachineTask,
+  next: 'done' | 'replan' | 'ask',
+): Promise<Run> {
   await ports.machine.succeed(token, next === 'ask' ? requestApprovalOutput(ports, run) : { next });
   return run;
 }
@@ -44,13 +53,21 @@ async function hasApproval(ports: Pick<Ports, 'table'>, run: Run): Promise<boole
   return (await readDecisions(ports.table, { q, digest, run: run.id })).some(({ verdict }) => verdict === 'approve');
 }
 
-async function enterApprovalCheck(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run, { token, entered }: StateMachineTask): Promise<Run> {
+async function enterApprovalCheck(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids'>,
+  run: Run,
+  { token, entered }: StateMachineTask,
+): Promise<Run> {
   const since = new Date(ports.clock.now()).toISOString();
   return saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', guard: { token, entered }, since });
 }
 
 /** Keeps the token of the most recently entered state, since retries invalidate older tokens. */
-async function storeTaskToken(ports: Pick<Ports, 'table' | 'ids'>, run: Run, { step, token, entered }: StateMachineTask): Promise<Run> {
+async function storeTaskToken(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  { step, token, entered }: StateMachineTask,
+): Promise<Run> {
   const name = step === 'guard' ? 'guard' : 'replan';
   const known = run[name];
   if (known !== undefined && known.entered >= entered) return run;

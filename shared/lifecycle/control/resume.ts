@@ -7,7 +7,19 @@ import { logEvent } from '../../store/runs/run-log.ts';
 import { readRun, saveRun } from '../../store/runs/run-store.ts';
 
 /** Cleared when a run resumes. */
-const perRoundFields = ['stopping', 'problem', 'outcome', 'ending', 'answers', 'resumeAt', 'warnings', 'cursor', 'guard', 'replan', 'away'] as const;
+const perRoundFields = [
+  'stopping',
+  'problem',
+  'outcome',
+  'ending',
+  'answers',
+  'resumeAt',
+  'warnings',
+  'cursor',
+  'guard',
+  'replan',
+  'away',
+] as const;
 
 /** Starts the next round of a waiting run or a failed destroy (P2). Returns false if the run cannot be resumed. */
 export async function resumeRun(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run): Promise<boolean> {
@@ -24,7 +36,10 @@ export async function resumeRun(ports: Pick<Ports, 'table' | 'queues' | 'clock' 
   return true;
 }
 
-export async function resumeById(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, id: string): Promise<boolean> {
+export async function resumeById(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  id: string,
+): Promise<boolean> {
   const run = await readRun(ports.table, id);
   return run !== undefined && resumeRun(ports, run);
 }

@@ -59,7 +59,9 @@ test('a run in progress or awaiting approval is refused with a hint', async () =
   const harness = createHarness();
   harness.pull(7, 'one', one);
   const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
-  await expect(retryRun(harness.world(), await harness.run(id))).rejects.toMatchObject({ problem: { code: 'RUN_NOT_OVER' } });
+  await expect(retryRun(harness.world(), await harness.run(id))).rejects.toMatchObject({
+    problem: { code: 'RUN_NOT_OVER' },
+  });
   await harness.quiet();
   const asking = await harness.run(id);
   const hint = expect.stringContaining(`lockkeeper approve ${asking.question?.digest.slice(0, 12)}`);

@@ -54,8 +54,16 @@ function dashboardRunNotRetryable(): LockkeeperError {
 
 function runNotOver(run: Run): LockkeeperError {
   const short = run.id.slice(0, 12);
-  if (!isAwaitingApproval(run)) return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is still running (${phaseLabels[run.phase]}).` });
+  if (!isAwaitingApproval(run))
+    return new LockkeeperError({
+      code: 'RUN_NOT_OVER',
+      message: `Run ${short} is still running (${phaseLabels[run.phase]}).`,
+    });
   const digest = run.question?.digest.slice(0, 12) ?? '';
   const hint = `Run \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\` first.`;
-  return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is waiting for approval of plan ${digest}.`, hint });
+  return new LockkeeperError({
+    code: 'RUN_NOT_OVER',
+    message: `Run ${short} is waiting for approval of plan ${digest}.`,
+    hint,
+  });
 }

@@ -19,7 +19,10 @@ export interface HeldLease {
 }
 
 /** Acquires the scope's lease. If another run holds it, schedules a retry and returns undefined. */
-export async function awaitLease(ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>, run: Run): Promise<HeldLease | undefined> {
+export async function awaitLease(
+  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
+  run: Run,
+): Promise<HeldLease | undefined> {
   for (;;) {
     const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.leaseTtlMs });
     if (grant.granted) return toHeldLease(grant);
@@ -29,10 +32,15 @@ export async function awaitLease(ports: BasePorts & Pick<Ports, 'objects' | 'key
   }
 }
 
-export const toHeldLease = ({ tenure, tookOver }: Extract<Grant, { granted: true }>): HeldLease => (tookOver === undefined ? { tenure } : { tenure, tookOver });
+export const toHeldLease = ({ tenure, tookOver }: Extract<Grant, { granted: true }>): HeldLease =>
+  tookOver === undefined ? { tenure } : { tenure, tookOver };
 
 /** Keeps one delayed message queued for the lease's expiry. SQS allows a delay of at most 900 s. */
-async function scheduleLeaseRetry(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>, run: Run, lease: Lease): Promise<void> {
+async function scheduleLeaseRetry(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>,
+  run: Run,
+  lease: Lease,
+): Promise<void> {
   const now = ports.clock.now();
   const leaseWait = leaseWaitOf(run, lease.holder, now);
   const step = freedStep(run);
@@ -45,9 +53,14 @@ async function scheduleLeaseRetry(ports: Pick<Ports, 'table' | 'queues' | 'clock
 }
 
 /** Repeats the step in a few seconds, for a run that needs two leases and must hold neither while it waits. */
-export async function pollForLease(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run, { holder }: Lease): Promise<void> {
+export async function pollForLease(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  run: Run,
+  { holder }: Lease,
+): Promise<void> {
   const leaseWait = leaseWaitOf(run, holder, ports.clock.now());
-  if (await saveRun(ports, run, { step: freedStep(run), leaseWait })) await queueStep(ports, run, busySeconds(run.id, '', ports.clock.now() - leaseWait.since));
+  if (await saveRun(ports, run, { step: freedStep(run), leaseWait }))
+    await queueStep(ports, run, busySeconds(run.id, '', ports.clock.now() - leaseWait.since));
 }
 
 /** @throws LockkeeperError LOCK_HELD once the run has waited too long. */
@@ -67,7 +80,11 @@ export async function releaseAndWake(ports: BasePorts, run: Run, scope: string =
 }
 
 /** A damaged lease cannot be released. Later runs report the damage. */
-async function releaseIfReadable(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'log' | 'timing'>, run: Run, scope: string): Promise<readonly string[]> {
+async function releaseIfReadable(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'log' | 'timing'>,
+  run: Run,
+  scope: string,
+): Promise<readonly string[]> {
   try {
     return await releaseLease(ports, scope, run.id);
   } catch (error) {

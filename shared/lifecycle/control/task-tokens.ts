@@ -7,13 +7,19 @@ import { readApprovalRequest } from '../../store/approvals/approval-request.ts';
 type StateMachinePorts = Pick<Ports, 'machine' | 'clock' | 'table'>;
 
 /** The task output that sends the execution to RequestApproval until the request expires, for at least a minute. */
-export function requestApprovalOutput(ports: Pick<Ports, 'clock'>, run: Run): { readonly next: 'ask'; readonly expiresSeconds: number } {
+export function requestApprovalOutput(
+  ports: Pick<Ports, 'clock'>,
+  run: Run,
+): { readonly next: 'ask'; readonly expiresSeconds: number } {
   const left = (run.question?.expiresAt ?? 0) - ports.clock.now();
   return { next: 'ask', expiresSeconds: Math.max(60, Math.ceil(left / 1000)) };
 }
 
 /** Completes the tasks of phases that the run has already left, which a crash may have skipped. Returns the token fields that can be removed. */
-export async function completeObsoleteTasks(ports: StateMachinePorts, run: Run): Promise<readonly ('guard' | 'replan')[]> {
+export async function completeObsoleteTasks(
+  ports: StateMachinePorts,
+  run: Run,
+): Promise<readonly ('guard' | 'replan')[]> {
   const completed: ('guard' | 'replan')[] = [];
   const complete = async (name: 'guard' | 'replan', output: object | undefined): Promise<void> => {
     const waiting = run[name];

@@ -30,7 +30,10 @@ export async function watchRedeploy(ports: Ports, run: Run): Promise<void> {
   await saveRun(ports, run, { status: 'complete' }, ['watchUntil', 'since']);
 }
 
-async function statusesOf(ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp' | 'table'>, run: Run): Promise<(RedeployStatus | undefined)[]> {
+async function statusesOf(
+  ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp' | 'table'>,
+  run: Run,
+): Promise<(RedeployStatus | undefined)[]> {
   const ledger = await readLedger(ports.table, runScope(run));
   const lines = await readLinesOfRound(ports.table, run);
   return Promise.all(

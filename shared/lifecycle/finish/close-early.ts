@@ -18,9 +18,18 @@ import { endRun } from './end-run.ts';
 import { finalizeRun } from './finalize.ts';
 
 /** Ends a run before any line of its round has started. If earlier rounds applied approved changes, finalizes the run so they get a receipt. */
-export async function closeEarly(ports: Ports, run: Run, status: RunStatus, why: string, problem?: Problem): Promise<void> {
-  const reason: Problem | undefined = problem ?? (status === 'complete' ? undefined : { code: status === 'stale' ? 'STALE' : 'SUPERSEDED', message: why });
-  if (run.gated && !isUnreadable(problem?.code) && (await hasApplied(ports, run))) return finalizeAs(ports, run, status, reason ? { problem: reason } : {});
+export async function closeEarly(
+  ports: Ports,
+  run: Run,
+  status: RunStatus,
+  why: string,
+  problem?: Problem,
+): Promise<void> {
+  const reason: Problem | undefined =
+    problem ??
+    (status === 'complete' ? undefined : { code: status === 'stale' ? 'STALE' : 'SUPERSEDED', message: why });
+  if (run.gated && !isUnreadable(problem?.code) && (await hasApplied(ports, run)))
+    return finalizeAs(ports, run, status, reason ? { problem: reason } : {});
   const report = buildReport(run, {
     status,
     lines: [],
@@ -43,9 +52,17 @@ export async function hasApplied(ports: Pick<Ports, 'table'>, run: Run): Promise
 }
 
 /** Finalizes a run with a status that does not come from its lines, such as rejected or expired. */
-export async function finalizeAs(ports: Ports, run: Run, ending: RunStatus, why: { problem?: Problem; answers?: readonly Decision[] } = {}): Promise<void> {
+export async function finalizeAs(
+  ports: Ports,
+  run: Run,
+  ending: RunStatus,
+  why: { problem?: Problem; answers?: readonly Decision[] } = {},
+): Promise<void> {
   const since = new Date(ports.clock.now()).toISOString();
-  await finalizeRun(ports, await saveRunOrRetry(ports, run, { phase: 'settling', ending, status: 'open', since, ...why }));
+  await finalizeRun(
+    ports,
+    await saveRunOrRetry(ports, run, { phase: 'settling', ending, status: 'open', since, ...why }),
+  );
 }
 
 /** Runs `step`, and fails the run if the scope's stored state proves unreadable before any line has started. */

@@ -42,7 +42,12 @@ export const approvalExpiredProblem = (run: Run, freeze?: Freeze): Problem =>
         ...(isDashboardRun(run) ? { hint: 'Select the checkbox on the dashboard again.' } : {}),
       };
 
-async function endWithoutReceipt(ports: Ports, run: Run, status: RunStatus, counted: readonly Decision[]): Promise<void> {
+async function endWithoutReceipt(
+  ports: Ports,
+  run: Run,
+  status: RunStatus,
+  counted: readonly Decision[],
+): Promise<void> {
   const lines = await readLinesOfRound(ports.table, run);
   const managed = await countManagedResources(ports, run);
   const decisions = reportedDecisions(counted);
@@ -50,7 +55,15 @@ async function endWithoutReceipt(ports: Ports, run: Run, status: RunStatus, coun
   const question = approvalRequestOf(run);
   const shown = { digest: question.digest, expiresAt: new Date(question.expiresAt).toISOString() };
   const report = ports.redactor.maskJson(
-    buildReport(run, { status, lines, managed, finishedAt, question: shown, decisions, stops: await readStaleRecords(ports, run.id) }),
+    buildReport(run, {
+      status,
+      lines,
+      managed,
+      finishedAt,
+      question: shown,
+      decisions,
+      stops: await readStaleRecords(ports, run.id),
+    }),
   );
   const key = await storeReport(ports, report);
   await publish(ports, run, report);

@@ -23,7 +23,13 @@ import { releaseAndWake } from '../control/run-lease.ts';
 import { completeAllTasks, completeObsoleteTasks } from '../control/task-tokens.ts';
 
 /** Ends a run: deletes its secrets, saves the final status, releases the state machine and then the lease (P3). */
-export async function endRun(ports: Ports, run: Run, report: RunReport, key: string, lines: readonly RunLine[] = []): Promise<void> {
+export async function endRun(
+  ports: Ports,
+  run: Run,
+  report: RunReport,
+  key: string,
+  lines: readonly RunLine[] = [],
+): Promise<void> {
   await deleteRunSecrets(ports, run);
   const retryAt = nextRetryAt(ports, run, report);
   const due = retryAt === undefined ? {} : { since: new Date(retryAt).toISOString(), resumeAt: retryAt };
@@ -41,7 +47,13 @@ export async function endRun(ports: Ports, run: Run, report: RunReport, key: str
   // If this save loses, another step ends the run and releases the lease.
   await saveRunOrRetry(ports, run, change, 'since' in change ? ['cursor'] : ['since', 'cursor']);
   await logEvent(ports, run, 'settled', { detail: report.status });
-  ports.log.info('run ended', { run: run.id, kind: report.kind, status: report.status, environment: run.environment, scope: run.scope });
+  ports.log.info('run ended', {
+    run: run.id,
+    kind: report.kind,
+    status: report.status,
+    environment: run.environment,
+    scope: run.scope,
+  });
   if (report.stops !== undefined) await announceStalePlans(ports, run);
   await announceRunEnd(ports, report);
   // A consumed request was already closed by the approval check.
@@ -87,10 +99,17 @@ export async function afterWait(ports: BasePorts, waiting: Run): Promise<void> {
   if (head && head.notes.length > 0 && head.openRuns.includes(waiting.id)) await resumeRun(ports, waiting);
 }
 
-const ended = (run: Run, report: RunReport, key: string) => ({ outcome: report.status, report: key, step: freedStep(run) });
+const ended = (run: Run, report: RunReport, key: string) => ({
+  outcome: report.status,
+  report: key,
+  step: freedStep(run),
+});
 
 /** The event is informational, so bus errors are only logged. */
-async function announceRunEnd(ports: Pick<Ports, 'bus' | 'log'>, { run, kind, status, repository, environment, scope, commit }: RunReport): Promise<void> {
+async function announceRunEnd(
+  ports: Pick<Ports, 'bus' | 'log'>,
+  { run, kind, status, repository, environment, scope, commit }: RunReport,
+): Promise<void> {
   try {
     await ports.bus.publish('run.settled', { run, kind, status, repository, environment, scope, commit });
   } catch (error) {
@@ -116,8 +135,16 @@ function redeployWatchFields(
   report: RunReport,
   lines: readonly RunLine[],
 ): { status?: string; since?: string; watchUntil?: number } {
-  const retriable = appliesPlan(report.kind) && report.status === 'complete' && !isDashboardRun(run) && run.honoured?.head === undefined;
+  const retriable =
+    appliesPlan(report.kind) &&
+    report.status === 'complete' &&
+    !isDashboardRun(run) &&
+    run.honoured?.head === undefined;
   if (!retriable || ports.stack === 'embedded' || !lines.some(({ result }) => result?.buildPending)) return {};
   const now = ports.clock.now();
-  return { status: 'deploying', since: new Date(now + firstPollAfter).toISOString(), watchUntil: now + longestDeployWait };
+  return {
+    status: 'deploying',
+    since: new Date(now + firstPollAfter).toISOString(),
+    watchUntil: now + longestDeployWait,
+  };
 }

@@ -14,11 +14,22 @@ import { readRunLines, saveRun } from '../../store/runs/run-store.ts';
  * Ends a superseded or cancelled run that is waiting for an event. Its receipt was already written when the wait began.
  * @returns false if the run was resumed meanwhile.
  */
-export async function endWaiting(ports: Ports, run: Run, status: 'superseded' | 'cancelled', problem: Problem | undefined): Promise<boolean> {
+export async function endWaiting(
+  ports: Ports,
+  run: Run,
+  status: 'superseded' | 'cancelled',
+  problem: Problem | undefined,
+): Promise<boolean> {
   const lines = (await readRunLines(ports.table, run.id)).filter((line) => line.round === run.round);
   const managed = await countManagedResources(ports, run);
   const reason = problem ? { problem } : {};
-  const report = buildReport(run, { status, lines, managed, finishedAt: new Date(ports.clock.now()).toISOString(), ...reason });
+  const report = buildReport(run, {
+    status,
+    lines,
+    managed,
+    finishedAt: new Date(ports.clock.now()).toISOString(),
+    ...reason,
+  });
   const key = await storeReport(ports, report);
   await publish(ports, run, report);
   // Delete secrets first: a retry after a crash does not revisit an ended run.

@@ -24,7 +24,11 @@ import { runKey } from '../../table/keys.ts';
 const retryableCodes: ReadonlySet<string> = new Set(['STORE_UNREACHABLE', 'PROVIDER_AGAIN']);
 
 /** Each wait of a control step uses up a receive of its message. After a minute the intent is left to the next run, so that the receipt is written. */
-async function busyTooLong({ clock, table }: Pick<Ports, 'table' | 'clock'>, run: Run, { details }: Problem): Promise<boolean> {
+async function busyTooLong(
+  { clock, table }: Pick<Ports, 'table' | 'clock'>,
+  run: Run,
+  { details }: Problem,
+): Promise<boolean> {
   if (details?.['busy'] !== true) return false;
   const since = (await table.get(runKey(run.id)))?.['since'];
   return typeof since !== 'string' || clock.now() - Date.parse(since) > 60_000;
@@ -48,7 +52,11 @@ export async function resolveScopeIntents(
     try {
       resolved.push(await resolveIntents({ ports, run, scope, tenure, guard, ledger: line, callOf }));
     } catch (error) {
-      if (!(error instanceof LockkeeperError) || (retryableCodes.has(error.code) && !(await busyTooLong(ports, run, error.problem)))) throw error;
+      if (
+        !(error instanceof LockkeeperError) ||
+        (retryableCodes.has(error.code) && !(await busyTooLong(ports, run, error.problem)))
+      )
+        throw error;
       const message = `Could not check whether an interrupted create of line ${line.line} succeeded: ${ports.redactor.mask(error.message)}`;
       unresolved ??= { code: 'INTENT_UNRESOLVED', message };
       resolved.push(line);
@@ -89,7 +97,9 @@ async function replaceEntries(
   );
   const inherited = holds.flatMap(orphansOf);
   const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries: [...next, ...inherited] });
-  for (const hold of holds) if (hold.claim && hold.owns && !hold.heir && orphansOf(hold).length === 0) await dropClaim(ports, hold.entry, hold.claim);
+  for (const hold of holds)
+    if (hold.claim && hold.owns && !hold.heir && orphansOf(hold).length === 0)
+      await dropClaim(ports, hold.entry, hold.claim);
   return saved;
 }
 

@@ -26,7 +26,17 @@ import type { SecretSet } from '../../secrets/secret-set.ts';
 import { readStaleRecords } from '../../store/approvals/stale-plans.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { readWithLease } from '../../store/lease/read-with-lease.ts';
-import { archiveHead, dropNotes, dropOpenRuns, ensureHead, finalizedBy, type Head, readHead, saveHead, withCommit } from '../../store/ledger/head.ts';
+import {
+  archiveHead,
+  dropNotes,
+  dropOpenRuns,
+  ensureHead,
+  finalizedBy,
+  type Head,
+  readHead,
+  saveHead,
+  withCommit,
+} from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { writtenByLine } from '../../store/ledger/written-by.ts';
@@ -36,7 +46,17 @@ import { logEvent } from '../../store/runs/run-log.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { clearAppliedDrift } from '../../store/scans/clear-applied-drift.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
-import { channelKey, headKey, ledgerPrefix, linePrefix, runPartition, runSecretsKey, scopePartition, scopePath, stalePrefix } from '../../table/keys.ts';
+import {
+  channelKey,
+  headKey,
+  ledgerPrefix,
+  linePrefix,
+  runPartition,
+  runSecretsKey,
+  scopePartition,
+  scopePath,
+  stalePrefix,
+} from '../../table/keys.ts';
 import { awaitLease } from '../control/run-lease.ts';
 import { endRun, pauseRun } from './end-run.ts';
 import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-ledger.ts';
@@ -44,11 +64,21 @@ import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-le
 /** Stores and publishes a plan's report. Takes no lease and writes no receipt. */
 export async function finalizePlan(ports: Ports, run: Run): Promise<void> {
   // A plan holds no lease, so its view of the ledger has no order to keep.
-  const [{ lines: planned }, ledger] = await together([loadMaskedLines(ports, run), readLedger(ports.table, runScope(run))]);
+  const [{ lines: planned }, ledger] = await together([
+    loadMaskedLines(ports, run),
+    readLedger(ports.table, runScope(run)),
+  ]);
   const lines = blockConflictingLines(planned);
   const { drift } = findOrphans(ports, run, ledger, lines);
   const report = ports.redactor.maskJson(
-    buildReport(run, { status: roundStatus(run, lines), lines, inputs: planInputs(ports, lines), managed: 0, finishedAt: iso(ports), drift }),
+    buildReport(run, {
+      status: roundStatus(run, lines),
+      lines,
+      inputs: planInputs(ports, lines),
+      managed: 0,
+      finishedAt: iso(ports),
+      drift,
+    }),
   );
   const key = await storeReport(ports, report);
   await publish(ports, run, report);
@@ -66,7 +96,8 @@ export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
   // A run that ended while parked released its lease on purpose, so it waits for the lease rather than ending as fenced out.
   const tenure = entry.ours ? entry.tenure : (await awaitLease(ports, run))?.tenure;
   if (!tenure) return;
-  const head = run.ending === undefined ? await readHead(ports.table, scope) : await ensureHead(ports, runAddress(run), tenure);
+  const head =
+    run.ending === undefined ? await readHead(ports.table, scope) : await ensureHead(ports, runAddress(run), tenure);
   if (!head) return endFencedOut(ports, run, 'no run (the scope’s head record is missing)');
   const { secrets, lines } = await loadMaskedLines(ports, run);
   const { ledger, unresolved } = await resolveScopeIntents(ports, run, tenure, secrets);
@@ -79,7 +110,8 @@ export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
   const skipsOrphans = isRemoval(run.kind) || run.ending !== undefined || isCancelled(run) || isDashboardRun(run);
   // Restored values may point at what the failed plan no longer names, so nothing becomes an orphan.
   const restored = run.rollback === 'restore' && lines.some((line) => isRollingBack(line));
-  const orphans = skipsOrphans || restored ? { ledger, drift: [] } : await markOrphans(ports, run, tenure, ledger, lines);
+  const orphans =
+    skipsOrphans || restored ? { ledger, drift: [] } : await markOrphans(ports, run, tenure, ledger, lines);
   const decided = { stops: await readStaleRecords(ports, run.id), ...approvalOf(run) };
   const report = buildFinalReport(ports, run, lines, { ...orphans, ...decided }, unresolved);
   await recordReceiptAndEnd(
@@ -128,7 +160,10 @@ export async function loadMaskedLines(
   } catch (error) {
     const problem = problemOf(error);
     if (problem.code !== 'SEAL_UNREADABLE') throw error;
-    ports.log.error('run is finalized without its secrets, which cannot be decrypted', { run: run.id, code: problem.code });
+    ports.log.error('run is finalized without its secrets, which cannot be decrypted', {
+      run: run.id,
+      code: problem.code,
+    });
     return { secrets: { references: {}, failures: {}, credentials: {} }, lines };
   }
 }
@@ -137,19 +172,29 @@ export async function loadMaskedLines(
 function approvalOf({ honoured, answers, question }: Run): Pick<RunReport, 'question' | 'decisions'> {
   const [asked, decisions] = answers ? [question, answers] : [honoured, honoured?.decisions ?? []];
   if (!asked || decisions.length === 0) return {};
-  return { question: { digest: asked.digest, expiresAt: new Date(asked.expiresAt).toISOString() }, decisions: reportedDecisions(decisions) };
+  return {
+    question: { digest: asked.digest, expiresAt: new Date(asked.expiresAt).toISOString() },
+    decisions: reportedDecisions(decisions),
+  };
 }
 
 function buildFinalReport(
   ports: Pick<Ports, 'clock'>,
   run: Run,
   lines: readonly RunLine[],
-  { ledger, drift, ...gate }: Awaited<ReturnType<typeof markOrphans>> & Pick<RunReport, 'stops' | 'question' | 'decisions'>,
+  {
+    ledger,
+    drift,
+    ...gate
+  }: Awaited<ReturnType<typeof markOrphans>> & Pick<RunReport, 'stops' | 'question' | 'decisions'>,
   unresolved?: Problem,
 ): RunReport {
   const managed = countManaged(ledger);
   const outcome = unresolved ? 'failed' : (run.ending ?? roundStatus(run, lines));
-  const status = run.kind === 'destroy' && ledger.some(({ entries }) => entries.length > 0) && outcome === 'complete' ? 'failed' : outcome;
+  const status =
+    run.kind === 'destroy' && ledger.some(({ entries }) => entries.length > 0) && outcome === 'complete'
+      ? 'failed'
+      : outcome;
   const problem = unresolved ? { problem: unresolved } : {};
   const removed = lines.filter(({ result }) => result?.status === 'destroyed').map(({ spec }) => spec.id);
   const left = {
@@ -164,7 +209,9 @@ function buildFinalReport(
 function keptChanges(run: Run, ledger: readonly LedgerLine[]): string[] {
   if (!appliesPlan(run.kind) || (run.ending === undefined && !isCancelled(run))) return [];
   const entries = ledger.flatMap((line) => line.entries);
-  const written = entries.filter((entry) => (entry.run === run.id && entry.createdBy === 'lockkeeper') || entry.updatedBy === run.id);
+  const written = entries.filter(
+    (entry) => (entry.run === run.id && entry.createdBy === 'lockkeeper') || entry.updatedBy === run.id,
+  );
   return written.map(({ label }) => label);
 }
 
@@ -175,7 +222,9 @@ function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
   const updated = entries.filter((entry) => entry.updatedBy === id);
   const sent = entries.filter((entry) => entry.action?.run === id);
   return [
-    ...updated.map((entry) => (entry.foretells && !entry.previous?.restoring ? `${entry.label} (it may have been written)` : entry.label)),
+    ...updated.map((entry) =>
+      entry.foretells && !entry.previous?.restoring ? `${entry.label} (it may have been written)` : entry.label,
+    ),
     ...sent.map(({ label }) => `${label} (it was sent)`),
   ];
 }
@@ -205,11 +254,22 @@ async function recordReceiptAndEnd(
   const stored = await storeReceipt(
     ports,
     { path, scope },
-    { ...report, ...author, fence: tenure.fence, ledger: snapshot, history, ...(head.tombstone ? { tombstone: head.tombstone } : {}) },
+    {
+      ...report,
+      ...author,
+      fence: tenure.fence,
+      ledger: snapshot,
+      history,
+      ...(head.tombstone ? { tombstone: head.tombstone } : {}),
+    },
   );
   if (stored === 'lost') return endFencedOut(ports, run, 'another run');
   const key = receiptKey(path, run.id, run.round);
-  const saved = await saveHead(ports, scope, tenure, head, { history, ...finalizedBy(head, run.id, tenure.fence), receipt: key });
+  const saved = await saveHead(ports, scope, tenure, head, {
+    history,
+    ...finalizedBy(head, run.id, tenure.fence),
+    receipt: key,
+  });
   await clearEmptyLines(ports, run, tenure, ledger, report);
   await publish(ports, run, report);
   if (report.status === 'partial') return pauseRun(ports, run, report, key);
@@ -217,14 +277,20 @@ async function recordReceiptAndEnd(
   // Only a run's own earlier steps list it as open, so the head that this step read is recent enough.
   if (head.openRuns.includes(run.id)) await dropOpenRuns(ports, scope, [run.id]);
   // Only an installation lists its scopes on a schedule.
-  if (ports.codeHost.deliveries && ledger.every(({ entries }) => entries.length === 0)) await archiveHead(ports, runAddress(run), saved);
+  if (ports.codeHost.deliveries && ledger.every(({ entries }) => entries.length === 0))
+    await archiveHead(ports, runAddress(run), saved);
   await clearAppliedDrift(ports, run, report, ledger);
   await endRun(ports, run, report, key, lines);
 }
 
 /** Whether another run has finalized since this run last wrote, making that run's commit the latest applied. */
 function isOvertaken({ id, ending, honoured, appliedUnder }: Run, { settled }: Head): boolean {
-  return ending !== undefined && settled !== undefined && settled.run !== id && settled.fence > Math.max(honoured?.fence ?? 0, appliedUnder ?? 0);
+  return (
+    ending !== undefined &&
+    settled !== undefined &&
+    settled.run !== id &&
+    settled.fence > Math.max(honoured?.fence ?? 0, appliedUnder ?? 0)
+  );
 }
 
 /** Ends a run that lost its lease. Its intents and entries are left for the new holder (P3). */

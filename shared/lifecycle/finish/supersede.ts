@@ -21,7 +21,11 @@ export async function registerOpenRun(ports: Pick<Ports, 'table' | 'ids'>, run: 
 /** Ends the older paused runs that this run supersedes. */
 export async function supersedeOlderRuns(ports: Ports, by: Run): Promise<void> {
   const openRuns = (await readHead(ports.table, runScope(by)))?.openRuns ?? [];
-  const staying = new Set((await otherOpenRuns(ports, by, openRuns)).filter((other) => isNewer(other, by) || !canSupersede(by, other)).map(({ id }) => id));
+  const staying = new Set(
+    (await otherOpenRuns(ports, by, openRuns))
+      .filter((other) => isNewer(other, by) || !canSupersede(by, other))
+      .map(({ id }) => id),
+  );
   await endOpenRuns(
     ports,
     by,
@@ -30,7 +34,12 @@ export async function supersedeOlderRuns(ports: Ports, by: Run): Promise<void> {
 }
 
 /** Ends all other paused runs of a scope. Call under that scope's lease. */
-export async function supersedeOpenRuns(ports: Ports, by: Run, openRuns: readonly string[], scope: string = runScope(by)): Promise<void> {
+export async function supersedeOpenRuns(
+  ports: Ports,
+  by: Run,
+  openRuns: readonly string[],
+  scope: string = runScope(by),
+): Promise<void> {
   await endOpenRuns(ports, by, openRuns, scope);
   if (openRuns.includes(by.id)) await dropOpenRuns(ports, scope, [by.id]);
 }

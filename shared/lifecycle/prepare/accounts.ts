@@ -46,7 +46,13 @@ export async function resolveAccount(
   const op = opOf(ports, line);
   try {
     const provider = line.provider as LineSpec['provider'];
-    const bound = ports.bindOp(op, { line: line.id, credentials: secrets.credentials, provider, context: contextOf(run), guard: readOnlyGuard });
+    const bound = ports.bindOp(op, {
+      line: line.id,
+      credentials: secrets.credentials,
+      provider,
+      context: contextOf(run),
+      guard: readOnlyGuard,
+    });
     return await identityOf(op, run, bound);
   } catch (error) {
     if (error instanceof LockkeeperError) return undefined;

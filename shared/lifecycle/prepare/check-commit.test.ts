@@ -1,5 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { commitOf, createHarness, type Harness, mona, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  mona,
+  planOf,
+  planPath,
+  scopeOf,
+} from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { readHead } from '../../store/ledger/head.ts';
 
@@ -154,17 +162,20 @@ describe('a commit older than the one applied last (R1.45, R1.47)', () => {
     expect((await run('three')).outcome).toBe('complete');
   });
 
-  test.each(['plan', 'apply'] as const)('is not stale in a %s once the branch was force-pushed back to it', async (intent) => {
-    const { harness, run } = await applied();
-    const { branch } = await run('one');
-    await run('two');
-    harness.code.tips.set(branch, commitOf('one'));
-    const id = await harness.command({ commit: 'one', intent });
-    await harness.quiet();
-    expect(await harness.report(id)).toMatchObject({ status: 'complete', warnings: [] });
-    expect(harness.provider.names()).toEqual([intent === 'apply' ? 'a=one' : 'a=two']);
-    if (intent === 'apply') expect((await run('two')).outcome).toBe('stale');
-  });
+  test.each(['plan', 'apply'] as const)(
+    'is not stale in a %s once the branch was force-pushed back to it',
+    async (intent) => {
+      const { harness, run } = await applied();
+      const { branch } = await run('one');
+      await run('two');
+      harness.code.tips.set(branch, commitOf('one'));
+      const id = await harness.command({ commit: 'one', intent });
+      await harness.quiet();
+      expect(await harness.report(id)).toMatchObject({ status: 'complete', warnings: [] });
+      expect(harness.provider.names()).toEqual([intent === 'apply' ? 'a=one' : 'a=two']);
+      if (intent === 'apply') expect((await run('two')).outcome).toBe('stale');
+    },
+  );
 
   test('is not stale in a plan of the pull request whose head it is', async () => {
     const harness = createHarness();
@@ -250,7 +261,9 @@ describe('a forged webhook with a valid signature', () => {
     const pullRequest = { number: 7, headSha: commitOf('one'), headBranch: 'production', fork: false };
     await harness.happens({ format: 1, event: 'pull_request', action: 'opened', ...mona, pullRequest });
     await harness.quiet();
-    expect(harness.memory.items().filter((item) => item['item'] === 'run')).toMatchObject([{ branch: 'feat-7', outcome: 'complete' }]);
+    expect(harness.memory.items().filter((item) => item['item'] === 'run')).toMatchObject([
+      { branch: 'feat-7', outcome: 'complete' },
+    ]);
   });
 
   test('cannot change the default branch', async () => {

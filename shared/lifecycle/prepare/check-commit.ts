@@ -35,10 +35,18 @@ export async function checkBranchState(ports: Pick<Ports, 'codeHost'>, run: Run)
   if (!pullRequest) await currentRepository(ports, run);
   if (!pullRequest?.open) return { is: 'destroy' };
   // Check again here, because anyone with the webhook secret can forge the payload.
-  if (pullRequest.head.fork) return { is: 'superseded', why: `Pull request #${run.pullRequest} comes from a fork, so it gets no secrets and is not applied.` };
+  if (pullRequest.head.fork)
+    return {
+      is: 'superseded',
+      why: `Pull request #${run.pullRequest} comes from a fork, so it gets no secrets and is not applied.`,
+    };
   // mutation-point: pull-request.check-head
   if (pullRequest.head.sha === run.commit) return { is: 'apply' };
-  return { is: 'superseded', newer: true, why: `Commit ${pullRequest.head.sha.slice(0, 7)} is the head of pull request #${run.pullRequest} now.` };
+  return {
+    is: 'superseded',
+    newer: true,
+    why: `Commit ${pullRequest.head.sha.slice(0, 7)} is the head of pull request #${run.pullRequest} now.`,
+  };
 }
 
 /**
@@ -46,21 +54,30 @@ export async function checkBranchState(ports: Pick<Ports, 'codeHost'>, run: Run)
  * this must succeed before a missing branch or pull request counts.
  * @throws LockkeeperError CODE_HOST if the App has no access. The step is then retried.
  */
-async function currentRepository({ codeHost }: Pick<Ports, 'codeHost'>, { repository }: Run): Promise<Repository | undefined> {
+async function currentRepository(
+  { codeHost }: Pick<Ports, 'codeHost'>,
+  { repository }: Run,
+): Promise<Repository | undefined> {
   if (!codeHost.deliveries) return undefined;
   const found = await codeHost.repository(repository);
   if (found) return found;
-  throw new LockkeeperError({ code: 'CODE_HOST', message: `The GitHub App cannot read ${repository.owner}/${repository.name}.` });
+  throw new LockkeeperError({
+    code: 'CODE_HOST',
+    message: `The GitHub App cannot read ${repository.owner}/${repository.name}.`,
+  });
 }
 
 /** Only the current default branch may change its scope, whoever started the run. */
 async function checkDefaultBranch(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<OutdatedVerdict | undefined> {
-  const found = run.scope === mainScope && run.pullRequest === undefined ? await currentRepository(ports, run) : undefined;
+  const found =
+    run.scope === mainScope && run.pullRequest === undefined ? await currentRepository(ports, run) : undefined;
   if (!found) return undefined;
   const { id, owner, name, defaultBranch } = run.repository;
   if (found.id !== id) return { is: 'superseded', why: `${owner}/${name} is the name of another repository now.` };
   const branch = followsBranch(run) ? run.branch : defaultBranch;
-  return found.defaultBranch === branch ? undefined : { is: 'superseded', why: `The default branch is ${found.defaultBranch} now, not ${branch}.` };
+  return found.defaultBranch === branch
+    ? undefined
+    : { is: 'superseded', why: `The default branch is ${found.defaultBranch} now, not ${branch}.` };
 }
 
 /** The clean-up destroys only if the code host confirms that the pull request is closed or the branch deleted. */
@@ -68,13 +85,17 @@ async function checkAbandoned(ports: Pick<Ports, 'codeHost'>, run: Run): Promise
   const { repository, pullRequest, branch } = run;
   if (pullRequest === undefined) {
     if (branch === repository.defaultBranch) return { is: 'superseded', why: `${branch} is the default branch.` };
-    if ((await ports.codeHost.branchTip(repository, branch)) !== undefined) return { is: 'superseded', why: `Branch ${branch} exists again.` };
+    if ((await ports.codeHost.branchTip(repository, branch)) !== undefined)
+      return { is: 'superseded', why: `Branch ${branch} exists again.` };
     await currentRepository(ports, run);
     return { is: 'destroy' };
   }
   const pull = await ports.codeHost.pullRequest(repository, pullRequest);
   if (pull && !pull.open) return { is: 'destroy' };
-  return { is: 'superseded', why: pull ? `Pull request #${pullRequest} is open.` : `Pull request #${pullRequest} was not found.` };
+  return {
+    is: 'superseded',
+    why: pull ? `Pull request #${pullRequest} is open.` : `Pull request #${pullRequest} was not found.`,
+  };
 }
 
 /** A push is applied only while its commit is the branch tip. */
@@ -86,12 +107,22 @@ async function checkTip(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<Commi
 }
 
 /** Returns why a run that requires approval is outdated, if it is. Such a run never changes kind; another run takes over. */
-export async function checkStillCurrent(ports: Ports, run: Run, head: Head | undefined): Promise<OutdatedVerdict | undefined> {
-  const verdict = (run.intent === 'destroy' ? await checkDefaultBranch(ports, run) : undefined) ?? (await checkBranchState(ports, run));
-  if (verdict.is === 'superseded' && verdict.newer && !(await isSuccessorUnderWay(ports, run))) return { is: verdict.is, why: verdict.why };
+export async function checkStillCurrent(
+  ports: Ports,
+  run: Run,
+  head: Head | undefined,
+): Promise<OutdatedVerdict | undefined> {
+  const verdict =
+    (run.intent === 'destroy' ? await checkDefaultBranch(ports, run) : undefined) ??
+    (await checkBranchState(ports, run));
+  if (verdict.is === 'superseded' && verdict.newer && !(await isSuccessorUnderWay(ports, run)))
+    return { is: verdict.is, why: verdict.why };
   if (verdict.is === 'superseded' || verdict.is === 'stale') return verdict;
   // Commit age does not matter for a removal. The approval check detects ledger changes.
-  if (isRemoval(run.kind)) return verdict.is === 'apply' && followsBranch(run) ? { is: 'superseded', why: 'The pull request was reopened.' } : undefined;
+  if (isRemoval(run.kind))
+    return verdict.is === 'apply' && followsBranch(run)
+      ? { is: 'superseded', why: 'The pull request was reopened.' }
+      : undefined;
   if (verdict.is === 'destroy') return { is: 'superseded', why: 'The pull request is closed.' };
   return checkScopeHistory(ports, run, head);
 }
@@ -105,7 +136,11 @@ async function isSuccessorUnderWay(ports: Pick<Ports, 'codeHost' | 'table'>, run
 }
 
 /** Checks the commit against what was applied or destroyed in the scope. Authoritative only under the lease. */
-export async function checkScopeHistory(ports: Ports, run: Run, head: Head | undefined): Promise<OutdatedVerdict | undefined> {
+export async function checkScopeHistory(
+  ports: Ports,
+  run: Run,
+  head: Head | undefined,
+): Promise<OutdatedVerdict | undefined> {
   if (!head) return undefined;
   for (const check of [checkCommitAge, checkTombstone]) {
     const verdict = await check(ports, run, head);
@@ -119,15 +154,24 @@ export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, h
   if (followsBranch(run)) return { is: 'apply' };
   const last = head.history.at(-1);
   if (last === undefined || last.sha === run.commit) return { is: 'apply' };
-  const isOlder = head.history.some(({ sha }) => sha === run.commit) || (await ports.codeHost.ancestry(run.repository, run.commit, last.sha)) === 'behind';
+  const isOlder =
+    head.history.some(({ sha }) => sha === run.commit) ||
+    (await ports.codeHost.ancestry(run.repository, run.commit, last.sha)) === 'behind';
   if (!isOlder || (await isTip(ports, run, last))) return { is: 'apply' };
   const older = `Commit ${run.commit.slice(0, 7)} is older than ${last.sha.slice(0, 7)}, which is already applied in this scope.`;
   return { is: 'stale', why: `${older} To go back to it, push it as the tip of ${run.branch}.` };
 }
 
-async function isTip({ codeHost }: Pick<Ports, 'codeHost'>, { repository, commit, branch, pullRequest }: Run, applied: TipQuery['applied']): Promise<boolean> {
+async function isTip(
+  { codeHost }: Pick<Ports, 'codeHost'>,
+  { repository, commit, branch, pullRequest }: Run,
+  applied: TipQuery['applied'],
+): Promise<boolean> {
   if (codeHost.isTip) return codeHost.isTip({ commit, branch, pullRequest, applied });
-  const tip = pullRequest === undefined ? await codeHost.branchTip(repository, branch) : (await codeHost.pullRequest(repository, pullRequest))?.head.sha;
+  const tip =
+    pullRequest === undefined
+      ? await codeHost.branchTip(repository, branch)
+      : (await codeHost.pullRequest(repository, pullRequest))?.head.sha;
   return tip === commit;
 }
 
@@ -138,5 +182,8 @@ async function checkTombstone(ports: Pick<Ports, 'codeHost'>, run: Run, head: He
   if (tip === undefined || tip === run.commit) return { is: 'apply' };
   const last = head.history.at(-1);
   if (last && ports.codeHost.isTip && (await isTip(ports, run, last))) return { is: 'apply' };
-  return { is: 'superseded', why: `This scope was destroyed at ${head.tombstone.at}, and ${run.commit.slice(0, 7)} is not the tip of ${run.branch}.` };
+  return {
+    is: 'superseded',
+    why: `This scope was destroyed at ${head.tombstone.at}, and ${run.commit.slice(0, 7)} is not the tip of ${run.branch}.`,
+  };
 }

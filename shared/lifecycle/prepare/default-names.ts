@@ -12,10 +12,18 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { PlanLocation } from './load-plan.ts';
 
 /** The line with the default name of its pull request's branch. Other defaults, such as a flag's context key, are read by the app and follow the scope. */
-export function withBranchName(ports: Pick<Ports, 'registry'>, run: PlanLocation, line: ActiveLine): ActiveLine | undefined {
-  if (line.defaultName !== 'name' || run.pullRequest === undefined || run.branch === run.repository.defaultBranch) return undefined;
+export function withBranchName(
+  ports: Pick<Ports, 'registry'>,
+  run: PlanLocation,
+  line: ActiveLine,
+): ActiveLine | undefined {
+  if (line.defaultName !== 'name' || run.pullRequest === undefined || run.branch === run.repository.defaultBranch)
+    return undefined;
   const { name: _default, ...given } = line.params;
-  return { ...line, params: opOf(ports, line).defaults(given, { ...contextOf(run), scope: branchScopeOf(run), pullRequest: undefined }) };
+  return {
+    ...line,
+    params: opOf(ports, line).defaults(given, { ...contextOf(run), scope: branchScopeOf(run), pullRequest: undefined }),
+  };
 }
 
 export const branchScopeOf = ({ branch, repository }: PlanLocation): string =>
@@ -34,7 +42,9 @@ export async function keepDefaultNames(
   if (run.pullRequest === undefined || !lines.some(({ defaultName }) => defaultName)) return lines;
   const holds = (ledger: readonly LedgerLine[], line: ActiveLine): boolean => {
     const declaration = declarationOf(ports, contextOf(run), line);
-    return ledger.some(({ entries }) => entries.some((entry) => declaresKey(declaration, entry) || matchesPattern(declaration, entry)));
+    return ledger.some(({ entries }) =>
+      entries.some((entry) => declaresKey(declaration, entry) || matchesPattern(declaration, entry)),
+    );
   };
   const own = known ?? (await readLedger(ports.table, runScope(run)));
   const open = new Set(lines.filter((line) => line.defaultName && !holds(own, line)));

@@ -6,7 +6,10 @@ import type { PhaseLine } from '../../store/runs/phase.ts';
  * Orders ledger lines for a destroy or rollback, dependants first. Uses only the ledger, since the plan file may be gone. Dependencies
  * recorded by different plan versions can form a cycle; the closing edge is dropped.
  */
-export function destroyLines(ledger: readonly LedgerLine[], holds: (line: LedgerLine) => boolean = (line) => line.entries.length > 0): PhaseLine[] {
+export function destroyLines(
+  ledger: readonly LedgerLine[],
+  holds: (line: LedgerLine) => boolean = (line) => line.entries.length > 0,
+): PhaseLine[] {
   const held = ledger.filter(holds);
   const dependants = dependantsByLine(held);
   return held.map((line, order) => {
@@ -47,5 +50,14 @@ function withoutCycles(needs: ReadonlyMap<string, readonly string[]>): ReadonlyM
 
 function specOf(line: LedgerLine, order: number, needs: readonly string[]): LineSpec {
   const [first] = line.entries;
-  return { id: line.line, order, adapter: line.adapter, op: line.op, params: {}, provider: first?.provider ?? {}, needs, dependants: [] };
+  return {
+    id: line.line,
+    order,
+    adapter: line.adapter,
+    op: line.op,
+    params: {},
+    provider: first?.provider ?? {},
+    needs,
+    dependants: [],
+  };
 }

@@ -29,13 +29,19 @@ export interface LoadedPlan {
   readonly source: { readonly plan: string; readonly policy?: string };
 }
 
-export type PlanLocation = Pick<Run, 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'pullRequest'>;
+export type PlanLocation = Pick<
+  Run,
+  'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'pullRequest'
+>;
 
 /**
  * Reads the plan file at the run's commit, validates it against policy and returns its active lines.
  * @throws LockkeeperError with the first error; `details.problems` lists all.
  */
-export async function loadPlan(ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing'>, run: PlanLocation): Promise<LoadedPlan> {
+export async function loadPlan(
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing'>,
+  run: PlanLocation,
+): Promise<LoadedPlan> {
   const { bytes, hash, recipes, rollback, lines, warnings } = await readPlanLines(ports, run);
   const text = await fetchPolicyText(ports, run.repository);
   const policy = parsePolicyText(ports, text);
@@ -53,7 +59,15 @@ export async function loadPlan(ports: Pick<Ports, 'objects' | 'codeHost' | 'vari
     lines.map(({ id }) => id),
   );
   const source = { plan: Buffer.from(bytes).toString('utf8'), ...(text === undefined ? {} : { policy: text }) };
-  return { hash, recipes, rollback, lines, warnings: [...warnings, ...(await policyChangeWarnings(ports, run)), ...policyWarnings], policy, source };
+  return {
+    hash,
+    recipes,
+    rollback,
+    lines,
+    warnings: [...warnings, ...(await policyChangeWarnings(ports, run)), ...policyWarnings],
+    policy,
+    source,
+  };
 }
 
 /** Like {@link loadPlan}, without the policy checks. */
@@ -67,7 +81,14 @@ export async function readPlanLines(
   const lines = activateLines(plan, contextOf(run), ports.registry, ports.variable);
   refuseLargeLines(lines);
   const recipes = recipesDigest(lines, plan.recipeApis ?? []);
-  return { bytes, hash: plan.hash, recipes, rollback: plan.rollback, lines, warnings: [...warnings, ...hostNameWarnings(plan, contextOf(run))] };
+  return {
+    bytes,
+    hash: plan.hash,
+    recipes,
+    rollback: plan.rollback,
+    lines,
+    warnings: [...warnings, ...hostNameWarnings(plan, contextOf(run))],
+  };
 }
 
 /** Leaves room for the result in the line's table item. */
@@ -76,7 +97,10 @@ const maxParamsBytes = 200 * 1024;
 function refuseLargeLines(lines: readonly ActiveLine[]): void {
   const large = lines.find((line) => Buffer.byteLength(JSON.stringify(line.params)) > maxParamsBytes);
   if (!large) return;
-  throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message: `The parameters of line ${large.id} take more than ${maxParamsBytes / 1024} KB.` });
+  throw new LockkeeperError({
+    code: 'LINE_TOO_LARGE',
+    message: `The parameters of line ${large.id} take more than ${maxParamsBytes / 1024} KB.`,
+  });
 }
 
 async function planBytes(ports: Pick<Ports, 'objects' | 'codeHost'>, run: PlanLocation): Promise<Uint8Array | string> {
@@ -86,10 +110,16 @@ async function planBytes(ports: Pick<Ports, 'objects' | 'codeHost'>, run: PlanLo
   } else {
     const bytes = await planFileAt(ports.codeHost, run.repository, run.plan.path, run.commit);
     if (bytes === 'not-a-file')
-      throw new LockkeeperError({ code: 'PLAN_MISSING', message: `${run.plan.path} at commit ${run.commit.slice(0, 7)} is not a regular file.` });
+      throw new LockkeeperError({
+        code: 'PLAN_MISSING',
+        message: `${run.plan.path} at commit ${run.commit.slice(0, 7)} is not a regular file.`,
+      });
     if (bytes) return bytes;
   }
-  throw new LockkeeperError({ code: 'PLAN_MISSING', message: `Commit ${run.commit.slice(0, 7)} has no ${run.plan.path}.` });
+  throw new LockkeeperError({
+    code: 'PLAN_MISSING',
+    message: `Commit ${run.commit.slice(0, 7)} has no ${run.plan.path}.`,
+  });
 }
 
 function combineProblems(problems: readonly Problem[]): LockkeeperError {
@@ -98,14 +128,23 @@ function combineProblems(problems: readonly Problem[]): LockkeeperError {
 }
 
 /** The protected environments that the run or any of its lines writes to. If there are any, the run requires approval. */
-export function protectedEnvironments(ports: Pick<Ports, 'registry'>, run: PlanLocation, { policy, lines }: LoadedPlan): string[] {
-  const writes = (line: ActiveLine) => ports.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));
+export function protectedEnvironments(
+  ports: Pick<Ports, 'registry'>,
+  run: PlanLocation,
+  { policy, lines }: LoadedPlan,
+): string[] {
+  const writes = (line: ActiveLine) =>
+    ports.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));
   const written = new Set([run.environment, ...lines.map((line) => writes(line) ?? run.environment)]);
   return [...written].filter((environment) => isProtected(policy, environment)).sort();
 }
 
 /** Loads the plan. If it is invalid or denied by policy, fails the run and returns undefined. */
-export async function loadPlanOrEndRun(ports: Ports, run: Run, beforeEnd?: (problem: Problem) => Promise<void>): Promise<LoadedPlan | undefined> {
+export async function loadPlanOrEndRun(
+  ports: Ports,
+  run: Run,
+  beforeEnd?: (problem: Problem) => Promise<void>,
+): Promise<LoadedPlan | undefined> {
   try {
     return await loadPlan(ports, run);
   } catch (error) {

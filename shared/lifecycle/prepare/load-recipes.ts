@@ -22,12 +22,19 @@ export async function readPlanWithRecipes(
   const withBuiltins = readPlan(bytes, path, registry, (provider) => void providers.add(provider));
   if (providers.size === 0) return withBuiltins;
   if (providers.size > maxProviders)
-    throw new LockkeeperError({ code: 'PLAN_TOO_LARGE', message: `${path} uses recipes of ${providers.size} providers. The limit is ${maxProviders}.` });
+    throw new LockkeeperError({
+      code: 'PLAN_TOO_LARGE',
+      message: `${path} uses recipes of ${providers.size} providers. The limit is ${maxProviders}.`,
+    });
   const files = await fetchRecipes(codeHost, repository, [...providers]);
   return files.size === 0 ? withBuiltins : readPlan(bytes, path, registry, (provider) => files.get(provider));
 }
 
-async function fetchRecipes(codeHost: CodeHost, repository: Repository, providers: readonly string[]): Promise<ReadonlyMap<string, Uint8Array>> {
+async function fetchRecipes(
+  codeHost: CodeHost,
+  repository: Repository,
+  providers: readonly string[],
+): Promise<ReadonlyMap<string, Uint8Array>> {
   const files = new Map<string, Uint8Array>();
   const tip = await codeHost.defaultTip(repository);
   if (tip === undefined) return files;
@@ -35,7 +42,10 @@ async function fetchRecipes(codeHost: CodeHost, repository: Repository, provider
     providers.map(async (provider) => {
       const file = await codeHost.file(repository, recipePath(provider), tip);
       if (file === 'not-a-file')
-        throw new LockkeeperError({ code: 'PLAN_INVALID', message: `${recipePath(provider)} on ${repository.defaultBranch} must be a regular file.` });
+        throw new LockkeeperError({
+          code: 'PLAN_INVALID',
+          message: `${recipePath(provider)} on ${repository.defaultBranch} must be a regular file.`,
+        });
       if (file !== undefined) files.set(provider, file);
     }),
   );
@@ -44,7 +54,9 @@ async function fetchRecipes(codeHost: CodeHost, repository: Repository, provider
 
 /** Hashes the requests and API settings that recipes give the lines, so comments and unused ops do not count. Undefined without recipes. */
 export function recipesDigest(lines: readonly ActiveLine[], recipeApis: readonly string[]): string | undefined {
-  const affected = lines.filter(({ adapter, params }) => adapter === 'http' && recipeApis.includes(String(params['api'])));
+  const affected = lines.filter(
+    ({ adapter, params }) => adapter === 'http' && recipeApis.includes(String(params['api'])),
+  );
   if (affected.length === 0) return undefined;
   return sha256(canonicalJson(affected.map(({ id, op, params, provider }) => [id, op, params, provider])));
 }

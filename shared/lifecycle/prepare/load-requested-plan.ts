@@ -36,4 +36,5 @@ export async function loadRequestedPlan(ports: Ports, run: Run): Promise<Request
 }
 
 /** Lines included only as dependencies have no entry. */
-export const effectsByLine = (effects: LineEffects): ReadonlyMap<string, readonly Effect[]> => new Map(effects.map((line) => [line.id, line.effects]));
+export const effectsByLine = (effects: LineEffects): ReadonlyMap<string, readonly Effect[]> =>
+  new Map(effects.map((line) => [line.id, line.effects]));

@@ -5,10 +5,25 @@ import { policyPath } from '../../policy/policy-file.ts';
 import { policyChangeWarnings } from './policy-changed.ts';
 
 const one = commitOf('one');
-const release = { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'preview', scope: 'pr-7', commit: one, branch: 'feat' } as const;
+const release = {
+  repository,
+  plan: { name: 'main', path: 'release.plan.yaml' },
+  environment: 'preview',
+  scope: 'pr-7',
+  commit: one,
+  branch: 'feat',
+} as const;
 const onPull = { ...release, pullRequest: 7 };
 
-function harness({ standing, proposed, parted }: { readonly standing?: string; readonly proposed?: string; readonly parted?: string }) {
+function harness({
+  standing,
+  proposed,
+  parted,
+}: {
+  readonly standing?: string;
+  readonly proposed?: string;
+  readonly parted?: string;
+}) {
   const { code } = createHarness();
   if (standing === undefined) code.tips.set('main', commitOf('empty'));
   else putPolicy({ code } as never, standing);
@@ -28,7 +43,9 @@ describe('the policy warning', () => {
   });
 
   test('is absent if only the default branch changed it', async () => {
-    expect(await said({ standing: 'version: 1\nstack: new\n', proposed: 'version: 1\n', parted: 'version: 1\n' })).toEqual([]);
+    expect(
+      await said({ standing: 'version: 1\nstack: new\n', proposed: 'version: 1\n', parted: 'version: 1\n' }),
+    ).toEqual([]);
     expect(await said({ standing: 'version: 1\n' })).toEqual([]);
   });
 

@@ -7,17 +7,33 @@ import type { Ports } from '../../runtime/ports.ts';
 import type { PlanLocation } from './load-plan.ts';
 
 /** Warns reviewers that a pull request changes the policy, and of any errors in it. The change takes effect only after the merge. */
-export async function policyChangeWarnings({ codeHost }: Pick<Ports, 'codeHost'>, run: PlanLocation): Promise<Problem[]> {
+export async function policyChangeWarnings(
+  { codeHost }: Pick<Ports, 'codeHost'>,
+  run: PlanLocation,
+): Promise<Problem[]> {
   const { repository, commit, pullRequest } = run;
   if (pullRequest === undefined) return [];
   const tip = await codeHost.defaultTip(repository);
   if (tip === undefined) return [];
-  const [proposed, current] = await Promise.all([codeHost.file(repository, policyPath, commit), codeHost.file(repository, policyPath, tip)]);
+  const [proposed, current] = await Promise.all([
+    codeHost.file(repository, policyPath, commit),
+    codeHost.file(repository, policyPath, tip),
+  ]);
   if (same(proposed, current)) return [];
   // The files also differ if only the default branch changed the policy.
   const mergeBase = await codeHost.mergeBase(repository, commit, tip);
-  if (mergeBase !== undefined && mergeBase !== tip && same(proposed, await codeHost.file(repository, policyPath, mergeBase))) return [];
-  return [{ code: 'POLICY_CHANGED', message: `This pull request ${changeVerb(proposed, current)} ${policyPath}. ${describeErrors(proposed)}`.trim() }];
+  if (
+    mergeBase !== undefined &&
+    mergeBase !== tip &&
+    same(proposed, await codeHost.file(repository, policyPath, mergeBase))
+  )
+    return [];
+  return [
+    {
+      code: 'POLICY_CHANGED',
+      message: `This pull request ${changeVerb(proposed, current)} ${policyPath}. ${describeErrors(proposed)}`.trim(),
+    },
+  ];
 }
 
 function changeVerb(proposed: FileContent, current: FileContent): string {
@@ -35,4 +51,5 @@ function describeErrors(proposed: FileContent): string {
   return `It has ${count(problems.length, 'error')}, so merging would make every run fail: ${place}${first.message}.`;
 }
 
-const same = (a: FileContent, b: FileContent): boolean => a === b || (a instanceof Uint8Array && b instanceof Uint8Array && Buffer.compare(a, b) === 0);
+const same = (a: FileContent, b: FileContent): boolean =>
+  a === b || (a instanceof Uint8Array && b instanceof Uint8Array && Buffer.compare(a, b) === 0);

@@ -26,7 +26,12 @@ export async function withPreflight(
   const check = async (group: readonly LineSpec[]): Promise<readonly PreflightFinding[]> => {
     const spec = group[0] as LineSpec;
     const promoted = specs.some((other) => opOf(ports, other).promotes !== undefined && sameProvider(spec, other));
-    const preflight = { lines: group, promoted, isProtected: (name: string) => isProtected(policy, name), isUnpushed: () => isUnpushed(ports, run) };
+    const preflight = {
+      lines: group,
+      promoted,
+      isProtected: (name: string) => isProtected(policy, name),
+      isUnpushed: () => isUnpushed(ports, run),
+    };
     try {
       const { op, call } = await bindLineOp(ports, run, { spec }, secrets, readOnlyGuard);
       return (await op.preflight?.(preflight, call)) ?? [];
@@ -40,12 +45,17 @@ export async function withPreflight(
   };
   const groups = Map.groupBy(checked, ({ adapter, op, provider }) => JSON.stringify([adapter, op, provider]));
   const found = (await Promise.all([...groups.values()].map(check))).flat();
-  const distinct = found.filter((one) => !one.warning || one === found.find(({ warning }) => warning?.message === one.warning?.message));
+  const distinct = found.filter(
+    (one) => !one.warning || one === found.find(({ warning }) => warning?.message === one.warning?.message),
+  );
   return lines.map((line) => {
     const own = distinct.filter((one) => one.line === line.spec.id);
     const [refusal] = own.flatMap((one) => (one.refusal ? [maskProblem(ports, one.refusal)] : []));
     const warnings = own.flatMap((one) => (one.warning ? [maskProblem(ports, one.warning)] : []));
-    return { ...line, spec: { ...line.spec, ...(refusal ? { refusal } : {}), ...(warnings.length > 0 ? { warnings } : {}) } };
+    return {
+      ...line,
+      spec: { ...line.spec, ...(refusal ? { refusal } : {}), ...(warnings.length > 0 ? { warnings } : {}) },
+    };
   });
 }
 

@@ -49,7 +49,18 @@ export async function prepareLines(
     ...settings
   }: Pick<
     Run,
-    'gated' | 'protects' | 'expiresMs' | 'approvers' | 'required' | 'allowSelf' | 'channels' | 'slack' | 'leaseTtlMs' | 'predecessor' | 'seen' | 'unreleased'
+    | 'gated'
+    | 'protects'
+    | 'expiresMs'
+    | 'approvers'
+    | 'required'
+    | 'allowSelf'
+    | 'channels'
+    | 'slack'
+    | 'leaseTtlMs'
+    | 'predecessor'
+    | 'seen'
+    | 'unreleased'
   > & {
     kind: RunKind;
     warnings: readonly Problem[];
@@ -77,14 +88,21 @@ export async function prepareLines(
     const spec = {
       ...specOf(ports, run, line, order, accounts.get(line.id)),
       ...links.get(line.id),
-      ...(referenced.get(line.id)?.some(({ output }) => declaredOutputs(opOf(ports, line), line.params)[output]?.once) && { givesOnce: true as const }),
+      ...(referenced
+        .get(line.id)
+        ?.some(({ output }) => declaredOutputs(opOf(ports, line), line.params)[output]?.once) && {
+        givesOnce: true as const,
+      }),
       ...(why === undefined ? {} : { deferred: why }),
       ...(ignores.length > 0 ? { ignores } : {}),
       ...(shows.length > 0 ? { shows } : {}),
     };
     const place = why === undefined ? listCacheKey(opOf(ports, line), spec) : undefined;
     const lists = place !== undefined && places.size < places.add(place).size;
-    return { spec: { ...spec, ...(lists ? { lists } : {}), ...(approved ? { approved: approved.get(line.id) ?? [] } : {}) }, after: line.needs };
+    return {
+      spec: { ...spec, ...(lists ? { lists } : {}), ...(approved ? { approved: approved.get(line.id) ?? [] } : {}) },
+      after: line.needs,
+    };
   });
   const checked = await withPreflight(ports, run, orderPromotions(ports, run, lines), loaded.policy, secrets);
   const refusal = checked.find(({ spec }) => spec.refusal)?.spec.refusal;
@@ -94,7 +112,11 @@ export async function prepareLines(
   }
   const configured = await withStacks(ports, run, tenure ? withRedeploys(ports, run, checked) : checked, loaded.policy);
   const { lines: all, ...sources } = await withRunSource(ports, run, configured);
-  const flags = { ...dashboardFlag(ports, run, loaded.policy), ...scannedFlag(run, loaded.policy), ...(loaded.rollback && { rollback: loaded.rollback }) };
+  const flags = {
+    ...dashboardFlag(ports, run, loaded.policy),
+    ...scannedFlag(run, loaded.policy),
+    ...(loaded.rollback && { rollback: loaded.rollback }),
+  };
   const change = {
     ...settings,
     ...flags,
@@ -107,7 +129,10 @@ export async function prepareLines(
   const ledgers = tenure ? { alsoPut: ledgerLineWriter(ports, run, tenure, ledger, loaded.policy) } : {};
   const entered = await enterPhase(ports, run, { phase, lines: all, change, fence: tenure?.fence ?? 0, ...ledgers });
   if (entered) await recordOpenRun(ports, entered);
-  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: count(lines.length, 'line') });
+  if (entered)
+    await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', {
+      detail: count(lines.length, 'line'),
+    });
   return entered !== undefined;
 }
 
@@ -120,10 +145,18 @@ function protectedByPolicy(policy: Policy): Pick<Run, 'protectedEnvironments'> {
 const dashboardFlag = ({ codeHost }: Pick<Ports, 'codeHost'>, run: Run, policy: Policy): Pick<Run, 'board'> =>
   run.scope === mainScope && codeHost.issues !== undefined && hasDashboard(policy) ? { board: true } : {};
 
-function secretsFor(ports: Ports, run: Run, lines: readonly ActiveLine[], policy: Policy, entries: readonly Entry[]): Promise<SecretSet> {
+function secretsFor(
+  ports: Ports,
+  run: Run,
+  lines: readonly ActiveLine[],
+  policy: Policy,
+  entries: readonly Entry[],
+): Promise<SecretSet> {
   if (run.options.afterMerge) return storeReadCredentials(ports, run, lines, policy);
   const tools = lines.some((line) => isStack(ports, line)) ? stackSecrets(policy, run) : [];
-  return isScan(run.intent) ? storeScanSecrets(ports, run, lines, policy, tools) : storeRunSecrets(ports, run, lines, entries, tools);
+  return isScan(run.intent)
+    ? storeScanSecrets(ports, run, lines, policy, tools)
+    : storeRunSecrets(ports, run, lines, entries, tools);
 }
 
 /** Runs in a scanned scope update the scan results themselves, which saves a scan. */
@@ -131,18 +164,31 @@ const scannedFlag = (run: Run, policy: Policy): Pick<Run, 'watched'> =>
   run.scope === mainScope && environmentPolicy(policy, run.environment).drift.enabled ? { watched: true } : {};
 
 /** The lines that a merge preview skips, with reasons. */
-function deferredLines(ports: Pick<Ports, 'registry'>, run: Run, { policy, lines }: LoadedPlan): ReadonlyMap<string, string> {
+function deferredLines(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  { policy, lines }: LoadedPlan,
+): ReadonlyMap<string, string> {
   if (!run.options.afterMerge) return new Map();
   return new Map(
     lines.flatMap((line): [string, string][] => {
-      const why = deferralReason(policy, run.environment, line, credentialVariables(ports, [line]), isStack(ports, line));
+      const why = deferralReason(
+        policy,
+        run.environment,
+        line,
+        credentialVariables(ports, [line]),
+        isStack(ports, line),
+      );
       return why === undefined ? [] : [[line.id, why]];
     }),
   );
 }
 
 const shortSecretWarnings = (ports: Pick<Ports, 'redactor'>): Problem[] =>
-  ports.redactor.shortNames().map((name) => ({ code: 'SECRET_SHORT', message: `${name} is shorter than four characters: it cannot be masked.` }));
+  ports.redactor.shortNames().map((name) => ({
+    code: 'SECRET_SHORT',
+    message: `${name} is shorter than four characters: it cannot be masked.`,
+  }));
 
 /**
  * Creates or updates each line's ledger item before the line starts, so fencing covers it (P4). `wrote` keeps the environments that the line
@@ -161,7 +207,10 @@ function ledgerLineWriter(
     const scope = runScope(run);
     const found = known.get(id);
     const written = writes === undefined ? {} : { writes };
-    const wrote = found && found.entries.length > 0 ? writtenEnvironments(found).filter((environment) => environment !== writes) : [];
+    const wrote =
+      found && found.entries.length > 0
+        ? writtenEnvironments(found).filter((environment) => environment !== writes)
+        : [];
     const guarded = environmentsOf(run, { ...written, wrote }).some((environment) => isProtected(policy, environment));
     const facts = { adapter, op, needs, ...written, ...(wrote.length > 0 || found?.wrote ? { wrote } : {}) };
     const all = { ...facts, ...(guarded || found?.protected ? { protected: guarded } : {}) };
@@ -172,7 +221,13 @@ function ledgerLineWriter(
   };
 }
 
-function specOf(ports: Pick<Ports, 'registry'>, run: Run, line: ActiveLine, order: number, account: Readonly<Record<string, string>> | undefined): LineSpec {
+function specOf(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  line: ActiveLine,
+  order: number,
+  account: Readonly<Record<string, string>> | undefined,
+): LineSpec {
   const { id, adapter, op, params, provider, needs, recipe, fieldParams, defaultName } = line;
   const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
   const spec = {
@@ -187,11 +242,19 @@ function specOf(ports: Pick<Ports, 'registry'>, run: Run, line: ActiveLine, orde
     ...(recipe && { recipe }),
     ...(defaultName && { defaultName }),
   };
-  return { ...spec, ...(fieldParams && { fieldParams }), ...(account === undefined ? {} : { account }), ...(writes === undefined ? {} : { writes }) };
+  return {
+    ...spec,
+    ...(fieldParams && { fieldParams }),
+    ...(account === undefined ? {} : { account }),
+    ...(writes === undefined ? {} : { writes }),
+  };
 }
 
 /** Returns the paths from this op's `drift.show` entries (`<adapter>.<op>#<path>`). */
-function shownPaths({ show = [] }: Pick<DriftPolicy, 'show'>, { adapter, op }: { readonly adapter: string; readonly op: string }): string[] {
+function shownPaths(
+  { show = [] }: Pick<DriftPolicy, 'show'>,
+  { adapter, op }: { readonly adapter: string; readonly op: string },
+): string[] {
   const type = `${adapter}.${op}#`;
   return show.filter((one) => one.startsWith(type)).map((one) => one.slice(type.length));
 }

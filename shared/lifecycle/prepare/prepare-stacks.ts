@@ -36,16 +36,22 @@ function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'options'>): S
 }
 
 function policyBackends({ environments }: Policy): Pick<StackSpec, 'backends'> {
-  const ids = Object.entries(environments).map(([name, { stacks }]) => [name, backendId(splitInitArgs(stacks?.env['TF_CLI_ARGS_init'] ?? '').config)] as const);
-  return ids.some(([, id]) => id !== undefined) ? { backends: Object.fromEntries(ids.map(([name, id]) => [name, id ?? 'default'])) } : {};
+  const ids = Object.entries(environments).map(
+    ([name, { stacks }]) => [name, backendId(splitInitArgs(stacks?.env['TF_CLI_ARGS_init'] ?? '').config)] as const,
+  );
+  return ids.some(([, id]) => id !== undefined)
+    ? { backends: Object.fromEntries(ids.map(([name, id]) => [name, id ?? 'default'])) }
+    : {};
 }
 
 const defaultTimeLimitMs = 3_600_000;
 
 /** Addresses of the secrets that an environment's tools are given. */
-export const stackSecrets = (policy: Policy, run: Pick<Run, 'environment' | 'options'>): readonly string[] => Object.values(stackSpec(policy, run).secrets);
+export const stackSecrets = (policy: Policy, run: Pick<Run, 'environment' | 'options'>): readonly string[] =>
+  Object.values(stackSpec(policy, run).secrets);
 
-const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean => entries.some(({ stack }) => stack !== undefined);
+const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean =>
+  entries.some(({ stack }) => stack !== undefined);
 
 /**
  * Adds tool settings and the approved saved plan to stack lines. Each phase carries the saved plan over from the previous one, so a recheck's
@@ -66,7 +72,9 @@ export async function withStacks(
   return lines.map(({ spec, after }) => {
     if (!isStackLine(spec)) return { spec, after };
     const wanted = spec.approved && savedPlanOf(spec.approved)?.sha256;
-    const saved = (known.get(spec.id) ?? []).find((one): one is EncryptedArtifact => one !== undefined && (wanted === undefined || one.sha256 === wanted));
+    const saved = (known.get(spec.id) ?? []).find(
+      (one): one is EncryptedArtifact => one !== undefined && (wanted === undefined || one.sha256 === wanted),
+    );
     const seen = spec.approved && states.get(spec.id);
     return { spec: { ...spec, stack: { ...settings, ...(saved ? { saved } : {}), ...(seen ? { seen } : {}) } }, after };
   });
@@ -76,7 +84,11 @@ export async function withStacks(
  * Stores encrypted source archives, so tool jobs need no repository access. A missing or oversized commit fails only the lines that need it;
  * other code host errors are thrown.
  */
-async function storeSources(ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>, run: Run, commits: readonly string[]): Promise<Pick<Run, 'sources'>> {
+async function storeSources(
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>,
+  run: Run,
+  commits: readonly string[],
+): Promise<Pick<Run, 'sources'>> {
   const wanted = [...new Set(commits)];
   if (wanted.length === 0) return {};
   const stored: [string, CommitSource][] = [];
@@ -92,7 +104,10 @@ export async function withRunSource(
 ): Promise<Pick<Run, 'sources'> & { readonly lines: readonly PhaseLine[] }> {
   if (!lines.some(({ spec }) => spec.stack && spec.deferred === undefined)) return { lines };
   const { source, archive } = await storeSource(ports, run, run.commit);
-  return { sources: { ...run.sources, [run.commit]: source }, lines: archive ? withWatchedFiles(ports, lines, archive) : lines };
+  return {
+    sources: { ...run.sources, [run.commit]: source },
+    lines: archive ? withWatchedFiles(ports, lines, archive) : lines,
+  };
 }
 
 const lineErrorCodes: ReadonlySet<string> = new Set(['SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'PLAN_MISSING']);
@@ -104,7 +119,10 @@ async function storeSource(
 ): Promise<{ readonly source: CommitSource; readonly archive?: Uint8Array }> {
   try {
     const archive = await ports.codeHost.archive(run.repository, commit);
-    return { archive, source: await storeEncryptedObject(ports, `${sourcesPrefix}${run.id}/`, ports.ids.fresh(), archive) };
+    return {
+      archive,
+      source: await storeEncryptedObject(ports, `${sourcesPrefix}${run.id}/`, ports.ids.fresh(), archive),
+    };
   } catch (error) {
     if (!(error instanceof LockkeeperError) || !lineErrorCodes.has(error.code)) throw error;
     return { source: { problem: error.problem } };
@@ -117,7 +135,11 @@ export async function stacksOfRemoval(
   run: Run,
   taken: readonly LedgerLine[],
   policy?: Policy,
-): Promise<{ readonly sources: Pick<Run, 'sources'>; readonly tools: readonly string[]; give(lines: readonly PhaseLine[]): Promise<PhaseLine[]> }> {
+): Promise<{
+  readonly sources: Pick<Run, 'sources'>;
+  readonly tools: readonly string[];
+  give(lines: readonly PhaseLine[]): Promise<PhaseLine[]>;
+}> {
   const holding = new Set(taken.filter(holdsStack).map(({ line }) => line));
   if (holding.size === 0) return { sources: {}, tools: [], give: async (lines) => [...lines] };
   // An invalid policy must not keep previews alive, so fall back to the defaults.
@@ -135,7 +157,10 @@ export async function stacksOfRemoval(
 }
 
 /** The links of each stack, by line id. */
-export function stackLinks(ports: Pick<Ports, 'registry'>, lines: readonly ActiveLine[]): ReadonlyMap<string, Pick<LineSpec, 'links'>> {
+export function stackLinks(
+  ports: Pick<Ports, 'registry'>,
+  lines: readonly ActiveLine[],
+): ReadonlyMap<string, Pick<LineSpec, 'links'>> {
   const stacks = lines.filter((line) => isStack(ports, line));
   const needs = new Map(lines.map((line) => [line.id, line.needs]));
   const references = lines.flatMap(({ params }) => outputsIn(params));
@@ -145,6 +170,13 @@ export function stackLinks(ports: Pick<Ports, 'registry'>, lines: readonly Activ
     return { id, upstream: stacks.map((stack) => stack.id).filter((other) => reached.has(other)) };
   });
   const awaited = new Set(linked.flatMap(({ upstream }) => upstream));
-  const usedOf = (id: string): string[] => [...new Set(references.filter(({ line }) => line === id).map(({ output }) => output))];
-  return new Map(linked.map(({ id, upstream }) => [id, { links: { upstream, hasDownstream: awaited.has(id), usedOutputs: usedOf(id) } }]));
+  const usedOf = (id: string): string[] => [
+    ...new Set(references.filter(({ line }) => line === id).map(({ output }) => output)),
+  ];
+  return new Map(
+    linked.map(({ id, upstream }) => [
+      id,
+      { links: { upstream, hasDownstream: awaited.has(id), usedOutputs: usedOf(id) } },
+    ]),
+  );
 }

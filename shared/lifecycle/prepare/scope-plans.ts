@@ -32,7 +32,13 @@ export interface ScopePlans {
 }
 
 /** @param own the run's lines, if it has loaded them. */
-export function scopePlans(ports: Ports, run: Run, policy: { readonly plans: readonly PlanSource[] }, commit: string, own?: readonly ActiveLine[]): ScopePlans {
+export function scopePlans(
+  ports: Ports,
+  run: Run,
+  policy: { readonly plans: readonly PlanSource[] },
+  commit: string,
+  own?: readonly ActiveLine[],
+): ScopePlans {
   const listed: readonly PlanSource[] = run.options.plans ?? policy.plans;
   const [files, accounts] = [new Map<string, Promise<Declared>>(), new Map<string, Promise<string | undefined>>()];
   async function read(name: string): Promise<Declared> {
@@ -54,7 +60,9 @@ export function scopePlans(ports: Ports, run: Run, policy: { readonly plans: rea
     async isSameAccount(declaration, entry) {
       const block = canonicalJson(declaration.provider);
       if (entry.stack || block === canonicalJson(entry.provider)) return true;
-      const account = await cached(accounts, `${entry.adapter}.${entry.op} ${block}`, () => accountOf(ports, run, declaration, entry));
+      const account = await cached(accounts, `${entry.adapter}.${entry.op} ${block}`, () =>
+        accountOf(ports, run, declaration, entry),
+      );
       return account === undefined ? undefined : account === canonicalJson(entry.account);
     },
   };
@@ -69,7 +77,10 @@ function declarationsOf(ports: Pick<Ports, 'registry'>, run: Run, lines: readonl
     const named = withBranchName(ports, run, line);
     if (!named) return declaration;
     const { keys, patterns } = declarationOf(ports, contextOf(run), named);
-    return { ...declaration, patterns: [...declaration.patterns, ...patterns, ...keys.map((key) => ({ start: key, end: key }))] };
+    return {
+      ...declaration,
+      patterns: [...declaration.patterns, ...patterns, ...keys.map((key) => ({ start: key, end: key }))],
+    };
   });
 }
 
@@ -93,7 +104,12 @@ export async function plansOfRun(ports: Pick<Ports, 'codeHost' | 'timing'>, run:
 }
 
 /** Uses only the op's own credentials: the declaring plan has not been checked against policy. */
-async function accountOf(ports: Ports, run: Run, { line, provider }: Declaration, { adapter, op }: Entry): Promise<string | undefined> {
+async function accountOf(
+  ports: Ports,
+  run: Run,
+  { line, provider }: Declaration,
+  { adapter, op }: Entry,
+): Promise<string | undefined> {
   const variables = ports.registry.find(adapter, op)?.credentials.map(({ variable }) => variable);
   if (!variables) return undefined;
   const secrets = await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor);

@@ -26,9 +26,15 @@ import { currentCommit, plansOfRun, scopePlans } from './scope-plans.ts';
  * read it, and relies on the check made while planning.
  * @param selected the ledger lines, with only the entries to remove.
  */
-export async function refuseStillDeclared(ports: Ports, run: Run, lines: readonly PhaseLine[], selected: readonly LedgerLine[]): Promise<PhaseLine[]> {
+export async function refuseStillDeclared(
+  ports: Ports,
+  run: Run,
+  lines: readonly PhaseLine[],
+  selected: readonly LedgerLine[],
+): Promise<PhaseLine[]> {
   const isPrune = run.intent === 'prune' && run.options.undo === undefined;
-  if (selected.length === 0 || followsBranch(run) || keepsResources(run) || ports.codeHost.unverified) return [...lines];
+  if (selected.length === 0 || followsBranch(run) || keepsResources(run) || ports.codeHost.unverified)
+    return [...lines];
   // A local run has its plan files in `options.plans`. What is committed may be older than what was applied.
   if (ports.codeHost.surfaces === undefined && !run.options.plans) return [...lines];
   const listed = await plansOfRun(ports, run);
@@ -42,13 +48,17 @@ export async function refuseStillDeclared(ports: Ports, run: Run, lines: readonl
   for (const line of selected) {
     for (const entry of line.entries.filter((one) => !isOneTimeEntry(one) || orphaned(one).length > 0)) {
       // Destroying what the run's own plan declares is deliberate. Only a protected line then yields, and only to an exact match.
-      const isDeliberate = own !== 'unreadable' && own.some((one) => declaresKey(one, entry) || matchesPattern(one, entry));
+      const isDeliberate =
+        own !== 'unreadable' && own.some((one) => declaresKey(one, entry) || matchesPattern(one, entry));
       if (refusals.has(line.line) || (isDeliberate && !line.protected)) continue;
       const refusal = await refusalFor(plans, run, others, { line, entry, isDeliberate });
       if (refusal && (await wouldRemove(ports, run, line, entry))) refusals.set(line.line, refusal);
     }
   }
-  return lines.map(({ spec, after }) => ({ after, spec: refusals.has(spec.id) ? { ...spec, refusal: refusals.get(spec.id) as Problem } : spec }));
+  return lines.map(({ spec, after }) => ({
+    after,
+    spec: refusals.has(spec.id) ? { ...spec, refusal: refusals.get(spec.id) as Problem } : spec,
+  }));
 }
 
 interface PlanState {
@@ -60,7 +70,11 @@ interface PlanState {
 /** Empty for another plan that was destroyed in this scope. */
 async function readPlanState(ports: Ports, run: Run, plans: ScopePlans, plan: PlanSource): Promise<PlanState[]> {
   const scope = scopeKey(plans.address(plan.name));
-  const [head, ledger, declared] = await together([readHead(ports.table, scope), readLedger(ports.table, scope), plans.declared(plan.name)]);
+  const [head, ledger, declared] = await together([
+    readHead(ports.table, scope),
+    readLedger(ports.table, scope),
+    plans.declared(plan.name),
+  ]);
   return plan.name !== run.plan.name && head?.tombstone ? [] : [{ plan, declared, ledger }];
 }
 
@@ -70,7 +84,12 @@ interface Candidate {
   readonly isDeliberate: boolean;
 }
 
-async function refusalFor(plans: ScopePlans, run: Run, states: readonly PlanState[], { line, entry, isDeliberate }: Candidate): Promise<Problem | undefined> {
+async function refusalFor(
+  plans: ScopePlans,
+  run: Run,
+  states: readonly PlanState[],
+  { line, entry, isDeliberate }: Candidate,
+): Promise<Problem | undefined> {
   for (const { plan, declared, ledger } of states) {
     const flags = flagsForPlan(run, plan.path);
     if (declared === 'unreadable') {
@@ -81,14 +100,20 @@ async function refusalFor(plans: ScopePlans, run: Run, states: readonly PlanStat
         `Fix ${plan.path}. \`lockkeeper validate --plan ${shellQuote(plan.path)}\` lists its errors.`,
       );
     }
-    const hasRecordedKey = ledger.some(({ entries }) => entries.some((one) => !one.orphan && one.adapter === entry.adapter && one.key === entry.key));
+    const hasRecordedKey = ledger.some(({ entries }) =>
+      entries.some((one) => !one.orphan && one.adapter === entry.adapter && one.key === entry.key),
+    );
     for (const declaration of hasRecordedKey ? [] : declared) {
       const where = `line ${declaration.line} of ${plan.path}`;
       const recorded = ledger.find((one) => one.line === declaration.line)?.entries ?? [];
       const isExact = declaresKey(declaration, entry);
       if (!isExact && (isDeliberate || !mayDeclare(declaration, recorded, entry))) continue;
       if ((await plans.isSameAccount(declaration, entry)) === false) continue;
-      const move = moveCommand({ plan: run.plan.name, line: line.line }, { plan: plan.name, line: declaration.line }, run);
+      const move = moveCommand(
+        { plan: run.plan.name, line: line.line },
+        { plan: plan.name, line: declaration.line },
+        run,
+      );
       const transfer = plan.name === run.plan.name || !isExact ? '' : `, or transfer the resource with \`${move}\``;
       const why = isExact ? `${where} declares it` : `${where} has not been applied yet, and may use it`;
       return inUse(entry, why, `Apply that plan with \`lockkeeper apply${flags}\`${transfer}.`);
@@ -97,7 +122,11 @@ async function refusalFor(plans: ScopePlans, run: Run, states: readonly PlanStat
   return undefined;
 }
 
-const inUse = ({ label }: Entry, why: string, hint: string): Problem => ({ code: 'RESOURCE_IN_USE', message: `${label} was kept: ${why}.`, hint });
+const inUse = ({ label }: Entry, why: string, hint: string): Problem => ({
+  code: 'RESOURCE_IN_USE',
+  message: `${label} was kept: ${why}.`,
+  hint,
+});
 
 /** False if the resource stays anyway: it has another owner, passes to a user, or was adopted and never written. */
 async function wouldRemove(ports: Ports, run: Run, ledger: LedgerLine, entry: Entry): Promise<boolean> {

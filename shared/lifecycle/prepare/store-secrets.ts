@@ -45,14 +45,21 @@ export async function storeRemovalSecrets(
   tools: readonly string[] = [],
 ): Promise<SecretSet> {
   // A provider's error can quote any value of the scope, not only those that this run removes or restores.
-  const references = [...new Set(ledger.flatMap((line) => line.entries).flatMap((entry) => Object.keys(entry.secretFingerprints ?? {})))];
+  const references = [
+    ...new Set(ledger.flatMap((line) => line.entries).flatMap((entry) => Object.keys(entry.secretFingerprints ?? {}))),
+  ];
   const policy = references.length === 0 ? policyOf() : await loadPolicy(ports, run.repository).catch(() => policyOf());
   const allowed = references.filter((reference) => isSecretAllowed(policy, run.environment, reference));
   return resolveAndStore(ports, run, [...allowed, ...tools], entries);
 }
 
 /** For a merge preview: no secrets, and only the read-only credentials that policy names. */
-export async function storeReadCredentials(ports: Ports, run: Run, lines: readonly ActiveLine[], policy: Policy): Promise<SecretSet> {
+export async function storeReadCredentials(
+  ports: Ports,
+  run: Run,
+  lines: readonly ActiveLine[],
+  policy: Policy,
+): Promise<SecretSet> {
   const { readCredentials } = environmentPolicy(policy, run.environment);
   const used = credentialVariables(ports, lines).flatMap((variable) => {
     const name = Object.hasOwn(readCredentials, variable) ? readCredentials[variable] : undefined;
@@ -60,7 +67,9 @@ export async function storeReadCredentials(ports: Ports, run: Run, lines: readon
   });
   const names = used.map(({ name }) => name);
   const { credentials } = await resolveSecretSet(ports.secrets, run.environment, [], names, ports.redactor);
-  const given = used.flatMap(({ variable, name }) => (credentials[name] === undefined ? [] : [[variable, credentials[name]]]));
+  const given = used.flatMap(({ variable, name }) =>
+    credentials[name] === undefined ? [] : [[variable, credentials[name]]],
+  );
   const set: SecretSet = { references: {}, failures: {}, credentials: Object.fromEntries(given) };
   await store(ports, run, set);
   return set;
@@ -75,10 +84,17 @@ export async function storeScanSecrets(
   tools: readonly string[] = [],
 ): Promise<SecretSet> {
   const { readCredentials } = environmentPolicy(policy, run.environment);
-  const nameOf = (variable: string): string => (Object.hasOwn(readCredentials, variable) ? readCredentials[variable] : undefined) ?? variable;
+  const nameOf = (variable: string): string =>
+    (Object.hasOwn(readCredentials, variable) ? readCredentials[variable] : undefined) ?? variable;
   const variables = [...new Set(credentialVariables(ports, lines))];
   const references = [...lines.flatMap((line) => line.secrets), ...tools];
-  const { credentials, ...set } = await resolveSecretSet(ports.secrets, run.environment, references, variables.map(nameOf), ports.redactor);
+  const { credentials, ...set } = await resolveSecretSet(
+    ports.secrets,
+    run.environment,
+    references,
+    variables.map(nameOf),
+    ports.redactor,
+  );
   const given = variables.flatMap((variable) => {
     const value = credentials[nameOf(variable)];
     return value === undefined ? [] : [[variable, value]];
@@ -88,7 +104,10 @@ export async function storeScanSecrets(
   return sealed;
 }
 
-export const credentialVariables = (ports: Pick<Ports, 'registry'>, users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[]): string[] =>
+export const credentialVariables = (
+  ports: Pick<Ports, 'registry'>,
+  users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[],
+): string[] =>
   users.flatMap((at) => credentialsOf(opOf(ports, at), at.provider as ProviderBlock).map(({ variable }) => variable));
 
 async function resolveAndStore(
@@ -97,7 +116,13 @@ async function resolveAndStore(
   references: readonly string[],
   users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[],
 ): Promise<SecretSet> {
-  const set = await resolveSecretSet(ports.secrets, run.environment, references, credentialVariables(ports, users), ports.redactor);
+  const set = await resolveSecretSet(
+    ports.secrets,
+    run.environment,
+    references,
+    credentialVariables(ports, users),
+    ports.redactor,
+  );
   await store(ports, run, set);
   return set;
 }
@@ -112,7 +137,14 @@ async function store(ports: Pick<Ports, 'keys' | 'table' | 'clock' | 'ids'>, run
   const found = await ports.table.get(key);
   const salt = found?.['salt'] ?? freshSalt(ports.keys.sealing);
   const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
-  const put = { sealed: encryptSecretSet(ports.keys.sealing, run.id, set), salt, keys: ringsOf(ports.keys), round: run.round, sealedIn: run.phase, ttl };
+  const put = {
+    sealed: encryptSecretSet(ports.keys.sealing, run.id, set),
+    salt,
+    keys: ringsOf(ports.keys),
+    round: run.round,
+    sealedIn: run.phase,
+    ttl,
+  };
   const stored = await write(ports, key, { put }, found ? equal('writeId', found['writeId'] as string) : absent);
   if (!stored.won) throw new RetryLater(`another step of run ${run.id} has stored its secrets`, 0);
   if (ports.clock.now() > (run.step?.until ?? 0)) await deleteIfRunStopped(ports, run);

@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { commitOf, createHarness, type Harness, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  planOf,
+  planPath,
+  scopeOf,
+} from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { grantLease, readLease } from '../../store/lease/lease.ts';
 
@@ -7,7 +14,8 @@ const lines = [
   { id: 'a', things: { a: '1' } },
   { id: 'b', things: { b: { from: 'a.id' } } },
 ];
-const isWrite = (method: string, name: string) => (call: { method: string; name?: string }) => call.method === method && call.name === name;
+const isWrite = (method: string, name: string) => (call: { method: string; name?: string }) =>
+  call.method === method && call.name === name;
 
 /** Delivers until something has been written at the provider. */
 async function untilWritten(harness: Harness): Promise<void> {
@@ -89,7 +97,8 @@ describe('a run that crashes while holding the lease', () => {
     harness.pull(7, 'one', lines);
     const dead = await harness.event('opened', 7, 'one');
     await untilWritten(harness);
-    while (harness.queues.nextAt() !== undefined) harness.queues.take() ?? harness.clock.set(harness.queues.nextAt() as number);
+    while (harness.queues.nextAt() !== undefined)
+      harness.queues.take() ?? harness.clock.set(harness.queues.nextAt() as number);
     harness.clock.advance(18_001);
     const next = await harness.release(7, 'two', lines);
     expect(next).toMatchObject({ outcome: 'complete', tookOver: dead });
@@ -108,7 +117,8 @@ describe('a run that crashes while holding the lease', () => {
     await untilWritten(harness);
     harness.clock.advance(18_001);
     await grantLease(harness.world(), scopeOf(7), 'another');
-    const scope = () => harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'));
+    const scope = () =>
+      harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'));
     const before = scope();
     const writes = harness.provider.writes.length;
     await harness.quiet();
@@ -160,7 +170,10 @@ test('a second scope that wants a resource of the first is refused, naming the o
   const run = await harness.release(8, 'two', [{ id: 'mine', things: { a: '2' } }]);
   expect(run.outcome).toBe('failed');
   const [line] = (await harness.report(run.id)).lines;
-  expect(line).toMatchObject({ status: 'blocked', problem: { code: 'OWNED_BY_OTHER_SCOPE', details: { owner: { scope: scopeOf(7), line: 'a' } } } });
+  expect(line).toMatchObject({
+    status: 'blocked',
+    problem: { code: 'OWNED_BY_OTHER_SCOPE', details: { owner: { scope: scopeOf(7), line: 'a' } } },
+  });
   expect(harness.provider.names()).toContain('a=1');
 });
 

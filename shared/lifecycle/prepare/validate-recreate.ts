@@ -13,7 +13,11 @@ import { unknownLine } from '../../store/overrides/line-command.ts';
  * Only resources that Lockkeeper created in this scope can be recreated. An empty line is allowed, since an earlier attempt may have stopped
  * after the delete.
  */
-export async function validateRecreate(ports: Ports, run: Run, lines: readonly Pick<ActiveLine, 'id' | 'params'>[]): Promise<Problem | undefined> {
+export async function validateRecreate(
+  ports: Ports,
+  run: Run,
+  lines: readonly Pick<ActiveLine, 'id' | 'params'>[],
+): Promise<Problem | undefined> {
   const { recreate = [] } = run.options;
   if (recreate.length === 0) return undefined;
   const unknown = recreate.flatMap(
@@ -28,10 +32,15 @@ export async function validateRecreate(ports: Ports, run: Run, lines: readonly P
   const stack = recreate.find((id) => ledger.get(id)?.entries.some((entry) => entry.stack !== undefined));
   if (stack !== undefined) {
     const why = `Line ${stack} is a stack and cannot be recreated by Lockkeeper.`;
-    return { code: 'USAGE', message: why, hint: 'Change the stack’s code so that its tool replaces the resource, then run `lockkeeper apply`.' };
+    return {
+      code: 'USAGE',
+      message: why,
+      hint: 'Change the stack’s code so that its tool replaces the resource, then run `lockkeeper apply`.',
+    };
   }
   const line = recreate.find((id) => (ledger.get(id)?.entries.length ?? 0) > 0 && !hasCreatedResource(ledger.get(id)));
-  if (line === undefined) return refuseIncomplete(run, producersToRecreate({ ports, run }, recreate, lines, [...ledger.values()]));
+  if (line === undefined)
+    return refuseIncomplete(run, producersToRecreate({ ports, run }, recreate, lines, [...ledger.values()]));
   const message = `Line ${line} cannot be recreated: Lockkeeper created none of its resources in ${run.environment}, scope ${run.scope}.`;
   return { code: 'USAGE', message, hint: 'Run `lockkeeper show` to list managed resources.' };
 }
@@ -41,8 +50,14 @@ function refuseIncomplete(run: Run, needed: readonly string[]): Problem | undefi
   const others = needed.filter((line) => !run.options.recreate?.includes(line));
   if (others.length === 0) return undefined;
   const message = `The new value is written together with a one-time output of ${listed(others, 'and')}, which is not stored. Nothing was recreated.`;
-  return { code: 'OUTPUT_UNAVAILABLE', message, hint: `Run \`${recreateCommand(needed, run)}\` to get new values for all of them.` };
+  return {
+    code: 'OUTPUT_UNAVAILABLE',
+    message,
+    hint: `Run \`${recreateCommand(needed, run)}\` to get new values for all of them.`,
+  };
 }
 
 const hasCreatedResource = (line: LedgerLine | undefined): boolean =>
-  line?.entries.some(({ createdBy, manual, action }) => createdBy !== 'adopted' && manual === undefined && action === undefined) === true;
+  line?.entries.some(
+    ({ createdBy, manual, action }) => createdBy !== 'adopted' && manual === undefined && action === undefined,
+  ) === true;

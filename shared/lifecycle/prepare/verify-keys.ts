@@ -23,7 +23,9 @@ export async function verifyKeys(ports: Pick<Ports, 'table' | 'keys' | 'ids'>, r
   const [recorded, ofScope] = await together([readKeyRecord(table), keysOfScope(table, runAddress(run))]);
   await keys.reload?.();
   for (const use of keyUses) {
-    const missing = [...(recorded ? [recorded[use]] : []), ...ofScope[use]].find((id) => !isAccountedFor(keys[use], id));
+    const missing = [...(recorded ? [recorded[use]] : []), ...ofScope[use]].find(
+      (id) => !isAccountedFor(keys[use], id),
+    );
     if (missing !== undefined) throw keyChanged(use, missing, keys[use].id);
   }
   // Before a recovery, the table says nothing about the keys of the state that will be restored.
@@ -39,7 +41,8 @@ async function verifyOtherScopes({ table, keys }: Pick<Ports, 'table' | 'keys'>,
   const found = await inBatches(scopes.slice(0, maxSampledScopes), (at) => keysOfScope(table, at));
   for (const use of keyUses) {
     const ids = found.flatMap((one) => one[use]);
-    if (ids[0] !== undefined && !ids.some((id) => isAccountedFor(keys[use], id))) throw keyChanged(use, ids[0], keys[use].id);
+    if (ids[0] !== undefined && !ids.some((id) => isAccountedFor(keys[use], id)))
+      throw keyChanged(use, ids[0], keys[use].id);
   }
 }
 

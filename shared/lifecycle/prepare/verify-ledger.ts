@@ -20,7 +20,11 @@ const newestReceipt = ({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<L
  */
 export async function verifyScopeReadable(ports: Pick<Ports, 'objects' | 'table'>, run: Run): Promise<void> {
   const scope = runScope(run);
-  const [receipt, , head] = await together([newestReceipt(ports, run), readLedger(ports.table, scope), readHead(ports.table, scope)]);
+  const [receipt, , head] = await together([
+    newestReceipt(ports, run),
+    readLedger(ports.table, scope),
+    readHead(ports.table, scope),
+  ]);
   // A head counts as lost only if it is missing after the receipt was read: the scope's first run may just have written both.
   if (receipt && !head && !(await readHead(ports.table, scope))) throw ledgerLost(run, receipt, []);
 }
@@ -33,13 +37,18 @@ export async function verifyLedgerComplete(ports: Pick<Ports, 'objects' | 'table
   const receipt = await newestReceipt(ports, run);
   if (!receipt) return;
   const stored = new Set((await readLedger(ports.table, runScope(run))).map(({ line }) => line));
-  const missing = receipt.ledger.filter(({ line, entries }) => entries.length > 0 && !stored.has(line)).map(({ line }) => line);
+  const missing = receipt.ledger
+    .filter(({ line, entries }) => entries.length > 0 && !stored.has(line))
+    .map(({ line }) => line);
   if (missing.length > 0) throw ledgerLost(run, receipt, missing);
 }
 
 function ledgerLost(at: Run, { run, ledger }: LatestReceipt, missing: readonly string[]): LockkeeperError {
-  const resources = ledger.filter(({ line }) => missing.length === 0 || missing.includes(line)).reduce((sum, { entries }) => sum + entries.length, 0);
-  const what = missing.length === 0 ? 'of this scope' : `of ${missing.length === 1 ? 'line' : 'lines'} ${listed(missing)}`;
+  const resources = ledger
+    .filter(({ line }) => missing.length === 0 || missing.includes(line))
+    .reduce((sum, { entries }) => sum + entries.length, 0);
+  const what =
+    missing.length === 0 ? 'of this scope' : `of ${missing.length === 1 ? 'line' : 'lines'} ${listed(missing)}`;
   const subject = resources === 1 ? `1 resource ${what} is` : `${resources} resources ${what} are`;
   const message = `The receipt of run ${run} says that ${subject} managed, but the ledger has no record of ${resources === 1 ? 'it' : 'them'}.`;
   const hint = `Run \`lockkeeper recover${scopeFlagsOf(at)}\` to preview restoring the ledger from the latest receipt.`;

@@ -8,10 +8,17 @@ import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 
 /** Secrets and outputs are not known yet. Inside a path they match any name. */
-const wildcards: Parameters<typeof resolveParams>[1] = { secret: () => '*', output: () => ({ value: '*', sensitive: false }) };
+const wildcards: Parameters<typeof resolveParams>[1] = {
+  secret: () => '*',
+  output: () => ({ value: '*', sensitive: false }),
+};
 
 /** Adds the digest of its files to each stack with `when_changed`. The archive is opened once, and only if there is such a stack. */
-export function withWatchedFiles({ registry }: Pick<Ports, 'registry'>, lines: readonly PhaseLine[], archive: Uint8Array): PhaseLine[] {
+export function withWatchedFiles(
+  { registry }: Pick<Ports, 'registry'>,
+  lines: readonly PhaseLine[],
+  archive: Uint8Array,
+): PhaseLine[] {
   let tree: SourceTree | undefined;
   return lines.map((line) => {
     const { spec } = line;

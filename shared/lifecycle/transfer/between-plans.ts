@@ -67,14 +67,29 @@ export async function withOtherPlan(
 }
 
 /** Recovery rebuilds a ledger from its latest receipt, so the other plan needs one too. */
-async function recordInOtherPlan(ports: Ports, run: Run, address: ScopeAddress, tenure: Tenure, listedPath: string | undefined): Promise<void> {
+async function recordInOtherPlan(
+  ports: Ports,
+  run: Run,
+  address: ScopeAddress,
+  tenure: Tenure,
+  listedPath: string | undefined,
+): Promise<void> {
   const [scope, path] = [scopeKey(address), scopePath(address)];
   const ledger = await readLedger(ports.table, scope);
   const head = (await readHead(ports.table, scope)) as Head;
-  const plan = { name: address.plan, path: listedPath ?? (await readLatestReceipt(ports.objects, path))?.plan.path ?? run.plan.path };
-  const problem: Problem = { code: 'SUPERSEDED', message: `Resources moved between this plan and plan ${run.plan.name}.` };
+  const plan = {
+    name: address.plan,
+    path: listedPath ?? (await readLatestReceipt(ports.objects, path))?.plan.path ?? run.plan.path,
+  };
+  const problem: Problem = {
+    code: 'SUPERSEDED',
+    message: `Resources moved between this plan and plan ${run.plan.name}.`,
+  };
   const finishedAt = new Date(ports.clock.now()).toISOString();
-  const report = buildReport({ ...run, plan, warnings: [] }, { status: 'superseded', lines: [], managed: countManaged(ledger), finishedAt, problem });
+  const report = buildReport(
+    { ...run, plan, warnings: [] },
+    { status: 'superseded', lines: [], managed: countManaged(ledger), finishedAt, problem },
+  );
   const snapshot = ledgerForReceipt(ledger);
   const receipt = {
     ...ports.redactor.maskJson(report),
@@ -83,7 +98,8 @@ async function recordInOtherPlan(ports: Ports, run: Run, address: ScopeAddress, 
     history: head.history,
     ...(head.tombstone && { tombstone: head.tombstone }),
   };
-  if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost') throw new RetryLater(`the lease of plan ${address.plan} expired`, 1);
+  if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost')
+    throw new RetryLater(`the lease of plan ${address.plan} expired`, 1);
   await saveHead(ports, scope, tenure, head, { receipt: receiptKey(path, run.id, run.round) });
   // Policy no longer lists the plan, so nothing else would end its paused runs.
   if (listedPath === undefined && countManaged(ledger) === 0) await supersedeOpenRuns(ports, run, head.openRuns, scope);
@@ -101,7 +117,11 @@ export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLi
       if (!line) continue;
       const kept = line.entries.map(({ label }) => `${label} (moved to line ${as ?? id} of plan ${plan.name})`);
       const entries = line.entries.map(({ orphan: _declaredThere, ...entry }) => entry);
-      await transferLine(toOther, line, { entries, as: as ?? id, told: { run: run.id, destroyed: [], changedOutside: [], kept } });
+      await transferLine(toOther, line, {
+        entries,
+        as: as ?? id,
+        told: { run: run.id, destroyed: [], changedOutside: [], kept },
+      });
     }
   });
 }

@@ -25,8 +25,13 @@ async function relyingOnPreview(isRunExpired: boolean) {
   const key = harness.bucket.keys().find((one) => one.endsWith('/main/latest.json')) as string;
   const { body, etag } = (await harness.bucket.objects.get(key)) as { body: string; etag: string };
   const receipt = JSON.parse(body);
-  const lines = (await harness.report(run.id)).lines.map(({ problem: _problem, ...line }) => ({ ...line, status: 'unchanged' }));
-  await harness.bucket.objects.put(key, JSON.stringify({ ...receipt, run: run.id, lines, previous: digestOf(body) }), { ifMatch: etag });
+  const lines = (await harness.report(run.id)).lines.map(({ problem: _problem, ...line }) => ({
+    ...line,
+    status: 'unchanged',
+  }));
+  await harness.bucket.objects.put(key, JSON.stringify({ ...receipt, run: run.id, lines, previous: digestOf(body) }), {
+    ifMatch: etag,
+  });
   await harness.memory.table.write(derivedUsesKey, { delete: true }, always);
   const expired = harness.memory.items().filter(({ pk }) => isRunExpired && pk === `RUN#${run.id}`);
   for (const { pk, sk } of expired) await harness.memory.table.write({ pk, sk }, { delete: true }, always);
@@ -34,23 +39,32 @@ async function relyingOnPreview(isRunExpired: boolean) {
   return { self, harness, close, live: () => [...self.state().live.values()] };
 }
 
-describe.each([false, true])('production relied on a preview’s stack before the upgrade (run expired: %s)', (isRunExpired) => {
-  test('closing the pull request keeps the stack, and the next release adopts it (I13)', async () => {
-    const { self, harness, close, live } = await relyingOnPreview(isRunExpired);
-    expect(await close()).toMatchObject({ status: 'complete', kept: [expect.stringContaining('still used by main (production)')] });
-    const run = await awaitingApproval(self, [net], 'three');
-    expect([await harness.report(run.id), live()]).toMatchObject([{ status: 'complete', lines: [{ id: 'net', status: 'unchanged' }] }, ['1']]);
-  });
+describe.each([false, true])(
+  'production relied on a preview’s stack before the upgrade (run expired: %s)',
+  (isRunExpired) => {
+    test('closing the pull request keeps the stack, and the next release adopts it (I13)', async () => {
+      const { self, harness, close, live } = await relyingOnPreview(isRunExpired);
+      expect(await close()).toMatchObject({
+        status: 'complete',
+        kept: [expect.stringContaining('still used by main (production)')],
+      });
+      const run = await awaitingApproval(self, [net], 'three');
+      expect([await harness.report(run.id), live()]).toMatchObject([
+        { status: 'complete', lines: [{ id: 'net', status: 'unchanged' }] },
+        ['1'],
+      ]);
+    });
 
-  test('the pull request cannot change the stack (I13)', async () => {
-    const { harness, live } = await relyingOnPreview(isRunExpired);
-    const report = await harness.report((await harness.release(7, 'three', [stackLine('net', { a: '2' })])).id);
-    expect([report, live()]).toMatchObject([{ lines: [{ problem: { code: 'OWNED_BY_OTHER_SCOPE' } }] }, ['1']]);
-  });
+    test('the pull request cannot change the stack (I13)', async () => {
+      const { harness, live } = await relyingOnPreview(isRunExpired);
+      const report = await harness.report((await harness.release(7, 'three', [stackLine('net', { a: '2' })])).id);
+      expect([report, live()]).toMatchObject([{ lines: [{ problem: { code: 'OWNED_BY_OTHER_SCOPE' } }] }, ['1']]);
+    });
 
-  test('the stack is destroyed once production has one of its own', async () => {
-    const { self, harness, close, live } = await relyingOnPreview(isRunExpired);
-    await answer(harness, await awaitingApproval(self, [{ ...net, workspace: 'live' }], 'three'));
-    expect([await close(), live()]).toMatchObject([{ status: 'complete', kept: [] }, []]);
-  });
-});
+    test('the stack is destroyed once production has one of its own', async () => {
+      const { self, harness, close, live } = await relyingOnPreview(isRunExpired);
+      await answer(harness, await awaitingApproval(self, [{ ...net, workspace: 'live' }], 'three'));
+      expect([await close(), live()]).toMatchObject([{ status: 'complete', kept: [] }, []]);
+    });
+  },
+);

@@ -18,7 +18,11 @@ async function relyUnrecorded(harness: Harness, user: number): Promise<void> {
   const key = harness.bucket.keys().find((one) => one.endsWith(`/pr-${user}/latest.json`)) as string;
   const { body, etag } = (await harness.bucket.objects.get(key)) as { body: string; etag: string };
   const receipt = JSON.parse(body);
-  const older = { ...receipt, ledger: receipt.ledger.map((line: object) => ({ ...line, entries: [] })), previous: digestOf(body) };
+  const older = {
+    ...receipt,
+    ledger: receipt.ledger.map((line: object) => ({ ...line, entries: [] })),
+    previous: digestOf(body),
+  };
   await harness.bucket.objects.put(key, JSON.stringify(older), { ifMatch: etag });
 }
 
@@ -48,6 +52,8 @@ test('deriving spans several steps when there are many scopes, and the destroy w
   };
   const before = harness.memory.writes.length;
   await harness.close(1, 'one');
-  expect(harness.memory.writes.slice(before).filter(({ key }) => key.pk === derivedUsesKey.pk).length).toBeGreaterThan(2);
+  expect(harness.memory.writes.slice(before).filter(({ key }) => key.pk === derivedUsesKey.pk).length).toBeGreaterThan(
+    2,
+  );
   expect(harness.provider.names()).toEqual(['x=1', 'y=1']);
 });

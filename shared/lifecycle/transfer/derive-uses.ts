@@ -31,7 +31,8 @@ export async function hasDerivedUses({ table }: Pick<Ports, 'table'>, run: Run):
   return doneIn(await table.get(derivedUsesKey)).has(run.repository.id);
 }
 
-const doneIn = (progress: Item | undefined): ReadonlySet<string> => (progress?.['done'] ?? new Set()) as ReadonlySet<string>;
+const doneIn = (progress: Item | undefined): ReadonlySet<string> =>
+  (progress?.['done'] ?? new Set()) as ReadonlySet<string>;
 
 /** Runs `step` once the uses of every known repository are recorded. Until then each step derives some, and queues the next. */
 export async function withDerivedUses(ports: Ports, run: Run, step: () => Promise<void>): Promise<void> {
@@ -46,14 +47,17 @@ async function deriveUses(ports: Ports, run: Run): Promise<boolean> {
   const done = doneIn(progress);
   if (done.has(run.repository.id)) return true;
   const until = ports.clock.now() + ports.timing.functionTimeout / 2;
-  const repositories = [...new Set([...(await everyRepository(ports.table)).map(({ id }) => id), run.repository.id])].sort();
+  const repositories = [
+    ...new Set([...(await everyRepository(ports.table)).map(({ id }) => id), run.repository.id]),
+  ].sort();
   const scopes = (await inBatches(repositories, (id) => liveScopes(ports, id))).flat();
   // A cursor counts only for the repositories that it was made for.
   const todo = repositories.filter((id) => !done.has(id));
   const after = progress?.['todo'] === todo.join() ? String(progress['after']) : '';
   const left = scopes.filter((scope) => !done.has(scopeAddress(scope).repository) && scope > after).sort();
   let all: Promise<Entry[]> | undefined;
-  const everyEntry = (): Promise<Entry[]> => (all ??= linesOf(ports, scopes).then((lines) => lines.flatMap(({ entries }) => entries)));
+  const everyEntry = (): Promise<Entry[]> =>
+    (all ??= linesOf(ports, scopes).then((lines) => lines.flatMap(({ entries }) => entries)));
   for (let start = 0; start < left.length; start += batch) {
     if (start > 0 && ports.clock.now() > until) {
       await write(ports, derivedUsesKey, { set: { todo: todo.join(), after: left[start - 1] } }, always);
@@ -70,7 +74,9 @@ const batch = 16;
 /** The keys of a repository's scopes that have a receipt and were not destroyed. */
 async function liveScopes({ table }: Pick<Ports, 'table'>, repository: string): Promise<string[]> {
   const heads = await listHeads(table, repository);
-  return heads.filter(({ tombstone, receipt }) => receipt && !tombstone).map(({ address }) => scopeKey(address as ScopeAddress));
+  return heads
+    .filter(({ tombstone, receipt }) => receipt && !tombstone)
+    .map(({ address }) => scopeKey(address as ScopeAddress));
 }
 
 async function linesOf({ table }: Pick<Ports, 'table'>, scopes: readonly string[]): Promise<LedgerLine[]> {
@@ -99,7 +105,8 @@ interface Reliance {
 async function deriveScope(ports: Ports, scope: string, everyEntry: () => Promise<Entry[]>): Promise<void> {
   for (const reliance of await reliancesOf(ports, scope)) {
     await unlessUnreadable(async () => {
-      for (const identity of await identitiesOf(ports, scope, reliance, everyEntry)) await recordUse(ports, scope, reliance, identity);
+      for (const identity of await identitiesOf(ports, scope, reliance, everyEntry))
+        await recordUse(ports, scope, reliance, identity);
     });
   }
 }
@@ -111,10 +118,15 @@ async function reliancesOf(ports: Ports, scope: string): Promise<Reliance[]> {
   for await (const receipt of receiptsOf(ports.objects, scopePath(scopeAddress(scope)))) {
     if (receipt.kind === 'destroy' || receipt.supersededBy !== undefined) break;
     if (!appliesPlan(receipt.kind) || complete.has(receipt.plan.path)) continue;
-    const held = new Set(receipt.ledger.flatMap(({ entries }) => entries.map(({ adapter, key }) => `${adapter} ${key}`)));
+    const held = new Set(
+      receipt.ledger.flatMap(({ entries }) => entries.map(({ adapter, key }) => `${adapter} ${key}`)),
+    );
     for (const line of receipt.lines.filter((one) => !isStack(ports, one))) {
-      const keys = line.changes.filter(({ kind, key }) => kind === 'unchanged' && !held.has(`${line.adapter} ${key}`)).map(({ key }) => key);
-      for (const key of keys) if (!found.has(`${line.adapter} ${key}`)) found.set(`${line.adapter} ${key}`, { receipt, line, key });
+      const keys = line.changes
+        .filter(({ kind, key }) => kind === 'unchanged' && !held.has(`${line.adapter} ${key}`))
+        .map(({ key }) => key);
+      for (const key of keys)
+        if (!found.has(`${line.adapter} ${key}`)) found.set(`${line.adapter} ${key}`, { receipt, line, key });
     }
     for (const line of receipt.lines.filter((one) => isStack(ports, one) && one.status === 'unchanged')) {
       const isHeld = receipt.ledger.some((one) => one.line === line.id && one.entries.length > 0);
@@ -128,7 +140,12 @@ async function reliancesOf(ports: Ports, scope: string): Promise<Reliance[]> {
 }
 
 /** A receipt does not name the account. The run's line does, until it expires; after that, every resource with the key counts. */
-async function identitiesOf(ports: Ports, scope: string, { receipt, line, key }: Reliance, everyEntry: () => Promise<Entry[]>): Promise<Identity[]> {
+async function identitiesOf(
+  ports: Ports,
+  scope: string,
+  { receipt, line, key }: Reliance,
+  everyEntry: () => Promise<Entry[]>,
+): Promise<Identity[]> {
   const ran = await readRunLine(ports.table, receipt.run, line.id);
   if (key === undefined) return stacksOf(ports, scope, line, ran?.result?.stack?.key);
   const account = ran?.spec.account ?? ran?.result?.account;
@@ -139,7 +156,9 @@ async function identitiesOf(ports: Ports, scope: string, { receipt, line, key }:
 /** The repository's stacks with the key. Once the run has expired, those of lines with the same id count. */
 async function stacksOf(ports: Ports, scope: string, line: LineReport, key: string | undefined): Promise<Identity[]> {
   const lines = await linesOf(ports, await liveScopes(ports, scopeAddress(scope).repository));
-  return lines.flatMap(({ line: id, entries }) => entries.filter((one) => one.stack && (key === undefined ? id === line.id : one.key === key)));
+  return lines.flatMap(({ line: id, entries }) =>
+    entries.filter((one) => one.stack && (key === undefined ? id === line.id : one.key === key)),
+  );
 }
 
 /** Entry first, then the claim, as in any use. It needs no lease: the ledger write is conditional on the version, like the holder's. */
@@ -148,7 +167,10 @@ async function recordUse(ports: Ports, scope: string, reliance: Reliance, identi
   const claim = await readClaim(ports, identity);
   const holder = { scope, line: line.id };
   if (!claim || claim.scope === scope || isUser(claim, holder)) return;
-  const [head, owner] = await together([readHead(ports.table, scope), readLedgerLine(ports.table, claim.scope, claim.line)]);
+  const [head, owner] = await together([
+    readHead(ports.table, scope),
+    readLedgerLine(ports.table, claim.scope, claim.line),
+  ]);
   const owned = entryOf(owner, identity);
   if (!owned || !head || head.tombstone) return;
   if (!owned.stack) await recordUseEntry(ports, scope, reliance, owned, head.fence);
@@ -156,14 +178,38 @@ async function recordUse(ports: Ports, scope: string, reliance: Reliance, identi
   if (!saved) await recordUse(ports, scope, reliance, identity);
 }
 
-async function recordUseEntry(ports: Ports, scope: string, { receipt, line }: Reliance, owned: Entry, fence: number): Promise<void> {
+async function recordUseEntry(
+  ports: Ports,
+  scope: string,
+  { receipt, line }: Reliance,
+  owned: Entry,
+  fence: number,
+): Promise<void> {
   const facts = receipt.ledger.find((one) => one.line === line.id);
-  const empty = { line: line.id, adapter: line.adapter, op: line.op, needs: facts?.needs ?? [], ...(facts?.protected && { protected: true }) };
+  const empty = {
+    line: line.id,
+    adapter: line.adapter,
+    op: line.op,
+    needs: facts?.needs ?? [],
+    ...(facts?.protected && { protected: true }),
+  };
   await createLedgerLine(ports, scope, { fence, deadline: 0 }, receipt.run, empty);
   const ledger = (await readLedgerLine(ports.table, scope, line.id)) as LedgerLine;
   const { adapter, op, opVersion, provider, account, key, id, label, fingerprint, recall, parent } = owned;
-  const located = { ...(id !== undefined && { id }), ...(fingerprint && { fingerprint }), ...(recall && { recall }), ...(parent !== undefined && { parent }) };
-  const use = { createdBy: 'adopted', use: true, run: receipt.run, fence: receipt.fence, sequence: ports.ids.fresh() } as const;
+  const located = {
+    ...(id !== undefined && { id }),
+    ...(fingerprint && { fingerprint }),
+    ...(recall && { recall }),
+    ...(parent !== undefined && { parent }),
+  };
+  const use = {
+    createdBy: 'adopted',
+    use: true,
+    run: receipt.run,
+    fence: receipt.fence,
+    sequence: ports.ids.fresh(),
+  } as const;
   const entries = [...ledger.entries, { adapter, op, opVersion, provider, account, key, label, ...located, ...use }];
-  if (!entryOf(ledger, owned)) await saveLedgerLine(ports, scope, { fence: ledger.fence, deadline: 0 }, receipt.run, ledger, { entries });
+  if (!entryOf(ledger, owned))
+    await saveLedgerLine(ports, scope, { fence: ledger.fence, deadline: 0 }, receipt.run, ledger, { entries });
 }

@@ -41,12 +41,17 @@ export interface MoveSearch {
 
 /** Undefined if nothing can move: the scope has only one plan, or the run's plan is not the one that policy lists. */
 export async function beginMoveSearch(ports: Ports, run: Run, plans: ScopePlans): Promise<MoveSearch | undefined> {
-  const own = run.options.plans ? plans.listed.find(({ name }) => name === run.plan.name) : planAt(plans, run.plan.path);
+  const own = run.options.plans
+    ? plans.listed.find(({ name }) => name === run.plan.name)
+    : planAt(plans, run.plan.path);
   if (own?.name !== run.plan.name) return undefined;
   const heads = await listHeads(ports.table, run.repository.id, run.scope);
   const addresses = heads.map((item) => item['address'] as ScopeAddress);
   const others = addresses
-    .filter(({ environment, scope, plan }) => environment === run.environment && scope === run.scope && plan !== run.plan.name)
+    .filter(
+      ({ environment, scope, plan }) =>
+        environment === run.environment && scope === run.scope && plan !== run.plan.name,
+    )
     .map(({ plan }) => plan);
   return others.length === 0 && plans.listed.length === 1 ? undefined : { ports, run, plans, others };
 }
@@ -60,13 +65,23 @@ export async function findMoves(search: MoveSearch): Promise<Move[]> {
   const { ports, run, plans, others } = search;
   const ledger = await readLedger(ports.table, runScope(run));
   const declared = isRemoval(run.intent) ? [] : await plans.declared(run.plan.name);
-  const held = new Set(ledger.flatMap(({ entries }) => entries.filter(({ use }) => !use).map(({ adapter, key }) => `${adapter} ${key}`)));
+  const held = new Set(
+    ledger.flatMap(({ entries }) => entries.filter(({ use }) => !use).map(({ adapter, key }) => `${adapter} ${key}`)),
+  );
   const recorded = new Set(ledger.filter(({ entries }) => entries.length > 0).map(({ line }) => line));
   const isIncomplete =
-    declared !== 'unreadable' && declared.some(({ line, adapter, keys }) => !recorded.has(line) || keys.some((key) => !held.has(`${adapter} ${key}`)));
+    declared !== 'unreadable' &&
+    declared.some(
+      ({ line, adapter, keys }) => !recorded.has(line) || keys.some((key) => !held.has(`${adapter} ${key}`)),
+    );
   const sources = others.filter((plan) => isIncomplete || followsFile(search, plan));
-  const incoming = await inBatches(sources, async (plan) => movesFrom(search, plan, await readLedger(ports.table, scopeKey(plans.address(plan)))));
-  return [...incoming.flat().filter(({ to }) => to.plan === run.plan.name), ...(await movesFrom(search, run.plan.name, ledger))];
+  const incoming = await inBatches(sources, async (plan) =>
+    movesFrom(search, plan, await readLedger(ports.table, scopeKey(plans.address(plan)))),
+  );
+  return [
+    ...incoming.flat().filter(({ to }) => to.plan === run.plan.name),
+    ...(await movesFrom(search, run.plan.name, ledger)),
+  ];
 }
 
 /** Local runs keep a path as it was typed. */
@@ -85,7 +100,11 @@ const followsFile = (search: MoveSearch, plan: string): boolean => !isListed(sea
 async function movesFrom(search: MoveSearch, plan: string, ledger: readonly LedgerLine[]): Promise<Move[]> {
   const { ports, run, plans } = search;
   const isOwn = plan === run.plan.name;
-  const rivals = isRemoval(run.intent) ? [] : isOwn ? plans.listed.map(({ name }) => name).filter((name) => name !== plan) : [run.plan.name];
+  const rivals = isRemoval(run.intent)
+    ? []
+    : isOwn
+      ? plans.listed.map(({ name }) => name).filter((name) => name !== plan)
+      : [run.plan.name];
   let origins: Promise<OriginOf> | undefined;
   async function targetOf(line: string, entry: Entry): Promise<Pick<Move, 'to' | 'entry'> | undefined> {
     const { orphan, ...declaredEntry } = entry;
@@ -96,10 +115,15 @@ async function movesFrom(search: MoveSearch, plan: string, ledger: readonly Ledg
     const [only, ...more] = isWanted ? await declaringLines(plans, rivals, line, entry) : [];
     if (only && more.length === 0) return { to: only, entry: declaredEntry };
     if (!followsFile(search, plan)) return undefined;
-    origins ??= (mayBeShared(search, plan) ? originsInSharedLedger : originsInOwnLedger)(ports.objects, plans.address(plan));
+    origins ??= (mayBeShared(search, plan) ? originsInSharedLedger : originsInOwnLedger)(
+      ports.objects,
+      plans.address(plan),
+    );
     const origin = (await origins)(line, entry);
     const heir = origin && planAt(plans, origin.path);
-    return heir && heir.name !== plan ? { to: { plan: heir.name, line }, entry: origin.isOrphan ? entry : declaredEntry } : undefined;
+    return heir && heir.name !== plan
+      ? { to: { plan: heir.name, line }, entry: origin.isOrphan ? entry : declaredEntry }
+      : undefined;
   }
   const moves: Move[] = [];
   for (const { line, entries } of ledger) {
@@ -127,7 +151,12 @@ async function findDeclaring(
 }
 
 /** The first line of each of these plans that declares the entry. */
-async function declaringLines(plans: ScopePlans, names: readonly string[], line: string, entry: Entry): Promise<PlanLineRef[]> {
+async function declaringLines(
+  plans: ScopePlans,
+  names: readonly string[],
+  line: string,
+  entry: Entry,
+): Promise<PlanLineRef[]> {
   const found = await inBatches(names, async (plan): Promise<PlanLineRef[]> => {
     const declared = await plans.declared(plan);
     const declaring = declared === 'unreadable' ? undefined : await findDeclaring(plans, declared, line, entry);
@@ -140,7 +169,10 @@ async function declaringLines(plans: ScopePlans, names: readonly string[], line:
 export async function leftBehindWarnings(search: MoveSearch): Promise<Problem[]> {
   const { ports, run, plans, others } = search;
   const unlisted = others.filter((plan) => !isListed(search, plan));
-  const counted = await inBatches(unlisted, async (plan) => ({ plan, managed: countManaged(await readLedger(ports.table, scopeKey(plans.address(plan)))) }));
+  const counted = await inBatches(unlisted, async (plan) => ({
+    plan,
+    managed: countManaged(await readLedger(ports.table, scopeKey(plans.address(plan)))),
+  }));
   // A local ledger `main` is also that of a plan file that policy does not list.
   const left = counted.filter(({ plan, managed }) => managed > 0 && !mayBeShared(search, plan));
   return left.map(({ plan, managed }) => ({

@@ -29,20 +29,36 @@ export interface FollowedMoves {
  * @param isCurrent whether the run's commit may be applied. An outdated commit must not move anything.
  * @returns undefined if a lease is held; the step is then repeated later.
  */
-export async function followMoves(ports: Ports, initial: Run, plans: ScopePlans, isCurrent: () => Promise<boolean>): Promise<FollowedMoves | undefined> {
+export async function followMoves(
+  ports: Ports,
+  initial: Run,
+  plans: ScopePlans,
+  isCurrent: () => Promise<boolean>,
+): Promise<FollowedMoves | undefined> {
   const search = await beginMoveSearch(ports, initial, plans);
   if (!search) return { run: initial, warnings: [] };
   const otherOf = ({ from, to }: Move): string => (from.plan === initial.plan.name ? to : from).plan;
-  const due = new Set([...(initial.transferring === undefined ? [] : [initial.transferring]), ...(await findMoves(search)).map(otherOf)]);
+  const due = new Set([
+    ...(initial.transferring === undefined ? [] : [initial.transferring]),
+    ...(await findMoves(search)).map(otherOf),
+  ]);
   let run: Run | undefined = initial;
   for (const name of due) {
     if (await mustFailIfBusy(ports, run)) return { run, warnings: [] };
-    run = await withOtherPlan(ports, run, plans.listed.find((plan) => plan.name === name) ?? { name }, async (transfers) => {
-      const moves = (await isCurrent()) ? (await findMoves(search)).filter((move) => otherOf(move) === name) : [];
-      for (const group of Map.groupBy(moves, ({ from, to }) => JSON.stringify([from, to])).values()) await transferGroup(initial, transfers, group);
-      if (moves.length > 0)
-        await logEvent(ports, initial, 'inherited', { detail: `${count(moves.length, 'resource')} moved between this plan and plan ${name}` });
-    });
+    run = await withOtherPlan(
+      ports,
+      run,
+      plans.listed.find((plan) => plan.name === name) ?? { name },
+      async (transfers) => {
+        const moves = (await isCurrent()) ? (await findMoves(search)).filter((move) => otherOf(move) === name) : [];
+        for (const group of Map.groupBy(moves, ({ from, to }) => JSON.stringify([from, to])).values())
+          await transferGroup(initial, transfers, group);
+        if (moves.length > 0)
+          await logEvent(ports, initial, 'inherited', {
+            detail: `${count(moves.length, 'resource')} moved between this plan and plan ${name}`,
+          });
+      },
+    );
     if (!run) return undefined;
   }
   if (due.size > 0) await releaseAndWake(ports, run);
@@ -70,7 +86,11 @@ export async function followMovesForRemoval(ports: Ports, run: Run): Promise<Run
 }
 
 /** For a plan or scan, which moves nothing: the scope that an apply would take entries from. */
-export async function sourceOfMoves(ports: Ports, run: Run, { policy, lines }: LoadedPlan): Promise<ScopeAddress | undefined> {
+export async function sourceOfMoves(
+  ports: Ports,
+  run: Run,
+  { policy, lines }: LoadedPlan,
+): Promise<ScopeAddress | undefined> {
   const plans = scopePlans(ports, run, policy, run.commit, lines);
   const search = await beginMoveSearch(ports, run, plans);
   const move = search && (await findMoves(search)).find(({ to }) => to.plan === run.plan.name);

@@ -39,10 +39,17 @@ export async function originsInSharedLedger(objects: Objects, address: ScopeAddr
   );
   return (line, entry) => {
     const lists = ({ lines }: LatestReceipt): boolean =>
-      lines.some((one) => one.adapter === entry.adapter && (entry.stack ? one.id === line : one.changes.some(({ key }) => key === entry.key)));
+      lines.some(
+        (one) =>
+          one.adapter === entry.adapter &&
+          (entry.stack ? one.id === line : one.changes.some(({ key }) => key === entry.key)),
+      );
     const stillDeclares = (path: string): boolean => {
       const newest = latest.get(path)?.[0];
-      return newest !== undefined && (lists(newest) || newest.lines.some(({ id, changes }) => id === line && changes.length === 0));
+      return (
+        newest !== undefined &&
+        (lists(newest) || newest.lines.some(({ id, changes }) => id === line && changes.length === 0))
+      );
     };
     const created = applies.find(({ run }) => run === entry.run)?.plan.path;
     const listing = applies.filter(lists).map(({ plan }) => plan.path);

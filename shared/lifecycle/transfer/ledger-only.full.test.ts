@@ -10,7 +10,10 @@ const lines = [{ id: 'a', things: { x: '1', y: '1' } }];
 const data = { name: 'data', path: 'data.plan.yaml' };
 
 const keysIn = async (harness: Harness, plan: string): Promise<string[]> => {
-  const ledger = await readLedger(harness.memory.table, scopeKey({ repository: repository.id, plan, environment: 'preview', scope: 'pr-7' }));
+  const ledger = await readLedger(
+    harness.memory.table,
+    scopeKey({ repository: repository.id, plan, environment: 'preview', scope: 'pr-7' }),
+  );
   return ledger.flatMap(({ line, entries }) => entries.map(({ key }) => `${line} ${key}`));
 };
 
@@ -23,7 +26,11 @@ async function settled(harness: Harness, id: string, phase: Run['phase']): Promi
 
 async function approved(harness: Harness, options: Partial<RunOptions>): Promise<readonly string[]> {
   const at = { commit: 'one', pullRequest: 7, scope: 'pr-7', branch: 'feat-7' };
-  const id = await harness.command({ ...at, intent: 'prune', options: { busy: 'wait', confirmed: true, only: 'a', ...options } });
+  const id = await harness.command({
+    ...at,
+    intent: 'prune',
+    options: { busy: 'wait', confirmed: true, only: 'a', ...options },
+  });
   const asked = await settled(harness, id, 'awaiting');
   expect(await keysIn(harness, 'main')).toHaveLength(2);
   await writeDecision(harness, asked, 'approve');
@@ -51,7 +58,11 @@ sweepFaults(
       await harness.release(7, 'one', lines);
       putPolicy(
         harness,
-        JSON.stringify({ version: 1, plans: [{ name: 'main', path: 'release.plan.yaml' }, data], environments: { preview: { protected: true } } }),
+        JSON.stringify({
+          version: 1,
+          plans: [{ name: 'main', path: 'release.plan.yaml' }, data],
+          environments: { preview: { protected: true } },
+        }),
       );
     },
   },

@@ -6,7 +6,13 @@ import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type Claim, isSameHolder, isUser, readClaim, saveClaim, withoutMark } from '../../store/lease/claim.ts';
-import { createLedgerLine, LedgerConflict, maxLineBytes, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import {
+  createLedgerLine,
+  LedgerConflict,
+  maxLineBytes,
+  readLedgerLine,
+  saveLedgerLine,
+} from '../../store/ledger/ledger-line.ts';
 import { consumeOverride, copyOverride, readOverrides } from '../../store/overrides/override.ts';
 import { inBatches } from '../../table/in-batches.ts';
 
@@ -46,13 +52,21 @@ export interface LinePart {
  * @returns the number of entries moved.
  * @throws RetryLater near the deadline, or a conflict error after a concurrent write.
  */
-export async function transferLine(job: Transfer, old: LedgerLine, { entries = old.entries, as = old.line, told }: LinePart = {}): Promise<number> {
+export async function transferLine(
+  job: Transfer,
+  old: LedgerLine,
+  { entries = old.entries, as = old.line, told }: LinePart = {},
+): Promise<number> {
   const items = await inBatches(
     entries,
-    async (entry): Promise<TransferItem> => ({ entry, claim: isOneTimeEntry(entry) ? undefined : await readClaim(job.ports, entry) }),
+    async (entry): Promise<TransferItem> => ({
+      entry,
+      claim: isOneTimeEntry(entry) ? undefined : await readClaim(job.ports, entry),
+    }),
   );
   if (items.length === 0) return 0;
-  const overrides = entries.length < old.entries.length ? [] : await readOverrides(job.ports.table, job.from.scope, old.line);
+  const overrides =
+    entries.length < old.entries.length ? [] : await readOverrides(job.ports.table, job.from.scope, old.line);
   for (const override of overrides) await copyOverride(job.ports, { ...override, line: as }, job.to.scope);
   // mutation-point: transfer.copy-entries
   if (!(await copyInto(job, old, items, as))) return 0;
@@ -95,7 +109,12 @@ async function ensureTargetLine({ ports, to, run, guard }: Transfer, old: Ledger
 }
 
 /** Replaces the old line in the claim, as owner or as user. An interrupted attempt may have done so already. */
-async function transferClaim({ ports, from, to, guard }: Transfer, { entry, claim }: TransferItem, line: string, as: string): Promise<void> {
+async function transferClaim(
+  { ports, from, to, guard }: Transfer,
+  { entry, claim }: TransferItem,
+  line: string,
+  as: string,
+): Promise<void> {
   const [before, after] = [
     { scope: from.scope, line },
     { scope: to.scope, line: as },
@@ -104,10 +123,16 @@ async function transferClaim({ ports, from, to, guard }: Transfer, { entry, clai
   guard.beforeWrite(ports.timing.storeTimeout);
   const users = (claim.users ?? []).map((user) => (isSameHolder(user, before) ? after : user));
   const next = isSameHolder(claim, before) ? { ...withoutMark(claim), ...after } : { ...claim, users };
-  if (!(await saveClaim(ports, entry, claim, next))) throw new LedgerConflict(`the claim on ${entry.key} was changed by another run`);
+  if (!(await saveClaim(ports, entry, claim, next)))
+    throw new LedgerConflict(`the claim on ${entry.key} was changed by another run`);
 }
 
-async function removeOriginals({ ports, from, run, guard }: Transfer, old: LedgerLine, items: readonly TransferItem[], told: LinePart['told']): Promise<void> {
+async function removeOriginals(
+  { ports, from, run, guard }: Transfer,
+  old: LedgerLine,
+  items: readonly TransferItem[],
+  told: LinePart['told'],
+): Promise<void> {
   guard.beforeWrite(ports.timing.storeTimeout);
   const gone = new Set(items.map(({ entry }) => identityHash(entry)));
   const entries = old.entries.filter((entry) => !gone.has(identityHash(entry)));

@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { commitOf, createHarness, type Harness, planOf, repository, scopeOf } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  planOf,
+  repository,
+  scopeOf,
+} from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { watchOwners } from '../../../test/support/invariants/owners.ts';
 import { things } from '../../../test/support/ports/example-op.ts';
@@ -31,10 +38,13 @@ async function withBranch(changes: readonly object[] = lines, branch = 'feat-7')
 
 const held = async (harness: Harness, scope: string) =>
   (await readLedger(harness.memory.table, scope))
-    .flatMap((line) => line.entries.filter(({ use }) => !use).map(({ key, createdBy }) => `${line.line} ${key.slice(6)} ${createdBy}`))
+    .flatMap((line) =>
+      line.entries.filter(({ use }) => !use).map(({ key, createdBy }) => `${line.line} ${key.slice(6)} ${createdBy}`),
+    )
     .sort();
 const there = (harness: Harness) => harness.provider.names().map((name) => name[0]);
-const deletes = (harness: Harness) => harness.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name);
+const deletes = (harness: Harness) =>
+  harness.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name);
 
 describe('a pull request whose head branch had a scope of its own (R1.30)', () => {
   test('takes over its resources without provider writes and destroys each once (R1.97, I8)', async () => {
@@ -42,7 +52,10 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     const writes = harness.provider.writes.length;
     expect((await harness.release(7, 'one', lines)).outcome).toBe('complete');
     expect(harness.provider.writes).toHaveLength(writes);
-    expect([await held(harness, old), await held(harness, scopeOf(7))]).toEqual([[], ['a x lockkeeper', 'a y lockkeeper', 'b z lockkeeper']]);
+    expect([await held(harness, old), await held(harness, scopeOf(7))]).toEqual([
+      [],
+      ['a x lockkeeper', 'a y lockkeeper', 'b z lockkeeper'],
+    ]);
     expect(consistencyViolations(harness)).toEqual([]);
     await harness.close(7, 'one');
     expect([there(harness), deletes(harness).sort()]).toEqual([[], ['x', 'y', 'z']]);
@@ -74,9 +87,14 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
   test('records the successor in the head and an unbroken receipt chain (R1.96, I6)', async () => {
     const harness = await withBranch();
     const run = await harness.release(7, 'one', lines);
-    expect(await readHead(harness.memory.table, old)).toMatchObject({ supersededBy: { scope: 'pr-7', run: run.id, told: true } });
+    expect(await readHead(harness.memory.table, old)).toMatchObject({
+      supersededBy: { scope: 'pr-7', run: run.id, told: true },
+    });
     const chain = await verifyChain(harness.bucket.objects, path('branch-feat-7'));
-    expect(chain).toMatchObject({ links: 2, latest: { supersededBy: 'pr-7', status: 'superseded', scope: 'branch-feat-7', managed: 0, ledger: [{}, {}] } });
+    expect(chain).toMatchObject({
+      links: 2,
+      latest: { supersededBy: 'pr-7', status: 'superseded', scope: 'branch-feat-7', managed: 0, ledger: [{}, {}] },
+    });
     expect(chain).not.toHaveProperty('broken');
   });
 
@@ -84,7 +102,10 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     const harness = await withBranch();
     await grantLease(harness.world(), old, 'an active run on the branch');
     expect((await harness.release(7, 'one', lines)).outcome).toBe('complete');
-    expect([await held(harness, old), await held(harness, scopeOf(7))]).toEqual([['a x lockkeeper', 'a y lockkeeper', 'b z lockkeeper'], []]);
+    expect([await held(harness, old), await held(harness, scopeOf(7))]).toEqual([
+      ['a x lockkeeper', 'a y lockkeeper', 'b z lockkeeper'],
+      [],
+    ]);
     harness.clock.advance(60_000);
     await harness.release(7, 'two', lines);
     expect([await held(harness, old), (await held(harness, scopeOf(7))).length]).toEqual([[], 3]);
@@ -113,14 +134,21 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
 
   test('ends the waiting run of the branch (P4, I11)', async () => {
     const harness = createHarness('deployed', { registry: createRegistry([things as Op, step as Op]) });
-    const waiting = [...lines, { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.' }];
+    const waiting = [
+      ...lines,
+      { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.' },
+    ];
     harness.code.tips.set('feat-7', commitOf('zero'));
     harness.code.commit(commitOf('zero'), 'release.plan.yaml', planOf(waiting));
     const branch = await harness.command({ commit: 'zero', branch: 'feat-7', scope: 'branch-feat-7' });
     await harness.quiet();
     expect((await harness.run(branch)).phase).toBe('waiting');
     const run = await harness.release(7, 'one', waiting);
-    expect(await harness.run(branch)).toMatchObject({ phase: 'done', outcome: 'superseded', problem: { message: `Superseded by run ${run.id}.` } });
+    expect(await harness.run(branch)).toMatchObject({
+      phase: 'done',
+      outcome: 'superseded',
+      problem: { message: `Superseded by run ${run.id}.` },
+    });
     expect((await readHead(harness.memory.table, old))?.openRuns).toEqual([]);
     expect((await harness.run(run.id)).phase).toBe('waiting');
   });
@@ -128,18 +156,36 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
   test('is planned as the owner, without transferring anything (I4)', async () => {
     const harness = await withBranch();
     harness.pull(7, 'one', [{ id: 'a', things: { x: '2', y: '1', w: '1' } }]);
-    const before = harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'));
-    const id = await harness.command({ commit: 'one', intent: 'plan', pullRequest: 7, branch: 'feat-7', scope: 'pr-7' });
+    const before = harness.memory
+      .items()
+      .filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'));
+    const id = await harness.command({
+      commit: 'one',
+      intent: 'plan',
+      pullRequest: 7,
+      branch: 'feat-7',
+      scope: 'pr-7',
+    });
     await harness.quiet();
     const [line] = (await harness.report(id)).lines;
-    expect(line?.changes.map(({ key, kind }) => `${kind} ${key}`).sort()).toEqual(['create thing:w', 'unchanged thing:y', 'update thing:x']);
-    expect(harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'))).toEqual(before);
+    expect(line?.changes.map(({ key, kind }) => `${kind} ${key}`).sort()).toEqual([
+      'create thing:w',
+      'unchanged thing:y',
+      'update thing:x',
+    ]);
+    expect(
+      harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#')),
+    ).toEqual(before);
   });
 
   test('transfers before planning if approval is required (P7)', async () => {
     const harness = await withBranch();
     harness.code.tips.set('main', commitOf('policy'));
-    harness.code.commit(commitOf('policy'), 'lockkeeper.yaml', 'version: 1\nenvironments: { preview: { protected: true } }\n');
+    harness.code.commit(
+      commitOf('policy'),
+      'lockkeeper.yaml',
+      'version: 1\nenvironments: { preview: { protected: true } }\n',
+    );
     const run = await harness.release(7, 'one', [{ id: 'a', things: { x: '2', y: '1' } }]);
     expect(run).toMatchObject({ phase: 'awaiting' });
     expect([await held(harness, old), (await held(harness, scopeOf(7))).length]).toEqual([[], 3]);
@@ -161,11 +207,19 @@ describe('an ownership transfer (P4)', () => {
     const late: string[] = [];
     let copied = false;
     harness.memory.table.write = async (key, change, when) => {
-      const lease = (scope: string) => harness.memory.items().find((item) => item.pk === `SCOPE#${scope}` && item.sk === 'LEASE');
-      const alive = [old, scopeOf(7)].every((scope) => (lease(scope)?.['expiresAt'] as number) > harness.clock.now() && lease(scope)?.['released'] !== true);
+      const lease = (scope: string) =>
+        harness.memory.items().find((item) => item.pk === `SCOPE#${scope}` && item.sk === 'LEASE');
+      const alive = [old, scopeOf(7)].every(
+        (scope) => (lease(scope)?.['expiresAt'] as number) > harness.clock.now() && lease(scope)?.['released'] !== true,
+      );
       if (key.pk.startsWith('CLAIM#') && !alive) late.push(key.pk);
       const answer = await write.call(harness.memory.table, key, change, when);
-      if (!copied && key.pk === `SCOPE#${scopeOf(7)}` && key.sk === 'LEDGER#a' && (change as { set?: { entries?: unknown[] } }).set?.entries?.length) {
+      if (
+        !copied &&
+        key.pk === `SCOPE#${scopeOf(7)}` &&
+        key.sk === 'LEDGER#a' &&
+        (change as { set?: { entries?: unknown[] } }).set?.entries?.length
+      ) {
         copied = true;
         harness.clock.advance(20_000);
       }
@@ -180,11 +234,25 @@ describe('an ownership transfer (P4)', () => {
     const item = harness.memory.items().find(({ pk, sk }) => pk === `SCOPE#${old}` && sk === 'LEDGER#a');
     const at = { repository: repository.id, plan: 'main', environment: 'preview', scope: 'pr-7' };
     await ensureHead(harness.world(), at, { fence: 0, deadline: 0 });
-    await harness.memory.table.write({ pk: `SCOPE#${scopeOf(7)}`, sk: 'LEDGER#a' }, { put: { ...item, fence: 0 } }, { is: 'always' });
-    const id = await harness.command({ commit: 'one', intent: 'destroy', scope: 'pr-7', branch: 'feat-7', pullRequest: 7 });
+    await harness.memory.table.write(
+      { pk: `SCOPE#${scopeOf(7)}`, sk: 'LEDGER#a' },
+      { put: { ...item, fence: 0 } },
+      { is: 'always' },
+    );
+    const id = await harness.command({
+      commit: 'one',
+      intent: 'destroy',
+      scope: 'pr-7',
+      branch: 'feat-7',
+      pullRequest: 7,
+    });
     await harness.quiet();
     expect((await harness.run(id)).outcome).toBe('complete');
-    expect([there(harness), (await held(harness, old)).length, await held(harness, scopeOf(7))]).toEqual([['x', 'y', 'z'], 3, []]);
+    expect([there(harness), (await held(harness, old)).length, await held(harness, scopeOf(7))]).toEqual([
+      ['x', 'y', 'z'],
+      3,
+      [],
+    ]);
   });
 });
 
@@ -194,7 +262,13 @@ describe('nothing is inherited (R1.30)', () => {
     harness.pull(7, 'one', lines);
     const pull = harness.code.pulls.get(7);
     if (pull) harness.code.pulls.set(7, { ...pull, head: { ...pull.head, fork: true } });
-    const id = await harness.command({ commit: 'one', intent: 'apply', pullRequest: 7, branch: 'feat-7', scope: 'pr-7' });
+    const id = await harness.command({
+      commit: 'one',
+      intent: 'apply',
+      pullRequest: 7,
+      branch: 'feat-7',
+      scope: 'pr-7',
+    });
     await harness.quiet();
     expect((await harness.run(id)).outcome).toBe('complete');
     expect([(await held(harness, old)).length, await held(harness, scopeOf(7))]).toEqual([3, []]);
@@ -208,13 +282,22 @@ describe('nothing is inherited (R1.30)', () => {
     if (pull) harness.code.pulls.set(7, { ...pull, head: { ...pull.head, branch } });
     await harness.event('opened', 7, 'one');
     await harness.quiet();
-    expect([(await held(harness, scopeOf(`branch-${branch}`))).length, await held(harness, scopeOf(7))]).toEqual([3, []]);
+    expect([(await held(harness, scopeOf(`branch-${branch}`))).length, await held(harness, scopeOf(7))]).toEqual([
+      3,
+      [],
+    ]);
   });
 
   test('when GitHub reports a different head branch than the run', async () => {
     const harness = await withBranch();
     harness.pull(7, 'one', lines);
-    const id = await harness.command({ commit: 'one', intent: 'apply', pullRequest: 7, branch: 'feat-7', scope: 'pr-7' });
+    const id = await harness.command({
+      commit: 'one',
+      intent: 'apply',
+      pullRequest: 7,
+      branch: 'feat-7',
+      scope: 'pr-7',
+    });
     const pull = harness.code.pulls.get(7);
     if (pull) harness.code.pulls.set(7, { ...pull, head: { ...pull.head, branch: 'another' } });
     await harness.quiet();

@@ -36,15 +36,24 @@ const longLived: ReadonlySet<string> = new Set(['main', 'master']);
  */
 export async function predecessorOf(ports: Ports, run: Run): Promise<ScopeAddress | undefined> {
   const { pullRequest, branch, repository } = run;
-  if (pullRequest === undefined || branch === '' || branch === repository.defaultBranch || longLived.has(branch)) return undefined;
+  if (pullRequest === undefined || branch === '' || branch === repository.defaultBranch || longLived.has(branch))
+    return undefined;
   const own = { ...runAddress(run), scope: branchScopeOf(run) };
-  const [head, heads] = await together([readHead(ports.table, scopeKey(own)), listHeads(ports.table, repository.id, own.scope)]);
+  const [head, heads] = await together([
+    readHead(ports.table, scopeKey(own)),
+    listHeads(ports.table, repository.id, own.scope),
+  ]);
   const address = head ? own : await underFormerPlanName(ports, run, own, heads);
   return address && (await isHeadBranch(ports, run, pullRequest)) ? address : undefined;
 }
 
 /** The branch's scope in a plan that has left the policy and last applied the run's plan file, as after a rename (P11). */
-async function underFormerPlanName(ports: Ports, run: Run, own: ScopeAddress, heads: readonly Item[]): Promise<ScopeAddress | undefined> {
+async function underFormerPlanName(
+  ports: Ports,
+  run: Run,
+  own: ScopeAddress,
+  heads: readonly Item[],
+): Promise<ScopeAddress | undefined> {
   const others = heads
     .map((item) => item['address'] as ScopeAddress)
     .filter(({ environment, scope }) => environment === own.environment && scope === own.scope);
@@ -77,7 +86,10 @@ export async function transferOwnership(ports: Ports, run: Run, tenure: Tenure):
   if (!from || !(await isDue(ports, run, from))) return;
   const scope = scopeKey(from);
   const grant = await grantLease(ports, scope, run.id);
-  if (!grant.granted) return logEvent(ports, run, 'inherited', { detail: `transfer from ${from.scope} postponed: run ${grant.lease.holder} holds its lease` });
+  if (!grant.granted)
+    return logEvent(ports, run, 'inherited', {
+      detail: `transfer from ${from.scope} postponed: run ${grant.lease.holder} holds its lease`,
+    });
   const moved = await transferLines(ports, run, { scope: runScope(run), tenure }, { scope, tenure: grant.tenure });
   await supersedeOpenRuns(ports, run, ((await readHead(ports.table, scope)) as Head).openRuns, scope);
   await recordTransfer(ports, run, from, grant.tenure);
@@ -94,7 +106,8 @@ async function isDue(ports: Ports, run: Run, from: ScopeAddress): Promise<boolea
   const { supersededBy } = (await readHead(ports.table, scope)) as Head;
   const needsReceipt = supersededBy?.scope === run.scope && !supersededBy.told;
   if (needsReceipt) return true;
-  if (supersededBy?.run !== run.id || supersededBy.round !== run.round) return (await readLedger(ports.table, scope)).some((line) => line.entries.length > 0);
+  if (supersededBy?.run !== run.id || supersededBy.round !== run.round)
+    return (await readLedger(ports.table, scope)).some((line) => line.entries.length > 0);
   await releaseAndWake(ports, run, scope);
   return false;
 }
@@ -104,10 +117,16 @@ async function transferLines(ports: Ports, run: Run, to: LeasedScope, from: Leas
   const guard = deadline(ports.clock, run.step?.until ?? 0, to.tenure.deadline, from.tenure.deadline);
   const head = (await readHead(ports.table, from.scope)) as Head;
   guard.beforeWrite(ports.timing.storeTimeout);
-  const supersededBy = { scope: run.scope, run: run.id, round: run.round, at: new Date(ports.clock.now()).toISOString() };
+  const supersededBy = {
+    scope: run.scope,
+    run: run.id,
+    round: run.round,
+    at: new Date(ports.clock.now()).toISOString(),
+  };
   await saveHead(ports, from.scope, from.tenure, head, { supersededBy });
   let moved = 0;
-  for (const line of await readLedger(ports.table, from.scope)) moved += await transferLine({ ports, run: run.id, from, to, guard }, line);
+  for (const line of await readLedger(ports.table, from.scope))
+    moved += await transferLine({ ports, run: run.id, from, to, guard }, line);
   return moved;
 }
 
@@ -117,8 +136,17 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure
   const ledger = await readLedger(ports.table, scope);
   const head = (await readHead(ports.table, scope)) as Head;
   const managed = countManaged(ledger);
-  const problem = { code: 'SUPERSEDED', message: `Pull request #${run.pullRequest} took over what ${from.scope} managed.` } as const;
-  const report = buildReport(run, { status: 'superseded', lines: [], managed, finishedAt: new Date(ports.clock.now()).toISOString(), problem });
+  const problem = {
+    code: 'SUPERSEDED',
+    message: `Pull request #${run.pullRequest} took over what ${from.scope} managed.`,
+  } as const;
+  const report = buildReport(run, {
+    status: 'superseded',
+    lines: [],
+    managed,
+    finishedAt: new Date(ports.clock.now()).toISOString(),
+    problem,
+  });
   const receipt = {
     ...ports.redactor.maskJson({ ...report, scope: from.scope }),
     fence: tenure.fence,
@@ -126,9 +154,14 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure
     history: head.history,
     supersededBy: run.scope,
   };
-  if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost') throw new RetryLater(`the lease of ${from.scope} expired`, 1);
+  if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost')
+    throw new RetryLater(`the lease of ${from.scope} expired`, 1);
   const supersededBy = { scope: run.scope, run: run.id, round: run.round, at: receipt.finishedAt, told: true } as const;
-  await saveHead(ports, scope, tenure, head, { ...finalizedBy(head, run.id, tenure.fence), receipt: receiptKey(path, run.id, run.round), supersededBy });
+  await saveHead(ports, scope, tenure, head, {
+    ...finalizedBy(head, run.id, tenure.fence),
+    receipt: receiptKey(path, run.id, run.round),
+    supersededBy,
+  });
   await inBatches(
     ledger.filter((line) => line.entries.length === 0),
     (line) => removeLedgerLine(ports, scope, tenure, line),

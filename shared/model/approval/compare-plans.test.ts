@@ -12,7 +12,13 @@ const update = (key: string, after: string): Effect => ({
   after: of(after),
   waitsFor: [],
 });
-const line = (id: string, effects: readonly Effect[], more: Partial<PlannedLine> = {}): PlannedLine => ({ id, adapter: 'x', op: 'things', effects, ...more });
+const line = (id: string, effects: readonly Effect[], more: Partial<PlannedLine> = {}): PlannedLine => ({
+  id,
+  adapter: 'x',
+  op: 'things',
+  effects,
+  ...more,
+});
 const plan = (lines: readonly PlannedLine[], more: Partial<PlanDocument> = {}): PlanDocument => ({
   format: 2,
   repository: '7',
@@ -29,9 +35,22 @@ const plan = (lines: readonly PlannedLine[], more: Partial<PlanDocument> = {}): 
 describe('compared plans', () => {
   it('can be identical, or equal only in their effects (R4.8)', () => {
     const lines = [line('a', [update('r', '1')])];
-    expect(comparePlans(plan(lines), plan(lines))).toMatchObject({ same: true, sameEffects: true, head: [], state: [], resources: [], told: [] });
+    expect(comparePlans(plan(lines), plan(lines))).toMatchObject({
+      same: true,
+      sameEffects: true,
+      head: [],
+      state: [],
+      resources: [],
+      told: [],
+    });
     const moved = comparePlans(plan(lines), plan(lines, { state: [{ line: 'a', version: '2' }], commit: 'two' }));
-    expect(moved).toMatchObject({ same: false, sameEffects: true, head: ['commit'], state: [{ line: 'a', what: 'changed' }], resources: [] });
+    expect(moved).toMatchObject({
+      same: false,
+      sameEffects: true,
+      head: ['commit'],
+      state: [{ line: 'a', what: 'changed' }],
+      resources: [],
+    });
   });
 
   it('list differing actions and values by resource (R4.9, R4.10)', () => {
@@ -47,7 +66,10 @@ describe('compared plans', () => {
   });
 
   it('list differences in ledger lines, drift, kept resources and warnings', () => {
-    const earlier = plan([line('a', [], { ignored: ['value'] }), line('b', [])], { state: [{ line: 'old', version: '1' }], warnings: ['SECRET_SHORT'] });
+    const earlier = plan([line('a', [], { ignored: ['value'] }), line('b', [])], {
+      state: [{ line: 'old', version: '1' }],
+      warnings: ['SECRET_SHORT'],
+    });
     const later = plan([line('a', []), line('b', [], { drift: [{ kind: 'missing', resource: 'r' }] })]);
     expect(comparePlans(earlier, later)).toMatchObject({
       sameEffects: true,
@@ -61,7 +83,10 @@ describe('compared plans', () => {
 
   it('of the first format are compared with those of the second', () => {
     const { warnings: _none, ...first } = plan([line('a', [update('r', '1')])]);
-    const found = comparePlans({ ...first, format: 1 }, plan([line('a', [update('r', '1'), { ...update('s', '1'), action: 'no-op', paths: [] }])]));
+    const found = comparePlans(
+      { ...first, format: 1 },
+      plan([line('a', [update('r', '1'), { ...update('s', '1'), action: 'no-op', paths: [] }])]),
+    );
     expect(found).toMatchObject({ same: false, sameEffects: true, resources: [] });
   });
 });

@@ -34,7 +34,9 @@ const annotations = ['accepted', 'drift', 'ignored', 'redeploys', 'warnings'] as
 
 /** Compares two plans. Values are fingerprinted, so the result names the differing attributes but not their values. */
 export function comparePlans(earlier: PlanDocument, later: PlanDocument): PlanComparison {
-  const head = (['kind', 'repository', 'environment', 'scope', 'commit', 'plan'] as const).filter((name) => !equal(earlier[name], later[name]));
+  const head = (['kind', 'repository', 'environment', 'scope', 'commit', 'plan'] as const).filter(
+    (name) => !equal(earlier[name], later[name]),
+  );
   return {
     same: equal(earlier, later),
     sameEffects: effectsDigest(earlier) === effectsDigest(later),
@@ -54,7 +56,9 @@ function compareState(earlier: readonly LineState[], later: readonly LineState[]
   ];
   return [...new Set([...before.keys(), ...now.keys()])].sort().flatMap((line) => {
     if (before.get(line) === now.get(line)) return [];
-    return [{ line, what: !before.has(line) ? ('new' as const) : !now.has(line) ? ('gone' as const) : ('changed' as const) }];
+    return [
+      { line, what: !before.has(line) ? ('new' as const) : !now.has(line) ? ('gone' as const) : ('changed' as const) },
+    ];
   });
 }
 
@@ -74,8 +78,13 @@ function compareResources(earlier: PlanDocument, later: PlanDocument): ResourceC
   });
 }
 
-const effectOf = ({ lines }: PlanDocument, { line, resource }: Pick<ResourceComparison, 'line' | 'resource'>): Effect | undefined =>
-  lines.find(({ id }) => id === line)?.effects.find((effect) => effect.action !== 'no-op' && resourceOf(effect) === resource);
+const effectOf = (
+  { lines }: PlanDocument,
+  { line, resource }: Pick<ResourceComparison, 'line' | 'resource'>,
+): Effect | undefined =>
+  lines
+    .find(({ id }) => id === line)
+    ?.effects.find((effect) => effect.action !== 'no-op' && resourceOf(effect) === resource);
 
 function differingPaths(before: readonly PathEffect[], after: readonly PathEffect[]): string[] {
   const paths = new Set([...before, ...after].map(({ path }) => path));
@@ -86,6 +95,10 @@ function differingPaths(before: readonly PathEffect[], after: readonly PathEffec
 function compareAnnotations(earlier: PlanDocument, later: PlanDocument): PlanComparison['told'] {
   const ids = [...new Set([...earlier.lines, ...later.lines].map(({ id }) => id))].sort();
   const of = ({ lines }: PlanDocument, id: string): Partial<PlannedLine> => lines.find((line) => line.id === id) ?? {};
-  const byLine = ids.flatMap((line) => annotations.filter((what) => !equal(of(earlier, line)[what], of(later, line)[what])).map((what) => ({ line, what })));
+  const byLine = ids.flatMap((line) =>
+    annotations
+      .filter((what) => !equal(of(earlier, line)[what], of(later, line)[what]))
+      .map((what) => ({ line, what })),
+  );
   return [...byLine, ...(equal(earlier.warnings, later.warnings) ? [] : [{ what: 'warnings' as const }])];
 }

@@ -26,12 +26,17 @@ const mac = (text: string) => ({ key: 'k', mac: text });
 
 describe('two plans', () => {
   test('with the same effects do not differ', () => {
-    const lines = { a: [effect('x', { after: mac('1') }), effect('{b.url}', { waitsFor: ['b.url'] })], b: [effect('y')] };
+    const lines = {
+      a: [effect('x', { after: mac('1') }), effect('{b.url}', { waitsFor: ['b.url'] })],
+      b: [effect('y')],
+    };
     expect(findPlanDifferences(plan(lines), plan(lines))).toEqual([]);
   });
 
   test('differ in what only one of them would touch', () => {
-    expect(findPlanDifferences(plan({ a: [effect('x')], b: [effect('y')] }), plan({ a: [effect('x'), effect('z')], b: [] }))).toEqual([
+    expect(
+      findPlanDifferences(plan({ a: [effect('x')], b: [effect('y')] }), plan({ a: [effect('x'), effect('z')], b: [] })),
+    ).toEqual([
       { line: 'a', resource: 'z', what: 'new' },
       { line: 'b', resource: 'y', what: 'gone' },
     ]);
@@ -42,13 +47,25 @@ describe('two plans', () => {
     ['a replacement, which deletes first', { action: 'create' }, { action: 'replace' }],
     ['only a look', { action: 'update' }, { action: 'read' }],
   ])('differ in a resource to which the later one would do %s (R4.9)', (_, before, after) => {
-    expect(findPlanDifferences(plan({ a: [effect('x', before)] }), plan({ a: [effect('x', after)] }))).toEqual([{ line: 'a', resource: 'x', what: 'changed' }]);
+    expect(findPlanDifferences(plan({ a: [effect('x', before)] }), plan({ a: [effect('x', after)] }))).toEqual([
+      { line: 'a', resource: 'x', what: 'changed' },
+    ]);
     expect(findChangedValues(plan({ a: [effect('x', before)] }), plan({ a: [effect('x', after)] }))).toEqual([]);
   });
 
   test.each<[string, Partial<Effect>, Partial<Effect>, readonly string[]]>([
-    ['another new value', { paths: [{ path: 'value', after: mac('1') }] }, { paths: [{ path: 'value', after: mac('2') }] }, ['value']],
-    ['another old value', { paths: [{ path: 'value', before: mac('1') }] }, { paths: [{ path: 'value', before: mac('2') }] }, ['value']],
+    [
+      'another new value',
+      { paths: [{ path: 'value', after: mac('1') }] },
+      { paths: [{ path: 'value', after: mac('2') }] },
+      ['value'],
+    ],
+    [
+      'another old value',
+      { paths: [{ path: 'value', before: mac('1') }] },
+      { paths: [{ path: 'value', before: mac('2') }] },
+      ['value'],
+    ],
     ['another resource as a whole', { before: mac('1') }, { before: mac('2') }, []],
     [
       'more attributes, in one order',
@@ -56,7 +73,12 @@ describe('two plans', () => {
       { paths: [{ path: 'value' }, { path: 'note' }, { path: 'comment' }] },
       ['comment', 'note'],
     ],
-    ['another output that is waited for', { paths: [{ path: 'value', waitsFor: 'a.url' }] }, { paths: [{ path: 'value', waitsFor: 'b.url' }] }, ['value']],
+    [
+      'another output that is waited for',
+      { paths: [{ path: 'value', waitsFor: 'a.url' }] },
+      { paths: [{ path: 'value', waitsFor: 'b.url' }] },
+      ['value'],
+    ],
   ])('report a changed value, not a different action, for %s (R4.10, R4.13)', (_, before, after, paths) => {
     const [one, other] = [plan({ a: [effect('x', before)] }), plan({ a: [effect('x', after)] })];
     expect(findPlanDifferences(one, other)).toEqual([]);
@@ -65,16 +87,22 @@ describe('two plans', () => {
 
   test('differ in reads of foreign resources, but not in unchanged ones (R4.9)', () => {
     const look = effect('x', { action: 'read' });
-    expect(findPlanDifferences(plan({ a: [] }), plan({ a: [look] }))).toEqual([{ line: 'a', resource: 'x', what: 'new' }]);
+    expect(findPlanDifferences(plan({ a: [] }), plan({ a: [look] }))).toEqual([
+      { line: 'a', resource: 'x', what: 'new' },
+    ]);
     const asItIs = effect('x', { action: 'no-op' });
     expect(findPlanDifferences(plan({ a: [] }), plan({ a: [asItIs] }))).toEqual([]);
-    expect(findPlanDifferences(plan({ a: [effect('x')] }), plan({ a: [asItIs] }))).toEqual([{ line: 'a', resource: 'x', what: 'gone' }]);
+    expect(findPlanDifferences(plan({ a: [effect('x')] }), plan({ a: [asItIs] }))).toEqual([
+      { line: 'a', resource: 'x', what: 'gone' },
+    ]);
   });
 
   test('are compared by the first of two effects of one address (R4.9)', () => {
     const twice = plan({ a: [effect('x', { action: 'update' })], b: [effect('x', { action: 'create' })] });
     expect(findPlanDifferences(twice, plan({ a: [effect('x', { action: 'update' })] }))).toEqual([]);
-    expect(findPlanDifferences(twice, plan({ b: [effect('x', { action: 'create' })] }))).toEqual([{ line: 'b', resource: 'x', what: 'changed' }]);
+    expect(findPlanDifferences(twice, plan({ b: [effect('x', { action: 'create' })] }))).toEqual([
+      { line: 'b', resource: 'x', what: 'changed' },
+    ]);
   });
 
   test('are compared by address, not by line (R4.9)', () => {

@@ -27,7 +27,8 @@ const untouched = (effect: Effect): boolean => actionsOf(effect).every((action) 
 function changeSet({ lines }: PlanEffects): Map<string, { readonly line: string; readonly effect: Effect }> {
   const set = new Map<string, { readonly line: string; readonly effect: Effect }>();
   for (const { id, effects } of lines) {
-    for (const effect of effects) if (!untouched(effect) && !set.has(effect.address)) set.set(effect.address, { line: id, effect });
+    for (const effect of effects)
+      if (!untouched(effect) && !set.has(effect.address)) set.set(effect.address, { line: id, effect });
   }
   return set;
 }
@@ -45,7 +46,8 @@ export function findPlanDifferences(earlier: PlanEffects, later: PlanEffects): P
   return [...moved, ...gone.map(({ line, effect }) => ({ line, resource: resourceOf(effect), what: 'gone' as const }))];
 }
 
-const sameActions = (one: Effect, other: Effect): boolean => canonicalJson(actionsOf(one)) === canonicalJson(actionsOf(other));
+const sameActions = (one: Effect, other: Effect): boolean =>
+  canonicalJson(actionsOf(one)) === canonicalJson(actionsOf(other));
 
 /** Lists resources with the same actions in both plans but a different old value, new value or value source. */
 export function findChangedValues(earlier: PlanEffects, later: PlanEffects): ChangedValues[] {
@@ -57,15 +59,18 @@ export function findChangedValues(earlier: PlanEffects, later: PlanEffects): Cha
   });
 }
 
-const equalIgnoringSavedPlan = (one: Effect, other: Effect): boolean => canonicalJson(withoutSavedPlan(one)) === canonicalJson(withoutSavedPlan(other));
+const equalIgnoringSavedPlan = (one: Effect, other: Effect): boolean =>
+  canonicalJson(withoutSavedPlan(one)) === canonicalJson(withoutSavedPlan(other));
 
 function changedPaths(known: Effect, now: Effect): string[] {
-  const [before, after] = [known, now].map(({ paths }) => new Map(paths.map((path) => [path.path, canonicalJson(path)]))) as [
-    Map<string, string>,
-    Map<string, string>,
-  ];
-  return [...new Set([...before.keys(), ...after.keys()])].filter((path) => before.get(path) !== after.get(path)).sort();
+  const [before, after] = [known, now].map(
+    ({ paths }) => new Map(paths.map((path) => [path.path, canonicalJson(path)])),
+  ) as [Map<string, string>, Map<string, string>];
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .filter((path) => before.get(path) !== after.get(path))
+    .sort();
 }
 
 /** Extracts the resource name (`key`) from an address, which is `[adapter, identity, key]` as JSON. */
-export const resourceOf = ({ address }: Pick<Effect, 'address'>): string => String((JSON.parse(address) as readonly unknown[])[2]);
+export const resourceOf = ({ address }: Pick<Effect, 'address'>): string =>
+  String((JSON.parse(address) as readonly unknown[])[2]);

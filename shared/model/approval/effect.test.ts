@@ -8,7 +8,15 @@ const given: GivenOutputs = new Map([
 ]);
 const update = (paths: readonly PathEffect[], more: Partial<Effect> = {}): Effect => {
   const waitsFor = paths.flatMap((path) => path.waitsFor ?? []);
-  return { address: '["x",[],"r"]', action: 'update', paths, before: of('was'), waitsFor, ...(waitsFor.length > 0 ? {} : { after: of('all') }), ...more };
+  return {
+    address: '["x",[],"r"]',
+    action: 'update',
+    paths,
+    before: of('was'),
+    waitsFor,
+    ...(waitsFor.length > 0 ? {} : { after: of('all') }),
+    ...more,
+  };
 };
 const create = (key: string, more: Partial<Effect> = {}): Effect => ({
   address: JSON.stringify(['x', [], key]),
@@ -17,7 +25,8 @@ const create = (key: string, more: Partial<Effect> = {}): Effect => ({
   waitsFor: [],
   ...more,
 });
-const isAmong = (fresh: Effect | readonly Effect[], approved: Effect | readonly Effect[]) => areEffectsApproved([fresh].flat(), [approved].flat(), given);
+const isAmong = (fresh: Effect | readonly Effect[], approved: Effect | readonly Effect[]) =>
+  areEffectsApproved([fresh].flat(), [approved].flat(), given);
 
 describe('an effect is among the approved ones (I7, P7)', () => {
   const known = update([
@@ -46,7 +55,8 @@ describe('an effect that waited for an output', () => {
     { path: 'a', before: of('0'), waitsFor: 'a.id' },
     { path: 'b', before: of('0'), after: of('2') },
   ]);
-  const filled = (value: string, more: readonly PathEffect[] = waited.paths.slice(1)) => update([{ path: 'a', before: of('0'), after: of(value) }, ...more]);
+  const filled = (value: string, more: readonly PathEffect[] = waited.paths.slice(1)) =>
+    update([{ path: 'a', before: of('0'), after: of(value) }, ...more]);
 
   test('covers exactly the resolved value', () => {
     expect(isAmong(filled('seven'), waited)).toBe(true);
@@ -55,14 +65,25 @@ describe('an effect that waited for an output', () => {
   test('covers a subset of its paths', () => expect(isAmong(filled('seven', []), waited)).toBe(true));
   test('covers no other path', () => {
     expect(isAmong(filled('seven', [{ path: 'domain', after: of('2') }]), waited)).toBe(false);
-    expect(isAmong(update([{ path: 'a', before: of('0'), after: of('seven') }, ...waited.paths.slice(1), { path: 'c', after: of('3') }]), waited)).toBe(false);
+    expect(
+      isAmong(
+        update([
+          { path: 'a', before: of('0'), after: of('seven') },
+          ...waited.paths.slice(1),
+          { path: 'c', after: of('3') },
+        ]),
+        waited,
+      ),
+    ).toBe(false);
   });
-  test('covers no other value beside it', () => expect(isAmong(filled('seven', [{ path: 'b', before: of('0'), after: of('9') }]), waited)).toBe(false));
+  test('covers no other value beside it', () =>
+    expect(isAmong(filled('seven', [{ path: 'b', before: of('0'), after: of('9') }]), waited)).toBe(false));
   test('covers nothing while the output is not there', () => {
     const other = update([{ path: 'a', waitsFor: 'z.url' }]);
     expect(isAmong(update([{ path: 'a', after: of('seven') }]), other)).toBe(false);
   });
-  test('never covers a pending effect, which would be written without a value', () => expect(isAmong(waited, waited)).toBe(false));
+  test('never covers a pending effect, which would be written without a value', () =>
+    expect(isAmong(waited, waited)).toBe(false));
 });
 
 describe('an effect whose name waited for an output', () => {
@@ -84,9 +105,13 @@ describe('an effect whose name waited for an output', () => {
     expect(isAmong([one, create('thing:seven-l')], [unnamed('thing:{a.id}-k'), unnamed('thing:{a.id}-l')])).toBe(true);
   });
   test('covers no other value: a secret rotated meanwhile is another effect', () => {
-    expect(isAmong(create('thing:seven-k', { paths: [{ path: 'value', after: of('rotated') }] }), unnamed('thing:{a.id}-k'))).toBe(false);
+    expect(
+      isAmong(create('thing:seven-k', { paths: [{ path: 'value', after: of('rotated') }] }), unnamed('thing:{a.id}-k')),
+    ).toBe(false);
   });
   test('does not cover an update of an existing resource', () => {
-    expect(isAmong(create('thing:seven-k', { action: 'update', before: of('was') }), unnamed('thing:{a.id}-k'))).toBe(false);
+    expect(isAmong(create('thing:seven-k', { action: 'update', before: of('was') }), unnamed('thing:{a.id}-k'))).toBe(
+      false,
+    );
   });
 });

@@ -5,7 +5,19 @@ import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint
  * create. `todo`: a manual step. `run`: a one-time request. `import`, `forget`, `move`: Terraform or Pulumi state operations, possibly
  * followed by a change.
  */
-export type Action = 'no-op' | 'read' | 'create' | 'update' | 'replace' | 'delete' | 'adopt' | 'todo' | 'run' | 'import' | 'forget' | 'move';
+export type Action =
+  | 'no-op'
+  | 'read'
+  | 'create'
+  | 'update'
+  | 'replace'
+  | 'delete'
+  | 'adopt'
+  | 'todo'
+  | 'run'
+  | 'import'
+  | 'forget'
+  | 'move';
 
 /**
  * A planned change to one resource, in the form that is approved. Holds keyed fingerprints, never values. An unresolved output appears as a
@@ -38,7 +50,8 @@ export interface SavedPlan {
 }
 
 /** Prepares an effect for comparison: plan files are never byte-identical. */
-export const withoutSavedPlan = <E extends Pick<Effect, 'saved'>>({ saved: _saved, ...effect }: E): Omit<E, 'saved'> => effect;
+export const withoutSavedPlan = <E extends Pick<Effect, 'saved'>>({ saved: _saved, ...effect }: E): Omit<E, 'saved'> =>
+  effect;
 
 /**
  * A change to one attribute. Has `after` or `waitsFor`, or neither if the provider chooses the value. For a partly resolved template, `known`
@@ -81,7 +94,11 @@ export const outputPlaceholder = (reference: string): string => `{${reference}}`
  * Whether each effect about to be applied matches its own approved effect (P7). Unmatched approved effects are fine: an interrupted attempt
  * may have applied them already.
  */
-export function areEffectsApproved(fresh: readonly Effect[], approved: readonly Effect[], given: GivenOutputs): boolean {
+export function areEffectsApproved(
+  fresh: readonly Effect[],
+  approved: readonly Effect[],
+  given: GivenOutputs,
+): boolean {
   const left = [...approved];
   // mutation-point: effects.compare
   return fresh.every((effect) => {
@@ -111,14 +128,19 @@ function coversPath(approved: PathEffect | undefined, fresh: PathEffect, given: 
   if (!approved || !same(approved.before, fresh.before)) return false;
   if (approved.waitsFor === undefined) return same(approved.after, fresh.after);
   const output = given.get(approved.waitsFor);
-  const stillKnown = Object.entries(approved.known ?? {}).every(([reference, fingerprint]) => same(fingerprint, given.get(reference)?.fingerprint));
+  const stillKnown = Object.entries(approved.known ?? {}).every(([reference, fingerprint]) =>
+    same(fingerprint, given.get(reference)?.fingerprint),
+  );
   return output !== undefined && stillKnown && same(output.fingerprint, fresh.after);
 }
 
 /** Substitutes outputs in a single pass, so a value that looks like a placeholder is not expanded. */
 function resolveAddress({ address, waitsFor }: Effect, given: GivenOutputs): string {
   const inJson = new Map(
-    waitsFor.map((reference) => [outputPlaceholder(reference), JSON.stringify(given.get(reference)?.text ?? outputPlaceholder(reference)).slice(1, -1)]),
+    waitsFor.map((reference) => [
+      outputPlaceholder(reference),
+      JSON.stringify(given.get(reference)?.text ?? outputPlaceholder(reference)).slice(1, -1),
+    ]),
   );
   return address.replaceAll(/\{[^{}]+\}/g, (mark) => inJson.get(mark) ?? mark);
 }

@@ -29,7 +29,11 @@ test('a checkbox has the same digest as a plan with its effects, in any order', 
 });
 
 test('there is no checkbox without writes', async () => {
-  expect(await storeEffects(memoryObjects(manualClock()).objects, [{ id: 'a', effects: [effect('x', 'no-op'), effect('y', 'read')] }])).toBeUndefined();
+  expect(
+    await storeEffects(memoryObjects(manualClock()).objects, [
+      { id: 'a', effects: [effect('x', 'no-op'), effect('y', 'read')] },
+    ]),
+  ).toBeUndefined();
 });
 
 test('a missing or altered document is refused', async () => {

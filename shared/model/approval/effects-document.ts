@@ -36,7 +36,11 @@ export async function findEffects(objects: Objects, digest: string): Promise<Lin
   const stored = await objects.get(effectsKey(digest));
   const named = digest.slice(0, 12);
   if (stored === undefined) return planWrites(await findPlanDocument(objects, digest));
-  if (sha256(stored.body) !== digest) throw new LockkeeperError({ code: 'PLAN_CORRUPT', message: `The stored changes ${named} do not match their digest.` });
+  if (sha256(stored.body) !== digest)
+    throw new LockkeeperError({
+      code: 'PLAN_CORRUPT',
+      message: `The stored changes ${named} do not match their digest.`,
+    });
   return JSON.parse(stored.body) as LineEffects;
 }
 

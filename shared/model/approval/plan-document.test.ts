@@ -4,7 +4,15 @@ import { memoryObjects } from '../../../test/support/ports/memory-objects.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
 import type { Effect } from './effect.ts';
-import { effectsDigest, findPlanDocument, isLedgerUnchanged, type PlanDocument, planDigest, planKey, storePlan } from './plan-document.ts';
+import {
+  effectsDigest,
+  findPlanDocument,
+  isLedgerUnchanged,
+  type PlanDocument,
+  planDigest,
+  planKey,
+  storePlan,
+} from './plan-document.ts';
 
 const of = (mac: string) => ({ key: '0a1b2c3d', mac: mac.repeat(64) });
 const known: Effect = {
@@ -64,12 +72,33 @@ const whole: PlanDocument = {
       adapter: 'neon',
       op: 'branch',
       effects: [
-        { address: '["neon",[["project","p-1"]],"branch:old"]', action: 'replace', order: ['delete', 'create'], paths: [], before: of('5'), waitsFor: [] },
+        {
+          address: '["neon",[["project","p-1"]],"branch:old"]',
+          action: 'replace',
+          order: ['delete', 'create'],
+          paths: [],
+          before: of('5'),
+          waitsFor: [],
+        },
         known,
-        { address: '["neon",[["project","p-1"]],"branch:same"]', action: 'no-op', paths: [], before: of('6'), waitsFor: [] },
-        { address: '["neon",[["project","p-1"]],"branch:theirs"]', action: 'read', paths: [], before: of('7'), waitsFor: [] },
+        {
+          address: '["neon",[["project","p-1"]],"branch:same"]',
+          action: 'no-op',
+          paths: [],
+          before: of('6'),
+          waitsFor: [],
+        },
+        {
+          address: '["neon",[["project","p-1"]],"branch:theirs"]',
+          action: 'read',
+          paths: [],
+          before: of('7'),
+          waitsFor: [],
+        },
       ],
-      accepted: [{ address: '["neon",[["project","p-1"]],"branch:left"]', paths: ['parent'], until: '2026-02-01T00:00:00.000Z' }],
+      accepted: [
+        { address: '["neon",[["project","p-1"]],"branch:left"]', paths: ['parent'], until: '2026-02-01T00:00:00.000Z' },
+      ],
       drift: [{ kind: 'changed', resource: 'branch:left', replaced: true }],
       ignored: ['values.MODE'],
       redeploys: 'production',
@@ -100,7 +129,11 @@ test('format 2 has stable bytes and digests', () => {
 });
 
 describe('the digest of the effects', () => {
-  const [db, site, signIn] = plan.lines as [PlanDocument['lines'][0], PlanDocument['lines'][0], PlanDocument['lines'][0]];
+  const [db, site, signIn] = plan.lines as [
+    PlanDocument['lines'][0],
+    PlanDocument['lines'][0],
+    PlanDocument['lines'][0],
+  ];
   const digest = (...lines: PlanDocument['lines']) => effectsDigest({ lines });
 
   test('does not change with the order of the lines, nor with lines that do nothing', () => {
@@ -109,11 +142,13 @@ describe('the digest of the effects', () => {
   });
   test('ignores unchanged resources but includes reads', () => {
     const line = whole.lines[0] as PlanDocument['lines'][0];
-    const without = (action: string) => effectsDigest({ lines: [{ ...line, effects: line.effects.filter((effect) => effect.action !== action) }] });
+    const without = (action: string) =>
+      effectsDigest({ lines: [{ ...line, effects: line.effects.filter((effect) => effect.action !== action) }] });
     expect(without('no-op')).toBe(effectsDigest(whole));
     expect(without('read')).not.toBe(effectsDigest(whole));
   });
-  test('changes when another line would have the effect', () => expect(digest({ ...db, id: 'base' }, signIn)).not.toBe(effectsDigest(plan)));
+  test('changes when another line would have the effect', () =>
+    expect(digest({ ...db, id: 'base' }, signIn)).not.toBe(effectsDigest(plan)));
   test('changes with pending references', () => {
     const other = { ...waited, paths: [{ path: 'url', waitsFor: 'site.other' }] };
     expect(digest(db, { ...signIn, effects: [other] })).not.toBe(effectsDigest(plan));
@@ -151,7 +186,14 @@ describe('a stored plan', () => {
 
 describe('the ledger state at planning time (I12, P7)', () => {
   const line = (id: string, version: string, lastRun: string, entries = 1): LedgerLine =>
-    ({ line: id, version, lastRun, entries: Array.from({ length: entries }, () => ({})), needs: [], fence: 1 }) as unknown as LedgerLine;
+    ({
+      line: id,
+      version,
+      lastRun,
+      entries: Array.from({ length: entries }, () => ({})),
+      needs: [],
+      fence: 1,
+    }) as unknown as LedgerLine;
   const holds = (...ledger: LedgerLine[]) => isLedgerUnchanged([{ line: 'a', version: '1' }], ledger, 'ours');
 
   test.each<[string, boolean, LedgerLine[]]>([

@@ -71,13 +71,17 @@ export const planDigest = (document: PlanDocument): string => sha256(canonicalJs
 
 /** Hashes only the effects and the ids of their lines. Ledger state, commit, line order and no-op lines do not affect the result. */
 export function effectsDigest({ lines }: Pick<PlanDocument, 'lines'>): string {
-  const acting = lines.map(({ id, effects }) => ({ id, effects: effects.filter(({ action }) => action !== 'no-op').map(withoutSavedPlan) }));
+  const acting = lines.map(({ id, effects }) => ({
+    id,
+    effects: effects.filter(({ action }) => action !== 'no-op').map(withoutSavedPlan),
+  }));
   const writing = acting.filter(({ effects }) => effects.length > 0);
   return sha256(canonicalJson(writing.sort((a, b) => (a.id < b.id ? -1 : 1))));
 }
 
 /** Whether the plan changes anything. A plan without changes needs no approval. */
-export const wouldWrite = ({ lines }: Pick<PlanDocument, 'lines'>): boolean => lines.some(({ effects }) => effects.some(isWrite));
+export const wouldWrite = ({ lines }: Pick<PlanDocument, 'lines'>): boolean =>
+  lines.some(({ effects }) => effects.some(isWrite));
 
 /** The ledger versions that an approval is bound to. Fencing, leases and no-op runs do not change them. */
 // mutation-point: plan.ledger-state
@@ -123,11 +127,14 @@ export async function findPlanDocument(objects: Objects, digest: string, planHas
       code: 'RECEIPT_VERSION',
       message: `The plan ${named} has format ${String(document.format)}; this version reads formats up to ${planFormat}.`,
     });
-  if (planHash !== undefined && document.plan.hash !== planHash) return corrupt('The plan file differs from the one used for planning.');
+  if (planHash !== undefined && document.plan.hash !== planHash)
+    return corrupt('The plan file differs from the one used for planning.');
   return { document };
 }
 
 /** A verified plan document, or the reason it is unusable. */
-export type FoundPlan = { readonly document: PlanDocument } | { readonly document?: undefined; readonly problem: Problem };
+export type FoundPlan =
+  | { readonly document: PlanDocument }
+  | { readonly document?: undefined; readonly problem: Problem };
 
 const corrupt = (message: string): FoundPlan => ({ problem: { code: 'PLAN_CORRUPT', message } });

@@ -8,7 +8,14 @@ import type { Path, PositionOf } from '../../yaml/path.ts';
 export type Scalar = string | number | boolean;
 
 /** A parameter value. `null` is never allowed. */
-export type PlanValue = Scalar | FromForm | TextForm | SecretForm | KeepForm | readonly PlanValue[] | { readonly [key: string]: PlanValue };
+export type PlanValue =
+  | Scalar
+  | FromForm
+  | TextForm
+  | SecretForm
+  | KeepForm
+  | readonly PlanValue[]
+  | { readonly [key: string]: PlanValue };
 
 /** `{ from: line.output }`: another line's output. Creates a dependency on that line. */
 export interface FromForm {
@@ -33,8 +40,10 @@ export interface KeepForm {
 
 /** Also matches a `TextForm`, so check {@link isText} first where one can occur. */
 export const isFrom = (value: unknown): value is FromForm => isPlainMap(value) && typeof value['from'] === 'string';
-export const isText = (value: unknown): value is TextForm => isFrom(value) && Array.isArray((value as Partial<TextForm>).parts);
-export const isSecret = (value: unknown): value is SecretForm => isPlainMap(value) && typeof value['secret'] === 'string';
+export const isText = (value: unknown): value is TextForm =>
+  isFrom(value) && Array.isArray((value as Partial<TextForm>).parts);
+export const isSecret = (value: unknown): value is SecretForm =>
+  isPlainMap(value) && typeof value['secret'] === 'string';
 export const isKeep = (value: unknown): value is KeepForm => isPlainMap(value) && value['keep'] === true;
 
 export type Params = { readonly [name: string]: PlanValue };
@@ -67,7 +76,11 @@ export interface PlanLine {
   readonly dependsOn: readonly string[];
   readonly params: Params;
   /** For a recipe line: the schema of its written parameters, and the op parameters that they expand to. */
-  readonly recipe?: RecipeRef & { readonly schema: z.ZodType; readonly params: Params; readonly fieldParams: FieldParams };
+  readonly recipe?: RecipeRef & {
+    readonly schema: z.ZodType;
+    readonly params: Params;
+    readonly fieldParams: FieldParams;
+  };
   readonly at: Position;
 }
 

@@ -112,7 +112,12 @@ export interface DriftPolicy {
   readonly lines?: readonly string[];
   /** Whether new drift triggers a notification. */
   readonly notify: boolean;
-  readonly ignore: readonly { readonly line?: string; readonly resource?: string; readonly path?: string; readonly reason: string }[];
+  readonly ignore: readonly {
+    readonly line?: string;
+    readonly resource?: string;
+    readonly path?: string;
+    readonly reason: string;
+  }[];
   /** Attributes whose live values may be shown: `<adapter>.<op>#<path>`, or `<type>#<path>` for other tools' resources. Defaults to none. */
   readonly show?: readonly string[];
 }

@@ -20,8 +20,26 @@ export interface CheckboxMarker {
 }
 
 /** The request's sort key after `TICK#`. `again` (login and time) distinguishes further requests from the same checkbox. */
-export const checkboxId = ({ box, plan, environment, line, digest, run, no, again }: CheckboxMarker & { readonly again?: string }): string =>
-  [box, plan, environment, digest, run, String(no), ...(line === undefined ? [] : [`line=${line}`]), ...(again === undefined ? [] : [again])]
+export const checkboxId = ({
+  box,
+  plan,
+  environment,
+  line,
+  digest,
+  run,
+  no,
+  again,
+}: CheckboxMarker & { readonly again?: string }): string =>
+  [
+    box,
+    plan,
+    environment,
+    digest,
+    run,
+    String(no),
+    ...(line === undefined ? [] : [`line=${line}`]),
+    ...(again === undefined ? [] : [again]),
+  ]
     .map(encodeURIComponent)
     .join('#');
 

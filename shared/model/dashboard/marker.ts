@@ -23,7 +23,13 @@ const encoded = (text: string): string => encodeURIComponent(text.toWellFormed()
 const keys = ['plan', 'env', 'run', 'digest', 'no'] as const;
 
 export function formatCheckboxMarker({ box, plan, environment, line, run, digest, no }: CheckboxMarker): string {
-  const values: Readonly<Record<(typeof keys)[number], string>> = { plan, env: environment, run, digest, no: String(no) };
+  const values: Readonly<Record<(typeof keys)[number], string>> = {
+    plan,
+    env: environment,
+    run,
+    digest,
+    no: String(no),
+  };
   const ofStack = line === undefined ? '' : ` line="${encoded(line)}"`;
   return `<!-- lockkeeper:${box} ${keys.map((key) => `${key}="${encoded(values[key])}"`).join(' ')}${ofStack} -->`;
 }
@@ -54,13 +60,24 @@ export function parseCheckboxes(body: string): ParsedCheckbox[] {
 function parseMarker(text: string): CheckboxMarker | undefined {
   const [, box, attributes] = marked.exec(text) ?? [];
   if (box === undefined || attributes === undefined) return undefined;
-  const values = new Map([...attributes.matchAll(/([a-z]+)="([^"]*)"/g)].map(([, key, value]) => [key, decoded(value ?? '')]));
+  const values = new Map(
+    [...attributes.matchAll(/([a-z]+)="([^"]*)"/g)].map(([, key, value]) => [key, decoded(value ?? '')]),
+  );
   const [plan, environment, run, digest, no] = keys.map((key) => values.get(key));
-  if (plan === undefined || environment === undefined || run === undefined || digest === undefined || no === undefined) return undefined;
+  if (plan === undefined || environment === undefined || run === undefined || digest === undefined || no === undefined)
+    return undefined;
   if (!/^[0-9a-f]{64}$/.test(digest) || !/^\d{1,6}$/.test(no)) return undefined;
   const line = values.get('line');
   if (line === undefined && values.has('line')) return undefined;
-  return { box: box as CheckboxKind, plan, environment, ...(line === undefined ? {} : { line }), run, digest, no: Number(no) };
+  return {
+    box: box as CheckboxKind,
+    plan,
+    environment,
+    ...(line === undefined ? {} : { line }),
+    run,
+    digest,
+    no: Number(no),
+  };
 }
 
 function decoded(value: string): string | undefined {

@@ -5,7 +5,13 @@ import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import { readPolicy } from '../../policy/read.ts';
 
 const role = 'arn:aws:iam::111122223333:role/lockkeeper-stack-write';
-const roles = { assume: async () => ({ AWS_ACCESS_KEY_ID: 'an-id', AWS_SECRET_ACCESS_KEY: 'a-secret', AWS_SESSION_TOKEN: 'a-session' }) };
+const roles = {
+  assume: async () => ({
+    AWS_ACCESS_KEY_ID: 'an-id',
+    AWS_SECRET_ACCESS_KEY: 'a-secret',
+    AWS_SESSION_TOKEN: 'a-session',
+  }),
+};
 
 test.each([
   [{ apply_role: role }, 50, false],
@@ -23,5 +29,7 @@ test.each([
   const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
 
   expect(self.harness.runner.began[0]?.work.timeoutMs).toBe(minutes * 60_000);
-  expect((await self.harness.report(run.id)).lines[0]?.problem?.message).toContain(minutes === 50 ? 'credentials expire' : 'Raise `stacks.time_limit`');
+  expect((await self.harness.report(run.id)).lines[0]?.problem?.message).toContain(
+    minutes === 50 ? 'credentials expire' : 'Raise `stacks.time_limit`',
+  );
 });

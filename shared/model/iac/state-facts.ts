@@ -29,21 +29,27 @@ export interface StateResource {
 
 export function sampleResources(all: readonly StateResource[]): Pick<StateFacts, 'resources' | 'providers'> {
   const markOf = ({ address, ids }: StateResource): string =>
-    ids.some((id) => !['', '-', '0', 'none'].includes(id)) ? shortDigest([address, ids]) : anonymous + shortDigest(address);
+    ids.some((id) => !['', '-', '0', 'none'].includes(id))
+      ? shortDigest([address, ids])
+      : anonymous + shortDigest(address);
   const lowest = (marks: readonly string[]): string[] => [...new Set(marks)].sort().slice(0, maxSampled);
   return { resources: lowest(all.map(markOf)), providers: lowest(all.map(({ provider }) => shortDigest(provider))) };
 }
 
-export const isEmptyState = ({ resources }: { readonly resources?: readonly string[] }): boolean => resources?.length === 0;
+export const isEmptyState = ({ resources }: { readonly resources?: readonly string[] }): boolean =>
+  resources?.length === 0;
 
 export const isDistinctive = (mark: string): boolean => !mark.startsWith(anonymous);
 
 /** Changes when the engine has to judge a state again. An empty state's lineage is left out: a backend may invent one whenever it is opened. */
-export const stateId = (facts: StateFacts): string => shortDigest([facts.location, isEmptyState(facts) ? 'empty' : (facts.lineage ?? 'unknown')]);
+export const stateId = (facts: StateFacts): string =>
+  shortDigest([facts.location, isEmptyState(facts) ? 'empty' : (facts.lineage ?? 'unknown')]);
 
 /** The part of `recorded` that `found` still has, from 0 to 1. Undefined if the samples allow no answer. */
 export function sharedPart(recorded: readonly string[], found: readonly string[]): number | undefined {
   const last = found.length < maxSampled ? undefined : found.at(-1);
   const comparable = recorded.filter((mark) => last === undefined || mark <= last);
-  return comparable.length === 0 ? undefined : comparable.filter((mark) => found.includes(mark)).length / comparable.length;
+  return comparable.length === 0
+    ? undefined
+    : comparable.filter((mark) => found.includes(mark)).length / comparable.length;
 }

@@ -89,4 +89,5 @@ export function truncateAddresses(addresses: readonly string[]): string[] {
 
 /** Whether the recorded job may still be running. */
 // mutation-point: tool-job.is-open
-export const isJobOpen = (record: ToolRecord | undefined): record is ToolRecord => record !== undefined && record.ended === undefined;
+export const isJobOpen = (record: ToolRecord | undefined): record is ToolRecord =>
+  record !== undefined && record.ended === undefined;

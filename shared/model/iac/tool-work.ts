@@ -90,7 +90,11 @@ export interface ToolWork {
    * For `apply`: the approved plan and the state it was based on. For `plan-and-apply`: the changes that the fresh plan may contain; any other
    * fails the job with `not-approved`.
    */
-  readonly approved?: { readonly plan?: EncryptedObjectRef; readonly state?: StateVersion; readonly changes: readonly StackChange[] };
+  readonly approved?: {
+    readonly plan?: EncryptedObjectRef;
+    readonly state?: StateVersion;
+    readonly changes: readonly StackChange[];
+  };
   /** For a destroy: the addresses it may delete. Any other fails the job with `not-approved`. */
   readonly only?: readonly string[];
   /** The `stateId` that the engine has accepted. With any other state, a job that would write ends with `state-unexpected`. Makes the job report `seen`. */

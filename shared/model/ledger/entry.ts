@@ -100,7 +100,12 @@ export interface Entry {
   /** Set for a stack. Holds everything needed to destroy it without the plan file. */
   readonly stack?: StackEntry;
   /** Set for a one-time action, which has no claim. `fingerprint` is then that of its trigger. */
-  readonly action?: { readonly at: string; readonly run: string; readonly undo?: StoredRequest; readonly outputs?: Outputs };
+  readonly action?: {
+    readonly at: string;
+    readonly run: string;
+    readonly undo?: StoredRequest;
+    readonly outputs?: Outputs;
+  };
 }
 
 /** A resource's state before Lockkeeper first overwrote it. */

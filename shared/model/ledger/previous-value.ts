@@ -3,7 +3,18 @@ import type { Recall } from '../op/resource.ts';
 import type { Entry, LedgerLine } from './entry.ts';
 
 /** The fields of an entry that describe its value. A restore puts them back with the value. */
-const valueFields = ['fingerprint', 'wrote', 'kept', 'nowKept', 'cleanAt', 'updatedBy', 'recall', 'secretFingerprints', 'onceInputs', 'onceValues'] as const;
+const valueFields = [
+  'fingerprint',
+  'wrote',
+  'kept',
+  'nowKept',
+  'cleanAt',
+  'updatedBy',
+  'recall',
+  'secretFingerprints',
+  'onceInputs',
+  'onceValues',
+] as const;
 export type RecordedValue = Pick<Entry, (typeof valueFields)[number]>;
 
 /** What a resource held before the run in `Entry.updatedBy` updated it. */
@@ -44,7 +55,10 @@ export const recordedValue = (entry: Entry): RecordedValue =>
 /** The entry as it was before its update, without any mark of an unfinished write. */
 export function withRecordedValue(entry: Entry, recorded: RecordedValue): Entry {
   const dropped = new Set<string>([...valueFields, 'previous', 'copy', 'foretells', 'begunAt']);
-  return { ...(Object.fromEntries(Object.entries(entry).filter(([name]) => !dropped.has(name))) as Entry), ...recorded };
+  return {
+    ...(Object.fromEntries(Object.entries(entry).filter(([name]) => !dropped.has(name))) as Entry),
+    ...recorded,
+  };
 }
 
 export const withoutRestoreState = ({ previous: _previous, copy: _copy, ...entry }: Entry): Entry => entry;

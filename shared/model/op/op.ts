@@ -93,7 +93,12 @@ export interface Op<L = unknown> {
    * Performs the creates and updates in `changes`. All values are resolved. If a resource to create already exists, throw PROVIDER_CONFLICT
    * with `details.exists = true`.
    */
-  apply(params: ResolvedParams, reading: Reading<L>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied>;
+  apply(
+    params: ResolvedParams,
+    reading: Reading<L>,
+    changes: readonly ResourceChange[],
+    call: OpCall,
+  ): Promise<Applied>;
   /** Reads one recorded resource by id, or by key for an intent. Undefined if it or its parent was deleted; throws if it may only be hidden. */
   lookup(resource: Remembered, call: OpCall): Promise<LiveResource | undefined>;
   /** Whether the line asked to leave the resource in place, so that a removal only drops it from the ledger. */

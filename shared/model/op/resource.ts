@@ -67,7 +67,10 @@ export interface UnreadInput extends FieldChange {
 }
 
 /** A change for storage and display. Hashes are omitted because short values could be guessed from them. */
-export type ShownChange = Omit<ResourceChange, 'hash' | 'unreadable' | 'unrestorable' | 'unread' | 'takes' | 'fields' | 'recall' | 'kind'> & {
+export type ShownChange = Omit<
+  ResourceChange,
+  'hash' | 'unreadable' | 'unrestorable' | 'unread' | 'takes' | 'fields' | 'recall' | 'kind'
+> & {
   /** `delete` appears only in removals. */
   readonly kind: ResourceChange['kind'] | 'delete';
   readonly fields: readonly ShownField[];

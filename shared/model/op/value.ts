@@ -20,12 +20,19 @@ export type Value =
       readonly parts?: readonly TextPiece[];
       readonly once?: readonly OncePart[];
     }
-  | { readonly kind: 'pending'; readonly ref: string; readonly sensitive: boolean; readonly parts?: readonly TextPiece[] }
+  | {
+      readonly kind: 'pending';
+      readonly ref: string;
+      readonly sensitive: boolean;
+      readonly parts?: readonly TextPiece[];
+    }
   | { readonly kind: 'unresolved'; readonly ref: string }
   | { readonly kind: 'keep'; readonly ref?: string; readonly once?: readonly OncePart[] };
 
 /** Part of a value built from once-only outputs: literal text, or an output with its fingerprint if that is known. */
-export type OncePart = string | { readonly ref: string; readonly once: Fingerprint | undefined; readonly available?: boolean };
+export type OncePart =
+  | string
+  | { readonly ref: string; readonly once: Fingerprint | undefined; readonly available?: boolean };
 
 /** Part of an interpolated string: literal text or an output. */
 export type TextPiece = string | Output;
@@ -100,9 +107,12 @@ export function fieldHashes(before: Scalar | undefined, after: Value | undefined
 }
 
 function knownHashes(text: Value): Pick<FieldHashes, 'hashesKnown'> {
-  const known = outputsOf(text).flatMap((one) => (one.kind === 'known' ? [[one.ref, hashOfValue(one.value)] as const] : []));
+  const known = outputsOf(text).flatMap((one) =>
+    one.kind === 'known' ? [[one.ref, hashOfValue(one.value)] as const] : [],
+  );
   return known.length === 0 ? {} : { hashesKnown: Object.fromEntries(known) };
 }
 
 /** Distinguishes a value from a map by its string `kind`. A map with a `kind` key cannot match, because its members are never bare strings. */
-export const isValue = (node: Resolved): node is Value => !Array.isArray(node) && typeof (node as { kind?: unknown }).kind === 'string';
+export const isValue = (node: Resolved): node is Value =>
+  !Array.isArray(node) && typeof (node as { kind?: unknown }).kind === 'string';

@@ -1,5 +1,14 @@
 /** Changed only by compare-and-swap on the run item. workflows/run-lifecycle.ts has the steps and transitions. */
-export type Phase = 'preparing' | 'planning' | 'awaiting' | 'guarding' | 'applying' | 'waiting' | 'rolling-back' | 'settling' | 'done';
+export type Phase =
+  | 'preparing'
+  | 'planning'
+  | 'awaiting'
+  | 'guarding'
+  | 'applying'
+  | 'waiting'
+  | 'rolling-back'
+  | 'settling'
+  | 'done';
 /** The phases that run line jobs. */
 export type LinePhase = 'planning' | 'applying' | 'rolling-back';
 
@@ -27,7 +36,9 @@ export const phaseTraits: Readonly<Record<Phase, PhaseTraits>> = {
   done: { cancellable: false, idle: true },
 };
 
-export const cancellablePhases: readonly Phase[] = (Object.keys(phaseTraits) as Phase[]).filter((phase) => phaseTraits[phase].cancellable);
+export const cancellablePhases: readonly Phase[] = (Object.keys(phaseTraits) as Phase[]).filter(
+  (phase) => phaseTraits[phase].cancellable,
+);
 
 /** Completes "the run is …" in messages. */
 export const phaseLabels: Readonly<Record<Phase, string>> = {

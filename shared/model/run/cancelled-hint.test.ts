@@ -4,9 +4,27 @@ import { cancelledHint } from './cancelled-hint.ts';
 const run = { id: '5d41402abc4b2a76b9719d911017c592', kind: 'apply' } as const;
 
 it.each([
-  ['had written nothing', run, ['skipped', 'create'], [], 'No changes were made. Run `lockkeeper retry 5d41402abc4b` to start again.'],
-  ['had applied a line', run, ['applied', 'skipped'], [], 'Applied changes were kept. Run `lockkeeper undo 5d41402abc4b` to remove what the run created.'],
-  ['had applied one in an earlier round', run, [], ['db'], 'Applied changes were kept. Run `lockkeeper undo 5d41402abc4b` to remove what the run created.'],
+  [
+    'had written nothing',
+    run,
+    ['skipped', 'create'],
+    [],
+    'No changes were made. Run `lockkeeper retry 5d41402abc4b` to start again.',
+  ],
+  [
+    'had applied a line',
+    run,
+    ['applied', 'skipped'],
+    [],
+    'Applied changes were kept. Run `lockkeeper undo 5d41402abc4b` to remove what the run created.',
+  ],
+  [
+    'had applied one in an earlier round',
+    run,
+    [],
+    ['db'],
+    'Applied changes were kept. Run `lockkeeper undo 5d41402abc4b` to remove what the run created.',
+  ],
   [
     'had removed some',
     { ...run, kind: 'destroy' },

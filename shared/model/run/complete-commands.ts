@@ -25,7 +25,9 @@ export function contextOfRun({ id, environment, pullRequest, branch, plan, quest
 const verbs = (names: string): ReadonlySet<string> => new Set(names.split(' '));
 
 /** These act on one plan, environment and scope. */
-const scopeCommands = verbs('absorb accept adopt apply confirm destroy drift forget move plan prune reconcile recover recreate');
+const scopeCommands = verbs(
+  'absorb accept adopt apply confirm destroy drift forget move plan prune reconcile recover recreate',
+);
 /** These do so unless they name a run or a digest. */
 const scopeCommandsIfBare = verbs('receipt show');
 const installationCommands = verbs('doctor secrets setup');
@@ -45,7 +47,8 @@ export function completeCommand(written: string, context: CommandContext): strin
   const [, verb = '', argument = '--'] = command.split(' ');
   // A flag's name inside a quoted value is not a flag.
   const unquoted = command.replace(/'[^']*'|"[^"]*"/g, '');
-  const unless = (names: string, flags: string): string => (new RegExp(` --(${names})(?![\\w-])`).test(unquoted) ? '' : flags);
+  const unless = (names: string, flags: string): string =>
+    new RegExp(` --(${names})(?![\\w-])`).test(unquoted) ? '' : flags;
   if (unquoted.endsWith(' --help') || (verb === 'drift' && argument === 'ingest')) return command;
   if (verb === 'validate') return command + unless('plan', planFlag(context));
   if (offlineCommands.has(verb)) return command;
@@ -56,11 +59,18 @@ export function completeCommand(written: string, context: CommandContext): strin
 }
 
 function fillPlaceholders(command: string, { run, line, digest, environment, stack }: CommandContext): string {
-  const values: Record<string, string | undefined> = { run: run?.slice(0, 12), line, digest: digest?.slice(0, 12), environment };
+  const values: Record<string, string | undefined> = {
+    run: run?.slice(0, 12),
+    line,
+    digest: digest?.slice(0, 12),
+    environment,
+  };
   return command
     .replace(/^lockkeeper retry(?=$| --)/, '$& <run>')
     .replace(' --stack <name>', (whole) => flag('stack', stack) || whole)
-    .replace(/(?<= )<(run|line|digest|environment)>(?= |$)/g, (whole, name: string) => (values[name] ? shellQuote(values[name]) : whole));
+    .replace(/(?<= )<(run|line|digest|environment)>(?= |$)/g, (whole, name: string) =>
+      values[name] ? shellQuote(values[name]) : whole,
+    );
 }
 
 /** `drift` has no default environment. */
@@ -75,4 +85,5 @@ const planFlag = ({ plan }: CommandContext): string => (plan === defaultPlanPath
 export const stateFlags = ({ sim, local, stateDir, stack }: CommandContext): string =>
   `${sim ? ' --sim' : ''}${local ? ' --local' : ''}${stateDir === '.lockkeeper' ? '' : flag('state-dir', stateDir)}${flag('stack', stack)}`;
 
-const flag = (name: string, value: string | undefined): string => (value === undefined ? '' : ` --${name} ${shellQuote(value)}`);
+const flag = (name: string, value: string | undefined): string =>
+  value === undefined ? '' : ` --${name} ${shellQuote(value)}`;

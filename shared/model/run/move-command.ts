@@ -8,7 +8,11 @@ export interface PlanLineRef {
 }
 
 /** The command that transfers a line's resources between two plans of the run's environment and scope. */
-export function moveCommand(from: PlanLineRef, to: PlanLineRef, run: Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>): string {
+export function moveCommand(
+  from: PlanLineRef,
+  to: PlanLineRef,
+  run: Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>,
+): string {
   const renamed = to.line === from.line ? '' : ` --as ${shellQuote(to.line)}`;
   return `lockkeeper move ${shellQuote(from.line)} --to ${shellQuote(to.plan)}${renamed}${flagsForPlan(run, from.plan)}`;
 }

@@ -10,9 +10,29 @@ import type { Side } from '../op/value.ts';
 import type { RunKind } from './run-kind.ts';
 
 /** The outcome of a round. After `partial`, an external event starts the next round. */
-export type RunStatus = 'complete' | 'partial' | 'awaiting' | 'failed' | 'rejected' | 'expired' | 'cancelled' | 'superseded' | 'stale' | 'fenced-out';
+export type RunStatus =
+  | 'complete'
+  | 'partial'
+  | 'awaiting'
+  | 'failed'
+  | 'rejected'
+  | 'expired'
+  | 'cancelled'
+  | 'superseded'
+  | 'stale'
+  | 'fenced-out';
 
-export type PlannedStatus = 'create' | 'update' | 'delete' | 'adopt' | 'unchanged' | 'pending' | 'todo' | 'run' | 'blocked' | 'error';
+export type PlannedStatus =
+  | 'create'
+  | 'update'
+  | 'delete'
+  | 'adopt'
+  | 'unchanged'
+  | 'pending'
+  | 'todo'
+  | 'run'
+  | 'blocked'
+  | 'error';
 
 export type AppliedStatus =
   | 'applied'
@@ -53,7 +73,13 @@ export type InputState =
       readonly dependsOn: readonly string[];
       readonly sensitive: boolean;
     }
-  | { readonly state: 'pending'; readonly value: null; readonly ref: string; readonly dependsOn: readonly string[]; readonly sensitive: boolean }
+  | {
+      readonly state: 'pending';
+      readonly value: null;
+      readonly ref: string;
+      readonly dependsOn: readonly string[];
+      readonly sensitive: boolean;
+    }
   | { readonly state: 'secret'; readonly value: null; readonly ref: string; readonly sensitive: true }
   | { readonly state: 'kept'; readonly value: null; readonly ref?: string };
 
@@ -224,4 +250,5 @@ export interface RunReport {
 export const skippedStackNote = 'not planned';
 
 /** A skipped stack is `unchanged`, but nothing has read its live state. */
-export const isSkippedStack = ({ notes }: Pick<LineReport, 'notes'>): boolean => notes?.[skippedStackNote] !== undefined;
+export const isSkippedStack = ({ notes }: Pick<LineReport, 'notes'>): boolean =>
+  notes?.[skippedStackNote] !== undefined;

@@ -26,10 +26,12 @@ export const kindTraits: Readonly<Record<RunKind, KindTraits>> = {
 };
 
 export const initialKind = (intent: RunIntent): RunKind => (intent === 'follow' ? 'apply' : intent);
-export const kindOf = ({ kind, intent }: { readonly kind?: RunKind; readonly intent: RunIntent }): RunKind => kind ?? initialKind(intent);
+export const kindOf = ({ kind, intent }: { readonly kind?: RunKind; readonly intent: RunIntent }): RunKind =>
+  kind ?? initialKind(intent);
 
 /** A run whose kind is not decided yet has no traits. */
-const traitsOf = (kind?: RunIntent): KindTraits | undefined => (kind === undefined || kind === 'follow' ? undefined : kindTraits[kind]);
+const traitsOf = (kind?: RunIntent): KindTraits | undefined =>
+  kind === undefined || kind === 'follow' ? undefined : kindTraits[kind];
 
 export const isReadOnly = (kind?: RunIntent): boolean => traitsOf(kind)?.action === 'read';
 export const appliesPlan = (kind?: RunIntent): boolean => traitsOf(kind)?.action === 'apply';

@@ -10,7 +10,8 @@ export const runAddress = (run: Pick<Run, 'repository' | 'plan' | 'environment' 
 });
 
 // mutation-point: run.scope
-export const runScope = (run: Pick<Run, 'repository' | 'plan' | 'environment' | 'scope'>): string => scopeKey(runAddress(run));
+export const runScope = (run: Pick<Run, 'repository' | 'plan' | 'environment' | 'scope'>): string =>
+  scopeKey(runAddress(run));
 
 /** The run's environment, plus every environment that the line writes to or wrote to earlier. */
 export const environmentsOf = (run: Pick<Run, 'environment'>, line: Pick<LedgerLine, 'writes' | 'wrote'>): string[] => [

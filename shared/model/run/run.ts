@@ -92,7 +92,13 @@ export interface Run {
   readonly kind?: RunKind;
   readonly repository: Repository;
   /** `object` is the bucket key of an uncommitted plan file. */
-  readonly plan: { readonly name: string; readonly path: string; readonly object?: string; readonly hash?: string; readonly recipes?: string };
+  readonly plan: {
+    readonly name: string;
+    readonly path: string;
+    readonly object?: string;
+    readonly hash?: string;
+    readonly recipes?: string;
+  };
   readonly environment: string;
   readonly scope: string;
   readonly commit: string;
@@ -224,7 +230,8 @@ export const isRechecking = ({ phase, round, recheck }: Pick<Run, 'phase' | 'rou
 export const needsEffects = ({ gated, kind }: Pick<Run, 'gated' | 'kind'>): boolean => gated === true || isScan(kind);
 
 /** Only valid once the run has requested approval. */
-export const approvalRequestOf = (run: Run): NonNullable<Run['question']> => run.question as NonNullable<Run['question']>;
+export const approvalRequestOf = (run: Run): NonNullable<Run['question']> =>
+  run.question as NonNullable<Run['question']>;
 
 const latestRunFormat = 6;
 
@@ -244,7 +251,8 @@ export function parseRun(item: Item): Run {
 }
 
 /** Whether the run is a `forget` or `move`, which changes only the ledger. */
-export const keepsResources = ({ options }: Pick<Run, 'options'>): boolean => options.forget === true || options.moveTo !== undefined;
+export const keepsResources = ({ options }: Pick<Run, 'options'>): boolean =>
+  options.forget === true || options.moveTo !== undefined;
 
 export const isCancelled = ({ stopping }: Pick<Run, 'stopping'>): boolean => stopping?.cause === 'cancelled';
 

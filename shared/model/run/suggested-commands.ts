@@ -26,7 +26,8 @@ export function suggestCommands(line: string, run: RunLocation): SuggestedComman
 }
 
 /** The command that confirms a manual step or its undo. */
-export const confirmCommand = (line: string, run: RunLocation): string => `lockkeeper confirm ${shellQuote(line)}${scopeFlagsOf(run)}`;
+export const confirmCommand = (line: string, run: RunLocation): string =>
+  `lockkeeper confirm ${shellQuote(line)}${scopeFlagsOf(run)}`;
 
 /** Flags that select a run's scope from any checked-out branch. Defaults are omitted. */
 export function scopeFlagsOf({ environment, pullRequest, branch, plan }: RunLocation): string {
@@ -49,4 +50,5 @@ export const adoptionHint = ({ adopt }: SuggestedCommands): string =>
   `To adopt and overwrite the resource: \`${adopt}\`. To leave it unchanged, set its value to \`{ keep: true }\`. Or point the line at a different resource.`;
 
 /** Quotes an argument for a POSIX shell if necessary. */
-export const shellQuote = (text: string): string => (/^[\w./@:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+export const shellQuote = (text: string): string =>
+  /^[\w./@:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;

@@ -9,8 +9,10 @@ export type IgnoreRule = Omit<DriftPolicy['ignore'][number], 'line'>;
 export const ignoreRulesForLine = (line: string, rules: DriftPolicy['ignore']): IgnoreRule[] =>
   rules.filter((rule) => rule.line === undefined || rule.line === line).map(({ line: _line, ...rule }) => rule);
 
-export const ignoreRulesForResource = (rules: readonly IgnoreRule[], { key, label }: Pick<ResourceChange, 'key' | 'label'>): IgnoreRule[] =>
-  rules.filter(({ resource }) => resource === undefined || resource === key || resource === label);
+export const ignoreRulesForResource = (
+  rules: readonly IgnoreRule[],
+  { key, label }: Pick<ResourceChange, 'key' | 'label'>,
+): IgnoreRule[] => rules.filter(({ resource }) => resource === undefined || resource === key || resource === label);
 
 /**
  * Applies ignore rules to a drifted resource. Returns the reasons, the remaining fields (`left`), and whether all drift is ignored (`all`).
@@ -20,7 +22,11 @@ export function ignoredPaths(
   rules: readonly IgnoreRule[],
   { key, label, fields }: Pick<ResourceChange, 'key' | 'label' | 'fields'>,
   drifted: NonNullable<ScannedResource['drifted']>,
-): { readonly reasons: NonNullable<ScannedResource['ignored']>; readonly left: ResourceChange['fields']; readonly all: boolean } {
+): {
+  readonly reasons: NonNullable<ScannedResource['ignored']>;
+  readonly left: ResourceChange['fields'];
+  readonly all: boolean;
+} {
   const matching = ignoreRulesForResource(rules, { key, label });
   const whole = matching.find(({ path }) => path === undefined);
   if (whole) return { reasons: [{ reason: whole.reason }], left: [], all: true };
@@ -38,7 +44,9 @@ export function ignoredPaths(
 export function isAtOrBelow(path: string, at: string): boolean {
   const [segments, ancestor] = [parseAttributePath(path), parseAttributePath(at)];
   if (!segments || !ancestor) return path === at;
-  return ancestor.length <= segments.length && ancestor.every((step, index) => String(step) === String(segments[index]));
+  return (
+    ancestor.length <= segments.length && ancestor.every((step, index) => String(step) === String(segments[index]))
+  );
 }
 
 /** `seen` lists the line's resources, and is undefined if the line could not be scanned. */
@@ -49,9 +57,13 @@ export interface LineIgnoreRules {
 
 /** Lists resource names in ignore rules that match nothing. Skips rules that cover a line that could not be scanned. */
 export function unmatchedResourceNames(lines: readonly LineIgnoreRules[]): string[] {
-  const named = new Set(lines.flatMap(({ rules }) => rules.flatMap(({ resource }) => (resource === undefined ? [] : [resource]))));
+  const named = new Set(
+    lines.flatMap(({ rules }) => rules.flatMap(({ resource }) => (resource === undefined ? [] : [resource]))),
+  );
   return [...named].filter((name) => {
     const matching = lines.filter(({ rules }) => rules.some(({ resource }) => resource === name));
-    return matching.every(({ seen }) => seen !== undefined && !seen.some(({ key, label }) => key === name || label === name));
+    return matching.every(
+      ({ seen }) => seen !== undefined && !seen.some(({ key, label }) => key === name || label === name),
+    );
   });
 }

@@ -69,7 +69,12 @@ export interface StackScan {
 
 /** A drift record without the fields common to the whole stack. */
 export type StackRecord = Pick<DriftFields, 'address' | 'status'> &
-  Partial<Pick<DriftFields, 'resourceType' | 'unobserved' | 'attributes' | 'attributesUnobserved' | 'ownership' | 'fellBackFrom'>>;
+  Partial<
+    Pick<
+      DriftFields,
+      'resourceType' | 'unobserved' | 'attributes' | 'attributesUnobserved' | 'ownership' | 'fellBackFrom'
+    >
+  >;
 
 /** `preview` means that planning the line failed. `check` means that reading from the provider failed. */
 export interface ScanFailure {

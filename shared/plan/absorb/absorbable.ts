@@ -38,13 +38,23 @@ export function selectAbsorbable(
 ): AbsorbSelection {
   const drifted = drift.filter((item) => item.line === line && (item.kind === 'changed' || item.kind === 'missing'));
   const gone = drifted.filter(({ kind }) => kind === 'missing').map((item): SkippedEdit => skipDeleted(item));
-  const edited = drifted.filter(({ kind }) => kind === 'changed').flatMap(({ resource }) => found.changes.filter(({ key }) => key === resource.key));
+  const edited = drifted
+    .filter(({ kind }) => kind === 'changed')
+    .flatMap(({ resource }) => found.changes.filter(({ key }) => key === resource.key));
   if (edited.length + gone.length === 0)
-    throw new LockkeeperError({ code: 'NOTHING_TO_ABSORB', message: `Line ${line} has not been changed outside Lockkeeper, so there is nothing to absorb.` });
+    throw new LockkeeperError({
+      code: 'NOTHING_TO_ABSORB',
+      message: `Line ${line} has not been changed outside Lockkeeper, so there is nothing to absorb.`,
+    });
   const both = changedInPlan(found);
-  const classified = edited.flatMap((change) => change.fields.map((field) => classifyField(found, change, field, both.has(change.key))));
+  const classified = edited.flatMap((change) =>
+    change.fields.map((field) => classifyField(found, change, field, both.has(change.key))),
+  );
   const absorbed = classified.filter((one) => 'from' in one);
-  const left = [...gone, ...classified.filter((one) => 'why' in one)].map((one) => ({ ...one, hint: one.hint.replaceAll('<line>', line) }));
+  const left = [...gone, ...classified.filter((one) => 'why' in one)].map((one) => ({
+    ...one,
+    hint: one.hint.replaceAll('<line>', line),
+  }));
   const [first, ...others] = left;
   if (absorbed.length > 0 || !first) return { absorbed, left };
   throw cannotAbsorb(line, [first, ...others].map(({ why }) => why).join('; '), first.hint);
@@ -58,7 +68,10 @@ const skipDeleted = (item: DriftItem): SkippedEdit => ({
 
 /** Keys of the resources whose planned state differs from what was last applied. */
 function changedInPlan({ problem }: Pick<LineReport, 'problem'>): ReadonlySet<string> {
-  const edits = [problem?.details, ...((problem?.details?.['edits'] as readonly Readonly<Record<string, unknown>>[] | undefined) ?? [])];
+  const edits = [
+    problem?.details,
+    ...((problem?.details?.['edits'] as readonly Readonly<Record<string, unknown>>[] | undefined) ?? []),
+  ];
   return new Set(edits.flatMap((edit) => (edit?.['wantsOther'] === true ? [String(edit['key'])] : [])));
 }
 
@@ -74,25 +87,36 @@ function classifyField(
   const where = `${path} of ${label}`;
   const left = (why: string, hint: string): SkippedEdit => ({ label, path, why, hint });
   if (after.state === 'absent') return left(`the plan file does not set ${where}`, editByHandHint(where));
-  if (after.state !== 'literal') return left(`${where} comes from ${sourceOf(after)}, not from a literal in the plan file`, changeSourceHint);
+  if (after.state !== 'literal')
+    return left(`${where} comes from ${sourceOf(after)}, not from a literal in the plan file`, changeSourceHint);
   if (before.state !== 'literal') return left(`the live value of ${where} is hidden`, showValueHint(found, path));
   if (planAlsoChanged)
-    return left(`the plan file changes ${where} to ${JSON.stringify(after.value)}, and absorbing would discard that unapplied change`, conflictHint(where));
+    return left(
+      `the plan file changes ${where} to ${JSON.stringify(after.value)}, and absorbing would discard that unapplied change`,
+      conflictHint(where),
+    );
   return { label, path, from: after.value, to: before.value };
 }
 
 const nameOf = ({ resource }: DriftItem): string => resource.label ?? resource.key;
 
-const sourceOf = (side: { readonly state: string; readonly ref?: string }): string => side.ref ?? `a ${side.state} value`;
+const sourceOf = (side: { readonly state: string; readonly ref?: string }): string =>
+  side.ref ?? `a ${side.state} value`;
 
-const changeSourceHint = 'Change the value at its source, or run `lockkeeper reconcile <line>` to restore the planned value.';
+const changeSourceHint =
+  'Change the value at its source, or run `lockkeeper reconcile <line>` to restore the planned value.';
 const conflictHint = (where: string): string =>
   `Revert the change to ${where} in the plan file and absorb again, or run \`lockkeeper reconcile <line>\` to overwrite the live value.`;
-const editByHandHint = (where: string): string => `Add ${where} to the plan file by hand, or run \`lockkeeper reconcile <line>\` to restore the planned state.`;
+const editByHandHint = (where: string): string =>
+  `Add ${where} to the plan file by hand, or run \`lockkeeper reconcile <line>\` to restore the planned state.`;
 
 /** Known secrets and attributes named like secrets stay hidden even when `drift.show` lists them. */
 const showValueHint = ({ adapter, op }: Pick<LineReport, 'adapter' | 'op'>, path: string): string =>
   `If the value is not secret, add \`${adapter}.${op}#${path}\` to the environment's \`drift.show\` in lockkeeper.yaml. Otherwise run \`lockkeeper reconcile <line>\` to restore the planned value.`;
 
 export const cannotAbsorb = (line: string, why: string, hint: string): LockkeeperError =>
-  new LockkeeperError({ code: 'CANNOT_ABSORB', message: `Cannot absorb changes into line ${line}: ${why}.`, hint: hint.replaceAll('<line>', line) });
+  new LockkeeperError({
+    code: 'CANNOT_ABSORB',
+    message: `Cannot absorb changes into line ${line}: ${why}.`,
+    hint: hint.replaceAll('<line>', line),
+  });

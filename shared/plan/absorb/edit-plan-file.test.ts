@@ -23,20 +23,32 @@ changes:
       size: 3
       on: true
 `;
-const edit = (path: string, from: AbsorbedValue['from'], to: AbsorbedValue['to']): AbsorbedValue => ({ label: 'it', path, from, to });
-const written = (line: string, ...edits: AbsorbedValue[]): string => absorbIntoPlanFile(Buffer.from(file), line, edits).toString('utf8');
+const edit = (path: string, from: AbsorbedValue['from'], to: AbsorbedValue['to']): AbsorbedValue => ({
+  label: 'it',
+  path,
+  from,
+  to,
+});
+const written = (line: string, ...edits: AbsorbedValue[]): string =>
+  absorbIntoPlanFile(Buffer.from(file), line, edits).toString('utf8');
 
 describe('absorbing a live value into the plan file', () => {
   test('changes only the bytes of that value', () => {
     expect(written('db', edit('parent', 'main', 'release'))).toBe(file.replace('"main"', '"release"'));
-    expect(written('site', edit('value', 'hello', 'hello, you'))).toBe(file.replace('value: hello,', 'value: "hello, you",'));
+    expect(written('site', edit('value', 'hello', 'hello, you'))).toBe(
+      file.replace('value: hello,', 'value: "hello, you",'),
+    );
     expect(written('site', edit('value', 'hello', 'moin'))).toBe(file.replace('value: hello', 'value: moin'));
-    expect(written('note', edit('body.size', 3, 40), edit('body.on', true, false))).toBe(file.replace('size: 3', 'size: 40').replace('on: true', 'on: false'));
+    expect(written('note', edit('body.size', 3, 40), edit('body.on', true, false))).toBe(
+      file.replace('size: 3', 'size: 40').replace('on: true', 'on: false'),
+    );
   });
 
   test('finds the value by content if the provider names the attribute differently', () => {
     expect(written('db', edit('parent_name', 'main', 'release'))).toBe(file.replace('"main"', '"release"'));
-    expect(written('note', edit('text', 'two\nlines\n', 'one: line'))).toBe(file.replace('|\n        two\n        lines\n', '"one: line"\n'));
+    expect(written('note', edit('text', 'two\nlines\n', 'one: line'))).toBe(
+      file.replace('|\n        two\n        lines\n', '"one: line"\n'),
+    );
   });
 
   test('writes strings that round-trip through YAML', () => {
@@ -49,13 +61,19 @@ describe('absorbing a live value into the plan file', () => {
     ['parsed as a placeholder', edit('parent', 'main', 'a ${ctx.branch}'), 'db'],
     ['is not written as its own YAML map', edit('parent', 'main', 'release'), 'gone'],
   ])('explains a refusal: %s', (why, one, line) => {
-    expect(() => written(line, one)).toThrow(expect.objectContaining({ code: 'CANNOT_ABSORB', message: expect.stringContaining(why) }));
+    expect(() => written(line, one)).toThrow(
+      expect.objectContaining({ code: 'CANNOT_ABSORB', message: expect.stringContaining(why) }),
+    );
   });
 
   test('refuses a value that is ambiguous or shared', () => {
     const twice = Buffer.from('changes: [{ id: a, adapter: x, op: y, one: v, two: v }]');
-    expect(() => absorbIntoPlanFile(twice, 'a', [edit('value', 'v', 'w')])).toThrow(/matches several values in the plan file: one, two/);
-    const named = Buffer.from('changes: [{ id: a, adapter: x, op: y, one: &it v }, { id: b, adapter: x, op: y, one: *it }]');
+    expect(() => absorbIntoPlanFile(twice, 'a', [edit('value', 'v', 'w')])).toThrow(
+      /matches several values in the plan file: one, two/,
+    );
+    const named = Buffer.from(
+      'changes: [{ id: a, adapter: x, op: y, one: &it v }, { id: b, adapter: x, op: y, one: *it }]',
+    );
     expect(() => absorbIntoPlanFile(named, 'a', [edit('one', 'v', 'w')])).toThrow(/is shared with other parts/);
     expect(() => absorbIntoPlanFile(named, 'b', [edit('one', 'v', 'w')])).toThrow(/is not a literal value/);
   });
@@ -97,6 +115,8 @@ describe('absorbable drift', () => {
   });
 
   test('is empty if nothing drifted', () => {
-    expect(() => selectAbsorbable('db', changed(literal('a'), literal('b')), [])).toThrow(expect.objectContaining({ code: 'NOTHING_TO_ABSORB' }));
+    expect(() => selectAbsorbable('db', changed(literal('a'), literal('b')), [])).toThrow(
+      expect.objectContaining({ code: 'NOTHING_TO_ABSORB' }),
+    );
   });
 });

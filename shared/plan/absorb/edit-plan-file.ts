@@ -1,4 +1,13 @@
-import { isAlias, isMap, isScalar, isSeq, type Node, parseDocument, type YAMLMap, type Scalar as YamlScalar } from 'yaml';
+import {
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  type Node,
+  parseDocument,
+  type YAMLMap,
+  type Scalar as YamlScalar,
+} from 'yaml';
 import type { Scalar } from '../../model/config/plan.ts';
 import { type AbsorbedValue, cannotAbsorb } from './absorbable.ts';
 
@@ -35,8 +44,11 @@ const startOf = ({ node }: Leaf): number => (node.range as [number, number, numb
 function leavesOf(text: string, line: string): Leaf[] {
   const document = parseDocument(text, { logLevel: 'silent', merge: true, uniqueKeys: false });
   const changes = isMap(document.contents) ? document.contents.get('changes', true) : undefined;
-  const item = isSeq(changes) ? changes.items.find((one): one is YAMLMap => isMap(one) && one.get('id') === line) : undefined;
-  if (!item) throw cannotAbsorb(line, 'it is not written as its own YAML map in the plan file', 'Edit the plan file by hand.');
+  const item = isSeq(changes)
+    ? changes.items.find((one): one is YAMLMap => isMap(one) && one.get('id') === line)
+    : undefined;
+  if (!item)
+    throw cannotAbsorb(line, 'it is not written as its own YAML map in the plan file', 'Edit the plan file by hand.');
   return item.items.flatMap(({ key, value }) => {
     const name = isScalar(key) ? String(key.value) : '';
     return reservedKeys.has(name) ? [] : collectLeaves(value as Node | null, name, item.anchor !== undefined);
@@ -48,7 +60,9 @@ function collectLeaves(node: Node | null, path: string, insideAnchor: boolean): 
   const shared = insideAnchor || ('anchor' in node && node.anchor !== undefined);
   if (isScalar(node)) return [{ path, node, shared }];
   if (isMap(node))
-    return node.items.flatMap(({ key, value }) => collectLeaves(value as Node | null, `${path}.${isScalar(key) ? String(key.value) : ''}`, shared));
+    return node.items.flatMap(({ key, value }) =>
+      collectLeaves(value as Node | null, `${path}.${isScalar(key) ? String(key.value) : ''}`, shared),
+    );
   return isSeq(node) ? node.items.flatMap((each, at) => collectLeaves(each as Node, `${path}.${at}`, shared)) : [];
 }
 
@@ -58,19 +72,30 @@ function findLeaf(line: string, leaves: readonly Leaf[], { path, label, from, to
   const byHand = `Set the value to ${JSON.stringify(to)} in the plan file by hand.`;
   if (!found) throw cannotAbsorb(line, `${path} of ${label} is not a literal value in the plan file`, byHand);
   if (others.length > 0)
-    throw cannotAbsorb(line, `${path} of ${label} matches several values in the plan file: ${same.map((leaf) => leaf.path).join(', ')}`, byHand);
-  if (found.shared) throw cannotAbsorb(line, `${found.path} is shared with other parts of the plan file through a YAML anchor`, byHand);
+    throw cannotAbsorb(
+      line,
+      `${path} of ${label} matches several values in the plan file: ${same.map((leaf) => leaf.path).join(', ')}`,
+      byHand,
+    );
+  if (found.shared)
+    throw cannotAbsorb(line, `${found.path} is shared with other parts of the plan file through a YAML anchor`, byHand);
   return found;
 }
 
 /** Formats a value as YAML, keeping the existing quote style where possible. */
 function scalarText(value: Scalar, { type }: YamlScalar, line: string, { path, label }: AbsorbedValue): string {
   if (typeof value !== 'string') return String(value);
-  if (value.includes('${')) throw cannotAbsorb(line, `the live value of ${path} of ${label} would be parsed as a placeholder`, 'Edit the plan file by hand.');
+  if (value.includes('${'))
+    throw cannotAbsorb(
+      line,
+      `the live value of ${path} of ${label} would be parsed as a placeholder`,
+      'Edit the plan file by hand.',
+    );
   if (type === 'PLAIN' && isPlain(value)) return value;
   if (type === 'QUOTE_SINGLE' && !/['\n\r]/.test(value)) return `'${value}'`;
   return `${JSON.stringify(value)}${type === 'BLOCK_LITERAL' || type === 'BLOCK_FOLDED' ? '\n' : ''}`;
 }
 
 /** Whether YAML parses the unquoted text as the same string in any position. */
-const isPlain = (text: string): boolean => /^[A-Za-z_][\w./-]*$/.test(text) && parseDocument(text).toJS() === text && !/^(yes|no|on|off|y|n)$/i.test(text);
+const isPlain = (text: string): boolean =>
+  /^[A-Za-z_][\w./-]*$/.test(text) && parseDocument(text).toJS() === text && !/^(yes|no|on|off|y|n)$/i.test(text);

@@ -5,7 +5,15 @@ import type { Recipe, RecipeOp, RecipeParam } from './schema.ts';
 /** A value for a parameter: its example or default, or else a placeholder of its type. */
 export function sampleValue(name: string, param: RecipeParam): PlanValue {
   const number = param.min ?? 1;
-  const placeholders = { string: name, integer: number, number, boolean: true, list: [name], map: {}, secret: { secret: `env://${name.toUpperCase()}` } };
+  const placeholders = {
+    string: name,
+    integer: number,
+    number,
+    boolean: true,
+    list: [name],
+    map: {},
+    secret: { secret: `env://${name.toUpperCase()}` },
+  };
   return (param.example ?? param.default ?? param.enum?.[0] ?? placeholders[param.type]) as PlanValue;
 }
 
@@ -18,7 +26,9 @@ export function exampleLine(provider: string, name: string, { kind, params = {} 
 
 /** The plan's `providers` section, if the recipe leaves the base URL to the plan. */
 export const exampleProviders = (provider: string, { api, base_url_example }: Recipe): { providers?: Params } =>
-  api['base_url'] === undefined ? { providers: { http: { [provider]: { base_url: base_url_example ?? 'https://api.example.com' } } } } : {};
+  api['base_url'] === undefined
+    ? { providers: { http: { [provider]: { base_url: base_url_example ?? 'https://api.example.com' } } } }
+    : {};
 
 /** Formats a value as one line of YAML. */
 export function flowYaml(value: unknown): string {
@@ -34,7 +44,12 @@ export function flowYaml(value: unknown): string {
 /** A parameter's type and constraints, such as "integer, at most 100, default 100". */
 export function describeParam({ type, required, enum: choices, min, max, default: fallback }: RecipeParam): string {
   const bounds = [min !== undefined && `at least ${min}`, max !== undefined && `at most ${max}`];
-  return [choices?.join(' / ') ?? type, ...bounds, required && 'required', fallback !== undefined && `default ${flowYaml(fallback)}`]
+  return [
+    choices?.join(' / ') ?? type,
+    ...bounds,
+    required && 'required',
+    fallback !== undefined && `default ${flowYaml(fallback)}`,
+  ]
     .filter(Boolean)
     .join(', ');
 }

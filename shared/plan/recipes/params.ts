@@ -19,6 +19,10 @@ export const optionalText = (description: string, fallback?: string, choices?: s
 export const previewUrl = (description: string, path = ''): RecipeParam =>
   requiredText(description, `https://\${ctx.slug}.example.com${path}`, '^[a-z][a-z0-9+.-]*:/\\S+$');
 
-export const previewOrigin: RecipeParam = requiredText('Scheme and host, without a path.', 'https://${ctx.slug}.example.com', '^[a-z][a-z0-9+.-]*://[^/\\s]+$');
+export const previewOrigin: RecipeParam = requiredText(
+  'Scheme and host, without a path.',
+  'https://${ctx.slug}.example.com',
+  '^[a-z][a-z0-9+.-]*://[^/\\s]+$',
+);
 export const variableName: RecipeParam = requiredText('Name of the variable.', 'RELEASE', '^\\w+$');
 export const variableValue: RecipeParam = requiredText('Value of the variable.', '${ctx.git.sha}');

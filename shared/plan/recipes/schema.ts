@@ -9,7 +9,9 @@ export const namePattern = /^[a-z][a-z0-9_]{0,63}$/;
 
 /** Built on demand, because most commands read no recipe file. */
 export function recipeSchema() {
-  const name = z.string().regex(namePattern, 'a name must start with a letter and contain only lowercase letters, digits and `_`');
+  const name = z
+    .string()
+    .regex(namePattern, 'a name must start with a letter and contain only lowercase letters, digits and `_`');
   const map = z.record(z.string(), z.unknown());
   const param = z.strictObject({
     type: z.enum(['string', 'integer', 'number', 'boolean', 'list', 'map', 'secret']),

@@ -14,7 +14,8 @@ export interface ParamUse {
   readonly as: 'value' | 'text' | 'path';
 }
 
-const soleKey = (node: unknown, key: string): unknown => (isPlainMap(node) && Object.keys(node).length === 1 ? node[key] : undefined);
+const soleKey = (node: unknown, key: string): unknown =>
+  isPlainMap(node) && Object.keys(node).length === 1 ? node[key] : undefined;
 const requestPath = /^((find|read|create|update|delete|ready|parent|request|undo|exclusive\.\w+)\.)?(read_)?path$/;
 
 export function paramUses(node: unknown, path: Path = []): ParamUse[] {
@@ -23,25 +24,44 @@ export function paramUses(node: unknown, path: Path = []): ParamUse[] {
   if (typeof node === 'string' && requestPath.test(path.join('.')))
     return [...node.matchAll(/(?<!\$)\{(\w+)\}/g)].map(([, found = '']) => ({ name: found, path, as: 'path' }));
   if (typeof node !== 'object' || node === null) return [];
-  return Object.entries(node).flatMap(([key, inside]) => paramUses(inside, [...path, Array.isArray(node) ? Number(key) : key]));
+  return Object.entries(node).flatMap(([key, inside]) =>
+    paramUses(inside, [...path, Array.isArray(node) ? Number(key) : key]),
+  );
 }
 
 /** Diffs name matched and managed fields without their section, and other fields by their place in the template. */
 export const fieldParams = ({ http }: RecipeOp): FieldParams =>
   paramUses(http)
     .filter(({ as }) => as === 'value')
-    .map(({ name, path }) => ({ path: path.join('.').replace(/^(fields|find\.match|item|request)\./, ''), param: name }));
+    .map(({ name, path }) => ({
+      path: path.join('.').replace(/^(fields|find\.match|item|request)\./, ''),
+      param: name,
+    }));
 
 /** Turns a line's validated parameters into those of the HTTP op. */
 export function expandTemplate(op: RecipeOp, api: string, given: Params): Params {
-  const values = new Map(Object.entries(op.params ?? {}).map(([name, param]) => [name, Object.hasOwn(given, name) ? given[name] : param.default]));
+  const values = new Map(
+    Object.entries(op.params ?? {}).map(([name, param]) => [
+      name,
+      Object.hasOwn(given, name) ? given[name] : param.default,
+    ]),
+  );
   const filled = fill(op.http, values) as Params;
   const inPaths = paramUses(op.http).filter(({ name, as }) => as === 'path' && values.get(name) !== undefined);
-  const vars = { ...Object.fromEntries(inPaths.map(({ name }) => [name, values.get(name)])), ...(filled['vars'] as Params | undefined) };
+  const vars = {
+    ...Object.fromEntries(inPaths.map(({ name }) => [name, values.get(name)])),
+    ...(filled['vars'] as Params | undefined),
+  };
   const destroy = given['destroy'] ?? (op.destroy === 'never' ? 'keep' : op.destroy);
   // The line triggers an action, so editing the recipe does not send it again.
   const trigger = op.kind === 'action' && { trigger: Object.entries(given).sort(([a], [b]) => (a < b ? -1 : 1)) };
-  return { ...trigger, ...filled, api, ...(inPaths.length > 0 && { vars }), ...(destroy !== undefined && { destroy }) } as Params;
+  return {
+    ...trigger,
+    ...filled,
+    api,
+    ...(inPaths.length > 0 && { vars }),
+    ...(destroy !== undefined && { destroy }),
+  } as Params;
 }
 
 /** A parameter without a value removes the key, list item or joined text that holds it. */
@@ -51,7 +71,9 @@ function fill(node: unknown, values: ReadonlyMap<string, unknown>): unknown {
   const joined = soleKey(node, 'join');
   if (Array.isArray(joined)) {
     const parts = joined.map((part) => fill(part, values));
-    return parts.includes(undefined) ? undefined : parts.map((part) => (isFrom(part) ? `\${lines.${part.from}}` : String(part))).join('');
+    return parts.includes(undefined)
+      ? undefined
+      : parts.map((part) => (isFrom(part) ? `\${lines.${part.from}}` : String(part))).join('');
   }
   if (Array.isArray(node)) return node.map((item) => fill(item, values)).filter((item) => item !== undefined);
   if (!isPlainMap(node)) return node;
@@ -64,7 +86,9 @@ const locatingKeys = ['vars', 'find', 'read', 'parent', 'list_path', 'shape', 'k
 /** Hashes every part of a recipe that can affect which resource a line refers to. */
 export function locatorHash({ api }: Recipe, { kind, http, params = {} }: RecipeOp): string {
   const locating = Object.fromEntries(Object.entries(http).filter(([key]) => locatingKeys.includes(key)));
-  const inputs = Object.fromEntries(paramUses(locating).map(({ name }) => [name, [params[name]?.type ?? null, params[name]?.default ?? null]]));
+  const inputs = Object.fromEntries(
+    paramUses(locating).map(({ name }) => [name, [params[name]?.type ?? null, params[name]?.default ?? null]]),
+  );
   const account = ['base_url', 'base_url_env', 'account'].map((key) => api[key] ?? null);
   return sha256(canonicalJson([kind, account, locating, inputs])).slice(0, 16);
 }

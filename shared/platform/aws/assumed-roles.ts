@@ -11,13 +11,26 @@ export function assumedRoles(client: STSClient): Roles {
   return {
     async assume(role, session) {
       try {
-        const input = { RoleArn: role, RoleSessionName: session.replace(/[^\w=,.@-]/g, '-').slice(0, 64), DurationSeconds: HOUR };
+        const input = {
+          RoleArn: role,
+          RoleSessionName: session.replace(/[^\w=,.@-]/g, '-').slice(0, 64),
+          DurationSeconds: HOUR,
+        };
         const { Credentials: found } = await client.send(new AssumeRoleCommand(input));
-        if (!found?.AccessKeyId || !found.SecretAccessKey || !found.SessionToken) throw new Error('the response has no credentials');
-        return { AWS_ACCESS_KEY_ID: found.AccessKeyId, AWS_SECRET_ACCESS_KEY: found.SecretAccessKey, AWS_SESSION_TOKEN: found.SessionToken };
+        if (!found?.AccessKeyId || !found.SecretAccessKey || !found.SessionToken)
+          throw new Error('the response has no credentials');
+        return {
+          AWS_ACCESS_KEY_ID: found.AccessKeyId,
+          AWS_SECRET_ACCESS_KEY: found.SecretAccessKey,
+          AWS_SESSION_TOKEN: found.SessionToken,
+        };
       } catch (error) {
-        if (classifyAwsFailure(error) !== 'refused' || isThrottled(error)) throw awsRequestError(`assuming the role ${role}`, error);
-        throw new LockkeeperError({ code: 'ROLE_REFUSED', message: `The role ${role} cannot be assumed: ${exceptionName(error)}.` }, { cause: error });
+        if (classifyAwsFailure(error) !== 'refused' || isThrottled(error))
+          throw awsRequestError(`assuming the role ${role}`, error);
+        throw new LockkeeperError(
+          { code: 'ROLE_REFUSED', message: `The role ${role} cannot be assumed: ${exceptionName(error)}.` },
+          { cause: error },
+        );
       }
     },
   };

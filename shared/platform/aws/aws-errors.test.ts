@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { awsRequestError, classifyAwsFailure, exceptionName } from './aws-errors.ts';
 
-const answered = (name: string, httpStatusCode: number) => Object.assign(new Error('said so'), { name, $metadata: { httpStatusCode } });
+const answered = (name: string, httpStatusCode: number) =>
+  Object.assign(new Error('said so'), { name, $metadata: { httpStatusCode } });
 const broken = (code: string) => Object.assign(new Error(''), { code });
 
 test.each([

@@ -20,7 +20,8 @@ export const exceptionName = (error: unknown): string => errorFields(error).name
 
 export const statusOf = (error: unknown): number | undefined => errorFields(error).status;
 
-const throttles = /Throttl|^(ProvisionedThroughputExceededException|RequestLimitExceeded|TooManyRequestsException|SlowDown)$/;
+const throttles =
+  /Throttl|^(ProvisionedThroughputExceededException|RequestLimitExceeded|TooManyRequestsException|SlowDown)$/;
 
 /** Whether AWS asks the caller to slow down. Most services say so with HTTP 400. */
 export const isThrottled = (error: unknown): boolean => statusOf(error) === 429 || throttles.test(exceptionName(error));
@@ -35,14 +36,17 @@ export function awsRequestError(what: string, error: unknown): LockkeeperError {
   const summary = status === undefined ? name : `${name}, HTTP ${status}`;
   const problem = { code: 'STORE_UNREACHABLE', message: `${what} failed (${summary}): ${message}` } as const;
   if (!permanent.test(exceptionName(error))) return new LockkeeperError(problem, { cause: error });
-  const hint = 'AWS refused the request. Restore the permission or resource that it names, then run `lockkeeper retry`.';
+  const hint =
+    'AWS refused the request. Restore the permission or resource that it names, then run `lockkeeper retry`.';
   return permanentError({ ...problem, hint }, { cause: error });
 }
 
 function errorFields(error: unknown): { name: string; code: string; message: string; status: number | undefined } {
   if (!(error instanceof Error)) return { name: 'Error', code: '', message: String(error), status: undefined };
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
-  const metadata = '$metadata' in error && typeof error.$metadata === 'object' && error.$metadata !== null ? error.$metadata : {};
-  const status = 'httpStatusCode' in metadata && typeof metadata.httpStatusCode === 'number' ? metadata.httpStatusCode : undefined;
+  const metadata =
+    '$metadata' in error && typeof error.$metadata === 'object' && error.$metadata !== null ? error.$metadata : {};
+  const status =
+    'httpStatusCode' in metadata && typeof metadata.httpStatusCode === 'number' ? metadata.httpStatusCode : undefined;
   return { name: error.name, code, message: error.message || code, status };
 }

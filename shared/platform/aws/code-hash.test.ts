@@ -22,7 +22,10 @@ it('depends on every function bundle and nothing else', () => {
   const one = built({ webhook: 'a', worker: 'b' });
   expect(one).toMatch(/^[0-9a-f]{16}$/);
   expect(built({ worker: 'b', webhook: 'a' })).toBe(one);
-  expect(new Set([one, built({ webhook: 'a', worker: 'c' }), built({ webhook: 'b', worker: 'a' }), built({ webhook: 'a' })]).size).toBe(4);
+  expect(
+    new Set([one, built({ webhook: 'a', worker: 'c' }), built({ webhook: 'b', worker: 'a' }), built({ webhook: 'a' })])
+      .size,
+  ).toBe(4);
 });
 
 it('is undefined without bundles', () => {

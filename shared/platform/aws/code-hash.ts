@@ -7,10 +7,13 @@ import { join } from 'node:path';
  * Undefined if there are no bundles.
  */
 export function codeHash(functions: string): string | undefined {
-  const bundles = (existsSync(functions) ? readdirSync(functions).sort() : []).map((name) => [name, join(functions, name, 'index.mjs')] as const);
+  const bundles = (existsSync(functions) ? readdirSync(functions).sort() : []).map(
+    (name) => [name, join(functions, name, 'index.mjs')] as const,
+  );
   const built = bundles.filter(([, file]) => existsSync(file));
   if (built.length === 0) return undefined;
   const hash = createHash('sha256');
-  for (const [name, file] of built) hash.update(`${name}\0`).update(createHash('sha256').update(readFileSync(file)).digest());
+  for (const [name, file] of built)
+    hash.update(`${name}\0`).update(createHash('sha256').update(readFileSync(file)).digest());
   return hash.digest('hex').slice(0, 16);
 }

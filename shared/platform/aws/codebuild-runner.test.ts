@@ -1,6 +1,10 @@
 import { afterEach, describe, expect, it, test } from 'vitest';
 import { emulated } from '../../../test/contract/endpoints.ts';
-import { type ScriptedEndpoint, type ScriptedRequest, scriptedEndpoint } from '../../../test/contract/scripted-endpoint.ts';
+import {
+  type ScriptedEndpoint,
+  type ScriptedRequest,
+  scriptedEndpoint,
+} from '../../../test/contract/scripted-endpoint.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import type { ToolRunner } from '../../ports/tool-runner.ts';
 import { codebuild } from './aws-clients.ts';
@@ -84,10 +88,16 @@ describe('a tool job in CodeBuild', () => {
   it('has timed out when a FAILED build has a TIMED_OUT phase; its time-out counts from the end of the queue', async () => {
     const phases = [
       { phaseType: 'QUEUED', phaseStatus: 'SUCCEEDED', endTime: 600 },
-      { phaseType: 'BUILD', phaseStatus: 'TIMED_OUT', contexts: [{ statusCode: 'BUILD_TIMED_OUT', message: 'Build has timed out. ' }] },
+      {
+        phaseType: 'BUILD',
+        phaseStatus: 'TIMED_OUT',
+        contexts: [{ statusCode: 'BUILD_TIMED_OUT', message: 'Build has timed out. ' }],
+      },
       { phaseType: 'COMPLETED' },
     ];
-    const runner = await runnerOn(() => ({ body: { builds: [{ id: 'applies:1', buildStatus: 'FAILED', startTime: 1, timeoutInMinutes: 45, phases }] } }));
+    const runner = await runnerOn(() => ({
+      body: { builds: [{ id: 'applies:1', buildStatus: 'FAILED', startTime: 1, timeoutInMinutes: 45, phases }] },
+    }));
     expect(await runner.inspect('applies:1')).toEqual({
       state: 'timed-out',
       timeout: { ms: 45 * 60_000, at: 55 * 60_000 },

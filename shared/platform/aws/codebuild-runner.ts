@@ -1,4 +1,11 @@
-import { BatchGetBuildsCommand, type Build, type BuildPhase, type CodeBuildClient, StartBuildCommand, StopBuildCommand } from '@aws-sdk/client-codebuild';
+import {
+  BatchGetBuildsCommand,
+  type Build,
+  type BuildPhase,
+  type CodeBuildClient,
+  StartBuildCommand,
+  StopBuildCommand,
+} from '@aws-sdk/client-codebuild';
 import { LockkeeperError } from '../../errors/error.ts';
 import { tokenVariable } from '../../iac/jobs/job-environment.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -16,7 +23,11 @@ export interface CodebuildRunnerOptions {
 const [minMinutes, maxMinutes] = [5, 480];
 const attempts = 3;
 const pause = 500;
-const permanentRefusals: ReadonlySet<string> = new Set(['AccessDeniedException', 'ResourceNotFoundException', 'InvalidInputException']);
+const permanentRefusals: ReadonlySet<string> = new Set([
+  'AccessDeniedException',
+  'ResourceNotFoundException',
+  'InvalidInputException',
+]);
 
 /**
  * Runs tool jobs as CodeBuild builds. The job token is also the idempotency token, so a retry within five minutes returns the same build. A
@@ -40,7 +51,8 @@ export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOpti
       } catch (error) {
         const refusal = refusalOf(project, error);
         if (refusal) throw refusal;
-        if (classifyAwsFailure(error) === 'refused' || attempt === attempts) throw awsRequestError(`starting a build of ${project}`, error);
+        if (classifyAwsFailure(error) === 'refused' || attempt === attempts)
+          throw awsRequestError(`starting a build of ${project}`, error);
         await clock.sleep(pause * 2 ** (attempt - 1));
       }
     }
@@ -57,7 +69,8 @@ export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOpti
   }
 
   return {
-    start: ({ token, purpose, timeoutMs }) => start(token, projects[purpose], Math.min(maxMinutes, Math.max(minMinutes, Math.ceil(timeoutMs / 60_000)))),
+    start: ({ token, purpose, timeoutMs }) =>
+      start(token, projects[purpose], Math.min(maxMinutes, Math.max(minMinutes, Math.ceil(timeoutMs / 60_000)))),
     state: async (job) => stateOf(await find(job)),
     inspect: async (job) => detailsOf(await find(job)),
     async stop(job) {
@@ -92,14 +105,20 @@ function stateOf(build: Build | undefined): ToolJobState {
 }
 
 const failedPhase = ({ phases = [] }: Build): BuildPhase | undefined =>
-  phases.find(({ phaseStatus }) => phaseStatus !== undefined && phaseStatus !== 'SUCCEEDED' && phaseStatus !== 'IN_PROGRESS');
+  phases.find(
+    ({ phaseStatus }) => phaseStatus !== undefined && phaseStatus !== 'SUCCEEDED' && phaseStatus !== 'IN_PROGRESS',
+  );
 
 function detailsOf(build: Build | undefined): ToolJobDetails {
   if (!build) return { state: 'unknown' };
   // Time spent queued does not count toward the build timeout.
   const began = build.phases?.find(({ phaseType }) => phaseType === 'QUEUED')?.endTime ?? build.startTime;
   const ms = (build.timeoutInMinutes ?? 0) * 60_000;
-  return { state: stateOf(build), summary: summaryOf(build), ...(began && ms > 0 ? { timeout: { ms, at: began.getTime() + ms } } : {}) };
+  return {
+    state: stateOf(build),
+    summary: summaryOf(build),
+    ...(began && ms > 0 ? { timeout: { ms, at: began.getTime() + ms } } : {}),
+  };
 }
 
 /** Build logs are off, so the failed phase is the only explanation there is. */

@@ -6,7 +6,10 @@ export interface Placeholders {
   name(attribute: string): string;
   value(value: unknown): string;
   /** Returns the request fields, omitting empty maps, which DynamoDB rejects. */
-  readonly parts: () => { ExpressionAttributeNames?: Record<string, string>; ExpressionAttributeValues?: Record<string, unknown> };
+  readonly parts: () => {
+    ExpressionAttributeNames?: Record<string, string>;
+    ExpressionAttributeValues?: Record<string, unknown>;
+  };
 }
 
 export function placeholders(): Placeholders {
@@ -20,8 +23,12 @@ export function placeholders(): Placeholders {
     },
     value: (value) => `:v${values.push(value) - 1}`,
     parts: () => ({
-      ...(names.size > 0 ? { ExpressionAttributeNames: Object.fromEntries([...names].map(([attribute, name]) => [name, attribute])) } : {}),
-      ...(values.length > 0 ? { ExpressionAttributeValues: Object.fromEntries(values.map((value, index) => [`:v${index}`, value])) } : {}),
+      ...(names.size > 0
+        ? { ExpressionAttributeNames: Object.fromEntries([...names].map(([attribute, name]) => [name, attribute])) }
+        : {}),
+      ...(values.length > 0
+        ? { ExpressionAttributeValues: Object.fromEntries(values.map((value, index) => [`:v${index}`, value])) }
+        : {}),
     }),
   };
 }
@@ -74,10 +81,14 @@ function isAlwaysTrue(condition: Condition): boolean {
   return condition.is === 'any' && condition.of.some(isAlwaysTrue);
 }
 
-const joined = (parts: readonly string[], operator: 'AND' | 'OR') => (parts.length === 1 ? parts[0] : `(${parts.join(` ${operator} `)})`);
+const joined = (parts: readonly string[], operator: 'AND' | 'OR') =>
+  parts.length === 1 ? parts[0] : `(${parts.join(` ${operator} `)})`;
 
 /** Returns undefined if nothing changes. Setting an empty set removes the attribute. */
-export function updateExpression(change: Exclude<Change, { put: unknown } | { delete: true }>, use: Placeholders): string | undefined {
+export function updateExpression(
+  change: Exclude<Change, { put: unknown } | { delete: true }>,
+  use: Placeholders,
+): string | undefined {
   const values = Object.entries(change.set ?? {}).filter(([, value]) => value !== undefined);
   const kept = values.filter(([, value]) => !isEmptySet(value));
   const emptied = values.filter(([, value]) => isEmptySet(value)).map(([attribute]) => attribute);
@@ -96,7 +107,8 @@ export function updateExpression(change: Exclude<Change, { put: unknown } | { de
   return clauses.length === 0 ? undefined : clauses.join(' ');
 }
 
-const clause = (verb: string, parts: readonly string[]) => (parts.length === 0 ? undefined : `${verb} ${parts.join(', ')}`);
+const clause = (verb: string, parts: readonly string[]) =>
+  parts.length === 0 ? undefined : `${verb} ${parts.join(', ')}`;
 
 function members(sets: Readonly<Record<string, readonly string[]>> | undefined, use: Placeholders): string[] {
   const nonEmpty = Object.entries(sets ?? {}).filter(([, names]) => names.length > 0);

@@ -1,7 +1,23 @@
-import { DeleteCommand, type DynamoDBDocumentClient, GetCommand, PutCommand, QueryCommand, type QueryCommandInput, UpdateCommand } from '@aws-sdk/lib-dynamodb';
+import {
+  DeleteCommand,
+  type DynamoDBDocumentClient,
+  GetCommand,
+  PutCommand,
+  QueryCommand,
+  type QueryCommandInput,
+  UpdateCommand,
+} from '@aws-sdk/lib-dynamodb';
 import type { Clock } from '../../ports/clock.ts';
 import type { Condition } from '../../ports/condition.ts';
-import { type Change, type IndexQuery, type Item, type Key, ResponseLost, type Table, type WriteResponse } from '../../ports/table.ts';
+import {
+  type Change,
+  type IndexQuery,
+  type Item,
+  type Key,
+  ResponseLost,
+  type Table,
+  type WriteResponse,
+} from '../../ports/table.ts';
 import { indexes } from '../../table/indexes.ts';
 import { systemClock } from '../clock.ts';
 import { awsRequestError, classifyAwsFailure, exceptionName } from './aws-errors.ts';
@@ -47,7 +63,11 @@ export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemC
     const use = placeholders();
     const parts = [`${use.name('pk')} = ${use.value(pk)}`];
     if (prefix !== '') parts.push(`begins_with(${use.name('sk')}, ${use.value(prefix)})`);
-    return pages(`listing ${pk}`, { TableName, KeyConditionExpression: parts.join(' AND '), ...use.parts(), ConsistentRead: true }, limit);
+    return pages(
+      `listing ${pk}`,
+      { TableName, KeyConditionExpression: parts.join(' AND '), ...use.parts(), ConsistentRead: true },
+      limit,
+    );
   }
 
   async function list(indexQuery: IndexQuery): Promise<Item[]> {
@@ -57,18 +77,36 @@ export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemC
     const use = placeholders();
     const parts = [`${use.name(attributes.partition)} = ${use.value(partition)}`];
     // DynamoDB allows one sort key condition, so query the range and filter by prefix afterwards.
-    if (atMost !== undefined && prefix !== '') parts.push(`${use.name(attributes.sort)} BETWEEN ${use.value(prefix)} AND ${use.value(atMost)}`);
+    if (atMost !== undefined && prefix !== '')
+      parts.push(`${use.name(attributes.sort)} BETWEEN ${use.value(prefix)} AND ${use.value(atMost)}`);
     else if (atMost !== undefined) parts.push(`${use.name(attributes.sort)} <= ${use.value(atMost)}`);
     else if (prefix !== '') parts.push(`begins_with(${use.name(attributes.sort)}, ${use.value(prefix)})`);
-    const input = { TableName, IndexName: index, KeyConditionExpression: parts.join(' AND '), ...use.parts(), ScanIndexForward: !newestFirst };
-    return pages(`listing ${index} ${partition}`, input, limit, (item) => String(item[attributes.sort]).startsWith(prefix));
+    const input = {
+      TableName,
+      IndexName: index,
+      KeyConditionExpression: parts.join(' AND '),
+      ...use.parts(),
+      ScanIndexForward: !newestFirst,
+    };
+    return pages(`listing ${index} ${partition}`, input, limit, (item) =>
+      String(item[attributes.sort]).startsWith(prefix),
+    );
   }
 
-  async function pages(what: string, input: QueryCommandInput, limit = Number.POSITIVE_INFINITY, fits: (item: Item) => boolean = () => true): Promise<Item[]> {
+  async function pages(
+    what: string,
+    input: QueryCommandInput,
+    limit = Number.POSITIVE_INFINITY,
+    fits: (item: Item) => boolean = () => true,
+  ): Promise<Item[]> {
     const found: Item[] = [];
     let from: QueryCommandInput['ExclusiveStartKey'];
     do {
-      const page: QueryCommandInput = { ...input, ExclusiveStartKey: from, ...(Number.isFinite(limit) ? { Limit: limit } : {}) };
+      const page: QueryCommandInput = {
+        ...input,
+        ExclusiveStartKey: from,
+        ...(Number.isFinite(limit) ? { Limit: limit } : {}),
+      };
       const response = await read(what, () => reads.send(new QueryCommand(page)));
       found.push(...((response.Items ?? []) as Item[]).filter(fits));
       from = response.LastEvaluatedKey;
@@ -83,7 +121,8 @@ export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemC
       return response.Attributes ? { applied: true, before: response.Attributes as Item } : { applied: true };
     } catch (error) {
       if (exceptionName(error) === 'ConditionalCheckFailedException') return { applied: false };
-      if (classifyAwsFailure(error) === 'unknown') throw new ResponseLost(`no response to the write of ${key.pk} / ${key.sk}`, { cause: error });
+      if (classifyAwsFailure(error) === 'unknown')
+        throw new ResponseLost(`no response to the write of ${key.pk} / ${key.sk}`, { cause: error });
       throw awsRequestError(`writing ${key.pk} / ${key.sk}`, error);
     }
   }
@@ -91,17 +130,34 @@ export function dynamoTable({ name, writes, reads, writeTimeout, clock = systemC
   function send(key: Key, change: Change, when: Condition, abortSignal: AbortSignal) {
     const use = placeholders();
     const condition = conditionExpression(when, use);
-    const conditional = { TableName, ReturnValues: 'ALL_OLD' as const, ...(condition === undefined ? {} : { ConditionExpression: condition }) };
-    if ('delete' in change) return writes.send(new DeleteCommand({ ...conditional, Key: key, ...use.parts() }), { abortSignal });
+    const conditional = {
+      TableName,
+      ReturnValues: 'ALL_OLD' as const,
+      ...(condition === undefined ? {} : { ConditionExpression: condition }),
+    };
+    if ('delete' in change)
+      return writes.send(new DeleteCommand({ ...conditional, Key: key, ...use.parts() }), { abortSignal });
     if ('put' in change)
-      return writes.send(new PutCommand({ ...conditional, Item: { ...withoutEmptySets(change.put), ...key }, ...use.parts() }), { abortSignal });
+      return writes.send(
+        new PutCommand({ ...conditional, Item: { ...withoutEmptySets(change.put), ...key }, ...use.parts() }),
+        { abortSignal },
+      );
     const update = updateExpression(change, use);
-    return writes.send(new UpdateCommand({ ...conditional, Key: key, ...(update === undefined ? {} : { UpdateExpression: update }), ...use.parts() }), {
-      abortSignal,
-    });
+    return writes.send(
+      new UpdateCommand({
+        ...conditional,
+        Key: key,
+        ...(update === undefined ? {} : { UpdateExpression: update }),
+        ...use.parts(),
+      }),
+      {
+        abortSignal,
+      },
+    );
   }
 
   return { get, query, list, write };
 }
 
-const withoutEmptySets = (item: Record<string, unknown>) => Object.fromEntries(Object.entries(item).filter(([, value]) => !isEmptySet(value)));
+const withoutEmptySets = (item: Record<string, unknown>) =>
+  Object.fromEntries(Object.entries(item).filter(([, value]) => !isEmptySet(value)));

@@ -15,10 +15,17 @@ async function busThat(Entries: unknown[]) {
 test('publishes one event with the lockkeeper source', async () => {
   await (await busThat([{ EventId: 'e' }])).publish('run.finished', { run: 'r1' });
   expect(endpoint.requests).toEqual([
-    { operation: 'PutEvents', input: { Entries: [{ EventBusName: 'bus', Source: 'lockkeeper', DetailType: 'run.finished', Detail: '{"run":"r1"}' }] } },
+    {
+      operation: 'PutEvents',
+      input: {
+        Entries: [{ EventBusName: 'bus', Source: 'lockkeeper', DetailType: 'run.finished', Detail: '{"run":"r1"}' }],
+      },
+    },
   ]);
 });
 
 test('a rejected entry is an error even if the request succeeded', async () => {
-  await expect((await busThat([{ ErrorCode: 'InternalFailure' }])).publish('run.finished', {})).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
+  await expect((await busThat([{ ErrorCode: 'InternalFailure' }])).publish('run.finished', {})).rejects.toMatchObject({
+    code: 'STORE_UNREACHABLE',
+  });
 });

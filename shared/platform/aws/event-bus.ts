@@ -6,7 +6,12 @@ import { awsRequestError } from './aws-errors.ts';
 export function eventBus(client: EventBridgeClient, name: string): Bus {
   return {
     async publish(detailType, detail) {
-      const entry = { EventBusName: name, Source: 'lockkeeper', DetailType: detailType, Detail: JSON.stringify(detail) };
+      const entry = {
+        EventBusName: name,
+        Source: 'lockkeeper',
+        DetailType: detailType,
+        Detail: JSON.stringify(detail),
+      };
       try {
         const { Entries = [] } = await client.send(new PutEventsCommand({ Entries: [entry] }));
         const failed = Entries.find((one) => one.ErrorCode !== undefined);

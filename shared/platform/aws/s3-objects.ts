@@ -1,4 +1,10 @@
-import { GetObjectCommand, ListObjectVersionsCommand, PutObjectCommand, type PutObjectCommandOutput, type S3Client } from '@aws-sdk/client-s3';
+import {
+  GetObjectCommand,
+  ListObjectVersionsCommand,
+  PutObjectCommand,
+  type PutObjectCommandOutput,
+  type S3Client,
+} from '@aws-sdk/client-s3';
 import type { Clock } from '../../ports/clock.ts';
 import type { Objects, PutResult, StoredObject } from '../../ports/objects.ts';
 import { awsRequestError, classifyAwsFailure, exceptionName, isThrottled, statusOf } from './aws-errors.ts';
@@ -25,8 +31,14 @@ const attempts = 4;
 export function s3Objects({ bucket, writes, reads, clock, unlisted }: S3ObjectsOptions): Objects {
   async function get(key: string, version?: string): Promise<StoredObject | undefined> {
     try {
-      const response = await reads.send(new GetObjectCommand({ Bucket: bucket, Key: key, ...(version === undefined ? {} : { VersionId: version }) }));
-      return { body: (await response.Body?.transformToString('utf-8')) ?? '', etag: response.ETag ?? '', version: response.VersionId ?? '' };
+      const response = await reads.send(
+        new GetObjectCommand({ Bucket: bucket, Key: key, ...(version === undefined ? {} : { VersionId: version }) }),
+      );
+      return {
+        body: (await response.Body?.transformToString('utf-8')) ?? '',
+        etag: response.ETag ?? '',
+        version: response.VersionId ?? '',
+      };
     } catch (error) {
       if (isNotFound(error) || (unlisted && statusOf(error) === 403)) return undefined;
       throw awsRequestError(`reading ${key}`, error);
@@ -35,7 +47,14 @@ export function s3Objects({ bucket, writes, reads, clock, unlisted }: S3ObjectsO
 
   async function put(key: string, body: string, when: { ifAbsent: true } | { ifMatch: string }): Promise<PutResult> {
     const condition = 'ifAbsent' in when ? { IfNoneMatch: '*' } : { IfMatch: when.ifMatch };
-    const command = () => new PutObjectCommand({ Bucket: bucket, Key: key, Body: body, ContentType: 'application/json; charset=utf-8', ...condition });
+    const command = () =>
+      new PutObjectCommand({
+        Bucket: bucket,
+        Key: key,
+        Body: body,
+        ContentType: 'application/json; charset=utf-8',
+        ...condition,
+      });
     let responseLost = false;
     for (let attempt = 1; ; attempt++) {
       try {
@@ -62,14 +81,20 @@ export function s3Objects({ bucket, writes, reads, clock, unlisted }: S3ObjectsO
     while (from) {
       const response = await listVersions(key, from);
       for (const one of response.Versions ?? []) {
-        if (one.Key === key && one.VersionId) found.push({ version: one.VersionId, at: one.LastModified?.getTime() ?? 0 });
+        if (one.Key === key && one.VersionId)
+          found.push({ version: one.VersionId, at: one.LastModified?.getTime() ?? 0 });
       }
-      from = response.IsTruncated ? { KeyMarker: response.NextKeyMarker, VersionIdMarker: response.NextVersionIdMarker } : undefined;
+      from = response.IsTruncated
+        ? { KeyMarker: response.NextKeyMarker, VersionIdMarker: response.NextVersionIdMarker }
+        : undefined;
     }
     return found;
   }
 
-  async function listVersions(key: string, from: { KeyMarker?: string | undefined; VersionIdMarker?: string | undefined }) {
+  async function listVersions(
+    key: string,
+    from: { KeyMarker?: string | undefined; VersionIdMarker?: string | undefined },
+  ) {
     try {
       return await reads.send(new ListObjectVersionsCommand({ Bucket: bucket, Prefix: key, ...from }));
     } catch (error) {
@@ -80,10 +105,15 @@ export function s3Objects({ bucket, writes, reads, clock, unlisted }: S3ObjectsO
   return { get, put, versions };
 }
 
-const stored = (response: PutObjectCommandOutput): PutResult => ({ stored: true, etag: response.ETag ?? '', version: response.VersionId ?? '' });
+const stored = (response: PutObjectCommandOutput): PutResult => ({
+  stored: true,
+  etag: response.ETag ?? '',
+  version: response.VersionId ?? '',
+});
 
 const isNotFound = (error: unknown) =>
-  ['NoSuchKey', 'NoSuchVersion'].includes(exceptionName(error)) || (statusOf(error) === 404 && exceptionName(error) === 'NotFound');
+  ['NoSuchKey', 'NoSuchVersion'].includes(exceptionName(error)) ||
+  (statusOf(error) === 404 && exceptionName(error) === 'NotFound');
 
 /** S3 returns 404 for `If-Match` on a missing object. */
 const isPreconditionFailed = (error: unknown) => statusOf(error) === 412 || isNotFound(error);

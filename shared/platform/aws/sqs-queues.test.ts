@@ -1,7 +1,11 @@
 import { createHash } from 'node:crypto';
 import { afterEach, expect, test } from 'vitest';
 import { emulated } from '../../../test/contract/endpoints.ts';
-import { type ScriptedEndpoint, type ScriptedRequest, scriptedEndpoint } from '../../../test/contract/scripted-endpoint.ts';
+import {
+  type ScriptedEndpoint,
+  type ScriptedRequest,
+  scriptedEndpoint,
+} from '../../../test/contract/scripted-endpoint.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { sqs } from './aws-clients.ts';
 import { sqsQueues } from './sqs-queues.ts';
@@ -17,7 +21,15 @@ async function queuesThat(answer: Parameters<typeof scriptedEndpoint>[0]) {
   endpoint = await scriptedEndpoint(answer);
   const clock = manualClock();
   const client = sqs({ ...emulated, AWS_ENDPOINT_URL_SQS: endpoint.url });
-  return { clock, queues: sqsQueues({ client, control: 'https://elsewhere.test/1/control', lines: 'https://elsewhere.test/1/lines', clock }) };
+  return {
+    clock,
+    queues: sqsQueues({
+      client,
+      control: 'https://elsewhere.test/1/control',
+      lines: 'https://elsewhere.test/1/lines',
+      clock,
+    }),
+  };
 }
 
 /** The SDK verifies the body digest in the response. */
@@ -26,7 +38,9 @@ const sent = ({ Id, MessageBody }: Entry) => ({ Id, MessageId: Id, MD5OfMessageB
 const allSent = (request: ScriptedRequest) => ({ body: { Successful: entriesOf(request).map(sent), Failed: [] } });
 
 test('requests go to the endpoint that is set, whatever host the queue’s URL names', async () => {
-  const { queues } = await queuesThat(({ input }) => ({ body: { MessageId: 'm', MD5OfMessageBody: digestOf(input['MessageBody']) } }));
+  const { queues } = await queuesThat(({ input }) => ({
+    body: { MessageId: 'm', MD5OfMessageBody: digestOf(input['MessageBody']) },
+  }));
   await queues.control({ format: 1, run: 'r', group: '4711' }, 30);
   expect(endpoint.requests).toEqual([
     {
@@ -48,7 +62,8 @@ test('line messages are batched by ten with their group and delay', async () => 
     2,
   );
   expect(endpoint.requests.map((request) => entriesOf(request).length).sort()).toEqual([1, 10, 10]);
-  for (const entry of endpoint.requests.flatMap(entriesOf)) expect(entry).toMatchObject({ MessageGroupId: '4711', DelaySeconds: 2 });
+  for (const entry of endpoint.requests.flatMap(entriesOf))
+    expect(entry).toMatchObject({ MessageGroupId: '4711', DelaySeconds: 2 });
 });
 
 test('only failed batch entries are retried', async () => {
@@ -56,7 +71,12 @@ test('only failed batch entries are retried', async () => {
   const { queues, clock } = await queuesThat((request) => {
     if (!first) return allSent(request);
     first = false;
-    return { body: { Successful: entriesOf(request).slice(0, 1).map(sent), Failed: [{ Id: '1', Code: 'InternalError', SenderFault: false }] } };
+    return {
+      body: {
+        Successful: entriesOf(request).slice(0, 1).map(sent),
+        Failed: [{ Id: '1', Code: 'InternalError', SenderFault: false }],
+      },
+    };
   });
   await queues.lines([message('a'), message('b')]);
   expect(endpoint.requests.map((request) => entriesOf(request).map(({ Id }) => Id))).toEqual([['0', '1'], ['1']]);
@@ -64,12 +84,19 @@ test('only failed batch entries are retried', async () => {
 });
 
 test('a sender fault or four failures throws with the error code', async () => {
-  const { queues } = await queuesThat(() => ({ body: { Successful: [], Failed: [{ Id: '0', Code: 'InvalidMessageContents', SenderFault: true }] } }));
-  await expect(queues.lines([message('a')])).rejects.toMatchObject({ code: 'STORE_UNREACHABLE', message: expect.stringContaining('InvalidMessageContents') });
+  const { queues } = await queuesThat(() => ({
+    body: { Successful: [], Failed: [{ Id: '0', Code: 'InvalidMessageContents', SenderFault: true }] },
+  }));
+  await expect(queues.lines([message('a')])).rejects.toMatchObject({
+    code: 'STORE_UNREACHABLE',
+    message: expect.stringContaining('InvalidMessageContents'),
+  });
   expect(endpoint.requests).toHaveLength(1);
   await endpoint.stop();
 
-  const other = await queuesThat(() => ({ body: { Successful: [], Failed: [{ Id: '0', Code: 'InternalError', SenderFault: false }] } }));
+  const other = await queuesThat(() => ({
+    body: { Successful: [], Failed: [{ Id: '0', Code: 'InternalError', SenderFault: false }] },
+  }));
   await expect(other.queues.lines([message('a')])).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
   expect(endpoint.requests).toHaveLength(4);
 });

@@ -37,7 +37,9 @@ export function sqsQueues({ client, control, lines, clock }: SqsQueuesOptions): 
       ...delayed(delaySeconds),
     }));
     for (let attempt = 1; ; attempt++) {
-      const { Failed = [] } = await withAwsError(() => client.send(new SendMessageBatchCommand({ QueueUrl: lines, Entries: left })));
+      const { Failed = [] } = await withAwsError(() =>
+        client.send(new SendMessageBatchCommand({ QueueUrl: lines, Entries: left })),
+      );
       if (Failed.length === 0) return;
       const refused = Failed.find((one) => one.SenderFault && !isThrottled(errorOf(one)));
       if (refused || attempt === attempts) throw awsRequestError('queueing lines', errorOf(refused ?? Failed[0]));
@@ -48,12 +50,18 @@ export function sqsQueues({ client, control, lines, clock }: SqsQueuesOptions): 
 
   return {
     async control(message, delaySeconds = 0) {
-      const body = { QueueUrl: control, MessageBody: JSON.stringify(message), MessageGroupId: message.group, ...delayed(delaySeconds) };
+      const body = {
+        QueueUrl: control,
+        MessageBody: JSON.stringify(message),
+        MessageGroupId: message.group,
+        ...delayed(delaySeconds),
+      };
       await withAwsError(() => client.send(new SendMessageCommand(body)));
     },
     async lines(messages, delaySeconds = 0) {
       const batches = chunks(messages, batchSize);
-      for (const together of chunks(batches, requestsAtOnce)) await Promise.all(together.map((batch) => sendBatch(batch, delaySeconds)));
+      for (const together of chunks(batches, requestsAtOnce))
+        await Promise.all(together.map((batch) => sendBatch(batch, delaySeconds)));
     },
   };
 }
@@ -66,10 +74,13 @@ async function withAwsError<T>(request: () => Promise<T>): Promise<T> {
   }
 }
 
-const errorOf = (entry: BatchResultErrorEntry | undefined): Error => Object.assign(new Error(entry?.Message ?? ''), { name: entry?.Code ?? 'Error' });
+const errorOf = (entry: BatchResultErrorEntry | undefined): Error =>
+  Object.assign(new Error(entry?.Message ?? ''), { name: entry?.Code ?? 'Error' });
 
 const delayed = (seconds: number) => (seconds > 0 ? { DelaySeconds: Math.min(900, Math.ceil(seconds)) } : {});
 
 function chunks<T>(all: readonly T[], size: number): T[][] {
-  return Array.from({ length: Math.ceil(all.length / size) }, (_, index) => all.slice(index * size, (index + 1) * size));
+  return Array.from({ length: Math.ceil(all.length / size) }, (_, index) =>
+    all.slice(index * size, (index + 1) * size),
+  );
 }

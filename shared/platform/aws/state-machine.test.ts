@@ -16,7 +16,9 @@ async function machineThat(answer: { status?: number; body: unknown }) {
 test('an execution is started under its name, with its input as JSON', async () => {
   const machine = await machineThat({ body: { executionArn: 'e', startDate: 1 } });
   expect(await machine.start('run-1', { enter: 'ask' })).toBe('started');
-  expect(endpoint.requests).toEqual([{ operation: 'StartExecution', input: { stateMachineArn: arn, name: 'run-1', input: '{"enter":"ask"}' } }]);
+  expect(endpoint.requests).toEqual([
+    { operation: 'StartExecution', input: { stateMachineArn: arn, name: 'run-1', input: '{"enter":"ask"}' } },
+  ]);
 });
 
 test('a reused execution name is not an error', async () => {
@@ -27,13 +29,18 @@ test('a reused execution name is not an error', async () => {
 test('a token is completed with its output as JSON', async () => {
   const machine = await machineThat({ body: {} });
   expect(await machine.succeed('token', { next: 'guard' })).toBe('done');
-  expect(endpoint.requests).toEqual([{ operation: 'SendTaskSuccess', input: { taskToken: 'token', output: '{"next":"guard"}' } }]);
+  expect(endpoint.requests).toEqual([
+    { operation: 'SendTaskSuccess', input: { taskToken: 'token', output: '{"next":"guard"}' } },
+  ]);
 });
 
-test.each(['InvalidToken', 'TaskTimedOut', 'TaskDoesNotExist', 'com.amazonaws.states#TaskTimedOut'])('%s means that the token is gone', async (type) => {
-  const machine = await machineThat({ status: 400, body: { __type: type, message: 'no such task' } });
-  expect(await machine.succeed('token', {})).toBe('gone');
-});
+test.each(['InvalidToken', 'TaskTimedOut', 'TaskDoesNotExist', 'com.amazonaws.states#TaskTimedOut'])(
+  '%s means that the token is gone',
+  async (type) => {
+    const machine = await machineThat({ status: 400, body: { __type: type, message: 'no such task' } });
+    expect(await machine.succeed('token', {})).toBe('gone');
+  },
+);
 
 test('other errors are thrown', async () => {
   const machine = await machineThat({ status: 400, body: { __type: 'AccessDeniedException', message: 'not yours' } });

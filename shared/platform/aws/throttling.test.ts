@@ -8,7 +8,8 @@ import { codebuild } from './aws-clients.ts';
 import { awsRequestError, isThrottled } from './aws-errors.ts';
 import { backoffMs, retryThrottled } from './throttling.ts';
 
-const answered = (name: string, httpStatusCode = 400): Error => Object.assign(new Error('reason'), { name, $metadata: { httpStatusCode } });
+const answered = (name: string, httpStatusCode = 400): Error =>
+  Object.assign(new Error('reason'), { name, $metadata: { httpStatusCode } });
 
 test.each([
   ['ThrottlingException', 400, true, false],
@@ -37,21 +38,30 @@ test('pauses are jittered', () => {
 
 test('retries end within their time', async () => {
   const clock = manualClock(0);
-  await expect(retryThrottled(() => Promise.reject(answered('Throttling')), { clock, withinMs: 2500 })).rejects.toMatchObject({ name: 'Throttling' });
+  await expect(
+    retryThrottled(() => Promise.reject(answered('Throttling')), { clock, withinMs: 2500 }),
+  ).rejects.toMatchObject({ name: 'Throttling' });
   expect(clock.slept.length).toBeGreaterThanOrEqual(5);
   expect(clock.now()).toBeLessThanOrEqual(2500);
 });
 
 test('a request that may have taken effect is not repeated', async () => {
-  const send = vi.fn().mockRejectedValueOnce(answered('Throttling')).mockRejectedValue(answered('InternalServerError', 500));
-  await expect(retryThrottled(send, { clock: manualClock(), withinMs: 2500 })).rejects.toMatchObject({ name: 'InternalServerError' });
+  const send = vi
+    .fn()
+    .mockRejectedValueOnce(answered('Throttling'))
+    .mockRejectedValue(answered('InternalServerError', 500));
+  await expect(retryThrottled(send, { clock: manualClock(), withinMs: 2500 })).rejects.toMatchObject({
+    name: 'InternalServerError',
+  });
   expect(send).toHaveBeenCalledTimes(2);
 });
 
 test('a process that was frozen during a pause sends nothing more', async () => {
   const clock = manualClock();
   const send = vi.fn().mockRejectedValue(answered('Throttling'));
-  await expect(retryThrottled(send, { clock: { now: clock.now, sleep: () => clock.sleep(60_000) }, withinMs: 2500 })).rejects.toThrow();
+  await expect(
+    retryThrottled(send, { clock: { now: clock.now, sleep: () => clock.sleep(60_000) }, withinMs: 2500 }),
+  ).rejects.toThrow();
   expect(send).toHaveBeenCalledOnce();
 });
 
@@ -61,8 +71,15 @@ test('a throttled AssumeRole is not reported as a refused role', async () => {
 });
 
 test('a throttled StartBuild is repeated', async () => {
-  const client = codebuild({ AWS_REGION: 'eu-central-1', AWS_ACCESS_KEY_ID: 'throttled', AWS_SECRET_ACCESS_KEY: 'x', AWS_ENDPOINT_URL: 'http://127.0.0.1' });
-  const response = (statusCode: number, body: object) => ({ response: { statusCode, headers: {}, body: Buffer.from(JSON.stringify(body)) } });
+  const client = codebuild({
+    AWS_REGION: 'eu-central-1',
+    AWS_ACCESS_KEY_ID: 'throttled',
+    AWS_SECRET_ACCESS_KEY: 'x',
+    AWS_ENDPOINT_URL: 'http://127.0.0.1',
+  });
+  const response = (statusCode: number, body: object) => ({
+    response: { statusCode, headers: {}, body: Buffer.from(JSON.stringify(body)) },
+  });
   client.config.requestHandler.handle = vi
     .fn()
     .mockResolvedValueOnce(response(400, { __type: 'ThrottlingException' }))

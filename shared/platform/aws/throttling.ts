@@ -8,7 +8,8 @@ export interface ThrottleRetry {
 }
 
 /** Milliseconds to wait after failed attempt number `attempt`: 100, 200, 400 and so on up to 1,000, less up to half at random. */
-export const backoffMs = (attempt: number): number => Math.ceil(Math.min(1000, 50 * 2 ** attempt) * (1 - Math.random() / 2));
+export const backoffMs = (attempt: number): number =>
+  Math.ceil(Math.min(1000, 50 * 2 ** attempt) * (1 - Math.random() / 2));
 
 /**
  * Repeats a request while AWS throttles it. A throttled request had no effect, so this is safe for conditional writes, unlike the SDK's

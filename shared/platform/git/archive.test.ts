@@ -14,7 +14,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const git = (...args: string[]): string => execFileSync('git', ['-C', folder, ...identity, ...args], { encoding: 'utf8' }).trim();
+const git = (...args: string[]): string =>
+  execFileSync('git', ['-C', folder, ...identity, ...args], { encoding: 'utf8' }).trim();
 
 function write(files: Readonly<Record<string, string>>): void {
   for (const [path, text] of Object.entries(files)) {
@@ -35,7 +36,12 @@ async function filesAt(sha: string): Promise<Record<string, string>> {
   const packed = await gitCodeHost(folder).archive(repository, sha);
   const names = execFileSync('tar', ['-tz'], { input: packed, encoding: 'utf8' });
   const files = names.split('\n').filter((name) => name !== '' && !name.endsWith('/'));
-  return Object.fromEntries(files.map((name) => [name.replace(/^[^/]+\//, ''), execFileSync('tar', ['-xzO', name], { input: packed, encoding: 'utf8' })]));
+  return Object.fromEntries(
+    files.map((name) => [
+      name.replace(/^[^/]+\//, ''),
+      execFileSync('tar', ['-xzO', name], { input: packed, encoding: 'utf8' }),
+    ]),
+  );
 }
 
 describe('the files of a commit, from git', () => {
@@ -49,14 +55,32 @@ describe('the files of a commit, from git', () => {
   it('match the working tree for HEAD, excluding ignored and generated files', async () => {
     git('init', '--quiet', '--initial-branch', 'main');
     const head = commit({ '.gitignore': '*.tfstate\n', 'main.tf': 'a = 1\n', 'gone.tf': 'b = 1\n', 'ä b.tf': '' });
-    write({ 'main.tf': 'a = 2\n', 'new.tf': 'c = 1\n', 'terraform.tfstate': '{}', '.lockkeeper/keys.json': '{}', 'x/.terraform/providers/p': 'p' });
+    write({
+      'main.tf': 'a = 2\n',
+      'new.tf': 'c = 1\n',
+      'terraform.tfstate': '{}',
+      '.lockkeeper/keys.json': '{}',
+      'x/.terraform/providers/p': 'p',
+    });
     rmSync(join(folder, 'gone.tf'));
     symlinkSync('main.tf', join(folder, 'linked.tf'));
-    expect(await filesAt(head)).toEqual({ '.gitignore': '*.tfstate\n', 'main.tf': 'a = 2\n', 'new.tf': 'c = 1\n', 'ä b.tf': '', 'linked.tf': '' });
+    expect(await filesAt(head)).toEqual({
+      '.gitignore': '*.tfstate\n',
+      'main.tf': 'a = 2\n',
+      'new.tf': 'c = 1\n',
+      'ä b.tf': '',
+      'linked.tf': '',
+    });
   });
 
   it('include every file of a folder outside a repository', async () => {
-    write({ 'infra/main.tf': 'a = 1\n', '.lockkeeper/keys.json': '{}', 'node_modules/x/index.js': '', 'state/.gitignore': '*\n', 'state/keys.json': '{}' });
+    write({
+      'infra/main.tf': 'a = 1\n',
+      '.lockkeeper/keys.json': '{}',
+      'node_modules/x/index.js': '',
+      'state/.gitignore': '*\n',
+      'state/keys.json': '{}',
+    });
     expect(await filesAt('f'.repeat(40))).toEqual({ 'infra/main.tf': 'a = 1\n' });
   });
 

@@ -13,7 +13,8 @@ export async function archiveOf(git: Git, folder: string, commit: string): Promi
   if (commit.startsWith('-')) throw gitFailed(`${commit} is not a commit`);
   const budget = { bytes: maxCheckoutBytes };
   if (!git.inRepository()) return packCheckout(await folderFiles(folder, budget));
-  if ((await git.line('rev-parse', '--verify', '--quiet', 'HEAD')) === commit) return packCheckout({ ...(await workingFiles(folder, budget)), commit });
+  if ((await git.line('rev-parse', '--verify', '--quiet', 'HEAD')) === commit)
+    return packCheckout({ ...(await workingFiles(folder, budget)), commit });
   const gitDir = (await git.line('rev-parse', '--absolute-git-dir')) ?? '';
   return packCheckout({ ...(await commitFiles({ gitDir, folder }, commit, budget)), commit });
 }

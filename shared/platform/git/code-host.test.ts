@@ -16,10 +16,22 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(top, { recursive: true, force: true }));
 
-const identity = ['-c', 'user.name=A', '-c', 'user.email=a@b.example', '-c', 'commit.gpgsign=false', '-c', 'protocol.file.allow=always'];
+const identity = [
+  '-c',
+  'user.name=A',
+  '-c',
+  'user.email=a@b.example',
+  '-c',
+  'commit.gpgsign=false',
+  '-c',
+  'protocol.file.allow=always',
+];
 
 function git(folder: string, ...args: string[]): string {
-  return execFileSync('git', ['-C', folder, ...identity, ...args], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
+  return execFileSync('git', ['-C', folder, ...identity, ...args], {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'pipe'],
+  }).trim();
 }
 
 function made(name: string, branch = 'main'): string {
@@ -51,7 +63,12 @@ describe('the real tip of a branch', () => {
     }
     git(folder, 'reset', '--quiet', '--hard', older);
     const isTip = (isCiJob = false, sha = older) =>
-      gitCodeHost(folder, { isCiJob }).isTip?.({ commit: sha, branch: 'topic', pullRequest: 4, applied: { sha: applied, at: '' } });
+      gitCodeHost(folder, { isCiJob }).isTip?.({
+        commit: sha,
+        branch: 'topic',
+        pullRequest: 4,
+        applied: { sha: applied, at: '' },
+      });
     return { folder, origin, older, applied, isTip };
   }
 
@@ -96,8 +113,10 @@ describe('the real tip of a branch', () => {
   });
 });
 
-const policyIn = (folder: string, defaultBranch = 'main') => loadPolicy({ codeHost: gitCodeHost(folder) }, { ...repository, defaultBranch });
-const isStrict = async (asked: ReturnType<typeof policyIn>): Promise<boolean> => (await asked).environments['preview']?.protected === true;
+const policyIn = (folder: string, defaultBranch = 'main') =>
+  loadPolicy({ codeHost: gitCodeHost(folder) }, { ...repository, defaultBranch });
+const isStrict = async (asked: ReturnType<typeof policyIn>): Promise<boolean> =>
+  (await asked).environments['preview']?.protected === true;
 
 async function problemOf(asked: Promise<unknown>): Promise<LockkeeperError['problem']> {
   const thrown: unknown = await asked.then(
@@ -247,7 +266,12 @@ describe('branches and history in git', () => {
     const other = commit(folder, { a: '3' });
     const { ancestry } = gitCodeHost(folder);
     const ask = (commitId: string, base: string) => ancestry(repository, commitId, base);
-    expect(await Promise.all([ask(first, first), ask(second, first), ask(first, second), ask(second, other)])).toEqual(['same', 'ahead', 'behind', 'diverged']);
+    expect(await Promise.all([ask(first, first), ask(second, first), ask(first, second), ask(second, other)])).toEqual([
+      'same',
+      'ahead',
+      'behind',
+      'diverged',
+    ]);
     expect(await ask(first, '0'.repeat(40))).toBe('unknown');
   });
 });

@@ -20,13 +20,16 @@ export async function defaultTip(git: Git, branch: string): Promise<string | und
 }
 
 /** All remotes, and the one to use: `origin`, or else the only one. */
-export async function remoteOf(git: Git): Promise<{ readonly remotes: readonly string[]; readonly remote: string | undefined }> {
+export async function remoteOf(
+  git: Git,
+): Promise<{ readonly remotes: readonly string[]; readonly remote: string | undefined }> {
   const remotes = ((await git.line('remote')) ?? '').split('\n').filter((name) => name !== '');
   return { remotes, remote: remotes.includes('origin') ? 'origin' : remotes.length === 1 ? remotes[0] : undefined };
 }
 
 /** Returns undefined if the ref does not exist or has no commits. */
-export const tipOf = (git: Git, ref: string): Promise<string | undefined> => git.line('rev-parse', '--verify', '--quiet', ref);
+export const tipOf = (git: Git, ref: string): Promise<string | undefined> =>
+  git.line('rev-parse', '--verify', '--quiet', ref);
 
 const missingBranchError = (branch: string, remedy: string): Error =>
   gitFailed(`The default branch ${branch} is not in this checkout, so its lockkeeper.yaml cannot be read: ${remedy}`);

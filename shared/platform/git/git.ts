@@ -36,14 +36,30 @@ export interface GitOptions {
 }
 
 export function gitIn(folder: string, { environment, settings = [], input }: GitOptions = {}): Git {
-  const runWith = (maxBuffer: number, timeout: number, tooLong: (() => Error) | 'cut' | undefined, args: readonly string[]): Promise<GitResult> =>
+  const runWith = (
+    maxBuffer: number,
+    timeout: number,
+    tooLong: (() => Error) | 'cut' | undefined,
+    args: readonly string[],
+  ): Promise<GitResult> =>
     new Promise((succeed, fail) => {
-      const options = { timeout, maxBuffer, encoding: 'buffer', env: { ...withoutCredentials(process.env), ...environment } } as const;
+      const options = {
+        timeout,
+        maxBuffer,
+        encoding: 'buffer',
+        env: { ...withoutCredentials(process.env), ...environment },
+      } as const;
       const child = execFile('git', ['-C', folder, ...settings, ...args], options, (error, bytes, stderr) => {
         if (error === null) return succeed({ yes: true, bytes });
         if (error.code === 1) return succeed({ yes: false, bytes });
-        if (tooLong && error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER') return tooLong === 'cut' ? succeed({ yes: true, bytes }) : fail(tooLong());
-        fail(gitFailed(`git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${error.killed ? 'timed out' : describeFailure(error.code, stderr)}`, error));
+        if (tooLong && error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER')
+          return tooLong === 'cut' ? succeed({ yes: true, bytes }) : fail(tooLong());
+        fail(
+          gitFailed(
+            `git ${args.find((arg) => !arg.startsWith('-')) ?? ''} ${error.killed ? 'timed out' : describeFailure(error.code, stderr)}`,
+            error,
+          ),
+        );
       });
       // If git ends before it has read everything, its exit status says why.
       child.stdin?.on('error', () => undefined).end(input);
@@ -61,7 +77,8 @@ export function gitIn(folder: string, { environment, settings = [], input }: Git
   };
 }
 
-export const gitFailed = (message: string, cause?: unknown): LockkeeperError => new LockkeeperError({ code: 'GIT_FAILED', message: `${message}.` }, { cause });
+export const gitFailed = (message: string, cause?: unknown): LockkeeperError =>
+  new LockkeeperError({ code: 'GIT_FAILED', message: `${message}.` }, { cause });
 
 function describeFailure(code: unknown, stderr: Buffer): string {
   if (code === 'ENOENT') return 'failed: git is not installed';

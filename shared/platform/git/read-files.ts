@@ -11,18 +11,26 @@ export interface Budget {
 export function readFiles(folder: string, paths: readonly string[], budget: Budget): Checkout {
   const found = paths.map((path) => ({ path, stats: statsOf(join(folder, path)) }));
   const sizeOf = ({ stats }: (typeof found)[number]): number => (typeof stats === 'string' ? 0 : stats.size);
-  return mergeCheckouts(found.sort((a, b) => sizeOf(a) - sizeOf(b)).flatMap(({ path, stats }) => readOne(folder, path, stats, budget) ?? []));
+  return mergeCheckouts(
+    found
+      .sort((a, b) => sizeOf(a) - sizeOf(b))
+      .flatMap(({ path, stats }) => readOne(folder, path, stats, budget) ?? []),
+  );
 }
 
 function readOne(folder: string, path: string, stats: Stats | string, budget: Budget): Checkout | undefined {
   if (path.includes('\uFFFD') || stats === 'ENAMETOOLONG') return onlyGap(nameGap(path));
   if (typeof stats === 'string') return ['ENOENT', 'ENOTDIR'].includes(stats) ? undefined : unreadable(path);
-  if (stats.isSymbolicLink()) return { files: [{ path, body: new Uint8Array(), link: readlinkSync(join(folder, path)) }], gaps: [] };
+  if (stats.isSymbolicLink())
+    return { files: [{ path, body: new Uint8Array(), link: readlinkSync(join(folder, path)) }], gaps: [] };
   if (!stats.isFile()) return undefined;
   if (stats.size > budget.bytes) return onlyGap(sizeGap(path));
   budget.bytes -= stats.size;
   try {
-    return { files: [{ path, body: readFileSync(join(folder, path)), executable: (stats.mode & 0o100) !== 0 }], gaps: [] };
+    return {
+      files: [{ path, body: readFileSync(join(folder, path)), executable: (stats.mode & 0o100) !== 0 }],
+      gaps: [],
+    };
   } catch {
     return unreadable(path);
   }

@@ -6,7 +6,11 @@ import type { Git } from './git.ts';
  * Whether a commit is the current tip of its branch or pull request. The remote is asked, because an old checkout's refs still point at the
  * old commit. A CI job's refs are never believed: a rerun sets them to the commit that it builds.
  */
-export async function isRealTip(git: Git, { commit, branch, pullRequest, applied }: TipQuery, isCiJob: boolean): Promise<boolean> {
+export async function isRealTip(
+  git: Git,
+  { commit, branch, pullRequest, applied }: TipQuery,
+  isCiJob: boolean,
+): Promise<boolean> {
   if (!git.inRepository()) return false;
   const isLocalTip = (await tipOf(git, `refs/heads/${branch}`)) === commit;
   const { remotes, remote: usual } = await remoteOf(git);
@@ -15,7 +19,8 @@ export async function isRealTip(git: Git, { commit, branch, pullRequest, applied
   const remote = remotes.find((name) => name === upstream) ?? usual;
   if (remote === undefined) return false;
 
-  const ofPullRequest = pullRequest === undefined ? [] : [`refs/pull/${pullRequest}/head`, `refs/merge-requests/${pullRequest}/head`];
+  const ofPullRequest =
+    pullRequest === undefined ? [] : [`refs/pull/${pullRequest}/head`, `refs/merge-requests/${pullRequest}/head`];
   const published = await remoteTips(git, remote, [`refs/heads/${branch}`, ...ofPullRequest]);
   if (published?.includes(commit)) return true;
   if (isCiJob) return false;
@@ -25,7 +30,8 @@ export async function isRealTip(git: Git, { commit, branch, pullRequest, applied
   if (published === undefined && tracked === commit) return (await tipOf(git, `${applied.sha}^{commit}`)) !== undefined;
   if (!isLocalTip) return false;
   // Unpushed work: the local branch is the tip, unless the remote has this commit or the applied one.
-  for (const tip of tips) if ((await mayContain(git, tip, commit)) || (await mayContain(git, tip, applied.sha))) return false;
+  for (const tip of tips)
+    if ((await mayContain(git, tip, commit)) || (await mayContain(git, tip, applied.sha))) return false;
   return true;
 }
 

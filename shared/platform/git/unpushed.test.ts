@@ -8,7 +8,9 @@ import { isUnpushed } from './unpushed.ts';
 it('calls a branch unpushed only when the checkout can tell', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'unpushed-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const git = gitIn(folder, { settings: ['-c', 'user.name=test', '-c', 'user.email=test@example.test', '-c', 'commit.gpgsign=false'] });
+  const git = gitIn(folder, {
+    settings: ['-c', 'user.name=test', '-c', 'user.email=test@example.test', '-c', 'commit.gpgsign=false'],
+  });
   await git.run('init', '--bare', 'remote.git');
   await git.run('init', '-b', 'feat/x');
   await git.run('commit', '--allow-empty', '-m', 'first');

@@ -13,7 +13,8 @@ import { type Budget, readFiles, statsOf } from './read-files.ts';
 const notSource = new Set(['.git', '.lockkeeper', '.terraform', '.terragrunt-cache']);
 
 /** In a git hook these variables name the outer repository, which would then be listed in place of a submodule. */
-const gitOf = (folder: string): Git => gitIn(folder, { environment: { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined } });
+const gitOf = (folder: string): Git =>
+  gitIn(folder, { environment: { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined } });
 
 /** A working tree with its submodules. What a sparse checkout leaves out comes from HEAD. */
 export async function workingFiles(folder: string, budget: Budget): Promise<Checkout> {
@@ -29,18 +30,34 @@ export async function workingFiles(folder: string, budget: Budget): Promise<Chec
   // The index still lists the files of a folder that was replaced by a link.
   const links = files.filter(({ link }) => link !== undefined).map(({ path }) => `${path}/`);
   const isOwn = ({ path }: { readonly path: string }): boolean => !links.some((link) => path.startsWith(link));
-  const parts: Checkout[] = [{ files: await withIndexModes(git, index, files.filter(isOwn)), gaps: gaps.filter(isOwn) }];
-  const sparse = index.filter((entry) => entry.skipped && !isSubmodule(entry) && statsOf(join(folder, entry.path)) === 'ENOENT');
+  const parts: Checkout[] = [
+    { files: await withIndexModes(git, index, files.filter(isOwn)), gaps: gaps.filter(isOwn) },
+  ];
+  const sparse = index.filter(
+    (entry) => entry.skipped && !isSubmodule(entry) && statsOf(join(folder, entry.path)) === 'ENOENT',
+  );
   if (sparse.length > 0) parts.push(await commitFiles(clone, 'HEAD', budget, new Set(sparse.map(({ path }) => path))));
   const declared = submodulesIn(mergeCheckouts(parts).files);
   for (const entry of index.filter(isSubmodule))
-    if (isOwn({ path: `${entry.path}/` })) parts.push(await workingSubmodule(clone, entry, declared.get(entry.path)?.name, budget));
+    if (isOwn({ path: `${entry.path}/` }))
+      parts.push(await workingSubmodule(clone, entry, declared.get(entry.path)?.name, budget));
   for (const path of added.filter((one) => one.endsWith('/')))
-    parts.push(onlyGap({ path: path.slice(0, -1), folder: true, reason: 'another git repository that is not a submodule. Add it with `git submodule add`.' }));
+    parts.push(
+      onlyGap({
+        path: path.slice(0, -1),
+        folder: true,
+        reason: 'another git repository that is not a submodule. Add it with `git submodule add`.',
+      }),
+    );
   return mergeCheckouts(parts);
 }
 
-async function workingSubmodule(parent: Clone, entry: IndexEntry, name: string | undefined, budget: Budget): Promise<Checkout> {
+async function workingSubmodule(
+  parent: Clone,
+  entry: IndexEntry,
+  name: string | undefined,
+  budget: Budget,
+): Promise<Checkout> {
   const folder = join(parent.folder, entry.path);
   const head = existsSync(join(folder, '.git'))
     ? await gitOf(folder)
@@ -63,16 +80,20 @@ async function withIndexModes(git: Git, index: readonly IndexEntry[], files: rea
   return files.map((file) => {
     if (file.link !== undefined) return file;
     const mode = modes.get(file.path);
-    if (!keepsLinks && mode === '120000') return { path: file.path, body: new Uint8Array(), link: new TextDecoder().decode(file.body) };
+    if (!keepsLinks && mode === '120000')
+      return { path: file.path, body: new Uint8Array(), link: new TextDecoder().decode(file.body) };
     return keepsModes ? file : { ...file, executable: mode === '100755' };
   });
 }
 
 /** Reads a directory that is not in a git repository. */
-export const folderFiles = async (folder: string, budget: Budget): Promise<Checkout> => readFiles(folder, await filesBelow(folder), budget);
+export const folderFiles = async (folder: string, budget: Budget): Promise<Checkout> =>
+  readFiles(folder, await filesBelow(folder), budget);
 
 async function filesBelow(folder: string, path = ''): Promise<string[]> {
-  const entries = (await readdir(join(folder, path), { withFileTypes: true })).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const entries = (await readdir(join(folder, path), { withFileTypes: true })).sort((a, b) =>
+    a.name < b.name ? -1 : 1,
+  );
   // A state directory with a custom name is recognized by its `.gitignore`.
   if (path !== '' && (await readFile(join(folder, path, '.gitignore'), 'utf8').catch(() => '')) === '*\n') return [];
   const found: string[] = [];

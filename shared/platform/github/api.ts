@@ -30,9 +30,13 @@ const LAST_PAGE = 100;
 export function repositoryApi(repository: Repository, send: GithubSend, identity: GithubIdentity): RepositoryApi {
   const { owner, name: repo } = repository;
 
-  const sendAs = async ({ route, parameters, accept, repeatable, manualRedirect }: RepositoryCall, renew: boolean): Promise<GithubResponse> => {
+  const sendAs = async (
+    { route, parameters, accept, repeatable, manualRedirect }: RepositoryCall,
+    renew: boolean,
+  ): Promise<GithubResponse> => {
     const [method, path] = route.split(' ', 2);
-    const fullPath: `/${string}` = path?.startsWith('/orgs/') || path === '/graphql' ? (path as '/orgs/') : `/repos/{owner}/{repo}${path}`;
+    const fullPath: `/${string}` =
+      path?.startsWith('/orgs/') || path === '/graphql' ? (path as '/orgs/') : `/repos/{owner}/{repo}${path}`;
     const call: GithubCall = {
       route: `${method as 'GET'} ${fullPath}`,
       parameters: path === '/graphql' ? { ...parameters } : { owner, repo, ...parameters },
@@ -57,7 +61,8 @@ export function repositoryApi(repository: Repository, send: GithubSend, identity
     }
   };
 
-  const request = async <T>(call: RepositoryCall, shape: z.ZodType<T>): Promise<T> => parseGithubResponse(await sendCall(call), shape, call.route);
+  const request = async <T>(call: RepositoryCall, shape: z.ZodType<T>): Promise<T> =>
+    parseGithubResponse(await sendCall(call), shape, call.route);
 
   return {
     send: (call) => sendCall(call),
@@ -75,7 +80,10 @@ export function repositoryApi(repository: Repository, send: GithubSend, identity
 const unknownOutcomeCodes: readonly Code[] = ['PROVIDER_TIMEOUT', 'PROVIDER_TRANSIENT', 'CODE_HOST'];
 
 /** If a create's response is lost or unreadable, looks for the created object instead of risking a duplicate. */
-export async function createOrFind(create: Promise<{ id: number }>, find: () => Promise<number | undefined>): Promise<{ id: number }> {
+export async function createOrFind(
+  create: Promise<{ id: number }>,
+  find: () => Promise<number | undefined>,
+): Promise<{ id: number }> {
   try {
     return await create;
   } catch (thrown) {

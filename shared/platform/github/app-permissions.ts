@@ -26,7 +26,17 @@ export const appPermissions: Readonly<Record<string, Access>> = {
 export const organizationPermissions: readonly string[] = ['members'];
 
 /** Webhook events the App subscribes to. */
-export const appEvents = ['pull_request', 'push', 'deployment_status', 'check_run', 'check_suite', 'issue_comment', 'issues', 'merge_group'] as const;
+export const appEvents = [
+  'pull_request',
+  'push',
+  'deployment_status',
+  'check_run',
+  'check_suite',
+  'issue_comment',
+  'issues',
+  'merge_group',
+] as const;
 
 /** `write` implies `read`. */
-export const covers = (granted: string | undefined, needed: Access): boolean => granted === needed || granted === 'write' || granted === 'admin';
+export const covers = (granted: string | undefined, needed: Access): boolean =>
+  granted === needed || granted === 'write' || granted === 'admin';

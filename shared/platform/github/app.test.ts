@@ -22,20 +22,43 @@ function asking(answers: Readonly<Record<string, unknown>>) {
       headers: { 'content-type': 'application/json' },
     });
   };
-  return { asked, app: githubApp({ appId: '7', privateKey }, githubSend({ baseUrl: 'https://github.example', clock, fetch: fetched })) };
+  return {
+    asked,
+    app: githubApp(
+      { appId: '7', privateKey },
+      githubSend({ baseUrl: 'https://github.example', clock, fetch: fetched }),
+    ),
+  };
 }
 
 it('authenticates as the App and parses its configuration', async () => {
   const { asked, app } = asking({
     '/app': { id: 7, slug: 'lockkeeper-acme', permissions: { checks: 'write' }, events: ['push'], name: 'x' },
     '/app/hook/config': { url: 'https://a.example', content_type: 'json', secret: '********', insecure_ssl: '0' },
-    '/app/installations': [{ id: 1, account: { login: 'acme', id: 3 }, permissions: { checks: 'write' }, events: ['push'], suspended_at: null }],
+    '/app/installations': [
+      {
+        id: 1,
+        account: { login: 'acme', id: 3 },
+        permissions: { checks: 'write' },
+        events: ['push'],
+        suspended_at: null,
+      },
+    ],
   });
   expect(await app.describe()).toEqual({ slug: 'lockkeeper-acme', permissions: { checks: 'write' }, events: ['push'] });
-  expect(await app.hook()).toEqual({ url: 'https://a.example', content_type: 'json', secret: '********', insecure_ssl: '0' });
-  expect(await app.installations()).toEqual([{ account: { login: 'acme' }, permissions: { checks: 'write' }, events: ['push'], suspended_at: null }]);
+  expect(await app.hook()).toEqual({
+    url: 'https://a.example',
+    content_type: 'json',
+    secret: '********',
+    insecure_ssl: '0',
+  });
+  expect(await app.installations()).toEqual([
+    { account: { login: 'acme' }, permissions: { checks: 'write' }, events: ['push'], suspended_at: null },
+  ]);
   expect(asked.map(({ path }) => path)).toEqual(['/app', '/app/hook/config', '/app/installations']);
-  const claims = JSON.parse(Buffer.from(asked[0]?.authorization.split('.')[1] ?? '', 'base64url').toString()) as { iss: unknown };
+  const claims = JSON.parse(Buffer.from(asked[0]?.authorization.split('.')[1] ?? '', 'base64url').toString()) as {
+    iss: unknown;
+  };
   expect(String(claims.iss)).toBe('7');
 });
 

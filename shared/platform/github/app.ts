@@ -5,7 +5,11 @@ import { appDeliveries } from './deliveries.ts';
 import type { GithubSend } from './send.ts';
 
 /** https://docs.github.com/rest/apps/apps#get-the-authenticated-app */
-const appResponse = z.object({ slug: z.string(), permissions: z.record(z.string(), z.string()), events: z.array(z.string()) });
+const appResponse = z.object({
+  slug: z.string(),
+  permissions: z.record(z.string(), z.string()),
+  events: z.array(z.string()),
+});
 /** The secret is masked or absent. https://docs.github.com/rest/apps/webhooks#get-a-webhook-configuration-for-an-app */
 const hookResponse = z.object({
   url: z.string().optional(),

@@ -1,6 +1,13 @@
 import { posix } from 'node:path';
 import { LockkeeperError } from '../../errors/error.ts';
-import { type Checkout, mergeCheckouts, mountedAt, onlyGap, packCheckout, submoduleGap } from '../../iac/checkout/checkout.ts';
+import {
+  type Checkout,
+  mergeCheckouts,
+  mountedAt,
+  onlyGap,
+  packCheckout,
+  submoduleGap,
+} from '../../iac/checkout/checkout.ts';
 import { submodulesIn } from '../../iac/checkout/gitmodules.ts';
 import { sourceTooLarge } from '../../iac/checkout/source-size.ts';
 import { maxEntries, maxUnpackedBytes, readTar, type TarFile, TarTooLargeError } from '../../iac/checkout/tar-file.ts';
@@ -32,20 +39,36 @@ const FETCH_MS = 40_000;
 export async function archiveOf(access: GithubAccess, repository: Repository, commit: string): Promise<Uint8Array> {
   const { send, identity, clock } = access;
   // Submodules are read with this repository's token: `.gitmodules` must not reach into another account's installation.
-  const own: GithubIdentity = { ...identity, authorization: (_other, renew) => identity.authorization(repository, renew) };
+  const own: GithubIdentity = {
+    ...identity,
+    authorization: (_other, renew) => identity.authorization(repository, renew),
+  };
   const until = clock.now() + FETCH_MS;
-  const budget = { bytes: maxUnpackedBytes, files: maxEntries, blobs: 300, submodules: 50, hasTime: () => clock.now() < until };
-  return packCheckout({ ...(await checkoutOf({ ...access, budget, of: (other) => repositoryApi(other, send, own) }, repository, commit)), commit });
+  const budget = {
+    bytes: maxUnpackedBytes,
+    files: maxEntries,
+    blobs: 300,
+    submodules: 50,
+    hasTime: () => clock.now() < until,
+  };
+  return packCheckout({
+    ...(await checkoutOf({ ...access, budget, of: (other) => repositoryApi(other, send, own) }, repository, commit)),
+    commit,
+  });
 }
 
 async function checkoutOf(fetching: FetchContext, repository: Repository, commit: string): Promise<Checkout> {
   const { of, send, budget } = fetching;
-  const { blob: blobs = [], commit: submodules = [] } = Object.groupBy(await treeOf(of(repository), commit), ({ type }) => type);
+  const { blob: blobs = [], commit: submodules = [] } = Object.groupBy(
+    await treeOf(of(repository), commit),
+    ({ type }) => type,
+  );
   const archived = unpacked(await tarballOf(of, send, repository, commit), budget);
   const own = await restoreFiles(of(repository), blobs, archived, budget);
   const declared = submodulesIn(own.files);
   const parts = [own];
-  for (const entry of submodules) parts.push(await submoduleOf(fetching, repository, entry, declared.get(entry.path)?.url));
+  for (const entry of submodules)
+    parts.push(await submoduleOf(fetching, repository, entry, declared.get(entry.path)?.url));
   return mergeCheckouts(parts);
 }
 
@@ -55,7 +78,10 @@ function unpacked(tarball: Uint8Array, budget: Budget): TarFile[] {
     ({ files } = readTar(tarball, Math.max(1, budget.bytes)));
   } catch (cause) {
     if (cause instanceof TarTooLargeError) throw sourceTooLarge();
-    throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub sent a damaged archive of the commit.' }, { cause });
+    throw new LockkeeperError(
+      { code: 'PROVIDER_TRANSIENT', message: 'GitHub sent a damaged archive of the commit.' },
+      { cause },
+    );
   }
   if (files.length > budget.files) throw sourceTooLarge();
   budget.files -= files.length;
@@ -64,7 +90,12 @@ function unpacked(tarball: Uint8Array, budget: Budget): TarFile[] {
   return files;
 }
 
-async function submoduleOf(fetching: FetchContext, parent: Repository, { path, sha }: TreeEntry, url: string | undefined): Promise<Checkout> {
+async function submoduleOf(
+  fetching: FetchContext,
+  parent: Repository,
+  { path, sha }: TreeEntry,
+  url: string | undefined,
+): Promise<Checkout> {
   const { budget, baseUrl } = fetching;
   const gap = (why: string): Checkout => onlyGap(submoduleGap(path, why));
   const instead = 'Commit the files that the stack needs, or use a remote module source.';
@@ -72,14 +103,16 @@ async function submoduleOf(fetching: FetchContext, parent: Repository, { path, s
   const repository = repositoryNamed(url, parent, baseUrl);
   if (repository === undefined) return gap(`that is not hosted on this GitHub. ${instead}`);
   budget.submodules -= 1;
-  if (budget.submodules < 0 || !budget.hasTime()) return gap(`beyond the number or time limit for submodules. ${instead}`);
+  if (budget.submodules < 0 || !budget.hasTime())
+    return gap(`beyond the number or time limit for submodules. ${instead}`);
   try {
     return mountedAt(path, await checkoutOf(fetching, repository, sha));
   } catch (error) {
     // The rate limit also applies to the parent repository, so the whole step must wait.
     if (!(error instanceof LockkeeperError) || error.code === 'PROVIDER_AGAIN') throw error;
     if (error.code === 'SOURCE_TOO_LARGE') return gap(`that exceeds the size limit. ${instead}`);
-    if (error.code === 'PROVIDER_TRANSIENT' || error.code === 'PROVIDER_TIMEOUT') return gap('that GitHub failed to deliver. Start a new run.');
+    if (error.code === 'PROVIDER_TRANSIENT' || error.code === 'PROVIDER_TIMEOUT')
+      return gap('that GitHub failed to deliver. Start a new run.');
     return gap(
       `that the GitHub App cannot read. Give the App access to ${repository.owner}/${repository.name}, and check that commit ${sha.slice(0, 7)} is pushed.`,
     );
@@ -89,7 +122,9 @@ async function submoduleOf(fetching: FetchContext, parent: Repository, { path, s
 /** Parses a relative, HTTPS, SSH or scp-style URL. Returns undefined unless it points to the configured GitHub host. */
 function repositoryNamed(url: string, parent: Repository, baseUrl: string): Repository | undefined {
   const api = new URL(baseUrl);
-  const absolute = /^\.\.?\//.test(url) ? `${api.origin}${posix.join('/', parent.owner, parent.name, url)}` : url.replace(/^([^/:]+):(?!\/\/)\/?/, 'ssh://$1/');
+  const absolute = /^\.\.?\//.test(url)
+    ? `${api.origin}${posix.join('/', parent.owner, parent.name, url)}`
+    : url.replace(/^([^/:]+):(?!\/\/)\/?/, 'ssh://$1/');
   const location = URL.parse(absolute);
   const site = ({ hostname }: URL): string => hostname.toLowerCase().replace(/^(?:api|www|ssh)\./, '');
   if (location === null || site(location) !== site(api)) return undefined;

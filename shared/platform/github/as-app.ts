@@ -11,9 +11,16 @@ export interface AppKey {
 }
 
 /** Sends a request authenticated as the App rather than an installation. */
-export type SendAsApp = (route: GithubCall['route'], parameters: Readonly<Record<string, unknown>>) => Promise<GithubResponse>;
+export type SendAsApp = (
+  route: GithubCall['route'],
+  parameters: Readonly<Record<string, unknown>>,
+) => Promise<GithubResponse>;
 /** Like SendAsApp, but parses the response. */
-export type AsApp = <T>(route: GithubCall['route'], parameters: Readonly<Record<string, unknown>>, shape: z.ZodType<T>) => Promise<T>;
+export type AsApp = <T>(
+  route: GithubCall['route'],
+  parameters: Readonly<Record<string, unknown>>,
+  shape: z.ZodType<T>,
+) => Promise<T>;
 
 /** @throws LockkeeperError from every call: CODE_HOST when the key cannot be used, PROVIDER_* when GitHub refuses. */
 export function sendAsApp({ appId, privateKey }: AppKey, send: GithubSend): SendAsApp {
@@ -21,7 +28,10 @@ export function sendAsApp({ appId, privateKey }: AppKey, send: GithubSend): Send
   return async (route, parameters) => {
     const { token } = await auth({ type: 'app' }).catch((cause) => {
       throw new LockkeeperError(
-        { code: 'CODE_HOST', message: 'The private key of the GitHub App is invalid. Store it in PEM format, including line breaks.' },
+        {
+          code: 'CODE_HOST',
+          message: 'The private key of the GitHub App is invalid. Store it in PEM format, including line breaks.',
+        },
         { cause },
       );
     });

@@ -15,17 +15,27 @@ const page = z.object({ check_runs: z.array(listed) });
  *
  * @returns its id.
  */
-export async function upsertCheck(api: RepositoryApi, check: CheckRun, known?: number, { exact }: UpsertOptions = {}): Promise<number> {
+export async function upsertCheck(
+  api: RepositoryApi,
+  check: CheckRun,
+  known?: number,
+  { exact }: UpsertOptions = {},
+): Promise<number> {
   const content = contentOf(check);
   // `known` can be out of date: a step may have crashed after it created the replacement.
   const newest = exact ? undefined : await newestCheck(api, check, known);
   const id = Math.max(newest?.id ?? 0, known ?? 0);
   const reopens = id === newest?.id && newest.status === 'completed' && check.status !== 'completed';
   if (id > 0 && !reopens) {
-    const updated = await orAbsent(api.request({ route: 'PATCH /check-runs/{id}', parameters: { id, ...content } }, written));
+    const updated = await orAbsent(
+      api.request({ route: 'PATCH /check-runs/{id}', parameters: { id, ...content } }, written),
+    );
     if (updated?.status === check.status && (updated.conclusion ?? undefined) === content['conclusion']) return id;
   }
-  const create = api.request({ route: 'POST /check-runs', parameters: { head_sha: check.commit, ...content } }, written);
+  const create = api.request(
+    { route: 'POST /check-runs', parameters: { head_sha: check.commit, ...content } },
+    written,
+  );
   const findCreated = async (): Promise<number | undefined> => {
     const found = await newestCheck(api, check);
     return found && found.id > id ? found.id : undefined;
@@ -33,11 +43,20 @@ export async function upsertCheck(api: RepositoryApi, check: CheckRun, known?: n
   return (await createOrFind(create, findCreated)).id;
 }
 
-async function newestCheck(api: RepositoryApi, { commit, name, externalId }: CheckRun, known?: number): Promise<z.infer<typeof listed> | undefined> {
+async function newestCheck(
+  api: RepositoryApi,
+  { commit, name, externalId }: CheckRun,
+  known?: number,
+): Promise<z.infer<typeof listed> | undefined> {
   let newest: z.infer<typeof listed> | undefined;
   const parameters = { commit, check_name: name, filter: 'all' };
-  for await (const each of api.list({ route: 'GET /commits/{commit}/check-runs', parameters }, page, (one) => one.check_runs)) {
-    if (each.name === name && (each.id === known || each.external_id === externalId) && each.id > (newest?.id ?? 0)) newest = each;
+  for await (const each of api.list(
+    { route: 'GET /commits/{commit}/check-runs', parameters },
+    page,
+    (one) => one.check_runs,
+  )) {
+    if (each.name === name && (each.id === known || each.external_id === externalId) && each.id > (newest?.id ?? 0))
+      newest = each;
   }
   return newest;
 }
@@ -46,12 +65,29 @@ async function newestCheck(api: RepositoryApi, { commit, name, externalId }: Che
  * Always sends `actions`, because GitHub does not document whether omitting them keeps the old buttons.
  * https://docs.github.com/en/rest/checks/runs#create-a-check-run
  */
-function contentOf({ name, externalId, status, conclusion, title, summary, text, actions = [] }: CheckRun): Record<string, unknown> {
+function contentOf({
+  name,
+  externalId,
+  status,
+  conclusion,
+  title,
+  summary,
+  text,
+  actions = [],
+}: CheckRun): Record<string, unknown> {
   const output = { title, summary, ...(text === undefined ? {} : { text }) };
-  return { name, external_id: externalId, status, ...(status === 'completed' ? { conclusion: conclusion ?? 'neutral' } : {}), output, actions };
+  return {
+    name,
+    external_id: externalId,
+    status,
+    ...(status === 'completed' ? { conclusion: conclusion ?? 'neutral' } : {}),
+    output,
+    actions,
+  };
 }
 
-export const checkUrl = (apiUrl: string, repository: Repository, id: number): string => `${repositoryUrl(apiUrl, repository)}/runs/${id}`;
+export const checkUrl = (apiUrl: string, repository: Repository, id: number): string =>
+  `${repositoryUrl(apiUrl, repository)}/runs/${id}`;
 
 /** Returns the repository's web URL. */
 export function repositoryUrl(apiUrl: string, { owner, name }: Repository): string {

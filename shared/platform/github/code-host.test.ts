@@ -15,7 +15,12 @@ const { privateKey } = generateKeyPairSync('rsa', {
   privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
   publicKeyEncoding: { type: 'spki', format: 'pem' },
 });
-const repository: Repository = { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' };
+const repository: Repository = {
+  id: String(demo.repositoryId),
+  owner: demo.owner,
+  name: demo.repository,
+  defaultBranch: 'main',
+};
 const marker = '<!-- lockkeeper: main/preview -->';
 
 let sim: Sim;
@@ -54,7 +59,10 @@ async function problemOf(asked: Promise<unknown>): Promise<LockkeeperError['prob
 
 const base = `/repos/${demo.owner}/${demo.repository}`;
 
-function openPullRequest(files: Record<string, string> = { 'release.plan.yaml': 'version: 1\n' }): { number: number; sha: string } {
+function openPullRequest(files: Record<string, string> = { 'release.plan.yaml': 'version: 1\n' }): {
+  number: number;
+  sha: string;
+} {
   sim.control.edit('github.push', { branch: 'feat/checkout', files });
   return sim.control.edit('github.open', { branch: 'feat/checkout' });
 }
@@ -79,7 +87,11 @@ describe('logging in as an app', () => {
 
   it('renews a rejected token once', async () => {
     await host.branchTip(repository, 'main');
-    sim.control.rule({ provider: 'github', on: 'GET /repos/*/*/git/**', fail: { status: 401, message: 'Bad credentials' } });
+    sim.control.rule({
+      provider: 'github',
+      on: 'GET /repos/*/*/git/**',
+      fail: { status: 401, message: 'Bad credentials' },
+    });
     expect(await host.branchTip(repository, 'main')).toBe(demo.mainCommit);
   });
 
@@ -94,7 +106,9 @@ describe('logging in as an app', () => {
   });
 
   it('says that the private key cannot be used, and does not quote it', async () => {
-    const problem = await problemOf(hostWith({ credentials: { appId: 1, privateKey: 'not a key' } }).branchTip(repository, 'main'));
+    const problem = await problemOf(
+      hostWith({ credentials: { appId: 1, privateKey: 'not a key' } }).branchTip(repository, 'main'),
+    );
     expect(problem.code).toBe('CODE_HOST');
     expect(problem.message).not.toContain('not a key');
   });
@@ -123,7 +137,9 @@ describe('reading a repository', () => {
     const { sha } = openPullRequest({ 'folder/file': '' });
     expect(await host.file(repository, 'release.plan.yaml', sha)).toBeUndefined();
     expect(await host.file(repository, 'folder', sha)).toBe('not-a-file');
-    expect(await problemOf(host.file(repository, 'release.plan.yaml', '0'.repeat(40)))).toMatchObject({ code: 'PROVIDER_NOT_FOUND' });
+    expect(await problemOf(host.file(repository, 'release.plan.yaml', '0'.repeat(40)))).toMatchObject({
+      code: 'PROVIDER_NOT_FOUND',
+    });
   });
 
   it('distinguishes open, closed and missing pull requests', async () => {
@@ -192,7 +208,10 @@ describe('reading a repository', () => {
     expect(await host.defaultTip(repository)).toBe(demo.mainCommit);
     expect(await host.defaultTip({ ...repository, defaultBranch: 'as-it-was-called' })).toBe(demo.mainCommit);
     sim.control.edit('github.deleteBranch', { branch: 'main' });
-    expect(await problemOf(host.defaultTip(repository))).toMatchObject({ code: 'CODE_HOST', message: expect.stringContaining('no default branch main') });
+    expect(await problemOf(host.defaultTip(repository))).toMatchObject({
+      code: 'CODE_HOST',
+      message: expect.stringContaining('no default branch main'),
+    });
     sim.control.rule({ provider: 'github', on: 'GET /repos/acme/storefront', fail: { status: 404 } });
     expect(await problemOf(host.defaultTip(repository))).toMatchObject({
       code: 'CODE_HOST',
@@ -205,7 +224,10 @@ describe('reading a repository', () => {
     ['the other ending', { 'lockkeeper.yml': 'version: 1\n' }, 'Rename it to lockkeeper.yaml'],
   ])('rejects a policy in %s without using the default', async (_, files, says) => {
     sim.control.edit('github.push', { branch: 'main', files });
-    expect(await problemOf(loadPolicy({ codeHost: host }, repository))).toMatchObject({ code: 'POLICY_INVALID', message: expect.stringContaining(says) });
+    expect(await problemOf(loadPolicy({ codeHost: host }, repository))).toMatchObject({
+      code: 'POLICY_INVALID',
+      message: expect.stringContaining(says),
+    });
   });
 
   it('compares commit ancestry', async () => {
@@ -221,7 +243,11 @@ describe('reading a repository', () => {
 
 describe('repository users', () => {
   it('have their current role, with case-insensitive logins', async () => {
-    expect(await Promise.all(['kim', 'Robin', 'alex'].map((login) => host.permission(repository, login)))).toEqual(['write', 'maintain', 'admin']);
+    expect(await Promise.all(['kim', 'Robin', 'alex'].map((login) => host.permission(repository, login)))).toEqual([
+      'write',
+      'maintain',
+      'admin',
+    ]);
     sim.control.edit('github.role', { login: 'robin', role: 'triage' });
     expect(await host.permission(repository, 'robin')).toBe('triage');
     sim.control.edit('github.role', { login: 'robin', role: null });
@@ -236,7 +262,11 @@ describe('repository users', () => {
   it('have no permission if unknown; a GitHub failure throws', async () => {
     expect(await host.permission(repository, 'nobody')).toBe('none');
     expect(await host.permission(repository, 'a/../b')).toBe('none');
-    sim.control.rule({ provider: 'github', on: 'GET /repos/*/*/collaborators/**', fail: { status: 403, message: 'Resource not accessible by integration' } });
+    sim.control.rule({
+      provider: 'github',
+      on: 'GET /repos/*/*/collaborators/**',
+      fail: { status: 403, message: 'Resource not accessible by integration' },
+    });
     expect(await problemOf(host.permission(repository, 'alex'))).toMatchObject({ code: 'PROVIDER_AUTH' });
   });
 
@@ -245,12 +275,19 @@ describe('repository users', () => {
     sim.control.edit('github.team', { team: 'releases', login: 'kim', state: 'pending' });
     sim.control.edit('github.team', { team: 'on-call', parent: 'releases', login: 'alex', state: 'active' });
     const inReleases = (login: string, team = 'acme/releases') => host.inTeam(repository, team, login);
-    expect(await Promise.all(['robin', 'ALEX', 'kim', 'nobody'].map((login) => inReleases(login)))).toEqual([true, true, false, false]);
-    expect(await Promise.all([inReleases('robin', 'acme/on-call'), inReleases('robin', 'acme/none'), inReleases('robin', 'beta/releases')])).toEqual([
-      false,
+    expect(await Promise.all(['robin', 'ALEX', 'kim', 'nobody'].map((login) => inReleases(login)))).toEqual([
+      true,
+      true,
       false,
       false,
     ]);
+    expect(
+      await Promise.all([
+        inReleases('robin', 'acme/on-call'),
+        inReleases('robin', 'acme/none'),
+        inReleases('robin', 'beta/releases'),
+      ]),
+    ).toEqual([false, false, false]);
     sim.control.edit('github.team', { team: 'releases', login: 'robin', state: null });
     expect(await inReleases('robin')).toBe(false);
   });
@@ -264,7 +301,8 @@ describe('repository users', () => {
   });
 
   it('count as commit authors, except web-flow and unlinked addresses', async () => {
-    const by = (author: string | null, committer: string | null) => sim.control.edit('github.push', { branch: 'x', author, committer }).sha;
+    const by = (author: string | null, committer: string | null) =>
+      sim.control.edit('github.push', { branch: 'x', author, committer }).sha;
     expect(await host.authorsOf(repository, by('kim', 'robin'))).toEqual(['kim', 'robin']);
     expect(await host.authorsOf(repository, by('kim', 'kim'))).toEqual(['kim']);
     expect(await host.authorsOf(repository, by('kim', 'web-flow'))).toEqual(['kim']);
@@ -274,7 +312,8 @@ describe('repository users', () => {
 });
 
 describe('the comment', () => {
-  const bodies = () => sim.state().github.repositories[0]?.comments.map(({ id, author, body }) => ({ id, author, body }));
+  const bodies = () =>
+    sim.state().github.repositories[0]?.comments.map(({ id, author, body }) => ({ id, author, body }));
   const body = (text: string) => `${marker}\n${text}`;
 
   it('is created, updated by its id, and found by its marker when the id was lost', async () => {
@@ -328,7 +367,9 @@ describe('the comment', () => {
   it('reports the original error if the create never arrived', async () => {
     const { number } = openPullRequest();
     sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/issues/*/comments', reset: true });
-    expect(await problemOf(surfaces().upsertComment(repository, number, marker, body('one')))).toMatchObject({ code: 'PROVIDER_TRANSIENT' });
+    expect(await problemOf(surfaces().upsertComment(repository, number, marker, body('one')))).toMatchObject({
+      code: 'PROVIDER_TRANSIENT',
+    });
     expect(bodies()).toEqual([]);
   });
 
@@ -342,7 +383,10 @@ describe('the comment', () => {
 });
 
 describe('the check run', () => {
-  const checks = () => sim.state().github.repositories[0]?.checks.map(({ id, status, conclusion, title }) => ({ id, status, conclusion, title }));
+  const checks = () =>
+    sim
+      .state()
+      .github.repositories[0]?.checks.map(({ id, status, conclusion, title }) => ({ id, status, conclusion, title }));
   const open = (commit: string): CheckRun => ({
     name: 'lockkeeper / preview',
     commit,
@@ -351,7 +395,13 @@ describe('the check run', () => {
     title: 'Applying…',
     summary: 'Applying.',
   });
-  const done = (commit: string): CheckRun => ({ ...open(commit), status: 'completed', conclusion: 'success', title: '1 line applied', text: 'text' });
+  const done = (commit: string): CheckRun => ({
+    ...open(commit),
+    status: 'completed',
+    conclusion: 'success',
+    title: '1 line applied',
+    text: 'text',
+  });
 
   it('is created, then completed by its id', async () => {
     const { sha } = openPullRequest();
@@ -407,14 +457,24 @@ describe('GitHub failures', () => {
   it('returns a retry time for longer limits', async () => {
     sim.control.rule({ provider: 'github', on: tip, fail: { status: 429, retryAfter: 30 } });
     const now = clock.now();
-    expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({ code: 'PROVIDER_AGAIN', details: { at: now + 30_000, status: 429 } });
+    expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({
+      code: 'PROVIDER_AGAIN',
+      details: { at: now + 30_000, status: 429 },
+    });
     expect(clock.slept).toEqual([]);
   });
 
   it('waits a minute for a secondary limit that names no time', async () => {
-    sim.control.rule({ provider: 'github', on: tip, fail: { status: 403, message: 'You have exceeded a secondary rate limit.' } });
+    sim.control.rule({
+      provider: 'github',
+      on: tip,
+      fail: { status: 403, message: 'You have exceeded a secondary rate limit.' },
+    });
     const now = clock.now();
-    expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({ code: 'PROVIDER_AGAIN', details: { at: now + 60_000 } });
+    expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({
+      code: 'PROVIDER_AGAIN',
+      details: { at: now + 60_000 },
+    });
   });
 
   it('waits for the reset of an exhausted quota', async () => {
@@ -425,21 +485,31 @@ describe('GitHub failures', () => {
       credentials: { token: 't' },
       fetch: async () => Response.json({ message: 'API rate limit exceeded' }, { status: 403, headers }),
     });
-    expect(await problemOf(limited.branchTip(repository, 'main'))).toMatchObject({ code: 'PROVIDER_AGAIN', details: { at: now + 90_000 } });
+    expect(await problemOf(limited.branchTip(repository, 'main'))).toMatchObject({
+      code: 'PROVIDER_AGAIN',
+      details: { at: now + 90_000 },
+    });
   });
 
   it('does not treat other 403s as rate limits', async () => {
-    sim.control.rule({ provider: 'github', on: tip, fail: { status: 403, message: 'Resource not accessible by integration' } });
+    sim.control.rule({
+      provider: 'github',
+      on: tip,
+      fail: { status: 403, message: 'Resource not accessible by integration' },
+    });
     expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({
       code: 'PROVIDER_AUTH',
       message: expect.stringContaining('Resource not accessible by integration'),
     });
   });
 
-  it.each(['html', 'truncated', 'empty', 'shape', 'null'] as const)('rejects %s as an invalid response', async (nonsense) => {
-    sim.control.rule({ provider: 'github', on: tip, nonsense });
-    expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({ code: 'CODE_HOST' });
-  });
+  it.each(['html', 'truncated', 'empty', 'shape', 'null'] as const)(
+    'rejects %s as an invalid response',
+    async (nonsense) => {
+      sim.control.rule({ provider: 'github', on: tip, nonsense });
+      expect(await problemOf(host.branchTip(repository, 'main'))).toMatchObject({ code: 'CODE_HOST' });
+    },
+  );
 
   it('gives up on a request that hangs, and does not repeat it', async () => {
     const { sha } = openPullRequest();
@@ -476,9 +546,14 @@ describe('the files of a commit', () => {
 
   it('are downloaded without sending the App token to the other host [SEC-42]', async () => {
     const { sha } = openPullRequest({ 'release.plan.yaml': 'version: 1\n', 'infra/main.tf': '' });
-    expect(namesIn(await host.archive(repository, sha))).toEqual(expect.arrayContaining(['infra/main.tf', 'release.plan.yaml']));
+    expect(namesIn(await host.archive(repository, sha))).toEqual(
+      expect.arrayContaining(['infra/main.tf', 'release.plan.yaml']),
+    );
     const [asked, had] = sim.requests({ provider: 'github' }).slice(-2);
-    expect([asked?.path, had?.path]).toEqual([`${base}/tarball/${sha}`, `/codeload/acme/storefront/legacy.tar.gz/${sha}`]);
+    expect([asked?.path, had?.path]).toEqual([
+      `${base}/tarball/${sha}`,
+      `/codeload/acme/storefront/legacy.tar.gz/${sha}`,
+    ]);
   });
 
   it('are found after a repository rename', async () => {
@@ -490,13 +565,19 @@ describe('the files of a commit', () => {
   it('are refused above the size limit without leaking the download URL', async () => {
     const more = Buffer.alloc(1024 * 1024);
     const answers = (body: () => Response) =>
-      (async (url: string | URL | Request, init?: RequestInit) => (String(url).includes('codeload') ? body() : fetch(url, init))) as typeof fetch;
+      (async (url: string | URL | Request, init?: RequestInit) =>
+        String(url).includes('codeload') ? body() : fetch(url, init)) as typeof fetch;
     const endless = () => new Response(new ReadableStream({ pull: (controller) => controller.enqueue(more) }));
-    expect(await problemOf(hostWith({ fetch: answers(endless) }).archive(repository, demo.mainCommit))).toMatchObject({ code: 'SOURCE_TOO_LARGE' });
+    expect(await problemOf(hostWith({ fetch: answers(endless) }).archive(repository, demo.mainCommit))).toMatchObject({
+      code: 'SOURCE_TOO_LARGE',
+    });
     const failed: unknown = await hostWith({ fetch: answers(() => new Response('no', { status: 500 })) })
       .archive(repository, demo.mainCommit)
       .catch((error: unknown) => error);
-    expect(failed).toMatchObject({ code: 'PROVIDER_TRANSIENT', message: expect.stringContaining('the files of acme/storefront') as string });
+    expect(failed).toMatchObject({
+      code: 'PROVIDER_TRANSIENT',
+      message: expect.stringContaining('the files of acme/storefront') as string,
+    });
     expect(inspect(failed, { depth: 9, showHidden: true })).not.toContain('once-');
   });
 
@@ -505,7 +586,9 @@ describe('the files of a commit', () => {
       String(url).includes('/tarball/')
         ? new Response(null, { status: 302, headers: { location: 'http://files.example/x' } })
         : fetch(url, init)) as typeof fetch;
-    expect(await problemOf(hostWith({ fetch: leads }).archive(repository, demo.mainCommit))).toMatchObject({ code: 'CODE_HOST' });
+    expect(await problemOf(hostWith({ fetch: leads }).archive(repository, demo.mainCommit))).toMatchObject({
+      code: 'CODE_HOST',
+    });
   });
 
   it('are not there for a commit that GitHub does not know', async () => {
@@ -523,7 +606,10 @@ describe('a completed check run', () => {
       title: 't',
       summary: 's',
     };
-    return { running, old: await surfaces().upsertCheck(repository, { ...running, status: 'completed', conclusion: 'action_required' }) };
+    return {
+      running,
+      old: await surfaces().upsertCheck(repository, { ...running, status: 'completed', conclusion: 'action_required' }),
+    };
   }
   const states = () => sim.state().github.repositories[0]?.checks.map(({ status, conclusion }) => conclusion ?? status);
 
@@ -540,7 +626,9 @@ describe('a completed check run', () => {
   it('is not mistaken for a replacement that GitHub failed to create', async () => {
     const { running, old } = await completed();
     sim.control.rule({ provider: 'github', on: `POST ${base}/check-runs`, fail: { status: 500 } });
-    expect(await problemOf(surfaces().upsertCheck(repository, running, old))).toMatchObject({ code: 'PROVIDER_TRANSIENT' });
+    expect(await problemOf(surfaces().upsertCheck(repository, running, old))).toMatchObject({
+      code: 'PROVIDER_TRANSIENT',
+    });
   });
 });
 

@@ -35,7 +35,8 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     repository: (repository) => repositoryAt(of(repository)),
     prefetch: (repository, query) => prefetch(of(repository), options.baseUrl, repository, query),
     file: (repository, path, commit) => fileAt(of(repository), path, commit),
-    archive: (repository, commit) => archiveOf({ send, identity, baseUrl: options.baseUrl, clock: options.clock }, repository, commit),
+    archive: (repository, commit) =>
+      archiveOf({ send, identity, baseUrl: options.baseUrl, clock: options.clock }, repository, commit),
     pullRequest: (repository, number) => pullRequestAt(of(repository), number),
     pullRequestsAt: (repository, commit) => pullRequestsWithHead(of(repository), commit),
     mergedPullRequest: (repository, commit) => pullRequestMergedAs(of(repository), commit, repository.defaultBranch),
@@ -50,11 +51,22 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     commits: (repository, query) => listCommits(of(repository), query),
     mergeResult: (repository, head) => mergeResultOf(of(repository), repository, head),
     authorsOf: (repository, commit) => authorsOf(of(repository), commit, repository.defaultBranch),
-    issues: githubIssues({ of, wrote: (repository, author) => identity.isOwnAuthor(repository, author), apiUrl: options.baseUrl }),
+    issues: githubIssues({
+      of,
+      wrote: (repository, author) => identity.isOwnAuthor(repository, author),
+      apiUrl: options.baseUrl,
+    }),
     surfaces: {
       upsertComment: (repository, pullRequest, marker, body, known, how) =>
-        upsertComment(of(repository), (author) => identity.isOwnAuthor(repository, author), { pullRequest, marker, body }, known, how),
-      ownComments: (repository, pullRequest) => ownComments(of(repository), (author) => identity.isOwnAuthor(repository, author), pullRequest),
+        upsertComment(
+          of(repository),
+          (author) => identity.isOwnAuthor(repository, author),
+          { pullRequest, marker, body },
+          known,
+          how,
+        ),
+      ownComments: (repository, pullRequest) =>
+        ownComments(of(repository), (author) => identity.isOwnAuthor(repository, author), pullRequest),
       deleteComment: (repository, id) => deleteComment(of(repository), id),
       upsertCheck: (repository, check, known, how) => upsertCheck(of(repository), check, known, how),
       checkUrl: (repository, id) => checkUrl(options.baseUrl, repository, id),
@@ -64,7 +76,13 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
       ? {}
       : {
           deliveries: appDeliveries(options.credentials, send),
-          inventory: githubInventory({ key: options.credentials, send, of, apiUrl: options.baseUrl, sleep: (ms) => options.clock.sleep(ms) }),
+          inventory: githubInventory({
+            key: options.credentials,
+            send,
+            of,
+            apiUrl: options.baseUrl,
+            sleep: (ms) => options.clock.sleep(ms),
+          }),
         }),
   };
 }

@@ -5,8 +5,16 @@ import type { RepositoryApi } from './api.ts';
 import { createOrFind } from './api.ts';
 import type { Author } from './identity.ts';
 
-const commentResponse = z.object({ id: z.int(), body: z.string().nullish(), user: z.object({ login: z.string(), type: z.string() }).nullable() });
-const dated = commentResponse.extend({ created_at: z.iso.datetime(), updated_at: z.string().optional(), issue_url: z.string().optional() });
+const commentResponse = z.object({
+  id: z.int(),
+  body: z.string().nullish(),
+  user: z.object({ login: z.string(), type: z.string() }).nullable(),
+});
+const dated = commentResponse.extend({
+  created_at: z.iso.datetime(),
+  updated_at: z.string().optional(),
+  issue_url: z.string().optional(),
+});
 const written = z.object({ id: z.int() });
 
 export async function commentOf(api: RepositoryApi, id: number): Promise<Comment | undefined> {
@@ -14,7 +22,13 @@ export async function commentOf(api: RepositoryApi, id: number): Promise<Comment
   if (!found?.user) return undefined;
   const { user, body, created_at: at, updated_at: updated = at, issue_url: url = '' } = found;
   const issue = /\/issues\/(\d+)$/.exec(url)?.[1];
-  return { login: user.login, body: body ?? '', at, ...(issue && { issue: Number(issue) }), ...(updated !== at && { edited: true }) };
+  return {
+    login: user.login,
+    body: body ?? '',
+    at,
+    ...(issue && { issue: Number(issue) }),
+    ...(updated !== at && { edited: true }),
+  };
 }
 
 export interface CommentText {
@@ -26,14 +40,26 @@ export interface CommentText {
 type IsOwnAuthor = (author: Author | null) => Promise<boolean>;
 
 /** Skips comments by other authors, who may have quoted a marker. */
-async function* eachOwnComment(api: RepositoryApi, isOwnAuthor: IsOwnAuthor, pullRequest: number): AsyncGenerator<{ id: number; body: string }> {
-  const listed = api.list({ route: 'GET /issues/{pullRequest}/comments', parameters: { pullRequest } }, z.array(commentResponse), (page) => page);
+async function* eachOwnComment(
+  api: RepositoryApi,
+  isOwnAuthor: IsOwnAuthor,
+  pullRequest: number,
+): AsyncGenerator<{ id: number; body: string }> {
+  const listed = api.list(
+    { route: 'GET /issues/{pullRequest}/comments', parameters: { pullRequest } },
+    z.array(commentResponse),
+    (page) => page,
+  );
   for await (const { id, body, user } of listed) {
     if (body && (await isOwnAuthor(user))) yield { id, body };
   }
 }
 
-export async function ownComments(api: RepositoryApi, isOwnAuthor: IsOwnAuthor, pullRequest: number): Promise<{ id: number; body: string }[]> {
+export async function ownComments(
+  api: RepositoryApi,
+  isOwnAuthor: IsOwnAuthor,
+  pullRequest: number,
+): Promise<{ id: number; body: string }[]> {
   const comments = [];
   for await (const comment of eachOwnComment(api, isOwnAuthor, pullRequest)) comments.push(comment);
   return comments;
@@ -48,16 +74,21 @@ export async function upsertComment(
   { exact }: UpsertOptions = {},
 ): Promise<number> {
   const { pullRequest, marker, body } = text;
-  const update = (id: number) => orAbsent(api.request({ route: 'PATCH /issues/comments/{id}', parameters: { id, body } }, written));
+  const update = (id: number) =>
+    orAbsent(api.request({ route: 'PATCH /issues/comments/{id}', parameters: { id, body } }, written));
   const find = async (): Promise<number | undefined> => {
-    for await (const comment of eachOwnComment(api, isOwnAuthor, pullRequest)) if (comment.body.includes(marker)) return comment.id;
+    for await (const comment of eachOwnComment(api, isOwnAuthor, pullRequest))
+      if (comment.body.includes(marker)) return comment.id;
     return undefined;
   };
 
   if (known !== undefined && (await update(known))) return known;
   const found = exact ? undefined : await find();
   if (found !== undefined && (await update(found))) return found;
-  const create = api.request({ route: 'POST /issues/{pullRequest}/comments', parameters: { pullRequest, body } }, written);
+  const create = api.request(
+    { route: 'POST /issues/{pullRequest}/comments', parameters: { pullRequest, body } },
+    written,
+  );
   return (await createOrFind(create, find)).id;
 }
 

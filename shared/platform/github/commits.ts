@@ -4,7 +4,9 @@ import { type CommitQuery, type ListedCommit, maxListedCommits } from '../../por
 import type { RepositoryApi } from './api.ts';
 import { commitAuthors, commitResponse } from './users.ts';
 
-const commitPage = z.array(commitResponse.extend({ sha: z.string().min(1), commit: z.object({ message: z.string() }) }));
+const commitPage = z.array(
+  commitResponse.extend({ sha: z.string().min(1), commit: z.object({ message: z.string() }) }),
+);
 
 const listedCommit = (one: z.infer<typeof commitPage>[number]): ListedCommit => ({
   sha: one.sha,
@@ -14,19 +16,26 @@ const listedCommit = (one: z.infer<typeof commitPage>[number]): ListedCommit => 
 
 /** https://docs.github.com/en/rest/commits/commits. A comparison lists the oldest commit first; a history lists the newest first. */
 export function listCommits(api: RepositoryApi, query: CommitQuery): Promise<ListedCommit[] | undefined> {
-  return orAbsent('since' in query ? commitsSince(api, query.commit, query.since) : history(api, query.commit, query.path));
+  return orAbsent(
+    'since' in query ? commitsSince(api, query.commit, query.since) : history(api, query.commit, query.path),
+  );
 }
 
 async function commitsSince(api: RepositoryApi, commit: string, base: string): Promise<ListedCommit[]> {
   const found: ListedCommit[] = [];
   const call = { route: 'GET /compare/{base}...{commit}', parameters: { base, commit } } as const;
-  for await (const one of api.list(call, z.object({ commits: commitPage }), ({ commits }) => commits)) found.push(listedCommit(one));
+  for await (const one of api.list(call, z.object({ commits: commitPage }), ({ commits }) => commits))
+    found.push(listedCommit(one));
   return found.reverse();
 }
 
 async function history(api: RepositoryApi, sha: string, path: string | undefined): Promise<ListedCommit[]> {
   const found: ListedCommit[] = [];
-  for await (const one of api.list({ route: 'GET /commits', parameters: { sha, ...(path === undefined ? {} : { path }) } }, commitPage, (page) => page)) {
+  for await (const one of api.list(
+    { route: 'GET /commits', parameters: { sha, ...(path === undefined ? {} : { path }) } },
+    commitPage,
+    (page) => page,
+  )) {
     if (found.push(listedCommit(one)) === maxListedCommits) break;
   }
   return found;

@@ -19,7 +19,12 @@ afterAll(() => sim.stop());
 
 function deliveriesOf(fetchAs?: typeof fetch): HostDeliveries {
   const credentials = { appId: 1_204_512, privateKey };
-  const host = githubCodeHost({ baseUrl: sim.urls.github, clock: manualClock(Date.now()), credentials, ...(fetchAs ? { fetch: fetchAs } : {}) });
+  const host = githubCodeHost({
+    baseUrl: sim.urls.github,
+    clock: manualClock(Date.now()),
+    credentials,
+    ...(fetchAs ? { fetch: fetchAs } : {}),
+  });
   if (!host.deliveries) throw new Error('an app is told of events');
   return host.deliveries;
 }
@@ -39,7 +44,10 @@ describe('deliveries of the App’s webhook', () => {
     guids.forEach((delivery, at) => void sim.control.edit('github.age', { delivery, minutes: 90 - at * 30 }));
     sim.control.set({ github: { pageSize: 1 } });
     expect((await all(deliveriesOf().since(minutesAgo(100)))).map(({ guid }) => guid)).toEqual(guids.toReversed());
-    expect(await all(deliveriesOf().since(minutesAgo(70)))).toMatchObject([{ guid: guids[2], status: 502 }, { guid: guids[1] }]);
+    expect(await all(deliveriesOf().since(minutesAgo(70)))).toMatchObject([
+      { guid: guids[2], status: 502 },
+      { guid: guids[1] },
+    ]);
     const asked = sim.requests({ provider: 'github' }).length;
     await all(deliveriesOf().since(minutesAgo(40)));
     expect(sim.requests({ provider: 'github' }).length - asked).toBe(2);
@@ -49,7 +57,10 @@ describe('deliveries of the App’s webhook', () => {
   it('are redelivered by id with App authentication', async () => {
     const [newest] = await all(deliveriesOf().since(0));
     await deliveriesOf().redeliver(String(newest?.id));
-    expect(sim.requests({ provider: 'github' }).at(-1)).toMatchObject({ method: 'POST', path: `/app/hook/deliveries/${newest?.id}/attempts` });
+    expect(sim.requests({ provider: 'github' }).at(-1)).toMatchObject({
+      method: 'POST',
+      path: `/app/hook/deliveries/${newest?.id}/attempts`,
+    });
   });
 
   it('preserve 64-bit ids', async () => {
@@ -59,6 +70,9 @@ describe('deliveries of the App’s webhook', () => {
   });
 
   it('are unavailable with token authentication', () => {
-    expect(githubCodeHost({ baseUrl: sim.urls.github, clock: manualClock(Date.now()), credentials: { token: 't' } }).deliveries).toBeUndefined();
+    expect(
+      githubCodeHost({ baseUrl: sim.urls.github, clock: manualClock(Date.now()), credentials: { token: 't' } })
+        .deliveries,
+    ).toBeUndefined();
   });
 });

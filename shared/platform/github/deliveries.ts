@@ -27,7 +27,8 @@ export function appDeliveries(key: AppKey, send: GithubSend): HostDeliveries {
         const response = await call(route, { per_page: 100, ...(cursor === undefined ? {} : { cursor }) });
         const deliveries = parseGithubResponse(withWideIds(response), page, route).map(deliveryOf);
         yield* deliveries.filter(({ at }) => at >= moment);
-        cursor = response.next === undefined ? undefined : (URL.parse(response.next)?.searchParams.get('cursor') ?? undefined);
+        cursor =
+          response.next === undefined ? undefined : (URL.parse(response.next)?.searchParams.get('cursor') ?? undefined);
         if (cursor === undefined || deliveries.some(({ at }) => at < moment)) return;
       }
     },

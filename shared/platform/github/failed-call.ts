@@ -27,16 +27,36 @@ export function failedCall(cause: unknown, timedOut: boolean, now: number): Fail
   const wait = rateLimitDelay(status, headers, text, now);
   if (wait !== undefined) return { failed: 'limited', status, text, step: { status: 429, retryAfter: wait }, cause };
   const retryAfter = headers['retry-after'];
-  return { failed: 'refused', status, text, step: { status, ...(retryAfter === undefined ? {} : { retryAfter }) }, cause };
+  return {
+    failed: 'refused',
+    status,
+    text,
+    step: { status, ...(retryAfter === undefined ? {} : { retryAfter }) },
+    cause,
+  };
 }
 
 /** GraphQL reports a rate limit with status 200 and an error in the body. Undefined for any other response. */
-export function graphqlRateLimit(headers: Readonly<Record<string, string | number | undefined>>, bytes: Uint8Array, now: number): FailedCall | undefined {
+export function graphqlRateLimit(
+  headers: Readonly<Record<string, string | number | undefined>>,
+  bytes: Uint8Array,
+  now: number,
+): FailedCall | undefined {
   const read = parseResponse(Buffer.from(bytes).toString('utf8'), graphqlErrors);
   const error = read.ok
-    ? read.value.errors.find(({ type = '', message }) => type.startsWith('RATE_LIMIT') || (type !== 'NOT_FOUND' && /rate limit/i.test(message)))
+    ? read.value.errors.find(
+        ({ type = '', message }) =>
+          type.startsWith('RATE_LIMIT') || (type !== 'NOT_FOUND' && /rate limit/i.test(message)),
+      )
     : undefined;
-  return error && failedCall(Object.assign(new Error(error.message), { response: { status: 429, headers, data: error.message } }), false, now);
+  return (
+    error &&
+    failedCall(
+      Object.assign(new Error(error.message), { response: { status: 429, headers, data: error.message } }),
+      false,
+      now,
+    )
+  );
 }
 
 const graphqlErrors = z.object({ errors: z.array(z.object({ type: z.string().optional(), message: z.string() })) });
@@ -47,10 +67,12 @@ export function describeFailedCall(
   timeoutMs: number,
   at: number | undefined,
 ): { readonly code: Code; readonly said: string } {
-  if (at !== undefined) return { code: 'PROVIDER_AGAIN', said: `asked Lockkeeper to retry at ${new Date(at).toISOString()}` };
+  if (at !== undefined)
+    return { code: 'PROVIDER_AGAIN', said: `asked Lockkeeper to retry at ${new Date(at).toISOString()}` };
   if (failed === 'timed-out') return { code: 'PROVIDER_TIMEOUT', said: `did not respond within ${timeoutMs} ms` };
   if (failed === 'unreadable') return { code: 'CODE_HOST', said: 'returned a response that is too large' };
-  if (failed === 'broken') return { code: 'PROVIDER_TRANSIENT', said: 'could not be reached, or closed the connection' };
+  if (failed === 'broken')
+    return { code: 'PROVIDER_TRANSIENT', said: 'could not be reached, or closed the connection' };
   if (failed === 'limited') return { code: 'PROVIDER_TRANSIENT', said: 'is rate limiting requests' };
   return { code: codeOf(status), said: `returned ${status}` };
 }
@@ -79,11 +101,26 @@ function rateLimitDelay(status: number, headers: Headers, text: string, now: num
 type Headers = Readonly<Record<string, string | undefined>>;
 
 /** Extracts the response from a RequestError. Avoids `instanceof`, because several Octokit versions may be loaded. */
-function responseOf(thrown: unknown): { readonly status: number; readonly headers: Headers; readonly data: unknown } | undefined {
+function responseOf(
+  thrown: unknown,
+): { readonly status: number; readonly headers: Headers; readonly data: unknown } | undefined {
   if (!(thrown instanceof Error) || !('response' in thrown)) return undefined;
   const { response } = thrown;
-  if (typeof response !== 'object' || response === null || !('status' in response) || typeof response.status !== 'number') return undefined;
-  const headers = 'headers' in response && typeof response.headers === 'object' && response.headers !== null ? response.headers : {};
-  const texts = Object.entries(headers).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
-  return { status: response.status, headers: Object.fromEntries(texts), data: 'data' in response ? response.data : undefined };
+  if (
+    typeof response !== 'object' ||
+    response === null ||
+    !('status' in response) ||
+    typeof response.status !== 'number'
+  )
+    return undefined;
+  const headers =
+    'headers' in response && typeof response.headers === 'object' && response.headers !== null ? response.headers : {};
+  const texts = Object.entries(headers).flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, String(value)]],
+  );
+  return {
+    status: response.status,
+    headers: Object.fromEntries(texts),
+    data: 'data' in response ? response.data : undefined,
+  };
 }

@@ -26,7 +26,10 @@ export interface Author {
 }
 
 const installationResponse = z.object({ id: z.int(), app_slug: z.string().min(1) });
-const tokenResponse = z.object({ token: z.string().min(1), expires_at: z.string().refine((text) => !Number.isNaN(Date.parse(text))) });
+const tokenResponse = z.object({
+  token: z.string().min(1),
+  expires_at: z.string().refine((text) => !Number.isNaN(Date.parse(text))),
+});
 const userResponse = z.object({ login: z.string().min(1) });
 
 /** Tokens are renewed this long before they expire. */
@@ -59,13 +62,18 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Clock): GithubIdentit
   const request = asApp(key, send);
   const cache = new Map<string, CachedInstallation>();
   const tokens = new Map<number, Token>();
-  const cachedToken = (repository: Repository): Token | undefined => tokens.get(cache.get(keyOf(repository))?.installation ?? 0);
+  const cachedToken = (repository: Repository): Token | undefined =>
+    tokens.get(cache.get(keyOf(repository))?.installation ?? 0);
 
   const lookUp = async (repository: Repository): Promise<CachedInstallation> => {
     const known = cache.get(keyOf(repository));
     if (known) return known;
     const { owner, name: repo } = repository;
-    const { id: installation, app_slug: slug } = await request('GET /repos/{owner}/{repo}/installation', { owner, repo }, installationResponse);
+    const { id: installation, app_slug: slug } = await request(
+      'GET /repos/{owner}/{repo}/installation',
+      { owner, repo },
+      installationResponse,
+    );
     const found: CachedInstallation = { installation, slug, earlierToken: tokens.get(installation) };
     cache.set(keyOf(repository), found);
     return found;
@@ -75,8 +83,16 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Clock): GithubIdentit
     const { installation } = await lookUp(repository);
     const token = tokens.get(installation);
     if (token && !renew && clock.now() < token.until) return token.text;
-    const fresh = await request('POST /app/installations/{installation}/access_tokens', { installation }, tokenResponse);
-    tokens.set(installation, { text: fresh.token, madeAt: clock.now(), until: Date.parse(fresh.expires_at) - MARGIN_MS });
+    const fresh = await request(
+      'POST /app/installations/{installation}/access_tokens',
+      { installation },
+      tokenResponse,
+    );
+    tokens.set(installation, {
+      text: fresh.token,
+      madeAt: clock.now(),
+      until: Date.parse(fresh.expires_at) - MARGIN_MS,
+    });
     return fresh.token;
   };
 
@@ -92,7 +108,8 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Clock): GithubIdentit
   };
 
   return {
-    authorization: async (repository, renew = false) => `token ${await orNotInstalled(repository, tokenOf(repository, renew))}`,
+    authorization: async (repository, renew = false) =>
+      `token ${await orNotInstalled(repository, tokenOf(repository, renew))}`,
     async waitIfNew(repository) {
       const token = cachedToken(repository);
       if (!token || clock.now() >= token.madeAt + REPLICATION_MS) return false;
@@ -103,7 +120,8 @@ function appIdentity(key: AppKey, send: GithubSend, clock: Clock): GithubIdentit
       const earlier = cache.get(keyOf(repository))?.earlierToken;
       return earlier !== undefined && earlier === cachedToken(repository);
     },
-    isOwnAuthor: async (repository, author) => author?.login === `${(await orNotInstalled(repository, lookUp(repository))).slug}[bot]`,
+    isOwnAuthor: async (repository, author) =>
+      author?.login === `${(await orNotInstalled(repository, lookUp(repository))).slug}[bot]`,
   };
 }
 
@@ -116,7 +134,8 @@ function tokenIdentity(token: string, send: GithubSend): GithubIdentity {
       const call = { route: 'GET /user', authorization, idempotent: true } as const;
       return parseGithubResponse(await send(call), userResponse, call.route).login;
     } catch (thrown) {
-      if (isNotFound(thrown) || (thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_AUTH')) return undefined;
+      if (isNotFound(thrown) || (thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_AUTH'))
+        return undefined;
       self = undefined;
       throw thrown;
     }
@@ -133,11 +152,16 @@ function tokenIdentity(token: string, send: GithubSend): GithubIdentity {
   };
 }
 
-const isNotFound = (thrown: unknown): boolean => thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_NOT_FOUND';
+const isNotFound = (thrown: unknown): boolean =>
+  thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_NOT_FOUND';
 
 function notInstalled({ owner, name }: Repository, cause: unknown): LockkeeperError {
   return new LockkeeperError(
-    { code: 'CODE_HOST', message: `The GitHub App is not installed in ${owner}/${name}.`, hint: 'Install it there, then redeliver the event.' },
+    {
+      code: 'CODE_HOST',
+      message: `The GitHub App is not installed in ${owner}/${name}.`,
+      hint: 'Install it there, then redeliver the event.',
+    },
     { cause },
   );
 }

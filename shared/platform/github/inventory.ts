@@ -47,7 +47,9 @@ export function githubInventory({ key, send, of, apiUrl, sleep }: InventoryOptio
     const route = 'GET /installation/repositories';
     const read = (parameters: Page): Promise<GithubResponse> =>
       untilTokenWorks(() => send({ route, parameters, authorization: `token ${token}`, idempotent: true }), sleep);
-    const listed = (await allPages(read)).flatMap((response) => parseGithubResponse(response, repositoriesPage, route).repositories);
+    const listed = (await allPages(read)).flatMap(
+      (response) => parseGithubResponse(response, repositoriesPage, route).repositories,
+    );
     return listed
       .filter(({ archived }) => !archived)
       .map(({ id, node_id, name, owner, default_branch }) => ({
@@ -59,14 +61,23 @@ export function githubInventory({ key, send, of, apiUrl, sleep }: InventoryOptio
   return {
     async repositories(onError) {
       const route = 'GET /app/installations';
-      const installations = (await allPages((page) => asApp(route, page))).flatMap((response) => parseGithubResponse(response, installationsPage, route));
+      const installations = (await allPages((page) => asApp(route, page))).flatMap((response) =>
+        parseGithubResponse(response, installationsPage, route),
+      );
       const found: InstalledRepository[] = [];
-      for (const { id, suspended_at } of installations) if (!suspended_at) await repositoriesOf(id).then((more) => found.push(...more), onError);
+      for (const { id, suspended_at } of installations)
+        if (!suspended_at) await repositoriesOf(id).then((more) => found.push(...more), onError);
       return found;
     },
-    states: async (repositories) => (repositories[0] ? repositoryStates(of(repositories[0].repository), apiUrl, repositories) : []),
+    states: async (repositories) =>
+      repositories[0] ? repositoryStates(of(repositories[0].repository), apiUrl, repositories) : [],
     async pusher(repository, branch, commit) {
-      const listed = await orAbsent(of(repository).request({ route: 'GET /activity', parameters: { ref: `refs/heads/${branch}`, per_page: 10 } }, activities));
+      const listed = await orAbsent(
+        of(repository).request(
+          { route: 'GET /activity', parameters: { ref: `refs/heads/${branch}`, per_page: 10 } },
+          activities,
+        ),
+      );
       return listed?.find(({ after }) => after === commit)?.actor?.login;
     },
   };

@@ -33,7 +33,10 @@ const editsResponse = z.object({
           issue: z
             .object({
               userContentEdits: z
-                .object({ pageInfo: z.object({ hasNextPage: z.boolean(), endCursor: z.string().nullish() }), nodes: z.array(editNode.nullable()).nullish() })
+                .object({
+                  pageInfo: z.object({ hasNextPage: z.boolean(), endCursor: z.string().nullish() }),
+                  nodes: z.array(editNode.nullable()).nullish(),
+                })
                 .nullish(),
             })
             .nullish(),
@@ -55,7 +58,11 @@ export interface IssueEditsQuery {
 }
 
 /** Lists edits newest first, including the first one older than `since`. @throws LockkeeperError CODE_HOST on a GraphQL error. */
-export async function issueEdits(api: RepositoryApi, { repository, number, apiUrl, wrote }: IssueEditsQuery, since?: string): Promise<IssueEdit[]> {
+export async function issueEdits(
+  api: RepositoryApi,
+  { repository, number, apiUrl, wrote }: IssueEditsQuery,
+  since?: string,
+): Promise<IssueEdit[]> {
   const found: IssueEdit[] = [];
   let after: string | null = null;
   for (let page = 0; page < maxPages; page += 1) {
@@ -64,7 +71,8 @@ export async function issueEdits(api: RepositoryApi, { repository, number, apiUr
       { route: 'POST /graphql', parameters: { baseUrl: graphqlBase(apiUrl), query, variables }, repeatable: true },
       editsResponse,
     );
-    if (response.errors !== undefined && !response.errors.every(({ type }) => type === 'NOT_FOUND')) throw historyError(number, response.errors[0]?.message);
+    if (response.errors !== undefined && !response.errors.every(({ type }) => type === 'NOT_FOUND'))
+      throw historyError(number, response.errors[0]?.message);
     const edits = response.data?.repository?.issue?.userContentEdits;
     for (const node of edits?.nodes ?? []) {
       if (!node) continue;
@@ -77,7 +85,10 @@ export async function issueEdits(api: RepositoryApi, { repository, number, apiUr
   return found;
 }
 
-async function editOf({ editedAt, diff, editor }: z.infer<typeof editNode>, wrote: IssueEditsQuery['wrote']): Promise<IssueEdit> {
+async function editOf(
+  { editedAt, diff, editor }: z.infer<typeof editNode>,
+  wrote: IssueEditsQuery['wrote'],
+): Promise<IssueEdit> {
   const body = diff === null || diff === undefined ? null : withLineFeeds(diff);
   if (!editor) return { at: editedAt, by: null, body };
   const author = authorOf(editor);
@@ -94,4 +105,7 @@ export function authorOf({ __typename, login }: { readonly __typename: string; r
 export const graphqlBase = (apiUrl: string): string => apiUrl.replace(/\/api\/v3\/?$/, '/api').replace(/\/+$/, '');
 
 const historyError = (number: number, message = 'no reason given'): LockkeeperError =>
-  new LockkeeperError({ code: 'CODE_HOST', message: `Cannot read the edit history of issue #${number} from GitHub: ${message}` });
+  new LockkeeperError({
+    code: 'CODE_HOST',
+    message: `Cannot read the edit history of issue #${number} from GitHub: ${message}`,
+  });

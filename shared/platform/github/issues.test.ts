@@ -13,7 +13,12 @@ const { privateKey } = generateKeyPairSync('rsa', {
   privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
   publicKeyEncoding: { type: 'spki', format: 'pem' },
 });
-const repository: Repository = { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' };
+const repository: Repository = {
+  id: String(demo.repositoryId),
+  owner: demo.owner,
+  name: demo.repository,
+  defaultBranch: 'main',
+};
 const made = { title: 'Dashboard', body: `${rootMarker}\nhello`, label: 'lockkeeper', marker: rootPattern };
 
 let sim: Sim;
@@ -21,7 +26,8 @@ let issues: HostIssues;
 beforeEach(async () => {
   sim = await startSim();
   const clock = manualClock(Date.now());
-  issues = githubCodeHost({ baseUrl: sim.urls.github, credentials: { appId: 1_204_512, privateKey }, clock }).issues as HostIssues;
+  issues = githubCodeHost({ baseUrl: sim.urls.github, credentials: { appId: 1_204_512, privateKey }, clock })
+    .issues as HostIssues;
 });
 afterEach(() => sim.stop());
 
@@ -30,9 +36,17 @@ const problemOf = (promise: Promise<unknown>) => promise.then(() => undefined, a
 describe('issues at GitHub', () => {
   it('are created, found by label and marker, and updated', async () => {
     const { number } = await issues.create(repository, made);
-    expect(await issues.find(repository, 'lockkeeper', rootPattern)).toMatchObject([{ number, open: true, title: 'Dashboard', body: made.body }]);
-    expect(await issues.write(repository, number, { body: `${rootMarker}\nbye`, title: 'Another', open: false })).toBe(true);
-    expect(await issues.read(repository, number)).toMatchObject({ open: false, title: 'Another', body: `${rootMarker}\nbye` });
+    expect(await issues.find(repository, 'lockkeeper', rootPattern)).toMatchObject([
+      { number, open: true, title: 'Dashboard', body: made.body },
+    ]);
+    expect(await issues.write(repository, number, { body: `${rootMarker}\nbye`, title: 'Another', open: false })).toBe(
+      true,
+    );
+    expect(await issues.read(repository, number)).toMatchObject({
+      open: false,
+      title: 'Another',
+      body: `${rootMarker}\nbye`,
+    });
     expect(await issues.find(repository, 'another', rootPattern)).toEqual([]);
   });
 
@@ -64,7 +78,11 @@ describe('issues at GitHub', () => {
     });
     expect(await problemOf(issues.create(repository, made))).toMatchObject({ code: 'ISSUES_OFF' });
     sim.control.edit('github.issues', { on: true });
-    sim.control.rule({ provider: 'github', on: 'PATCH /repos/*/*/issues/*', fail: { status: 403, message: 'Resource not accessible by integration' } });
+    sim.control.rule({
+      provider: 'github',
+      on: 'PATCH /repos/*/*/issues/*',
+      fail: { status: 403, message: 'Resource not accessible by integration' },
+    });
     expect(await problemOf(issues.write(repository, number, { body: 'x' }))).toMatchObject({
       code: 'ISSUES_OFF',
       message: 'Cannot use issues in acme/storefront: the GitHub App lacks permission to write issues.',
@@ -75,7 +93,11 @@ describe('issues at GitHub', () => {
     const { number } = await issues.create(repository, made);
     expect(await issues.edits(repository, number)).toEqual([]);
     for (let count = 0; count < 45; count += 1)
-      sim.control.edit('github.editIssue', { number, author: count % 2 ? 'kim' : 'robin', body: `${rootMarker}\r\n${count}` });
+      sim.control.edit('github.editIssue', {
+        number,
+        author: count % 2 ? 'kim' : 'robin',
+        body: `${rootMarker}\r\n${count}`,
+      });
     const edits = await issues.edits(repository, number);
     expect(edits).toHaveLength(46);
     expect(edits[0]).toMatchObject({ by: { login: 'robin', type: 'User', ours: false }, body: `${rootMarker}\n44` });

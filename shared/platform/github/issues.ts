@@ -32,9 +32,14 @@ export function githubIssues({ of, wrote, apiUrl }: IssuesOptions): HostIssues {
   const findOwnIssues = async (repository: Repository, label: string, marker: RegExp): Promise<Issue[]> => {
     const parameters = { labels: label, state: 'all', sort: 'created', direction: 'asc' };
     const found: Issue[] = [];
-    for await (const one of of(repository).list({ route: 'GET /issues', parameters }, z.array(issueResponse), (page) => page)) {
+    for await (const one of of(repository).list(
+      { route: 'GET /issues', parameters },
+      z.array(issueResponse),
+      (page) => page,
+    )) {
       const [first = ''] = withLineFeeds(one.body ?? '').split('\n', 1);
-      if (one.pull_request === undefined && marker.test(first) && (await wrote(repository, one.user))) found.push(issueOf(one));
+      if (one.pull_request === undefined && marker.test(first) && (await wrote(repository, one.user)))
+        found.push(issueOf(one));
     }
     return found.sort((a, b) => a.number - b.number);
   };
@@ -42,33 +47,49 @@ export function githubIssues({ of, wrote, apiUrl }: IssuesOptions): HostIssues {
   return {
     find: (repository, label, marker) => requireIssuesEnabled(repository, findOwnIssues(repository, label, marker)),
     async create(repository, { title, body, label, marker }) {
-      const create = of(repository).request({ route: 'POST /issues', parameters: { title, body, labels: [label] } }, issueResponse);
+      const create = of(repository).request(
+        { route: 'POST /issues', parameters: { title, body, labels: [label] } },
+        issueResponse,
+      );
       const created = create.then(({ number }) => ({ id: number }));
       const { id } = await requireIssuesEnabled(
         repository,
-        createOrFind(created, async () => (await findOwnIssues(repository, label, marker)).find(({ open }) => open)?.number),
+        createOrFind(
+          created,
+          async () => (await findOwnIssues(repository, label, marker)).find(({ open }) => open)?.number,
+        ),
       );
       const issue = await create.catch(() => undefined);
       return issue ? issueOf(issue) : { number: id, open: true, title, body, updatedAt: '' };
     },
     async read(repository, number) {
       const found = await orAbsent(
-        requireIssuesEnabled(repository, of(repository).request({ route: 'GET /issues/{number}', parameters: { number } }, issueResponse)),
+        requireIssuesEnabled(
+          repository,
+          of(repository).request({ route: 'GET /issues/{number}', parameters: { number } }, issueResponse),
+        ),
       );
       return found && isSameIssue(found, repository, number) ? issueOf(found) : undefined;
     },
     async write(repository, number, { open, ...change }) {
       const state = open === undefined ? {} : { state: open ? 'open' : 'closed' };
-      const written = of(repository).request({ route: 'PATCH /issues/{number}', parameters: { number, ...change, ...state } }, issueResponse);
+      const written = of(repository).request(
+        { route: 'PATCH /issues/{number}', parameters: { number, ...change, ...state } },
+        issueResponse,
+      );
       return (await orAbsent(requireIssuesEnabled(repository, written))) !== undefined;
     },
-    edits: (repository, number, since) => issueEdits(of(repository), { repository, number, apiUrl, wrote: (author) => wrote(repository, author) }, since),
+    edits: (repository, number, since) =>
+      issueEdits(of(repository), { repository, number, apiUrl, wrote: (author) => wrote(repository, author) }, since),
   };
 }
 
 /** GitHub redirects a transferred issue to its new repository. */
-const isSameIssue = ({ number, repository_url }: IssueResponse, { owner, name }: Repository, requested: number): boolean =>
-  number === requested && repository_url.toLowerCase().endsWith(`/repos/${owner}/${name}`.toLowerCase());
+const isSameIssue = (
+  { number, repository_url }: IssueResponse,
+  { owner, name }: Repository,
+  requested: number,
+): boolean => number === requested && repository_url.toLowerCase().endsWith(`/repos/${owner}/${name}`.toLowerCase());
 
 const issueOf = ({ number, state, title, body, updated_at }: IssueResponse): Issue => ({
   number,
@@ -88,6 +109,9 @@ async function requireIssuesEnabled<T>({ owner, name }: Repository, response: Pr
     const off = status === 410 && /disabled/i.test(thrown.problem.message);
     if (!off && status !== 403) throw thrown;
     const why = off ? 'issues are turned off' : 'the GitHub App lacks permission to write issues';
-    throw new LockkeeperError({ code: 'ISSUES_OFF', message: `Cannot use issues in ${owner}/${name}: ${why}.`, details: { status } }, { cause: thrown });
+    throw new LockkeeperError(
+      { code: 'ISSUES_OFF', message: `Cannot use issues in ${owner}/${name}: ${why}.`, details: { status } },
+      { cause: thrown },
+    );
   }
 }

@@ -4,9 +4,15 @@ import type { Prefetched, PrefetchedFile, PrefetchQuery, PullRequest, Repository
 import type { RepositoryApi } from './api.ts';
 import { authorOf, graphqlBase } from './issue-edits.ts';
 
-const blobEntry = z.object({ mode: z.int(), oid: z.string(), object: z.object({ text: z.string().nullish() }).nullable() });
+const blobEntry = z.object({
+  mode: z.int(),
+  oid: z.string(),
+  object: z.object({ text: z.string().nullish() }).nullable(),
+});
 const entry = blobEntry.extend({
-  object: z.object({ text: z.string().nullish(), entries: z.array(blobEntry.extend({ name: z.string() })).nullish() }).nullable(),
+  object: z
+    .object({ text: z.string().nullish(), entries: z.array(blobEntry.extend({ name: z.string() })).nullish() })
+    .nullable(),
 });
 const commitNode = z.looseObject({ oid: z.string().min(1) });
 const pullNode = z.object({
@@ -37,14 +43,23 @@ const cleanResponse = z.object({
  * https://docs.github.com/en/graphql/reference/objects#repository
  * @returns undefined if the repository, its default branch or the pull request is missing, or GitHub reports an error.
  */
-export async function prefetch(api: RepositoryApi, apiUrl: string, asked: Repository, wanted: PrefetchQuery): Promise<Prefetched | undefined> {
+export async function prefetch(
+  api: RepositoryApi,
+  apiUrl: string,
+  asked: Repository,
+  wanted: PrefetchQuery,
+): Promise<Prefetched | undefined> {
   const parameters = { baseUrl: graphqlBase(apiUrl), ...prefetchRequest(asked, wanted) };
-  const { data: response } = cleanResponse.safeParse(await api.request({ route: 'POST /graphql', parameters, repeatable: true }, z.unknown()));
+  const { data: response } = cleanResponse.safeParse(
+    await api.request({ route: 'POST /graphql', parameters, repeatable: true }, z.unknown()),
+  );
   if (!response) return undefined;
   const { databaseId, name, owner, defaultBranchRef: branch, pullRequest, ...commits } = response.data.repository;
   const files = [
     ...filesOf('tip', branch.target, wanted.atTip),
-    ...Object.values(wanted.atCommits).flatMap((paths, index) => filesOf(`commit${index}`, commits[`commit${index}`], paths)),
+    ...Object.values(wanted.atCommits).flatMap((paths, index) =>
+      filesOf(`commit${index}`, commits[`commit${index}`], paths),
+    ),
   ];
   return {
     repository: { id: String(databaseId), owner: owner.login, name, defaultBranch: branch.name },
@@ -55,7 +70,10 @@ export async function prefetch(api: RepositoryApi, apiUrl: string, asked: Reposi
 }
 
 /** Paths and commits are passed as variables, never as query text. */
-export function prefetchRequest({ owner, name }: Repository, { pullRequest, atTip, atCommits }: PrefetchQuery): { query: string; variables: object } {
+export function prefetchRequest(
+  { owner, name }: Repository,
+  { pullRequest, atTip, atCommits }: PrefetchQuery,
+): { query: string; variables: object } {
   const declared: [name: string, type: string, value: string | number][] = [];
   const variable = (key: string, type: string, value: string | number): string => {
     declared.push([key, type, value]);
@@ -64,16 +82,22 @@ export function prefetchRequest({ owner, name }: Repository, { pullRequest, atTi
   const blob = '... on Blob { text }';
   const fields = `mode oid object { ${blob} ... on Tree { entries { name mode oid object { ${blob} } } } }`;
   const commit = (alias: string, paths: readonly string[]): string => {
-    const files = paths.map((path, index) => `${alias}_${index}: file(path: ${variable(`${alias}_${index}`, 'String', path)}) { ${fields} }`);
+    const files = paths.map(
+      (path, index) => `${alias}_${index}: file(path: ${variable(`${alias}_${index}`, 'String', path)}) { ${fields} }`,
+    );
     return `{ ... on Commit { oid ${files.join(' ')} } }`;
   };
-  const pullFields = 'number state headRefOid headRefName headRepository { databaseId } baseRefName author { __typename login }';
+  const pullFields =
+    'number state headRefOid headRefName headRepository { databaseId } baseRefName author { __typename login }';
   const selection = [
     `repository(owner: ${variable('owner', 'String', owner)}, name: ${variable('name', 'String', name)}) {`,
     `databaseId name owner { login } defaultBranchRef { name target ${commit('tip', atTip)} }`,
-    ...(pullRequest === undefined ? [] : [`pullRequest(number: ${variable('number', 'Int', pullRequest)}) { ${pullFields} }`]),
+    ...(pullRequest === undefined
+      ? []
+      : [`pullRequest(number: ${variable('number', 'Int', pullRequest)}) { ${pullFields} }`]),
     ...Object.entries(atCommits).map(
-      ([sha, paths], index) => `commit${index}: object(oid: ${variable(`commit${index}`, 'GitObjectID', sha)}) ${commit(`commit${index}`, paths)}`,
+      ([sha, paths], index) =>
+        `commit${index}: object(oid: ${variable(`commit${index}`, 'GitObjectID', sha)}) ${commit(`commit${index}`, paths)}`,
     ),
     '}',
   ];
@@ -103,11 +127,16 @@ const regularModes: readonly number[] = [0o100644, 0o100755];
 /** GraphQL returns text, which may be truncated or re-encoded, and does not follow links. Only text that matches its blob id is used. */
 function exactFile(commit: string, path: string, { mode, oid, object }: z.infer<typeof blobEntry>): PrefetchedFile[] {
   const content = Buffer.from(object?.text ?? '');
-  const isExact = regularModes.includes(mode) && createHash('sha1').update(`blob ${content.length}\0`).update(content).digest('hex') === oid;
+  const isExact =
+    regularModes.includes(mode) &&
+    createHash('sha1').update(`blob ${content.length}\0`).update(content).digest('hex') === oid;
   return isExact ? [{ commit, path, content }] : [];
 }
 
-function pullRequestOf({ number, state, headRefOid, headRefName, headRepository, baseRefName, author }: z.infer<typeof pullNode>, own: number): PullRequest {
+function pullRequestOf(
+  { number, state, headRefOid, headRefName, headRepository, baseRefName, author }: z.infer<typeof pullNode>,
+  own: number,
+): PullRequest {
   return {
     number,
     open: state === 'OPEN',

@@ -33,8 +33,14 @@ export async function pullRequestsWithHead(api: RepositoryApi, commit: string): 
  * Finds the pull request that merged this commit into `branch`. Prefers a matching `merge_commit_sha` (merge, squash or rebase), then the most
  * recent merge.
  */
-export async function pullRequestMergedAs(api: RepositoryApi, commit: string, branch: string): Promise<number | undefined> {
-  const merged = (await pullRequestsContaining(api, commit)).filter(({ merged_at, base }) => merged_at && base.ref === branch);
+export async function pullRequestMergedAs(
+  api: RepositoryApi,
+  commit: string,
+  branch: string,
+): Promise<number | undefined> {
+  const merged = (await pullRequestsContaining(api, commit)).filter(
+    ({ merged_at, base }) => merged_at && base.ref === branch,
+  );
   const exact = merged.find(({ merge_commit_sha }) => merge_commit_sha === commit);
   return (exact ?? merged.toSorted((a, b) => String(a.merged_at).localeCompare(String(b.merged_at))).at(-1))?.number;
 }
@@ -42,7 +48,11 @@ export async function pullRequestMergedAs(api: RepositoryApi, commit: string, br
 async function pullRequestsContaining(api: RepositoryApi, commit: string): Promise<z.infer<typeof pullResponse>[]> {
   const found: z.infer<typeof pullResponse>[] = [];
   try {
-    const listed = api.list({ route: 'GET /commits/{commit}/pulls', parameters: { commit } }, z.array(pullResponse), (page) => page);
+    const listed = api.list(
+      { route: 'GET /commits/{commit}/pulls', parameters: { commit } },
+      z.array(pullResponse),
+      (page) => page,
+    );
     for await (const pull of listed) found.push(pull);
   } catch (thrown) {
     if (!isUnknownCommit(thrown)) throw thrown;
@@ -64,4 +74,5 @@ function pullRequestOf({ number, state, head, base, user, merged_at }: z.infer<t
 /** GitHub returns 422 for a commit that is not in the repository. */
 const isUnknownCommit = (thrown: unknown): boolean =>
   thrown instanceof LockkeeperError &&
-  (thrown.code === 'PROVIDER_NOT_FOUND' || (thrown.code === 'PROVIDER_INVALID' && /no commit found/i.test(thrown.problem.message)));
+  (thrown.code === 'PROVIDER_NOT_FOUND' ||
+    (thrown.code === 'PROVIDER_INVALID' && /no commit found/i.test(thrown.problem.message)));

@@ -35,14 +35,27 @@ export interface RegisteredApp {
 /** Exchanges the one-time code for the new App's credentials. GitHub returns them only once. */
 export async function convertManifest(send: GithubSend, code: string): Promise<RegisteredApp> {
   const route = 'POST /app-manifests/{code}/conversions';
-  const app = parseGithubResponse(await send({ route, displayName: route, parameters: { code }, idempotent: false }), conversion, route);
-  return { key: { appId: String(app.id), privateKey: app.pem }, webhookSecret: app.webhook_secret, installUrl: installPage(app) };
+  const app = parseGithubResponse(
+    await send({ route, displayName: route, parameters: { code }, idempotent: false }),
+    conversion,
+    route,
+  );
+  return {
+    key: { appId: String(app.id), privateKey: app.pem },
+    webhookSecret: app.webhook_secret,
+    installUrl: installPage(app),
+  };
 }
 
 /** Returns the page on which an owner installs the App. */
-export const readInstallUrl = async (key: AppKey, send: GithubSend): Promise<string> => installPage(await asApp(key, send)('GET /app', {}, appPage));
+export const readInstallUrl = async (key: AppKey, send: GithubSend): Promise<string> =>
+  installPage(await asApp(key, send)('GET /app', {}, appPage));
 
-export async function configureWebhook(key: AppKey, send: GithubSend, hook: { readonly url: string; readonly secret: string }): Promise<void> {
+export async function configureWebhook(
+  key: AppKey,
+  send: GithubSend,
+  hook: { readonly url: string; readonly secret: string },
+): Promise<void> {
   // Octokit takes a top-level `url` parameter as the request's URL.
   await sendAsApp(key, send)('PATCH /app/hook/config', { data: { ...hook, content_type: 'json', insecure_ssl: '0' } });
 }

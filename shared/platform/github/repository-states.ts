@@ -33,7 +33,10 @@ const pullNode = z.object({
 const repositoryNode = z.object({
   pushedAt: z.iso.datetime().nullish(),
   defaultBranchRef: z.object({ name: z.string().min(1), target: z.object({ oid: z.string().min(1) }) }).nullish(),
-  pullRequests: z.object({ pageInfo: z.object({ hasNextPage: z.boolean(), endCursor: z.string().nullish() }), nodes: z.array(pullNode.nullable()) }),
+  pullRequests: z.object({
+    pageInfo: z.object({ hasNextPage: z.boolean(), endCursor: z.string().nullish() }),
+    nodes: z.array(pullNode.nullable()),
+  }),
 });
 const statesResponse = z.object({
   data: z.object({ nodes: z.array(repositoryNode.nullable()) }).nullish(),
@@ -44,13 +47,24 @@ const statesResponse = z.object({
  * Reads the default branch and open pull requests of several repositories of one installation.
  * @throws LockkeeperError CODE_HOST if GitHub returns no data, as when the query is rate limited.
  */
-export async function repositoryStates(api: RepositoryApi, apiUrl: string, repositories: readonly InstalledRepository[]): Promise<RepositoryState[]> {
+export async function repositoryStates(
+  api: RepositoryApi,
+  apiUrl: string,
+  repositories: readonly InstalledRepository[],
+): Promise<RepositoryState[]> {
   const baseUrl = graphqlBase(apiUrl);
   const read = async (ids: readonly string[], after: string | null = null) => {
-    const call = { route: 'POST /graphql', parameters: { baseUrl, query, variables: { ids, after } }, repeatable: true } as const;
+    const call = {
+      route: 'POST /graphql',
+      parameters: { baseUrl, query, variables: { ids, after } },
+      repeatable: true,
+    } as const;
     const { data, errors } = await api.request(call, statesResponse);
     if (data) return data.nodes;
-    throw new LockkeeperError({ code: 'CODE_HOST', message: `Cannot read branches and pull requests from GitHub: ${errors?.[0]?.message ?? 'no data'}` });
+    throw new LockkeeperError({
+      code: 'CODE_HOST',
+      message: `Cannot read branches and pull requests from GitHub: ${errors?.[0]?.message ?? 'no data'}`,
+    });
   };
   const nodes = await read(repositories.map(({ node }) => node));
   const states: RepositoryState[] = [];
@@ -63,12 +77,25 @@ export async function repositoryStates(api: RepositoryApi, apiUrl: string, repos
       page = page.pageInfo.hasNextPage ? (await read([node], page.pageInfo.endCursor))[0]?.pullRequests : undefined;
     }
     const { name: defaultBranch, target } = first.defaultBranchRef;
-    states.push({ repository: { ...repository, defaultBranch }, tip: target.oid, pushedAt: first.pushedAt ? Date.parse(first.pushedAt) : 0, pulls });
+    states.push({
+      repository: { ...repository, defaultBranch },
+      tip: target.oid,
+      pushedAt: first.pushedAt ? Date.parse(first.pushedAt) : 0,
+      pulls,
+    });
   }
   return states;
 }
 
-function pullRequestOf({ number, headRefOid, headRefName, baseRefName, isCrossRepository, updatedAt, author }: z.infer<typeof pullNode>): OpenPullRequest {
+function pullRequestOf({
+  number,
+  headRefOid,
+  headRefName,
+  baseRefName,
+  isCrossRepository,
+  updatedAt,
+  author,
+}: z.infer<typeof pullNode>): OpenPullRequest {
   const bot = author?.__typename === 'Bot';
   return {
     number,

@@ -15,7 +15,14 @@ const repositoryResponse = z.object({
 
 export async function repositoryAt(api: RepositoryApi): Promise<Repository | undefined> {
   const response = await orAbsent(api.request({ route: 'GET ' }, repositoryResponse));
-  return response && { id: String(response.id), owner: response.owner.login, name: response.name, defaultBranch: response.default_branch };
+  return (
+    response && {
+      id: String(response.id),
+      owner: response.owner.login,
+      name: response.name,
+      defaultBranch: response.default_branch,
+    }
+  );
 }
 
 /**
@@ -26,18 +33,30 @@ export async function repositoryAt(api: RepositoryApi): Promise<Repository | und
 export async function fileAt(api: RepositoryApi, path: string, commit: string): Promise<FileContent> {
   const encoded = path.split('/').map(encodeURIComponent).join('/');
   try {
-    const response = await api.send({ route: `GET /contents/${encoded}`, parameters: { ref: commit }, accept: 'application/vnd.github.raw+json' });
+    const response = await api.send({
+      route: `GET /contents/${encoded}`,
+      parameters: { ref: commit },
+      accept: 'application/vnd.github.raw+json',
+    });
     return response.contentType.startsWith('application/json') ? 'not-a-file' : response.bytes;
   } catch (thrown) {
     // Its reader refuses it for its size. An error of the code host would be retried instead.
     if (thrown instanceof LockkeeperError && thrown.cause instanceof ResponseTooLarge) return thrown.cause.head();
-    if (thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_NOT_FOUND' && !/no commit found/i.test(thrown.problem.message)) return undefined;
+    if (
+      thrown instanceof LockkeeperError &&
+      thrown.code === 'PROVIDER_NOT_FOUND' &&
+      !/no commit found/i.test(thrown.problem.message)
+    )
+      return undefined;
     throw thrown;
   }
 }
 
 const refResponse = z.object({ object: z.object({ sha: z.string().min(1) }) });
-const compareResponse = z.object({ status: z.enum(['identical', 'ahead', 'behind', 'diverged']), merge_base_commit: z.object({ sha: z.string().min(1) }) });
+const compareResponse = z.object({
+  status: z.enum(['identical', 'ahead', 'behind', 'diverged']),
+  merge_base_commit: z.object({ sha: z.string().min(1) }),
+});
 
 /** Uses the refs endpoint, because the branches endpoint follows renames. */
 export async function branchTip(api: RepositoryApi, branch: string): Promise<string | undefined> {
@@ -72,4 +91,9 @@ export async function mergeBaseOf(api: RepositoryApi, commit: string, base: stri
 
 /** The commit list is unused, so request the smallest page. */
 const compareCommits = (api: RepositoryApi, commit: string, base: string) =>
-  orAbsent(api.request({ route: 'GET /compare/{base}...{commit}', parameters: { base, commit, per_page: 1 } }, compareResponse));
+  orAbsent(
+    api.request(
+      { route: 'GET /compare/{base}...{commit}', parameters: { base, commit, per_page: 1 } },
+      compareResponse,
+    ),
+  );

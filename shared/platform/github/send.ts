@@ -64,7 +64,12 @@ const causeOf = ({ displayName }: GithubCall, { cause }: FailedCall): ErrorOptio
 /** Creates a client without logging or credentials. Each call supplies its own authorization. */
 function octokitOf({ baseUrl, fetch: send = fetch }: GithubTransport): Octokit {
   const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
-  return new Octokit({ baseUrl: baseUrl.replace(/\/+$/, ''), userAgent: 'lockkeeper', log: silent, request: { fetch: send } });
+  return new Octokit({
+    baseUrl: baseUrl.replace(/\/+$/, ''),
+    userAgent: 'lockkeeper',
+    log: silent,
+    request: { fetch: send },
+  });
 }
 
 /**
@@ -88,11 +93,16 @@ export function githubSend(transport: GithubTransport): GithubSend {
           accept: call.accept ?? 'application/vnd.github+json',
           'x-github-api-version': '2022-11-28',
         },
-        request: { signal: deadline, parseSuccessResponseBody: false, ...(call.manualRedirect ? { redirect: 'manual' } : {}) },
+        request: {
+          signal: deadline,
+          parseSuccessResponseBody: false,
+          ...(call.manualRedirect ? { redirect: 'manual' } : {}),
+        },
       });
       const [, next] = /<([^>]*)>\s*;\s*rel="next"/.exec(headers.link ?? '') ?? [];
       const bytes = await readBytes(data, call.maxBytes);
-      const limited = call.route === 'POST /graphql' ? graphqlRateLimit(headers, bytes, transport.clock.now()) : undefined;
+      const limited =
+        call.route === 'POST /graphql' ? graphqlRateLimit(headers, bytes, transport.clock.now()) : undefined;
       if (limited) return limited;
       return {
         bytes,
@@ -123,7 +133,11 @@ export function githubSend(transport: GithubTransport): GithubSend {
       const response = await attempt(call);
       if (!('failed' in response)) return response;
       if (response.failed === 'timed-out' || response.failed === 'unreadable') throw failure(call, response);
-      const next = nextStep({ ...response.step, idempotent: call.idempotent, attempt: count }, retries, transport.clock.now());
+      const next = nextStep(
+        { ...response.step, idempotent: call.idempotent, attempt: count },
+        retries,
+        transport.clock.now(),
+      );
       if (next.step === 'again') throw failure(call, response, next.at);
       if (next.step === 'give-up') throw failure(call, response);
       await transport.clock.sleep(next.ms);

@@ -13,18 +13,34 @@ const DOWNLOAD_MS = 25_000;
  * Downloads a commit's tarball. GitHub redirects to another host with a token in the URL, so the download omits the App's token and errors
  * omit the URL. https://docs.github.com/en/rest/repos/contents#download-a-repository-archive-tar
  */
-export async function tarballOf(of: (repository: Repository) => RepositoryApi, send: GithubSend, repository: Repository, commit: string): Promise<Uint8Array> {
+export async function tarballOf(
+  of: (repository: Repository) => RepositoryApi,
+  send: GithubSend,
+  repository: Repository,
+  commit: string,
+): Promise<Uint8Array> {
   const { owner, name } = repository;
   const first = await downloadUrl(of(repository), commit);
   // A renamed repository redirects to the API instead of the download.
-  const renamed = first && /\/repositories\/\d+\//.test(first.pathname) ? await repositoryAt(of(repository)) : undefined;
+  const renamed =
+    first && /\/repositories\/\d+\//.test(first.pathname) ? await repositoryAt(of(repository)) : undefined;
   const to = renamed ? await downloadUrl(of(renamed), commit) : first;
   if (to?.protocol !== 'https:' && !isLoopback(to))
-    throw new LockkeeperError({ code: 'CODE_HOST', message: `GitHub did not return a valid download URL for ${owner}/${name}.` });
+    throw new LockkeeperError({
+      code: 'CODE_HOST',
+      message: `GitHub did not return a valid download URL for ${owner}/${name}.`,
+    });
   try {
     const displayName = `the files of ${owner}/${name}`;
     return (
-      await send({ route: `GET ${escapeBraces(to as URL)}`, displayName, accept: '*/*', idempotent: true, maxBytes: maxSourceBytes, timeoutMs: DOWNLOAD_MS })
+      await send({
+        route: `GET ${escapeBraces(to as URL)}`,
+        displayName,
+        accept: '*/*',
+        idempotent: true,
+        maxBytes: maxSourceBytes,
+        timeoutMs: DOWNLOAD_MS,
+      })
     ).bytes;
   } catch (thrown) {
     if (thrown instanceof LockkeeperError && thrown.cause instanceof ResponseTooLarge) throw sourceTooLarge();
@@ -38,7 +54,9 @@ async function downloadUrl(api: RepositoryApi, commit: string): Promise<URL | un
 }
 
 /** Plain HTTP is allowed only on loopback, for the fake GitHub. */
-const isLoopback = (to: URL | undefined): boolean => to?.protocol === 'http:' && ['localhost', '127.0.0.1', '[::1]'].includes(to.hostname);
+const isLoopback = (to: URL | undefined): boolean =>
+  to?.protocol === 'http:' && ['localhost', '127.0.0.1', '[::1]'].includes(to.hostname);
 
 /** Octokit would treat braces as a URL template. */
-const escapeBraces = (to: URL): `http${string}` => to.href.replaceAll('{', '%7B').replaceAll('}', '%7D') as `http${string}`;
+const escapeBraces = (to: URL): `http${string}` =>
+  to.href.replaceAll('{', '%7B').replaceAll('}', '%7D') as `http${string}`;

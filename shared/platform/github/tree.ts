@@ -4,7 +4,13 @@ import { maxEntries } from '../../iac/checkout/tar-file.ts';
 import type { RepositoryApi } from './api.ts';
 
 /** https://docs.github.com/en/rest/git/trees#get-a-tree */
-const entry = z.object({ path: z.string(), mode: z.string(), type: z.enum(['blob', 'tree', 'commit']), sha: z.string(), size: z.number().default(0) });
+const entry = z.object({
+  path: z.string(),
+  mode: z.string(),
+  type: z.enum(['blob', 'tree', 'commit']),
+  sha: z.string(),
+  size: z.number().default(0),
+});
 const treeResponse = z.object({ tree: z.array(entry), truncated: z.boolean() });
 
 export type TreeEntry = z.infer<typeof entry>;

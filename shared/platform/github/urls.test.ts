@@ -10,6 +10,11 @@ it.each([
   expect(githubSiteUrl(api)).toBe(site);
 });
 
-it.each(['git.example.com', 'http://git.example.com', 'https://github.com/acme', 'https://user:password@git.example.com'])('refuses %s', (url) => {
+it.each([
+  'git.example.com',
+  'http://git.example.com',
+  'https://github.com/acme',
+  'https://user:password@git.example.com',
+])('refuses %s', (url) => {
   expect(() => githubApiUrl(url)).toThrow('HTTPS');
 });

@@ -17,7 +17,10 @@ export function githubApiUrl(siteUrl: string): string {
   const url = URL.canParse(siteUrl) ? new URL(siteUrl) : undefined;
   const secure = url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback(url));
   if (!secure || url.href.replace(/(\/api\/v3)?\/?$/, '') !== url.origin)
-    throw new LockkeeperError({ code: 'USAGE', message: 'The GitHub URL must use HTTPS and name only a host, such as https://github.example.com.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: 'The GitHub URL must use HTTPS and name only a host, such as https://github.example.com.',
+    });
   const [, site] = hostedByGithub.exec(url.hostname) ?? [];
   return site ? `https://api.${site}` : `${url.origin}/api/v3`;
 }

@@ -23,7 +23,11 @@ interface Merge {
 }
 
 /** Returns the users who opened, queued or merged the commit's pull request, or any other in the same merge queue group. */
-export async function mergeParticipants(api: RepositoryApi, commit: string, branch: string): Promise<readonly string[]> {
+export async function mergeParticipants(
+  api: RepositoryApi,
+  commit: string,
+  branch: string,
+): Promise<readonly string[]> {
   const number = await pullRequestMergedAs(api, commit, branch);
   if (number === undefined) return [];
   const merge = await readMerge(api, number);
@@ -42,10 +46,18 @@ export async function mergeParticipants(api: RepositoryApi, commit: string, bran
 async function readMerge(api: RepositoryApi, number: number): Promise<Merge> {
   const pull = await api.request({ route: 'GET /pulls/{number}', parameters: { number } }, pullResponse);
   const queuedBy: z.infer<typeof account>[] = [];
-  for await (const { event, actor } of api.list({ route: 'GET /issues/{number}/timeline', parameters: { number } }, timelinePage, (page) => page)) {
+  for await (const { event, actor } of api.list(
+    { route: 'GET /issues/{number}/timeline', parameters: { number } },
+    timelinePage,
+    (page) => page,
+  )) {
     if (event === 'added_to_merge_queue') queuedBy.push(actor);
   }
-  return { logins: [pull.user, pull.merged_by, ...queuedBy].flatMap((one) => one?.login ?? []), queued: queuedBy.length > 0, at: pull.merged_at };
+  return {
+    logins: [pull.user, pull.merged_by, ...queuedBy].flatMap((one) => one?.login ?? []),
+    queued: queuedBy.length > 0,
+    at: pull.merged_at,
+  };
 }
 
 const permission = z.enum(['admin', 'maintain', 'write', 'triage', 'read', 'none']);
@@ -54,14 +66,24 @@ const permission = z.enum(['admin', 'maintain', 'write', 'triage', 'read', 'none
  * Only `role_name` distinguishes `maintain` and `triage`. For a custom role, `permission` gives the base level.
  * https://docs.github.com/en/rest/collaborators/collaborators#get-repository-permissions-for-a-user
  */
-const permissionResponse = z.object({ permission, role_name: z.string(), user: z.object({ type: z.string() }).nullish() });
+const permissionResponse = z.object({
+  permission,
+  role_name: z.string(),
+  user: z.object({ type: z.string() }).nullish(),
+});
 
 /** Returns undefined for an unknown account. */
 const readCollaborator = (api: RepositoryApi, login: string) =>
-  orAbsent(api.request({ route: 'GET /collaborators/{username}/permission', parameters: { username: login } }, permissionResponse));
+  orAbsent(
+    api.request(
+      { route: 'GET /collaborators/{username}/permission', parameters: { username: login } },
+      permissionResponse,
+    ),
+  );
 
 /** False for bots and organizations. */
-export const isPerson = async (api: RepositoryApi, login: string): Promise<boolean> => (await readCollaborator(api, login))?.user?.type === 'User';
+export const isPerson = async (api: RepositoryApi, login: string): Promise<boolean> =>
+  (await readCollaborator(api, login))?.user?.type === 'User';
 
 export async function permissionOf(api: RepositoryApi, login: string): Promise<Permission> {
   const response = await readCollaborator(api, login);
@@ -80,10 +102,20 @@ export async function inTeam(api: RepositoryApi, team: string, login: string): P
   const [org, slug] = team.split('/');
   const parameters = { org, team_slug: slug, username: login };
   try {
-    const response = await orAbsent(api.request({ route: 'GET /orgs/{org}/teams/{team_slug}/memberships/{username}', parameters }, membershipResponse));
+    const response = await orAbsent(
+      api.request(
+        { route: 'GET /orgs/{org}/teams/{team_slug}/memberships/{username}', parameters },
+        membershipResponse,
+      ),
+    );
     return response?.state === 'active';
   } catch (thrown) {
-    if (thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_AUTH' && thrown.problem.details?.['status'] === 403) return 'hidden';
+    if (
+      thrown instanceof LockkeeperError &&
+      thrown.code === 'PROVIDER_AUTH' &&
+      thrown.problem.details?.['status'] === 403
+    )
+      return 'hidden';
     throw thrown;
   }
 }
@@ -95,11 +127,17 @@ export const commitResponse = z.object({ author: commitUser, committer: commitUs
 /** The account that GitHub uses for commits made in its web UI. */
 const webCommitter = 'web-flow';
 
-export const commitAuthors = ({ author, committer }: z.infer<typeof commitResponse>): string[] => people([author?.login, committer?.login]);
+export const commitAuthors = ({ author, committer }: z.infer<typeof commitResponse>): string[] =>
+  people([author?.login, committer?.login]);
 
-const people = (logins: readonly (string | undefined)[]): string[] => [...new Set(logins.flatMap((login) => (login && login !== webCommitter ? login : [])))];
+const people = (logins: readonly (string | undefined)[]): string[] => [
+  ...new Set(logins.flatMap((login) => (login && login !== webCommitter ? login : []))),
+];
 
 export async function authorsOf(api: RepositoryApi, commit: string, defaultBranch: string): Promise<readonly string[]> {
-  const response = await api.request({ route: 'GET /commits/{commit}', parameters: { commit, per_page: 1 } }, commitResponse);
+  const response = await api.request(
+    { route: 'GET /commits/{commit}', parameters: { commit, per_page: 1 } },
+    commitResponse,
+  );
   return people([...commitAuthors(response), ...(await mergeParticipants(api, commit, defaultBranch))]);
 }

@@ -50,12 +50,21 @@ describe('a secret from a CLI', () => {
   test.each(['key\n', 'key\r\n', 'key\r', ' key '])('keeps every byte of %j', async (value) => {
     install('op', `process.stdout.write(${JSON.stringify(value)})`);
     install('doppler', `console.log(${JSON.stringify(value)})`);
-    expect(await Promise.all([source('op').resolve('preview', op), source('doppler').resolve('preview', doppler)])).toMatchObject([{ value }, { value }]);
+    expect(
+      await Promise.all([source('op').resolve('preview', op), source('doppler').resolve('preview', doppler)]),
+    ).toMatchObject([{ value }, { value }]);
   });
 
   test('the command sees its own settings, and no credential of anything else (I1) [SEC-28]', async () => {
-    install('doppler', `require('node:fs').writeFileSync('${folder}/seen', JSON.stringify(process.env)); process.stdout.write('x')`);
-    await source('doppler', { DOPPLER_TOKEN: 'dp.st.token', VERCEL_TOKEN: 'hush-vercel', OP_SERVICE_ACCOUNT_TOKEN: 'hush-op' }).resolve('preview', doppler);
+    install(
+      'doppler',
+      `require('node:fs').writeFileSync('${folder}/seen', JSON.stringify(process.env)); process.stdout.write('x')`,
+    );
+    await source('doppler', {
+      DOPPLER_TOKEN: 'dp.st.token',
+      VERCEL_TOKEN: 'hush-vercel',
+      OP_SERVICE_ACCOUNT_TOKEN: 'hush-op',
+    }).resolve('preview', doppler);
     const seen = JSON.parse(readFileSync(join(folder, 'seen'), 'utf8')) as Record<string, string>;
     expect(
       Object.keys(seen)
@@ -110,8 +119,13 @@ describe('a failing secret CLI', () => {
 });
 
 test('decodes the gcloud payload and keeps its trailing newline', async () => {
-  install('gcloud', String.raw`console.log(JSON.stringify({ payload: { data: btoa(process.argv.slice(2).join(' ') + '\n') } }))`);
-  expect(await source('gcp-sm').resolve('preview', { scheme: 'gcp-sm', project: 'shop', name: 'db', version: '2' })).toEqual({
+  install(
+    'gcloud',
+    String.raw`console.log(JSON.stringify({ payload: { data: btoa(process.argv.slice(2).join(' ') + '\n') } }))`,
+  );
+  expect(
+    await source('gcp-sm').resolve('preview', { scheme: 'gcp-sm', project: 'shop', name: 'db', version: '2' }),
+  ).toEqual({
     found: true,
     value: 'secrets versions access 2 --secret=db --project=shop --format=json --quiet\n',
   });

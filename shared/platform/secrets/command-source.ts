@@ -29,7 +29,9 @@ const secretClis: Readonly<Partial<Record<Scheme, SecretCli>>> = {
     install: 'https://docs.doppler.com/docs/install-cli',
     variables: 'DOPPLER_',
     args: (reference) =>
-      reference.scheme === 'doppler' ? ['secrets', 'get', reference.name, '--plain', '--project', reference.project, '--config', reference.config] : undefined,
+      reference.scheme === 'doppler'
+        ? ['secrets', 'get', reference.name, '--plain', '--project', reference.project, '--config', reference.config]
+        : undefined,
     // The command adds exactly one line feed.
     decode: (output) => textOf(output)?.replace(/\n$/, ''),
   },
@@ -39,7 +41,16 @@ const secretClis: Readonly<Partial<Record<Scheme, SecretCli>>> = {
     variables: 'CLOUDSDK_',
     args: (reference) =>
       reference.scheme === 'gcp-sm'
-        ? ['secrets', 'versions', 'access', reference.version, `--secret=${reference.name}`, `--project=${reference.project}`, '--format=json', '--quiet']
+        ? [
+            'secrets',
+            'versions',
+            'access',
+            reference.version,
+            `--secret=${reference.name}`,
+            `--project=${reference.project}`,
+            '--format=json',
+            '--quiet',
+          ]
         : undefined,
     decode: (output) => parseJson(output.toString('utf8'), gcpPayload)?.text,
   },
@@ -61,7 +72,9 @@ const inheritedVariables =
  */
 export function commandSource(scheme: 'doppler' | 'op' | 'gcp-sm', options: CommandSourceOptions): SecretSource {
   const { program, install, variables, args, decode = textOf } = secretClis[scheme] as SecretCli;
-  const childVariables = Object.entries(options.environment).filter(([name]) => inheritedVariables.test(name) || name.startsWith(variables));
+  const childVariables = Object.entries(options.environment).filter(
+    ([name]) => inheritedVariables.test(name) || name.startsWith(variables),
+  );
   let hung = false;
 
   function describeFailure(ended: CommandOutcome): string {
@@ -84,7 +97,8 @@ export function commandSource(scheme: 'doppler' | 'op' | 'gcp-sm', options: Comm
   /** Treats stdout and the CLI's session variables as secrets before masking stderr. */
   function redactedStderr({ bytes, stderr }: Extract<CommandOutcome, { end: 'failed' }>): string {
     for (const [name, value] of childVariables)
-      if (/^(OP|DOPPLER|CLOUDSDK)_\w*(SESSION|TOKEN|SECRET|KEY|PASS)/.test(name)) options.redactor.register(value ?? '', name);
+      if (/^(OP|DOPPLER|CLOUDSDK)_\w*(SESSION|TOKEN|SECRET|KEY|PASS)/.test(name))
+        options.redactor.register(value ?? '', name);
     options.redactor.register(bytes.toString('utf8').trim(), `output of ${program}`);
     const flat = options.redactor.mask(stderr).replace(/\s+/g, ' ').trim();
     return flat === '' ? '' : `: ${foreignText(flat).slice(0, 300)}`;
@@ -92,9 +106,15 @@ export function commandSource(scheme: 'doppler' | 'op' | 'gcp-sm', options: Comm
 
   async function resolve(_environment: string, reference: SecretReference): Promise<Resolution> {
     const given = args(reference);
-    if (given === undefined) return { found: false, why: `${program} cannot resolve ${reference.scheme}:// references` };
+    if (given === undefined)
+      return { found: false, why: `${program} cannot resolve ${reference.scheme}:// references` };
     if (hung) return { found: false, why: describeFailure({ end: 'timed-out' }) };
-    const ended = await runCommand({ program, args: given, environment: Object.fromEntries(childVariables), timeoutMs: options.timeoutMs });
+    const ended = await runCommand({
+      program,
+      args: given,
+      environment: Object.fromEntries(childVariables),
+      timeoutMs: options.timeoutMs,
+    });
     if (ended.end === 'timed-out') hung = true;
     if (ended.end !== 'output') return { found: false, why: describeFailure(ended) };
     const value = decode(ended.bytes);

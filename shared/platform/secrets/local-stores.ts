@@ -3,11 +3,16 @@ import { type CommandSourceOptions, commandSource } from './command-source.ts';
 import { environmentSource } from './environment-source.ts';
 
 /** The external stores of a local run. Vault uses its standard variables unless `LOCKKEEPER_VAULT_ADDR` is set. */
-export function localStores(options: CommandSourceOptions): Record<'doppler' | 'op' | 'gcp-sm' | 'vault', SecretSource> {
+export function localStores(
+  options: CommandSourceOptions,
+): Record<'doppler' | 'op' | 'gcp-sm' | 'vault', SecretSource> {
   const variables = environmentSource(options.environment);
   const standard: SecretSource = {
     resolve: (environment, reference) =>
-      variables.resolve(environment, reference.scheme === 'env' ? { ...reference, name: reference.name.replace(/^LOCKKEEPER_/, '') } : reference),
+      variables.resolve(
+        environment,
+        reference.scheme === 'env' ? { ...reference, name: reference.name.replace(/^LOCKKEEPER_/, '') } : reference,
+      ),
   };
   const settings = options.environment['LOCKKEEPER_VAULT_ADDR'] ? variables : standard;
   let vault: Promise<SecretSource> | undefined;

@@ -17,9 +17,11 @@ const reasons: Readonly<Record<string, string>> = {
 export function parameterSource(client: SSMClient, prefix: string): SecretSource {
   return {
     async resolve(environment, reference) {
-      if (reference.scheme !== 'ssm') return { found: false, why: `${reference.scheme}:// is not a Parameter Store reference` };
+      if (reference.scheme !== 'ssm')
+        return { found: false, why: `${reference.scheme}:// is not a Parameter Store reference` };
       const { name } = reference;
-      if (secretOwnership(name, prefix, environment) === 'forbidden') return { found: false, why: forbiddenSecretReason(name, prefix, environment) };
+      if (secretOwnership(name, prefix, environment) === 'forbidden')
+        return { found: false, why: forbiddenSecretReason(name, prefix, environment) };
       try {
         const { Parameter } = await client.send(new GetParameterCommand({ Name: name, WithDecryption: true }));
         const value = Parameter?.Value;

@@ -28,7 +28,15 @@ const maxStderr = 4096;
 const graceMs = 10_000;
 
 /** Runs a command without a shell or stdin. Kills it if it exceeds the time or output limit. */
-export function runCommand({ program, args, environment, timeoutMs, mostBytes = defaultMaxBytes, folder, signal }: Command): Promise<CommandOutcome> {
+export function runCommand({
+  program,
+  args,
+  environment,
+  timeoutMs,
+  mostBytes = defaultMaxBytes,
+  folder,
+  signal,
+}: Command): Promise<CommandOutcome> {
   return new Promise((resolve) => {
     const child = spawn(program, args, {
       shell: false,
@@ -70,7 +78,9 @@ export function runCommand({ program, args, environment, timeoutMs, mostBytes = 
     }
     if (signal?.aborted) interrupt();
     else signal?.addEventListener('abort', interrupt);
-    child.on('error', (error) => end({ end: 'code' in error && error.code === 'ENOENT' ? 'missing' : 'not-executable' }));
+    child.on('error', (error) =>
+      end({ end: 'code' in error && error.code === 'ENOENT' ? 'missing' : 'not-executable' }),
+    );
     child.stdout.on('data', (chunk: Buffer) => {
       size += chunk.length;
       if (size > mostBytes) reachLimit({ end: 'too-large' });
@@ -81,7 +91,11 @@ export function runCommand({ program, args, environment, timeoutMs, mostBytes = 
     });
     child.on('close', (code, signal) => {
       const bytes = Buffer.concat(chunks);
-      end(code === 0 ? { end: 'output', bytes } : { end: 'failed', exit: signal ?? `exit ${code}`, bytes, stderr: stderr.slice(0, maxStderr) });
+      end(
+        code === 0
+          ? { end: 'output', bytes }
+          : { end: 'failed', exit: signal ?? `exit ${code}`, bytes, stderr: stderr.slice(0, maxStderr) },
+      );
     });
   });
 }

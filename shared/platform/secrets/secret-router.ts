@@ -7,7 +7,8 @@ export function routeByScheme(sources: Readonly<Record<Scheme, SecretSource>>): 
   return {
     async resolve(environment, reference) {
       const setting = storeSettingIn(reference);
-      if (setting) return { found: false, why: `${setting} is reserved for access to a secret store, so no plan can read it` };
+      if (setting)
+        return { found: false, why: `${setting} is reserved for access to a secret store, so no plan can read it` };
       return sources[reference.scheme].resolve(environment, reference);
     },
   };

@@ -22,7 +22,8 @@ export function secretsManagerSource(client: SecretsManagerClient, prefix: strin
 export function anySecretSource(client: SecretsManagerClient, prefix: string): SecretSource {
   return {
     async resolve(environment, reference) {
-      if (reference.scheme !== 'aws-sm') return { found: false, why: `${reference.scheme}:// is not a Secrets Manager reference` };
+      if (reference.scheme !== 'aws-sm')
+        return { found: false, why: `${reference.scheme}:// is not a Secrets Manager reference` };
       if (secretOwnership(reference.id, prefix, environment) === 'forbidden')
         return { found: false, why: forbiddenSecretReason(reference.id, prefix, environment) };
       const result = await secretText(client, reference.id);
@@ -42,17 +43,23 @@ function memberOf(text: string, id: string, key: string): Resolution {
   } catch {
     return { found: false, why: `the secret ${id} is not a JSON object, so it has no key ${key}` };
   }
-  const member = typeof parsed === 'object' && parsed !== null && Object.hasOwn(parsed, key) ? (parsed as Record<string, unknown>)[key] : undefined;
+  const member =
+    typeof parsed === 'object' && parsed !== null && Object.hasOwn(parsed, key)
+      ? (parsed as Record<string, unknown>)[key]
+      : undefined;
   if (member === undefined) return { found: false, why: `the secret ${id} has no key ${key}` };
   if (typeof member !== 'string' && typeof member !== 'number' && typeof member !== 'boolean')
     return { found: false, why: `the key ${key} of the secret ${id} is not a string, number or boolean` };
-  return member === '' ? { found: false, why: `the key ${key} of the secret ${id} is empty` } : { found: true, value: String(member) };
+  return member === ''
+    ? { found: false, why: `the key ${key} of the secret ${id} is empty` }
+    : { found: true, value: String(member) };
 }
 
 /** Reads one of Lockkeeper's own secrets. @throws LockkeeperError SECRET_UNRESOLVED if it has no value; STORE_UNREACHABLE if the request fails. */
 export async function readSecret(client: SecretsManagerClient, id: string): Promise<string> {
   const result = await secretText(client, id);
-  if (!result.found) throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `Lockkeeper cannot start: ${result.why}.` });
+  if (!result.found)
+    throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `Lockkeeper cannot start: ${result.why}.` });
   return result.value;
 }
 

@@ -58,12 +58,26 @@ export function slackApi(transport: SlackTransport): SlackApi {
     deadline: transport.deadline,
   });
   return async ({ method, as, parameters, repeatable, answer }) => {
-    const body = { body: parameters, encoding: as, ...(as === 'json' ? { contentType: 'application/json; charset=utf-8' } : {}) };
-    const response = await http.send({ method: 'POST', path: `/${method}`, ...body, idempotent: repeatable, answer: envelope });
+    const body = {
+      body: parameters,
+      encoding: as,
+      ...(as === 'json' ? { contentType: 'application/json; charset=utf-8' } : {}),
+    };
+    const response = await http.send({
+      method: 'POST',
+      path: `/${method}`,
+      ...body,
+      idempotent: repeatable,
+      answer: envelope,
+    });
     if (!response.ok) throw slackError(method, response.error ?? 'no reason', clock.now());
     const read = answer.safeParse(response);
     if (read.success) return read.data;
-    throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `slack: ${method} returned an invalid response.`, details: { host: 'slack', method } });
+    throw new LockkeeperError({
+      code: 'PROVIDER_RESPONSE',
+      message: `slack: ${method} returned an invalid response.`,
+      details: { host: 'slack', method },
+    });
   };
 }
 
@@ -72,7 +86,11 @@ function slackError(method: string, reason: string, now: number): LockkeeperErro
   const code = codeOf(error);
   // Only 429 responses include a retry time, so use a fixed delay.
   const at = code === 'PROVIDER_AGAIN' ? { at: now + 15 * longestWaitMs } : {};
-  return new LockkeeperError({ code, message: `slack: ${method} was refused: ${error}.`, details: { host: 'slack', method, error, ...at } });
+  return new LockkeeperError({
+    code,
+    message: `slack: ${method} was refused: ${error}.`,
+    details: { host: 'slack', method, error, ...at },
+  });
 }
 
 const notFoundErrors: ReadonlySet<string> = new Set([
@@ -97,7 +115,13 @@ const authErrors: ReadonlySet<string> = new Set([
   'ekm_access_denied',
   'access_denied',
 ]);
-const transientErrors: ReadonlySet<string> = new Set(['internal_error', 'fatal_error', 'service_unavailable', 'request_timeout', 'team_added_to_org']);
+const transientErrors: ReadonlySet<string> = new Set([
+  'internal_error',
+  'fatal_error',
+  'service_unavailable',
+  'request_timeout',
+  'team_added_to_org',
+]);
 
 function codeOf(error: string): Code {
   if (error === 'ratelimited' || error === 'rate_limited') return 'PROVIDER_AGAIN';

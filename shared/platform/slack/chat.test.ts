@@ -29,7 +29,9 @@ test('posts, edits, replies, and finds what it posted by the id of its block', a
   expect(await chat.find(channel, 'card', around)).toEqual(place);
   expect(await chat.find(channel, 'moved', around)).toBeUndefined();
   expect(await chat.find(channel, 'moved', around, place.ts)).toEqual(reply);
-  expect(await chat.find(channel, 'card', { since: clock.now() + 10_000, until: clock.now() + 20_000 })).toBeUndefined();
+  expect(
+    await chat.find(channel, 'card', { since: clock.now() + 10_000, until: clock.now() + 20_000 }),
+  ).toBeUndefined();
   expect(await chat.find(channel, 'card', { since: 0, until: clock.now() - 10_000 })).toBeUndefined();
 });
 
@@ -83,14 +85,19 @@ test.each([
 test('does not echo an error that is not a Slack error code', async () => {
   const slack = fakeSlack(manualClock());
   slack.answer = () => ({ status: 200, body: { ok: false, error: `${fakeBotToken} is no token` } });
-  expect((await problemFrom(slack.chat.post(channel, message('card'))))?.message).toBe('slack: chat.postMessage was refused: an unknown reason.');
+  expect((await problemFrom(slack.chat.post(channel, message('card'))))?.message).toBe(
+    'slack: chat.postMessage was refused: an unknown reason.',
+  );
 });
 
 test('waits out a short rate limit and returns a retry time for a long one', async () => {
   const clock = manualClock();
   const slack = fakeSlack(clock);
   slack.answer = () => ({ status: 429, body: { ok: false, error: 'ratelimited' }, headers: { 'retry-after': '30' } });
-  expect(await problemFrom(slack.chat.post(channel, message('card')))).toMatchObject({ code: 'PROVIDER_AGAIN', details: { at: clock.now() + 30_000 } });
+  expect(await problemFrom(slack.chat.post(channel, message('card')))).toMatchObject({
+    code: 'PROVIDER_AGAIN',
+    details: { at: clock.now() + 30_000 },
+  });
 });
 
 test('a post that may have happened is not repeated; an edit is', async () => {
@@ -132,18 +139,27 @@ test('sends its token to Slack alone, in the header, and reads with forms', asyn
   });
   await chat.find(channel, 'card', { since: 0, until: 1 });
   await chat.postEphemeral(channel, 'U0000ROBIN', 'psst');
-  expect(seen.map(({ url }) => url)).toEqual(['https://slack.example/api/conversations.history', 'https://slack.example/api/chat.postEphemeral']);
+  expect(seen.map(({ url }) => url)).toEqual([
+    'https://slack.example/api/conversations.history',
+    'https://slack.example/api/chat.postEphemeral',
+  ]);
   expect(seen.map(({ init }) => new Headers(init.headers).get('content-type'))).toEqual([
     'application/x-www-form-urlencoded',
     'application/json; charset=utf-8',
   ]);
-  expect(seen.map(({ init }) => new Headers(init.headers).get('authorization'))).toEqual([`Bearer ${fakeBotToken}`, `Bearer ${fakeBotToken}`]);
+  expect(seen.map(({ init }) => new Headers(init.headers).get('authorization'))).toEqual([
+    `Bearer ${fakeBotToken}`,
+    `Bearer ${fakeBotToken}`,
+  ]);
 });
 
-test.each(['not_allowed_token_type', 'missing_scope'])('a thread refused with %s has no reply to recover, but a refused channel is an error', async (error) => {
-  const slack = fakeSlack(manualClock());
-  slack.answer = () => ({ status: 200, body: { ok: false, error } });
-  const within = { since: 0, until: 1 };
-  expect(await slack.chat.find(channel, 'moved', within, '1.000001')).toBeUndefined();
-  expect(await problemFrom(slack.chat.find(channel, 'card', within))).toMatchObject({ code: 'PROVIDER_AUTH' });
-});
+test.each(['not_allowed_token_type', 'missing_scope'])(
+  'a thread refused with %s has no reply to recover, but a refused channel is an error',
+  async (error) => {
+    const slack = fakeSlack(manualClock());
+    slack.answer = () => ({ status: 200, body: { ok: false, error } });
+    const within = { since: 0, until: 1 };
+    expect(await slack.chat.find(channel, 'moved', within, '1.000001')).toBeUndefined();
+    expect(await problemFrom(slack.chat.find(channel, 'card', within))).toMatchObject({ code: 'PROVIDER_AUTH' });
+  },
+);

@@ -10,7 +10,9 @@ const emptyResponse = z.looseObject({});
 const postResponse = z.looseObject({ channel: z.string().min(1), ts: z.string().min(1) });
 const authResponse = z.looseObject({ team_id: z.string().min(1) });
 const messages = z.looseObject({
-  messages: z.array(z.looseObject({ ts: z.string(), blocks: z.array(z.looseObject({ block_id: z.string().optional() })).optional() })),
+  messages: z.array(
+    z.looseObject({ ts: z.string(), blocks: z.array(z.looseObject({ block_id: z.string().optional() })).optional() }),
+  ),
   has_more: z.boolean().optional(),
   response_metadata: z.looseObject({ next_cursor: z.string().optional() }).optional(),
 });
@@ -30,15 +32,28 @@ export function slackChat(transport: SlackTransport): Chat {
 
   return {
     team() {
-      team ??= call({ method: 'auth.test', as: 'form', parameters: {}, repeatable: true, answer: authResponse }).then(({ team_id }) => team_id);
+      team ??= call({ method: 'auth.test', as: 'form', parameters: {}, repeatable: true, answer: authResponse }).then(
+        ({ team_id }) => team_id,
+      );
       team.catch(() => {
         team = undefined;
       });
       return team;
     },
     async post(channel, message, thread) {
-      const parameters = { channel, ...content(message), ...verbatim, ...(thread === undefined ? {} : { thread_ts: thread }) };
-      const { channel: where, ts } = await call({ method: 'chat.postMessage', as: 'json', parameters, repeatable: false, answer: postResponse });
+      const parameters = {
+        channel,
+        ...content(message),
+        ...verbatim,
+        ...(thread === undefined ? {} : { thread_ts: thread }),
+      };
+      const { channel: where, ts } = await call({
+        method: 'chat.postMessage',
+        as: 'json',
+        parameters,
+        repeatable: false,
+        answer: postResponse,
+      });
       return { channel: where, ts };
     },
     async update({ channel, ts }, message) {
@@ -68,18 +83,24 @@ export function slackChat(transport: SlackTransport): Chat {
       let cursor = '';
       for (let page = 0; page < maxPages; page += 1) {
         const parameters = { ...within, ...(cursor === '' ? {} : { cursor }) };
-        const response = await call({ method, as: 'form', parameters, repeatable: true, answer: messages }).catch((error: unknown) => {
-          // Slack may refuse to show a bot a channel's threads. A reply posted twice is better than one that is never posted.
-          if (thread !== undefined && problemOf(error).code === 'PROVIDER_AUTH') return undefined;
-          throw error;
-        });
+        const response = await call({ method, as: 'form', parameters, repeatable: true, answer: messages }).catch(
+          (error: unknown) => {
+            // Slack may refuse to show a bot a channel's threads. A reply posted twice is better than one that is never posted.
+            if (thread !== undefined && problemOf(error).code === 'PROVIDER_AUTH') return undefined;
+            throw error;
+          },
+        );
         if (!response) return undefined;
         const found = response.messages.find(({ blocks = [] }) => blocks.some(({ block_id }) => block_id === blockId));
         if (found) return { channel, ts: found.ts };
         cursor = response.response_metadata?.next_cursor ?? '';
         if (!response.has_more || cursor === '') return undefined;
       }
-      throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `slack: ${method} returned too many pages.`, details: { host: 'slack', method } });
+      throw new LockkeeperError({
+        code: 'PROVIDER_RESPONSE',
+        message: `slack: ${method} returned too many pages.`,
+        details: { host: 'slack', method },
+      });
     },
   };
 }

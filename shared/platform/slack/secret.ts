@@ -12,10 +12,18 @@ export interface SlackSecret {
 export function slackSecretOf(id: string, text: string): SlackSecret {
   try {
     const { botToken, signingSecret } = JSON.parse(text) as Record<string, unknown>;
-    if (typeof botToken === 'string' && botToken.length >= 20 && typeof signingSecret === 'string' && signingSecret.length >= 20)
+    if (
+      typeof botToken === 'string' &&
+      botToken.length >= 20 &&
+      typeof signingSecret === 'string' &&
+      signingSecret.length >= 20
+    )
       return { botToken, signingSecret };
   } catch {
     // Invalid JSON gets the same error as missing fields.
   }
-  throw new LockkeeperError({ code: 'SECRET_UNRESOLVED', message: `The secret ${id} must be JSON: {"botToken": "xoxb-…", "signingSecret": "…"}.` });
+  throw new LockkeeperError({
+    code: 'SECRET_UNRESOLVED',
+    message: `The secret ${id} must be JSON: {"botToken": "xoxb-…", "signingSecret": "…"}.`,
+  });
 }

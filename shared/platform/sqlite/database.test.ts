@@ -27,12 +27,18 @@ test('a write is invisible until its flushed commit, and resolves after it', asy
   expect(await ours.get(key)).toBeUndefined();
   await writing;
   expect(await theirs.get(key)).toEqual(key);
-  expect([...second.sql('PRAGMA journal_mode'), ...second.sql('PRAGMA synchronous')]).toEqual([{ journal_mode: 'wal' }, { synchronous: 2 }]);
+  expect([...second.sql('PRAGMA journal_mode'), ...second.sql('PRAGMA synchronous')]).toEqual([
+    { journal_mode: 'wal' },
+    { synchronous: 2 },
+  ]);
 });
 
 test('one of two connections wins a conditional write', async () => {
   const { ours, theirs } = twoConnections();
-  expect(await Promise.all([ours, theirs].map((table) => table.write(key, { put: {} }, absent)))).toEqual([{ applied: true }, { applied: false }]);
+  expect(await Promise.all([ours, theirs].map((table) => table.write(key, { put: {} }, absent)))).toEqual([
+    { applied: true },
+    { applied: false },
+  ]);
 });
 
 test('a change that throws is undone without the others of its group', async () => {
@@ -49,10 +55,16 @@ test('on a full disk exactly the acknowledged writes are stored', async () => {
   const { first, ours, theirs } = twoConnections();
   first.sql('PRAGMA max_page_count = 20');
   const results = await Promise.allSettled(
-    [1, 200_000, 1].map((size, index) => ours.write({ ...key, sk: `${index}` }, { put: { text: 'x'.repeat(size) } }, always)),
+    [1, 200_000, 1].map((size, index) =>
+      ours.write({ ...key, sk: `${index}` }, { put: { text: 'x'.repeat(size) } }, always),
+    ),
   );
-  expect(results[1]).toMatchObject({ reason: { code: 'STORE_UNREACHABLE', message: expect.stringContaining('disk is full') } });
-  expect((await theirs.query('p', '')).map(({ sk }) => sk)).toEqual(results.flatMap(({ status }, index) => (status === 'fulfilled' ? [`${index}`] : [])));
+  expect(results[1]).toMatchObject({
+    reason: { code: 'STORE_UNREACHABLE', message: expect.stringContaining('disk is full') },
+  });
+  expect((await theirs.query('p', '')).map(({ sk }) => sk)).toEqual(
+    results.flatMap(({ status }, index) => (status === 'fulfilled' ? [`${index}`] : [])),
+  );
   expect(await ours.write(key, { put: {} }, always)).toEqual({ applied: true });
 });
 
@@ -61,7 +73,10 @@ test.each(['', 'a\0b', '\ufeffx', '𝄞%_'])('stores %j unchanged in keys, attri
   const objects = sqliteObjects(first, Date);
   await objects.put('key', text, { ifAbsent: true });
   await ours.write({ pk: 'p', sk: `s${text}` }, { put: { text } }, absent);
-  expect([(await objects.get('key'))?.body, await ours.query('p', 's')]).toEqual([text, [{ pk: 'p', sk: `s${text}`, text }]]);
+  expect([(await objects.get('key'))?.body, await ours.query('p', 's')]).toEqual([
+    text,
+    [{ pk: 'p', sk: `s${text}`, text }],
+  ]);
 });
 
 test('refuses a newer schema', () => {

@@ -26,13 +26,17 @@ interface QueuedChange extends PromiseWithResolvers<unknown> {
 export const writeTimeoutMs = 5_000;
 
 /** Creates the tables in a new file, or in `:memory:`. */
-export const createDatabase = (file: string): Database => connect(file, (connection) => connection.exec(`BEGIN; ${schema} COMMIT; PRAGMA journal_mode = WAL`));
+export const createDatabase = (file: string): Database =>
+  connect(file, (connection) => connection.exec(`BEGIN; ${schema} COMMIT; PRAGMA journal_mode = WAL`));
 
 /** @throws LockkeeperError STATE_FOLDER if the file is damaged or has another schema version. */
 export function openDatabase(file: string): Database {
   return connect(file, (connection) => {
     const version = Number(connection.prepare('PRAGMA user_version').get()?.['user_version']);
-    if (version !== schemaVersion) throw new Error(version > schemaVersion ? 'a newer version of Lockkeeper wrote it' : 'it has no Lockkeeper tables');
+    if (version !== schemaVersion)
+      throw new Error(
+        version > schemaVersion ? 'a newer version of Lockkeeper wrote it' : 'it has no Lockkeeper tables',
+      );
   });
 }
 
@@ -40,7 +44,9 @@ function connect(file: string, initialize: (connection: DatabaseSync) => void): 
   let connection: DatabaseSync | undefined;
   try {
     connection = new (loadSqlite().DatabaseSync)(file);
-    connection.exec(`PRAGMA busy_timeout = ${writeTimeoutMs}; PRAGMA synchronous = FULL; PRAGMA secure_delete = FAST; PRAGMA temp_store = MEMORY`);
+    connection.exec(
+      `PRAGMA busy_timeout = ${writeTimeoutMs}; PRAGMA synchronous = FULL; PRAGMA secure_delete = FAST; PRAGMA temp_store = MEMORY`,
+    );
     initialize(connection);
     return withGroupCommit(connection, file);
   } catch (cause) {
@@ -48,7 +54,10 @@ function connect(file: string, initialize: (connection: DatabaseSync) => void): 
     const failure = diskError(file, cause);
     if (failure) throw failure;
     const hint = 'Update Lockkeeper, check the permissions of the state folder, or restore it from a backup.';
-    throw new LockkeeperError({ code: 'STATE_FOLDER', message: `Cannot open ${file}: ${(cause as Error).message}.`, hint }, { cause });
+    throw new LockkeeperError(
+      { code: 'STATE_FOLDER', message: `Cannot open ${file}: ${(cause as Error).message}.`, hint },
+      { cause },
+    );
   }
 }
 
@@ -65,7 +74,10 @@ function withGroupCommit(connection: DatabaseSync, file: string): Database {
     } catch (cause) {
       diskFailure ??= diskError(file, cause);
       const hint = 'Check that the disk has free space and that no suspended command is using the state folder.';
-      throw new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `Cannot use ${file}: ${(cause as Error).message}.`, hint }, { cause });
+      throw new LockkeeperError(
+        { code: 'STORE_UNREACHABLE', message: `Cannot use ${file}: ${(cause as Error).message}.`, hint },
+        { cause },
+      );
     }
   }
 

@@ -10,9 +10,12 @@ const [readOnly, ioError, full, cannotOpen] = [8, 10, 13, 14];
 export function diskError(file: string, cause: unknown): LockkeeperError | undefined {
   const result = ((cause as { readonly errcode?: number }).errcode ?? 0) & 0xff;
   if (![readOnly, ioError, full, cannotOpen].includes(result)) return undefined;
-  const fault = diskFault(result === full ? { code: 'ENOSPC' } : probe(dirname(file))) ?? (result === cannotOpen ? undefined : (cause as Error).message);
+  const fault =
+    diskFault(result === full ? { code: 'ENOSPC' } : probe(dirname(file))) ??
+    (result === cannotOpen ? undefined : (cause as Error).message);
   if (fault === undefined) return undefined;
-  const hint = 'Free some space or make the folder writable, then run the command again. It first finishes any interrupted run.';
+  const hint =
+    'Free some space or make the folder writable, then run the command again. It first finishes any interrupted run.';
   return new LockkeeperError({ code: 'STATE_FOLDER', message: `Cannot write to ${file}: ${fault}.`, hint }, { cause });
 }
 

@@ -16,24 +16,45 @@ export function sqliteObjects(database: Database, clock: Pick<Clock, 'now'>): Ob
   const { sql, commit } = database;
   return {
     async get(key, version) {
-      const [row] = sql<ObjectRow>('SELECT * FROM objects WHERE key = ? AND version = coalesce(?, version) ORDER BY id DESC LIMIT 1', key, version ?? null);
-      return row && { body: new TextDecoder('utf-8', { ignoreBOM: true }).decode(row.body), etag: row.etag, version: row.version };
+      const [row] = sql<ObjectRow>(
+        'SELECT * FROM objects WHERE key = ? AND version = coalesce(?, version) ORDER BY id DESC LIMIT 1',
+        key,
+        version ?? null,
+      );
+      return (
+        row && {
+          body: new TextDecoder('utf-8', { ignoreBOM: true }).decode(row.body),
+          etag: row.etag,
+          version: row.version,
+        }
+      );
     },
     put: (key, text, when) =>
       commit(() => {
-        const [newest] = sql<Pick<ObjectRow, 'etag'>>('SELECT etag FROM objects WHERE key = ? ORDER BY id DESC LIMIT 1', key);
+        const [newest] = sql<Pick<ObjectRow, 'etag'>>(
+          'SELECT etag FROM objects WHERE key = ? ORDER BY id DESC LIMIT 1',
+          key,
+        );
         if (newest?.etag !== ('ifMatch' in when ? when.ifMatch : undefined)) return { stored: false };
         const body = Buffer.from(text);
         const identity = { etag: `"${hash('md5', body)}"`, version: randomUUID() };
         putObject(database, { ...identity, key, body, at: clock.now() });
         return { stored: true, ...identity };
       }),
-    versions: async (key) => sql<Pick<ObjectRow, 'version' | 'at'>>('SELECT version, at FROM objects WHERE key = ? ORDER BY id DESC', key),
+    versions: async (key) =>
+      sql<Pick<ObjectRow, 'version' | 'at'>>('SELECT version, at FROM objects WHERE key = ? ORDER BY id DESC', key),
   };
 }
 
 /** Adds the newest version of a key. Call inside `commit`. */
 export function putObject({ sql }: Database, { key, version, etag, at, body }: ObjectRow): void {
   // Node.js can bind an empty buffer as NULL.
-  sql("INSERT INTO objects (key, version, etag, at, body) VALUES (?, ?, ?, ?, coalesce(?, x''))", key, version, etag, at, body);
+  sql(
+    "INSERT INTO objects (key, version, etag, at, body) VALUES (?, ?, ?, ?, coalesce(?, x''))",
+    key,
+    version,
+    etag,
+    at,
+    body,
+  );
 }

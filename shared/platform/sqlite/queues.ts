@@ -52,7 +52,8 @@ export function sqliteQueues(database: Database, clock: Pick<Clock, 'now'>): Sql
   async function send(queue: QueueName, messages: readonly object[], delaySeconds = 0): Promise<void> {
     const visibleAt = after(Math.min(900, delaySeconds));
     await commit(() => {
-      for (const message of messages) putMessage(database, { queue, body: JSON.stringify(message), visibleAt, receives: 0 });
+      for (const message of messages)
+        putMessage(database, { queue, body: JSON.stringify(message), visibleAt, receives: 0 });
     });
     sent.emit(queue);
   }
@@ -63,7 +64,12 @@ export function sqliteQueues(database: Database, clock: Pick<Clock, 'now'>): Sql
       const next = firstVisible(queue);
       if (!next) break;
       if (next.receives <= maxReceives[queue]) {
-        sql('UPDATE messages SET receives = ?, visible_at = ? WHERE id = ?', next.receives, after(hiddenSeconds), next.id);
+        sql(
+          'UPDATE messages SET receives = ?, visible_at = ? WHERE id = ?',
+          next.receives,
+          after(hiddenSeconds),
+          next.id,
+        );
         taken.push(next);
         continue;
       }
@@ -78,7 +84,8 @@ export function sqliteQueues(database: Database, clock: Pick<Clock, 'now'>): Sql
     control: (message, delaySeconds) => send('control', [message], delaySeconds),
     lines: (messages, delaySeconds) => send('lines', messages, delaySeconds),
     // Reading first keeps an idle poll from taking the write lock.
-    receive: async (queue, limit, hiddenSeconds) => (firstVisible(queue) ? commit(() => take(queue, limit, hiddenSeconds)) : []),
+    receive: async (queue, limit, hiddenSeconds) =>
+      firstVisible(queue) ? commit(() => take(queue, limit, hiddenSeconds)) : [],
     skipBacklogWhile(condition) {
       const last = sql<{ id: number | null }>('SELECT max(id) AS id FROM messages')[0]?.id ?? 0;
       lastSkipped = () => (condition() ? last : 0);
@@ -89,7 +96,10 @@ export function sqliteQueues(database: Database, clock: Pick<Clock, 'now'>): Sql
         await commit(() => sql(`UPDATE messages SET visible_at = ? WHERE ${hidden}`, after(seconds), after(seconds)));
     },
     defer: ({ id, receives }, seconds) =>
-      commit(() => void sql('UPDATE messages SET visible_at = ? WHERE id = ? AND receives = ?', after(seconds), id, receives)),
+      commit(
+        () =>
+          void sql('UPDATE messages SET visible_at = ? WHERE id = ? AND receives = ?', after(seconds), id, receives),
+      ),
     remove: (delivery) => commit(() => remove(delivery)),
   };
 }

@@ -9,12 +9,15 @@ const startsWith = (column: string): string => `${column} >= ? AND ${column} < ?
 const partitionQuery = `SELECT json FROM items WHERE pk = ? AND ${startsWith('sk')} ORDER BY sk`;
 
 /** SQLite compiles a statement again whenever a bound LIMIT is set, so the number is part of the text. */
-const limited = (text: string, limit: number | undefined): string => (Number.isInteger(limit) ? `${text} LIMIT ${limit}` : text);
+const limited = (text: string, limit: number | undefined): string =>
+  Number.isInteger(limit) ? `${text} LIMIT ${limit}` : text;
 
 /** Implements Table on SQLite. A write resolves only when it is on disk. */
 export function sqliteTable(database: Database): Table {
-  const select = (text: string, ...values: (string | null)[]): Item[] => database.sql<{ json: string }>(text, ...values).map(({ json }) => decode(json));
-  const find = ({ pk, sk }: Key): Item | undefined => select('SELECT json FROM items WHERE pk = ? AND sk = ?', pk, sk)[0];
+  const select = (text: string, ...values: (string | null)[]): Item[] =>
+    database.sql<{ json: string }>(text, ...values).map(({ json }) => decode(json));
+  const find = ({ pk, sk }: Key): Item | undefined =>
+    select('SELECT json FROM items WHERE pk = ? AND sk = ?', pk, sk)[0];
   return {
     get: async (key) => find(key),
     query: async (pk, prefix, limit) => select(limited(partitionQuery, limit), pk, prefix, prefix),

@@ -19,11 +19,15 @@ export const person = z
         description:
           'ARN of the IAM user, role or session that identifies this approver with `--stack`. In environments that list the approver, their GitHub account and access are not checked.',
       }),
-    aws_name_enforced: z
-      .boolean()
-      .optional()
-      .meta({ description: 'Declares that IAM lets only this approver use the session name in `aws`. Lockkeeper does not verify this. Default: `false`.' }),
-    slack: patternString(/^[UW][A-Z0-9]{5,20}$/, 'expected a Slack member id, as in `U024BE7LH`: copy it from the member’s profile', 'U024BE7LH')
+    aws_name_enforced: z.boolean().optional().meta({
+      description:
+        'Declares that IAM lets only this approver use the session name in `aws`. Lockkeeper does not verify this. Default: `false`.',
+    }),
+    slack: patternString(
+      /^[UW][A-Z0-9]{5,20}$/,
+      'expected a Slack member id, as in `U024BE7LH`: copy it from the member’s profile',
+      'U024BE7LH',
+    )
       .optional()
       .meta({ description: 'Slack member id. Required to approve or reject in Slack.' }),
   })
@@ -44,7 +48,11 @@ export const team = z
 
 export const slack = z
   .strictObject({
-    channel: patternString(/^[CG][A-Z0-9]{5,20}$/, 'expected a Slack channel id, as in `C024BE91L`: copy it from the channel details', 'C024BE91L').meta({
+    channel: patternString(
+      /^[CG][A-Z0-9]{5,20}$/,
+      'expected a Slack channel id, as in `C024BE91L`: copy it from the channel details',
+      'C024BE91L',
+    ).meta({
       description: 'Id of the channel for approval requests.',
     }),
     mention: patternString(/^S[A-Z0-9]{5,20}$/, 'expected a Slack user group id, as in `S0614TZR7`', 'S0614TZR7')

@@ -15,12 +15,20 @@ const scan = patternString(durationPattern, `${durationHint} \`6h\``, '6h').refi
 export const ignored = z
   .strictObject({
     line: z.string().min(1).optional().meta({ description: 'Line id. Default: all lines.' }),
-    resource: z.string().min(1).optional().meta({ description: 'Resource name as shown in a plan, or its key. Default: all resources.' }),
+    resource: z
+      .string()
+      .min(1)
+      .optional()
+      .meta({ description: 'Resource name as shown in a plan, or its key. Default: all resources.' }),
     path: z.string().min(1).optional().meta({
       description:
         'Attribute path, including everything below it. No wildcards. Repairing other drift on the resource also resets this attribute. Default: the whole resource, including its deletion.',
     }),
-    reason: patternString(/^(?=.*\S).{1,500}$/su, 'give a reason for ignoring this drift, in at most 500 characters', 'marketing changes it').meta({
+    reason: patternString(
+      /^(?=.*\S).{1,500}$/su,
+      'give a reason for ignoring this drift, in at most 500 characters',
+      'marketing changes it',
+    ).meta({
       description: 'Why this drift is ignored.',
     }),
   })
@@ -36,17 +44,17 @@ const attribute = patternString(
 export const drift = z
   .strictObject({
     enabled: z.boolean().optional().meta({ description: 'Enables scheduled scans. Default: `false`.' }),
-    schedule: scan
-      .optional()
-      .meta({ description: `Scan interval, from \`${minScanInterval}\` to \`${maxScanInterval}\`. Default: \`${defaultScanInterval}\`.` }),
+    schedule: scan.optional().meta({
+      description: `Scan interval, from \`${minScanInterval}\` to \`${maxScanInterval}\`. Default: \`${defaultScanInterval}\`.`,
+    }),
     lines: z.array(z.string().min(1)).min(1).optional().meta({
       description: 'Lines to scan, along with their dependencies. Default: all.',
     }),
     notify: z.boolean().optional().meta({ description: 'Sends a notification for new drift. Default: `true`.' }),
-    ignore: z
-      .array(ignored)
-      .optional()
-      .meta({ description: 'Drift that plans, applies and scans ignore. Each rule needs a `reason` and at least one of `line`, `resource` and `path`.' }),
+    ignore: z.array(ignored).optional().meta({
+      description:
+        'Drift that plans, applies and scans ignore. Each rule needs a `reason` and at least one of `line`, `resource` and `path`.',
+    }),
     show: z.array(attribute).optional().meta({
       description:
         'Attributes whose values appear in the terminal, comments, checks, Slack and drift reports, as `<type>#<path>`. Includes everything below the path. `*` is a wildcard, as in `aws_*#tags` or `aws_security_group#ingress[*].cidr_blocks`; `"*"` alone shows every non-sensitive Terraform, OpenTofu and Pulumi value. For other lines, use the exact op, as in `vercel.env#values.BANNER`; drift in that value can then be absorbed. Values that are marked sensitive, are known secrets or are named like secrets stay hidden. Default: none, because tools do not mark every secret.',

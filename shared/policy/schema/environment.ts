@@ -19,10 +19,11 @@ const expires = patternString(durationPattern, `${durationHint} \`24h\``, defaul
   `an approval request must expire in \`${maxExpires}\` or less`,
 );
 
-const leaseTtl = patternString(leasePattern, 'write a whole number and `s`, `m`, `h` or `d`, as in `30m`', '30m').refine(
-  (text) => durationMs(text) <= durationMs(maxLease),
-  `the lease duration must be \`${maxLease}\` or less`,
-);
+const leaseTtl = patternString(
+  leasePattern,
+  'write a whole number and `s`, `m`, `h` or `d`, as in `30m`',
+  '30m',
+).refine((text) => durationMs(text) <= durationMs(maxLease), `the lease duration must be \`${maxLease}\` or less`);
 const variableGlob = patternString(
   /^[A-Za-z_*][A-Za-z0-9_*]*$/,
   'expected a variable name without a scheme, as in `NEON_API_KEY`; `*` is a wildcard',
@@ -52,19 +53,24 @@ const blockValue: z.ZodType = z
       z.lazy(() => blockValue),
     ),
   ])
-  .meta({ id: 'blockValue', description: 'A value that the plan’s provider block must match. Maps in the plan may have additional keys.' });
+  .meta({
+    id: 'blockValue',
+    description: 'A value that the plan’s provider block must match. Maps in the plan may have additional keys.',
+  });
 
 export const environment = z
   .strictObject({
-    protected: z
-      .boolean()
-      .optional()
-      .meta({ description: 'Requires approval before changes are applied. `production` is always protected. Default: `false`.' }),
+    protected: z.boolean().optional().meta({
+      description: 'Requires approval before changes are applied. `production` is always protected. Default: `false`.',
+    }),
     approvers: z
       .array(z.union([person, team]))
       .min(1)
       .optional()
-      .meta({ description: 'Users and teams who may approve or reject. Default: anyone with `maintain` or `admin` on the repository.' }),
+      .meta({
+        description:
+          'Users and teams who may approve or reject. Default: anyone with `maintain` or `admin` on the repository.',
+      }),
     required: z
       .int()
       .min(1)
@@ -73,14 +79,16 @@ export const environment = z
       .meta({
         description: `Number of approvals required, up to ${maxRequired}. One rejection always ends the run. Default: 1.`,
       }),
-    approval_channels: z
-      .array(z.enum(approvalChannels))
-      .min(1)
-      .optional()
-      .meta({ description: 'Channels that may approve or reject: any of `aws`, `check`, `comment`, `dashboard`, `slack`. Default: all.' }),
-    allow_self: z.boolean().optional().meta({ description: 'Lets the commit’s author and the user who triggered the run approve it. Default: `false`.' }),
+    approval_channels: z.array(z.enum(approvalChannels)).min(1).optional().meta({
+      description:
+        'Channels that may approve or reject: any of `aws`, `check`, `comment`, `dashboard`, `slack`. Default: all.',
+    }),
+    allow_self: z.boolean().optional().meta({
+      description: 'Lets the commit’s author and the user who triggered the run approve it. Default: `false`.',
+    }),
     recheck: z.boolean().optional().meta({
-      description: 'Checks every line against the live state again after approval, before any is applied. Default: the value of `ci_only`.',
+      description:
+        'Checks every line against the live state again after approval, before any is applied. Default: the value of `ci_only`.',
     }),
     ci_only: z.boolean().optional().meta({
       description:
@@ -94,7 +102,8 @@ export const environment = z
         'Secret addresses that lines may use. `*` is a wildcard and `[]` allows none. Default: all `env://` names, and AWS secrets and parameters under `lockkeeper/<environment>/`.',
     }),
     credentials: z.array(variableGlob).optional().meta({
-      description: 'Credential variables that lines may use. `*` is a wildcard and `[]` allows none. Default: those of every adapter that `providers` allows.',
+      description:
+        'Credential variables that lines may use. `*` is a wildcard and `[]` allows none. Default: those of every adapter that `providers` allows.',
     }),
     read_credentials: z.record(variable, variable).optional().meta({
       description:
@@ -103,7 +112,10 @@ export const environment = z
     providers: z
       .record(z.string().min(1), z.array(z.record(z.string(), blockValue)).min(1))
       .optional()
-      .meta({ description: 'Allowed provider blocks for each adapter. If set, unlisted adapters are denied. Default: no restriction.' }),
+      .meta({
+        description:
+          'Allowed provider blocks for each adapter. If set, unlisted adapters are denied. Default: no restriction.',
+      }),
     http_hosts: z.array(host).optional().meta({
       description:
         'Hosts that `http` lines may call. They must resolve to public addresses. Credentials named in the provider block count as `secrets`. Default: none.',
@@ -116,14 +128,16 @@ export const environment = z
       description: `How long a run’s lease lasts without renewal, up to \`${maxLease}\`. Must be at least five minutes and nine times the installation’s line timeout. Default: the installation’s setting.`,
     }),
     drift: drift.optional().meta({
-      description: 'Drift scans of resources applied from the default branch. Scheduled scans need an installation. Locally, run `lockkeeper drift`.',
+      description:
+        'Drift scans of resources applied from the default branch. Scheduled scans need an installation. Locally, run `lockkeeper drift`.',
     }),
     plan_on_pull_request: z.boolean().optional().meta({
       description:
         'Lets a pull request’s preview of this environment call `http` hosts, run `verify` requests and run infrastructure tools with `stacks.plan_role`. It gets no secrets. Default: `false`.',
     }),
     stacks: stacks.optional().meta({
-      description: 'Enables Terraform, OpenTofu and Pulumi lines, which execute code from the commit. Default: disabled.',
+      description:
+        'Enables Terraform, OpenTofu and Pulumi lines, which execute code from the commit. Default: disabled.',
     }),
   })
   .meta({ id: 'environment' });

@@ -14,4 +14,8 @@ export const environmentName = patternString(
 
 export const durationHint = 'write a whole number and `m`, `h` or `d`, as in';
 
-export const variable = patternString(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, as in `NEON_API_KEY`', 'NEON_API_KEY');
+export const variable = patternString(
+  /^[A-Za-z_][A-Za-z0-9_]*$/,
+  'expected a variable name, as in `NEON_API_KEY`',
+  'NEON_API_KEY',
+);

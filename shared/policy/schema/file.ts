@@ -8,11 +8,13 @@ import { environmentName, patternString } from './fields.ts';
 import { stacks } from './stacks.ts';
 
 const events = z.strictObject({
-  pull_request: z
+  pull_request: z.array(environmentName).optional().meta({
+    description: 'Environments that a pull request applies to. Cannot include `production`. Default: `[preview]`.',
+  }),
+  push: z
     .array(environmentName)
     .optional()
-    .meta({ description: 'Environments that a pull request applies to. Cannot include `production`. Default: `[preview]`.' }),
-  push: z.array(environmentName).optional().meta({ description: 'Environments that a push to the default branch applies to. Default: `[production]`.' }),
+    .meta({ description: 'Environments that a push to the default branch applies to. Default: `[production]`.' }),
 });
 
 export const planNamePattern = /^[a-z][a-z0-9_-]{0,39}$/;
@@ -29,7 +31,9 @@ const plan = z
       'expected a `.yaml` or `.yml` path relative to the repository root, with `/` separators and no `.` or `..` segments',
       'services/billing/release.plan.yaml',
     ).meta({ description: 'Path of the plan file, relative to the repository root.' }),
-    events: events.optional().meta({ description: 'Overrides the top-level `events` for this plan. Omitted events are inherited.' }),
+    events: events
+      .optional()
+      .meta({ description: 'Overrides the top-level `events` for this plan. Omitted events are inherited.' }),
   })
   .meta({ id: 'plan' });
 
@@ -38,7 +42,10 @@ export const defaultTitle = 'Lockkeeper dashboard';
 
 const dashboard = z
   .strictObject({
-    enabled: z.boolean().optional().meta({ description: 'Enables the dashboard issue. Default: `true` if any environment sets `drift.enabled`.' }),
+    enabled: z
+      .boolean()
+      .optional()
+      .meta({ description: 'Enables the dashboard issue. Default: `true` if any environment sets `drift.enabled`.' }),
     label: patternString(
       /^(?! )[ -+\--~]{1,50}(?<! )$/,
       'a label must have 1 to 50 characters, with no comma and no leading or trailing space, as in `lockkeeper`',
@@ -46,7 +53,11 @@ const dashboard = z
     )
       .optional()
       .meta({ description: `Label used to find the issue. Default: \`${defaultLabel}\`.` }),
-    title: patternString(/^(?! )[^\p{Cc}\p{Cf}]{1,200}(?<! )$/u, 'a title must have 1 to 200 characters, with no leading or trailing space', defaultTitle)
+    title: patternString(
+      /^(?! )[^\p{Cc}\p{Cf}]{1,200}(?<! )$/u,
+      'a title must have 1 to 200 characters, with no leading or trailing space',
+      defaultTitle,
+    )
       .optional()
       .meta({ description: `Title of the issue. Default: \`${defaultTitle}\`.` }),
     pictures: patternString(
@@ -68,26 +79,57 @@ export const policySchema = z.strictObject({
   )
     .optional()
     .meta({
-      description: 'CloudFormation stack name of the installation that manages this repository. If set, the CLI refuses to keep a separate local ledger.',
+      description:
+        'CloudFormation stack name of the installation that manages this repository. If set, the CLI refuses to keep a separate local ledger.',
     }),
-  plans: z.array(plan).min(1).optional().meta({ description: 'Plan files. Default: one plan named `main` at `release.plan.yaml`.' }),
-  events: events.optional().meta({ description: 'Environments that each event applies to. A plan can override this.' }),
-  checks: z
-    .literal('always')
+  plans: z
+    .array(plan)
+    .min(1)
     .optional()
-    .meta({ description: '`always` publishes a check even without a plan file, so that it can be a required check. Default: only with a plan file.' }),
+    .meta({ description: 'Plan files. Default: one plan named `main` at `release.plan.yaml`.' }),
+  events: events.optional().meta({ description: 'Environments that each event applies to. A plan can override this.' }),
+  checks: z.literal('always').optional().meta({
+    description:
+      '`always` publishes a check even without a plan file, so that it can be a required check. Default: only with a plan file.',
+  }),
   exclude_bots: z
-    .union([z.boolean(), z.array(patternString(/^[A-Za-z0-9][\w-]{0,99}(?:\[bot\])?$/, 'expected a bot’s GitHub login, as in `dependabot`', 'dependabot'))])
+    .union([
+      z.boolean(),
+      z.array(
+        patternString(
+          /^[A-Za-z0-9][\w-]{0,99}(?:\[bot\])?$/,
+          'expected a bot’s GitHub login, as in `dependabot`',
+          'dependabot',
+        ),
+      ),
+    ])
     .optional()
     .meta({
       description:
         'Skips pull requests from bots and gives them neutral checks. `true` covers all GitHub Apps. A list names Apps or machine users, as in `[dependabot, renovate]`. Default: `false`.',
     }),
-  dashboard: dashboard.optional().meta({ description: 'The GitHub issue that shows applied changes, pending changes and drift.' }),
-  environments: z.record(environmentName, environment).optional().meta({ description: 'Settings for each environment, by name.' }),
+  dashboard: dashboard
+    .optional()
+    .meta({ description: 'The GitHub issue that shows applied changes, pending changes and drift.' }),
+  environments: z
+    .record(environmentName, environment)
+    .optional()
+    .meta({ description: 'Settings for each environment, by name.' }),
 });
 
 export type PolicyContent = z.infer<typeof policySchema>;
 
 /** Sections of the generated reference page. */
-export const policyParts = { file: policySchema, plan, events, environment, approver: person, team, slack, drift, ignored, stacks, dashboard } as const;
+export const policyParts = {
+  file: policySchema,
+  plan,
+  events,
+  environment,
+  approver: person,
+  team,
+  slack,
+  drift,
+  ignored,
+  stacks,
+  dashboard,
+} as const;

@@ -9,7 +9,10 @@ describe('an AWS principal in the policy', () => {
     ['a user', `arn:aws:iam::${account}:user/ada`],
     ['a user under a path', `arn:aws:iam::${account}:user/eu/releases/ada`],
     ['a role', `arn:aws:iam::${account}:role/release`],
-    ['a role of the identity center', `arn:aws:iam::${account}:role/aws-reserved/sso.amazonaws.com/eu-west-1/AWSReservedSSO_Release_0123456789abcdef`],
+    [
+      'a role of the identity center',
+      `arn:aws:iam::${account}:role/aws-reserved/sso.amazonaws.com/eu-west-1/AWSReservedSSO_Release_0123456789abcdef`,
+    ],
     ['a session', session],
     ['a federated user', `arn:aws:sts::${account}:federated-user/ada`],
     ['a user in another partition', `arn:aws-us-gov:iam::${account}:user/ada`],
@@ -44,7 +47,9 @@ describe('an AWS principal in the policy', () => {
     expect(matchesPrincipal(`arn:aws:iam::${account}:role/releas`, session)).toBe(false);
     expect(matchesPrincipal(`arn:aws:iam::${account}:user/release`, session)).toBe(false);
     expect(matchesPrincipal(`arn:aws:iam::${account}:user/eu/ada`, `arn:aws:iam::${account}:user/ada`)).toBe(false);
-    expect(matchesPrincipal(`arn:aws:sts::${account}:federated-user/ada`, `arn:aws:iam::${account}:user/ada`)).toBe(false);
+    expect(matchesPrincipal(`arn:aws:sts::${account}:federated-user/ada`, `arn:aws:iam::${account}:user/ada`)).toBe(
+      false,
+    );
     expect(matchesPrincipal(`arn:aws:iam::444455556666:role/release`, session)).toBe(false);
   });
 

@@ -18,7 +18,9 @@ const changeLine = (one: PendingChange): string => {
 
 const maxAttributes = 10;
 const capped = (texts: readonly string[]): string[] =>
-  texts.length <= maxAttributes ? [...texts] : [...texts.slice(0, maxAttributes), `and ${texts.length - maxAttributes} more`];
+  texts.length <= maxAttributes
+    ? [...texts]
+    : [...texts.slice(0, maxAttributes), `and ${texts.length - maxAttributes} more`];
 
 const fields = ({ change }: PendingChange): string[] =>
   capped(
@@ -33,10 +35,20 @@ function side(one: Side, other: Side): string {
   return sideMarkup(one, other, { code, mark: (text) => `*${prose(text, 80)}*`, longest: 40 });
 }
 
-export function driftLine({ line, label, kind, fields: paths, firstSeen, lastClean, lastRun }: DriftedResource): string {
+export function driftLine({
+  line,
+  label,
+  kind,
+  fields: paths,
+  firstSeen,
+  lastClean,
+  lastRun,
+}: DriftedResource): string {
   const listed = capped(
     paths.map(({ path, before, after }) =>
-      before === undefined && after === undefined ? code(path, 80) : `${code(path, 80)} ${value(before)} → ${kind === 'gone' ? '*(none)*' : value(after)}`,
+      before === undefined && after === undefined
+        ? code(path, 80)
+        : `${code(path, 80)} ${value(before)} → ${kind === 'gone' ? '*(none)*' : value(after)}`,
     ),
   );
   const history = [
@@ -53,7 +65,9 @@ const value = (text: string | undefined): string => (text === undefined ? '*(not
  * Renders a row's pending changes. Destructive changes are stored first, so a truncated list with nothing else may be missing some. It is then
  * replaced by a warning.
  */
-export const pendingLines = ({ pending }: Row): { readonly destructive: string; readonly others: readonly string[] } => {
+export const pendingLines = ({
+  pending,
+}: Row): { readonly destructive: string; readonly others: readonly string[] } => {
   const changes = pending?.changes ?? [];
   const removals = changes.filter(isDestructiveChange);
   const isCut = pending?.more === true && removals.length > 0 && removals.length === changes.length;

@@ -1,7 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckboxMarker, checkboxKey } from '../../model/dashboard/checkbox.ts';
-import { formatCheckboxMarker, parseCheckboxes, parseDashboardVersion, rootMarker } from '../../model/dashboard/marker.ts';
+import {
+  formatCheckboxMarker,
+  parseCheckboxes,
+  parseDashboardVersion,
+  rootMarker,
+} from '../../model/dashboard/marker.ts';
 import { truncateChanges } from '../../reporting/dashboard/row-changes.ts';
 import { type Row, rowState } from '../../store/dashboard/row.ts';
 import { maxDashboardLength, renderDashboard } from './dashboard.ts';
@@ -45,21 +50,34 @@ describe('renderDashboard', () => {
         .split('\n')
         .find((one) => one.includes(' pending**'));
     expect(line([sampleRow('main')])).toBe('**0 pending** · 0 deploying · 0 failed to plan · 1 in sync');
-    expect(line(sampleRows)).toBe('**1 pending** · 1 drifted · 1 deploying · 1 failed to plan · 2 in sync · 1 failed run · ⚠️ **1 with destructive changes**');
+    expect(line(sampleRows)).toBe(
+      '**1 pending** · 1 drifted · 1 deploying · 1 failed to plan · 2 in sync · 1 failed run · ⚠️ **1 with destructive changes**',
+    );
   });
 
   it('shows a banner only with a URL and repeats the counts in its alt text (R2.29)', () => {
     expect(bodyOf(sampleRows)).not.toContain('<picture>');
-    const body = bodyOf([sampleRow('main', { drift: { ...driftOf('x'), counts: { changed: 1 } } })], { pictures: 'https://pictures.example.com' });
+    const body = bodyOf([sampleRow('main', { drift: { ...driftOf('x'), counts: { changed: 1 } } })], {
+      pictures: 'https://pictures.example.com',
+    });
     expect(body).toContain('srcset="https://pictures.example.com/drift-dark.svg"');
-    expect(body).toContain('alt="Lockkeeper: drift detected. 0 pending, 1 drifted, 0 deploying, 0 failed to plan, 0 in sync."');
+    expect(body).toContain(
+      'alt="Lockkeeper: drift detected. 0 pending, 1 drifted, 0 deploying, 0 failed to plan, 0 in sync."',
+    );
   });
 
   it('places the drift section after the pending section (R2.26)', () => {
     const headings = bodyOf(sampleRows)
       .split('\n')
       .filter((line) => line.startsWith('### '));
-    expect(headings).toEqual(['### Deploying (1)', '### Pending (1)', '### Drifted (1)', '### Plan failed (1)', '### In sync (2)', '### Recently deployed']);
+    expect(headings).toEqual([
+      '### Deploying (1)',
+      '### Pending (1)',
+      '### Drifted (1)',
+      '### Plan failed (1)',
+      '### In sync (2)',
+      '### Recently deployed',
+    ]);
     expect(bodyOf(sampleRows)).toContain(
       '\nThese resources were changed outside Lockkeeper. **Repair** restores only their last applied configuration. Deleted resources are recreated without their data.\n',
     );
@@ -67,17 +85,33 @@ describe('renderDashboard', () => {
 
   it('shows drift below pending changes, with separate checkboxes (R2.18)', () => {
     const body = bodyOf(sampleRows.slice(0, 1));
-    expect(parseCheckboxes(body).map(({ marker: { box, digest } }) => `${box} ${digest.slice(0, 2)}`)).toEqual(['rescan dd', 'apply aa', 'repair bb']);
+    expect(parseCheckboxes(body).map(({ marker: { box, digest } }) => `${box} ${digest.slice(0, 2)}`)).toEqual([
+      'rescan dd',
+      'apply aa',
+      'repair bb',
+    ]);
     expect(body.indexOf('Drift details')).toBeGreaterThan(body.indexOf('Planned changes'));
   });
 
   it('ranks row states: deploying, plan failed, pending, drifted, in sync (R2.19)', () => {
-    const everything = { ...sampleRows[0], ...sampleRows[1], ...sampleRows[2], ...sampleRows[3], pending: sampleRows[0]?.pending } as Row;
+    const everything = {
+      ...sampleRows[0],
+      ...sampleRows[1],
+      ...sampleRows[2],
+      ...sampleRows[3],
+      pending: sampleRows[0]?.pending,
+    } as Row;
     const { open: _open, ...failed } = everything;
     const { failed: _failed, ...pending } = failed;
     const { pending: _pending, ...drift } = pending;
     const { drift: _drift, ...rest } = drift;
-    expect([everything, failed, pending, drift, rest].map(rowState)).toEqual(['deploying', 'preview-failed', 'pending', 'drift', 'in-sync']);
+    expect([everything, failed, pending, drift, rest].map(rowState)).toEqual([
+      'deploying',
+      'preview-failed',
+      'pending',
+      'drift',
+      'in-sync',
+    ]);
   });
 
   it('keeps the checkbox of an active request selected and names the requester', () => {
@@ -100,7 +134,8 @@ describe('renderDashboard', () => {
   });
 
   it('truncates drift and pending lists, keeping every checkbox and counting omissions (R2.31)', () => {
-    const many = (plan: string) => sampleRow(plan, { pending: pendingOf(`${plan} `, 400), drift: driftOf(`${plan} `, 400) });
+    const many = (plan: string) =>
+      sampleRow(plan, { pending: pendingOf(`${plan} `, 400), drift: driftOf(`${plan} `, 400) });
     const rows = ['a', 'b', 'c'].map(many);
     const body = bodyOf(rows);
     expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
@@ -110,18 +145,25 @@ describe('renderDashboard', () => {
   });
 
   it('lists all deletions of a row or none', () => {
-    const row = (plan: string, n: number) => sampleRow(plan, { pending: { ...pendingOf('x', 1), counts: { delete: n }, changes: deletions(plan, n) } });
+    const row = (plan: string, n: number) =>
+      sampleRow(plan, { pending: { ...pendingOf('x', 1), counts: { delete: n }, changes: deletions(plan, n) } });
     const body = bodyOf([row('few', 3), row('many', 900)]);
     expect(body.match(/\*\*DELETE\*\* `few/g)).toHaveLength(3);
     expect(body).not.toContain('**DELETE** `many');
     expect(body).toContain('**900 to delete**');
-    expect(body).toContain('> Pending changes will delete or replace resources: `few` in `production`, `many` in `production`.');
+    expect(body).toContain(
+      '> Pending changes will delete or replace resources: `few` in `production`, `many` in `production`.',
+    );
   });
 
   it('warns instead of listing deletions that were truncated in storage', () => {
     const { listed, more } = truncateChanges([...pendingOf('x', 2).changes, ...deletions('many', 900)]);
     expect(more).toEqual({ more: true });
-    const body = bodyOf([sampleRow('many', { pending: { ...pendingOf('x', 1), counts: { delete: 900, create: 2 }, changes: listed, ...more } })]);
+    const body = bodyOf([
+      sampleRow('many', {
+        pending: { ...pendingOf('x', 1), counts: { delete: 900, create: 2 }, changes: listed, ...more },
+      }),
+    ]);
     expect(body).not.toContain('**DELETE**');
     expect(body).toContain('* ⚠️ The deletions and replacements were omitted for length.');
   });
@@ -129,48 +171,70 @@ describe('renderDashboard', () => {
   it('lists all deletions if only other changes were truncated in storage', () => {
     const { listed, more } = truncateChanges([...pendingOf('y'.repeat(60), 900).changes, ...deletions('few', 3)]);
     expect(more).toEqual({ more: true });
-    const body = bodyOf([sampleRow('few', { pending: { ...pendingOf('x', 1), counts: { delete: 3, create: 900 }, changes: listed, ...more } })]);
+    const body = bodyOf([
+      sampleRow('few', {
+        pending: { ...pendingOf('x', 1), counts: { delete: 3, create: 900 }, changes: listed, ...more },
+      }),
+    ]);
     expect(body.match(/\*\*DELETE\*\*/g)).toHaveLength(3);
   });
 
   it('warns about omitted deletions and counts omitted rows', () => {
     const row = (_: unknown, at: number) =>
-      sampleRow(`${'<'.repeat(50)}${at}`, { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: deletions('x', 1) } });
+      sampleRow(`${'<'.repeat(50)}${at}`, {
+        pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: deletions('x', 1) },
+      });
     const body = bodyOf(Array.from({ length: 400 }, row));
     expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
     const shown = body.match(/\*\*DELETE\*\*|⚠️ The deletions and replacements/g)?.length ?? 0;
     expect(parseCheckboxes(body)).toHaveLength(1 + shown);
     expect(body).toContain(`> ${400 - shown} rows omitted for length`);
     expect(body).toMatch(/> Pending changes will delete or replace resources: .* and \d+ more rows\./);
-    const long = bodyOf([sampleRow('n'.repeat(3000), { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: [] } })]);
+    const long = bodyOf([
+      sampleRow('n'.repeat(3000), { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: [] } }),
+    ]);
     expect(long).toContain('> Pending changes will delete or replace resources: ');
   });
 
   it('omits the details of an omitted row', () => {
     const rows = ['a', 'b'.repeat(700), 'c'].map((plan) =>
-      sampleRow(plan, { pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: deletions(plan.slice(0, 1), 1) } }),
+      sampleRow(plan, {
+        pending: { ...pendingOf('x', 1), counts: { delete: 1 }, changes: deletions(plan.slice(0, 1), 1) },
+      }),
     );
     for (let longest = 1500; longest < 6000; longest += 50) {
       const body = renderDashboard(facts(rows), longest);
       for (const { plan } of rows)
-        if (!parseCheckboxes(body).some(({ marker }) => marker.plan === plan)) expect(body).not.toContain(`**DELETE** \`${plan.slice(0, 1)} `);
+        if (!parseCheckboxes(body).some(({ marker }) => marker.plan === plan))
+          expect(body).not.toContain(`**DELETE** \`${plan.slice(0, 1)} `);
     }
   });
 
   it('distinguishes a missing value from a hidden one', () => {
     const drift = { ...driftOf('x'), counts: { gone: 1 } };
     const line = (kind: 'gone' | 'changed') =>
-      bodyOf([sampleRow('main', { drift: { ...drift, resources: [{ line: 'a', label: 'thing x', kind, fields: [{ path: 'value', before: '1' }] }] } })]);
+      bodyOf([
+        sampleRow('main', {
+          drift: {
+            ...drift,
+            resources: [{ line: 'a', label: 'thing x', kind, fields: [{ path: 'value', before: '1' }] }],
+          },
+        }),
+      ]);
     expect(line('gone')).toContain('- missing: `thing x`, line `a`: `value` `1` → *(none)*\n');
     expect(line('changed')).toContain('`value` `1` → *(not shown)*');
   });
 
   it('omits rows with checkboxes last', () => {
-    const rows = Array.from({ length: 300 }, (_, at) => sampleRow(`plan-${at}`, at < 60 ? { drift: driftOf('x') } : {}));
+    const rows = Array.from({ length: 300 }, (_, at) =>
+      sampleRow(`plan-${at}`, at < 60 ? { drift: driftOf('x') } : {}),
+    );
     const body = bodyOf(rows);
     expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
     expect(parseCheckboxes(body)).toHaveLength(61);
-    expect(bodyOf(Array.from({ length: 400 }, (_, at) => sampleRow(`plan-${at}`, { drift: driftOf('x') })))).toMatch(/> \d+ rows omitted for length/);
+    expect(bodyOf(Array.from({ length: 400 }, (_, at) => sampleRow(`plan-${at}`, { drift: driftOf('x') })))).toMatch(
+      /> \d+ rows omitted for length/,
+    );
   });
 
   it('prevents names and values from injecting checkboxes, mentions or issue links', () => {
@@ -198,10 +262,15 @@ describe('renderDashboard', () => {
               },
             ],
           },
-          drift: { ...driftOf('y'), resources: [{ line: c, label: d, kind: 'changed', fields: [{ path: e, before: f, after: g }] }] },
+          drift: {
+            ...driftOf('y'),
+            resources: [{ line: c, label: d, kind: 'changed', fields: [{ path: e, before: f, after: g }] }],
+          },
         });
         const failed = sampleRow('failed', { failed: { ...sourceOf, code: 'INTERNAL', message: h } });
-        const body = bodyOf([row, failed], { freezes: [{ environment: b, reason: h, until: '2026-01-07T00:00:00.000Z', by: a }] });
+        const body = bodyOf([row, failed], {
+          freezes: [{ environment: b, reason: h, until: '2026-01-07T00:00:00.000Z', by: a }],
+        });
         const boxes = parseCheckboxes(body).map(({ marker }) => [marker.box, marker.plan, marker.environment]);
         expect(boxes).toEqual([
           ['rescan', '', ''],
@@ -233,7 +302,9 @@ describe('renderDashboard', () => {
         );
         const body = bodyOf(rows);
         expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
-        expect(parseCheckboxes(body)).toHaveLength(1 + wanted.reduce((count, { n, m }) => count + Math.min(n, 1) + Math.min(m, 1), 0));
+        expect(parseCheckboxes(body)).toHaveLength(
+          1 + wanted.reduce((count, { n, m }) => count + Math.min(n, 1) + Math.min(m, 1), 0),
+        );
         expect(bodyOf(rows.toReversed())).toBe(body);
       }),
       { numRuns: 40 },
@@ -243,17 +314,22 @@ describe('renderDashboard', () => {
 
 it('notes every omitted list', () => {
   const rows = Array.from({ length: 30 }, (_, at) =>
-    sampleRow(`aims-${at}`, { pending: { ...pendingOf('y', 1), changes: deletions(`n${at}`, 40), counts: { delete: 40 } } }),
+    sampleRow(`aims-${at}`, {
+      pending: { ...pendingOf('y', 1), changes: deletions(`n${at}`, 40), counts: { delete: 40 } },
+    }),
   );
-  const drifted = Array.from({ length: 40 }, (_, at) => sampleRow(`drift-${at}`, { drift: driftOf('z'.repeat(180), 3) }));
+  const drifted = Array.from({ length: 40 }, (_, at) =>
+    sampleRow(`drift-${at}`, { drift: driftOf('z'.repeat(180), 3) }),
+  );
   const body = bodyOf([...rows, ...drifted]);
   expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
   const shown = (body.match(/<summary>Drift details/g) ?? []).length;
   const told = (body.match(/Drift details: 3 resources, omitted for length/g) ?? []).length;
   expect(shown + told).toBe(drifted.length);
-  const [deletes, unsaid] = [/\*\*DELETE\*\* `n\d+ x+0`/g, /The deletions and replacements were omitted for length/g].map(
-    (one) => (body.match(one) ?? []).length,
-  );
+  const [deletes, unsaid] = [
+    /\*\*DELETE\*\* `n\d+ x+0`/g,
+    /The deletions and replacements were omitted for length/g,
+  ].map((one) => (body.match(one) ?? []).length);
   expect([Number(deletes) + Number(unsaid), Number(unsaid) > 0]).toEqual([rows.length, true]);
   expect(parseCheckboxes(body)).toHaveLength(1 + rows.length + drifted.length);
 });
@@ -274,7 +350,10 @@ it('omits a checkbox if its omission note does not fit', () => {
   expect(lists).toHaveLength(boxes.length);
   expect(body).toContain(`> ${400 - boxes.length} rows omitted for length`);
   expect(body).not.toContain('All rows in this section were omitted for length');
-  const more = bodyOf([...Array.from({ length: 200 }, (_, at) => sampleRow(`more-${at}`, { pending: pendingOf('y', 1) })), ...drifted]);
+  const more = bodyOf([
+    ...Array.from({ length: 200 }, (_, at) => sampleRow(`more-${at}`, { pending: pendingOf('y', 1) })),
+    ...drifted,
+  ]);
   expect(more).toContain('### Drifted (300)\n\nAll rows in this section were omitted for length.\n');
   expect(more.length).toBeLessThanOrEqual(maxDashboardLength);
 });
@@ -291,9 +370,13 @@ it('compacts many in-sync rows in natural order, except rows with notes', () => 
 
 it('notes an incomplete scan and the last repair', () => {
   const by = { run: '99995ca1ab1e0000', at: '2026-01-06T09:00:00.000Z', by: 'robin' };
-  expect(bodyOf([sampleRow('main', { drift: driftOf('x'), unsure: true })])).toContain('Not fully scanned since the last run, so this list may be incomplete');
+  expect(bodyOf([sampleRow('main', { drift: driftOf('x'), unsure: true })])).toContain(
+    'Not fully scanned since the last run, so this list may be incomplete',
+  );
   expect(bodyOf([sampleRow('main', { drift: driftOf('x') })])).not.toContain('Not fully scanned');
-  expect(bodyOf([sampleRow('main', { repaired: by })])).toContain('🔧 Drift repaired by `robin` in run `99995ca1ab1e` on 2026-01-06 09:00 UTC.');
+  expect(bodyOf([sampleRow('main', { repaired: by })])).toContain(
+    '🔧 Drift repaired by `robin` in run `99995ca1ab1e` on 2026-01-06 09:00 UTC.',
+  );
   const applied = { run: 'r', commit: 'c', at: '2026-01-06T10:00:00.000Z' };
   expect(bodyOf([sampleRow('main', { repaired: by, applied })])).not.toContain('🔧');
 });

@@ -14,7 +14,18 @@ import { countsLine, statusBanner } from './header.ts';
 import type { Part } from './layout.ts';
 import { fitParts, fixedPart } from './layout.ts';
 import { renderCheckbox, renderRowCheckboxes } from './row-checkboxes.ts';
-import { byText, commitLink, contextOfRow, driftSuffix, driftText, notesOf, pendingText, rowName, runName, stackFlag } from './row-text.ts';
+import {
+  byText,
+  commitLink,
+  contextOfRow,
+  driftSuffix,
+  driftText,
+  notesOf,
+  pendingText,
+  rowName,
+  runName,
+  stackFlag,
+} from './row-text.ts';
 import { hasDestructiveChanges, tally } from './tally.ts';
 
 /** GitHub refuses a body over 65,536 characters. */
@@ -35,7 +46,8 @@ const sections: readonly { readonly state: RowState; readonly title: string; rea
   {
     state: 'pending',
     title: 'Pending',
-    intro: 'Select a checkbox to apply the listed changes. If they are out of date, nothing is applied and the row is updated.',
+    intro:
+      'Select a checkbox to apply the listed changes. If they are out of date, nothing is applied and the row is updated.',
   },
   {
     state: 'drift',
@@ -99,15 +111,28 @@ function naturalCompare(a: string, b: string): number {
 
 type Named = Pick<Row, 'plan' | 'environment' | 'line'>;
 const byName = (a: Named, b: Named): number =>
-  naturalCompare(a.plan, b.plan) || naturalCompare(a.environment, b.environment) || naturalCompare(a.line ?? '', b.line ?? '');
+  naturalCompare(a.plan, b.plan) ||
+  naturalCompare(a.environment, b.environment) ||
+  naturalCompare(a.line ?? '', b.line ?? '');
 
-function section(state: RowState, title: string, intro: string | undefined, rows: readonly Row[], data: DashboardData): RowPart[] {
+function section(
+  state: RowState,
+  title: string,
+  intro: string | undefined,
+  rows: readonly Row[],
+  data: DashboardData,
+): RowPart[] {
   if (rows.length === 0) return [];
   const heading = fixedPart(`\n### ${title} (${rows.length})\n${intro === undefined ? '' : `\n${intro}\n`}`, rank.head);
   const silent = state === 'in-sync' ? rows.filter((row) => notesOf(row, data.at).length === 0) : [];
-  if (silent.length <= maxExpandedInSyncRows) return [heading, ...rows.flatMap((row, at) => rowParts(row, data, rows.length - at))];
+  if (silent.length <= maxExpandedInSyncRows)
+    return [heading, ...rows.flatMap((row, at) => rowParts(row, data, rows.length - at))];
   const withNotes = rows.filter((row) => !silent.includes(row));
-  return [heading, ...withNotes.flatMap((row, at) => rowParts(row, data, withNotes.length - at)), ...compactRows(silent)];
+  return [
+    heading,
+    ...withNotes.flatMap((row, at) => rowParts(row, data, withNotes.length - at)),
+    ...compactRows(silent),
+  ];
 }
 
 /** Above this count, in-sync rows without notes are listed by name only, to save space. */
@@ -118,7 +143,13 @@ const namesPerPart = 20;
 const compactRows = (rows: readonly Row[]): RowPart[] =>
   Array.from({ length: Math.ceil(rows.length / namesPerPart) }, (_, at) => {
     const some = rows.slice(at * namesPerPart, (at + 1) * namesPerPart);
-    return { rows: some, ...fixedPart(`\n${some.map(rowName).join(', ')}${some.at(-1) === rows.at(-1) ? '.' : ','}\n`, rank.row['in-sync']) };
+    return {
+      rows: some,
+      ...fixedPart(
+        `\n${some.map(rowName).join(', ')}${some.at(-1) === rows.at(-1) ? '.' : ','}\n`,
+        rank.row['in-sync'],
+      ),
+    };
   });
 
 /** Splits a row into its heading with checkboxes, which is never truncated, and its collapsible details. */
@@ -128,13 +159,18 @@ function rowParts(row: Row, data: DashboardData, left: number): RowPart[] {
     .map((note) => `\n${note}\n`)
     .join('')}`;
   const checkboxes = renderRowCheckboxes(row, data);
-  const named: RowPart = { rows: [row], ...fixedPart(`${head}${checkboxes.length === 0 ? '' : `\n${checkboxes.join('')}`}`, rank.row[state]) };
+  const named: RowPart = {
+    rows: [row],
+    ...fixedPart(`${head}${checkboxes.length === 0 ? '' : `\n${checkboxes.join('')}`}`, rank.row[state]),
+  };
   const { destructive, others } = pendingLines(row);
   const drifted = (row.drift?.resources ?? []).map(driftLine);
   // Share the remaining space equally among the remaining rows.
   const share = 1 / left;
   const what = [
-    ...(destructive === '' ? [] : [{ ...fixedPart(`\n${destructive}`, rank.destructive), instead: `\n${omittedDeletionsNote}` }]),
+    ...(destructive === ''
+      ? []
+      : [{ ...fixedPart(`\n${destructive}`, rank.destructive), instead: `\n${omittedDeletionsNote}` }]),
     ...(others.length === 0 ? [] : [fold('Planned changes', others, share, row.pending?.more)]),
     ...(drifted.length === 0 ? [] : [fold('Drift details', drifted, share, row.drift?.more)]),
   ];
@@ -144,7 +180,8 @@ function rowParts(row: Row, data: DashboardData, left: number): RowPart[] {
 /** A collapsible list with as many lines as fit and a count of the rest. */
 function fold(title: string, lines: readonly string[], share: number, more: true | undefined): Part {
   const [open, close] = [`\n<details><summary>${title}</summary>\n\n`, '\n</details>\n'];
-  const notice = (n: number) => (n === 0 && !more ? '' : `- … and ${n === 0 ? 'more' : `${n} more`}, omitted for length\n`);
+  const notice = (n: number) =>
+    n === 0 && !more ? '' : `- … and ${n === 0 ? 'more' : `${n} more`}, omitted for length\n`;
   const render = (room: number): string | undefined => {
     let left = room - open.length - close.length - notice(lines.length).length;
     const kept: string[] = [];
@@ -204,17 +241,25 @@ const openText = ({ run, kind, commit, by, box, rests, startedAt }: NonNullable<
   return `run ${runName(run)} ${doing}${waits} · since ${formatUtc(startedAt)}${byText(by)}`;
 };
 
-const approvalNote = (open: Row['open']): string => (open?.rests === 'asking' ? ` · run ${runName(open.run)} is waiting for approval` : '');
+const approvalNote = (open: Row['open']): string =>
+  open?.rests === 'asking' ? ` · run ${runName(open.run)} is waiting for approval` : '';
 
 const freezeLine = ({ environment, until, by, reason }: DashboardData['freezes'][number]): Part =>
-  fixedPart(`\n🧊 ${code(environment)} is frozen until ${formatUtc(until)} by ${code(by)}: ${prose(sentence(reason), 300)}\n`, rank.freeze);
+  fixedPart(
+    `\n🧊 ${code(environment)} is frozen until ${formatUtc(until)} by ${code(by)}: ${prose(sentence(reason), 300)}\n`,
+    rank.freeze,
+  );
 
 function rescanLine(data: DashboardData): string {
   const { lastRescan, scanning, rescan } = data;
   const names = [...new Set(scanning.toSorted(byName).map(rowName))];
   const now = names.length === 0 ? '' : ` · scanning ${named(names)}`;
   const last = lastRescan ? ` · last requested ${formatUtc(lastRescan.at)}${byText(lastRescan.by)}` : '';
-  return renderCheckbox({ box: 'rescan', plan: '', environment: '', ...rescan }, `Rescan all (read-only)${last}${now}`, data);
+  return renderCheckbox(
+    { box: 'rescan', plan: '', environment: '', ...rescan },
+    `Rescan all (read-only)${last}${now}`,
+    data,
+  );
 }
 
 /** The issue cannot be edited while the App has no access, so it shows its own age. The day alone spares an edit after every scan. */
@@ -254,7 +299,8 @@ function recent(rows: readonly Row[]): Part[] {
   const newest = applied.toSorted((a, b) => compare(b.at, a.at)).slice(0, maxRecent);
   if (newest.length === 0) return [];
   const lines = newest.map(
-    ({ row, run, commit, at, by }) => `- ${formatUtc(at)} · ${rowName(row)} · commit ${commitLink(commit)} · run ${runName(run)}${byText(by)}\n`,
+    ({ row, run, commit, at, by }) =>
+      `- ${formatUtc(at)} · ${rowName(row)} · commit ${commitLink(commit)} · run ${runName(run)}${byText(by)}\n`,
   );
   return [fixedPart(`\n### Recently deployed\n\n${lines.join('')}`, rank.recent)];
 }
@@ -263,7 +309,15 @@ const footer = ({ previews }: DashboardData): string =>
   `${previews === 0 ? 'No active pull request previews' : count(previews, 'active pull request preview')} · Lockkeeper updates this issue automatically and overwrites manual edits.`;
 
 /** Replaces a disabled dashboard's body, so that no stale data or dead checkboxes remain. @param at when the change was detected, ISO 8601. */
-export const renderDisabledDashboard = ({ at, branch, stack }: { readonly at: string; readonly branch: string; readonly stack?: string | undefined }): string =>
+export const renderDisabledDashboard = ({
+  at,
+  branch,
+  stack,
+}: {
+  readonly at: string;
+  readonly branch: string;
+  readonly stack?: string | undefined;
+}): string =>
   [
     rootMarker,
     `**This dashboard is disabled** as of ${formatUtc(at)} and is no longer updated. It is not enabled by ${code('lockkeeper.yaml')} on ${code(branch)}.`,

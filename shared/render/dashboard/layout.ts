@@ -13,10 +13,16 @@ export interface Part {
 }
 
 /** A part that cannot be shortened. */
-export const fixedPart = (text: string, rank: number): Part => ({ rank, render: (room) => (text.length <= room ? text : undefined) });
+export const fixedPart = (text: string, rank: number): Part => ({
+  rank,
+  render: (room) => (text.length <= room ? text : undefined),
+});
 
 /** Joins the parts within `budget` UTF-16 units. `left` lists the omitted ones. */
-export function fitParts(parts: readonly Part[], budget: number): { readonly text: string; readonly left: readonly Part[] } {
+export function fitParts(
+  parts: readonly Part[],
+  budget: number,
+): { readonly text: string; readonly left: readonly Part[] } {
   const placed = new Map<Part, string>();
   const below = Map.groupBy(
     parts.filter((part) => part.instead !== undefined),
@@ -34,5 +40,8 @@ export function fitParts(parts: readonly Part[], budget: number): { readonly tex
     placed.set(part, text);
     for (const child of children) placed.set(child, child.instead ?? '');
   }
-  return { text: parts.map((part) => placed.get(part) ?? '').join(''), left: parts.filter((part) => !placed.has(part)) };
+  return {
+    text: parts.map((part) => placed.get(part) ?? '').join(''),
+    left: parts.filter((part) => !placed.has(part)),
+  };
 }

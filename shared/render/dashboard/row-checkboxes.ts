@@ -23,19 +23,30 @@ export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
         ]),
     ...(drift?.digest === undefined
       ? []
-      : [renderCheckbox({ box: 'repair', ...names, run: drift.run, digest: drift.digest }, repairText(drift.counts, isStack), facts)]),
+      : [
+          renderCheckbox(
+            { box: 'repair', ...names, run: drift.run, digest: drift.digest },
+            repairText(drift.counts, isStack),
+            facts,
+          ),
+        ]),
   ];
 }
 
 /** Only the marker is parsed back, so the visible text can change freely. */
-export function renderCheckbox(box: Omit<CheckboxMarker, 'no'>, text: string, { answered, ticked }: Pick<DashboardData, 'answered' | 'ticked'>): string {
+export function renderCheckbox(
+  box: Omit<CheckboxMarker, 'no'>,
+  text: string,
+  { answered, ticked }: Pick<DashboardData, 'answered' | 'ticked'>,
+): string {
   const marker = formatCheckboxMarker({ ...box, no: answered.get(checkboxKey(box)) ?? 0 });
   const request = ticked.get(marker);
   const by = request?.by === undefined ? '' : ` · requested by ${code(request.by)}`;
   return `- [${request ? 'x' : ' '}] ${text}${by} ${marker}\n`;
 }
 
-const sum = (counts: Readonly<Record<string, number | undefined>>): number => Object.values(counts).reduce<number>((all, one) => all + (one ?? 0), 0);
+const sum = (counts: Readonly<Record<string, number | undefined>>): number =>
+  Object.values(counts).reduce<number>((all, one) => all + (one ?? 0), 0);
 
 /** Puts destructive changes in the label, because the list below may be collapsed or omitted. */
 function applyText({ counts, changes }: NonNullable<Row['pending']>): string {
@@ -51,9 +62,11 @@ function applyText({ counts, changes }: NonNullable<Row['pending']>): string {
 
 /** Calls out missing resources, because they are recreated without their data. */
 function repairText(counts: NonNullable<Row['drift']>['counts'], isStack: boolean): string {
-  const recreated = counts.gone === undefined || counts.gone === 0 ? '' : `: recreates ${count(counts.gone, 'missing resource')}`;
+  const recreated =
+    counts.gone === undefined || counts.gone === 0 ? '' : `: recreates ${count(counts.gone, 'missing resource')}`;
   return `**Repair** ${count(sum(counts), 'drifted resource')}${isStack ? ' in the stack' : ' only'}${recreated}`;
 }
 
 /** A tool applies its whole plan, so applying a stack also repairs its drift. */
-const stackSuffix = (drift: Row['drift']): string => ` · applies the whole stack${drift ? ` and repairs ${count(sum(drift.counts), 'drifted resource')}` : ''}`;
+const stackSuffix = (drift: Row['drift']): string =>
+  ` · applies the whole stack${drift ? ` and repairs ${count(sum(drift.counts), 'drifted resource')}` : ''}`;

@@ -34,7 +34,9 @@ export const pendingText = (counts: NonNullable<Row['pending']>['counts']): stri
   pendingLabels.flatMap(([kind, words]) => (counts[kind] ? [words(counts[kind])] : [])).join(', ') || 'changes pending';
 
 export const driftText = ({ changed = 0, gone = 0, replaced = 0 }: NonNullable<Row['drift']>['counts']): string =>
-  [changed > 0 && `${changed} changed`, gone > 0 && `${gone} missing`, replaced > 0 && `${replaced} replaced`].filter((text) => text !== false).join(', ');
+  [changed > 0 && `${changed} changed`, gone > 0 && `${gone} missing`, replaced > 0 && `${replaced} replaced`]
+    .filter((text) => text !== false)
+    .join(', ');
 
 /** Summarizes the drift of a row that also has pending changes. */
 export function driftSuffix({ pending, drift }: Pick<Row, 'pending' | 'drift'>): string {
@@ -43,10 +45,14 @@ export function driftSuffix({ pending, drift }: Pick<Row, 'pending' | 'drift'>):
 }
 
 /** The `--stack` flag for a suggested command, if there is an installation. */
-export const stackFlag = ({ stack }: CommandTarget): string => (stack === undefined ? '' : ` --stack ${shellQuote(stack)}`);
+export const stackFlag = ({ stack }: CommandTarget): string =>
+  stack === undefined ? '' : ` --stack ${shellQuote(stack)}`;
 
 /** The scope of a row, for suggested commands. */
-export function contextOfRow({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>, { branch, stack, plans }: CommandTarget): CommandContext {
+export function contextOfRow(
+  { plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>,
+  { branch, stack, plans }: CommandTarget,
+): CommandContext {
   return { environment, branch, stack, line, plan: plans && (plans.find(({ name }) => name === plan)?.path ?? plan) };
 }
 
@@ -56,7 +62,9 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   const state = rowState(row);
   const notes: string[] = [];
   if (row.unsure && (state === 'pending' || state === 'drift'))
-    notes.push('❔ Not fully scanned since the last run, so this list may be incomplete. Select **Rescan all** to update it.');
+    notes.push(
+      '❔ Not fully scanned since the last run, so this list may be incomplete. Select **Rescan all** to update it.',
+    );
   if (repaired && !(applied && applied.at > repaired.at))
     notes.push(`🔧 Drift repaired${byText(repaired.by)} in run ${runName(repaired.run)} on ${formatUtc(repaired.at)}.`);
   if (lastFailed) {
@@ -66,8 +74,13 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
     );
   }
   if (check) {
-    const times = check.times === 1 ? 'The last drift check failed' : `The last ${check.times} drift checks (since ${formatUtc(check.since)}) failed`;
-    notes.push(`⚠️ ${times} with ${code(check.code)}. ${drift || pending ? 'This row may be out of date' : 'There may be undetected drift'}.`);
+    const times =
+      check.times === 1
+        ? 'The last drift check failed'
+        : `The last ${check.times} drift checks (since ${formatUtc(check.since)}) failed`;
+    notes.push(
+      `⚠️ ${times} with ${code(check.code)}. ${drift || pending ? 'This row may be out of date' : 'There may be undetected drift'}.`,
+    );
   }
   if (orphans !== undefined) {
     const are = orphans === 1 ? 'is' : 'are';

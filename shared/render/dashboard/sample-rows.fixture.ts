@@ -40,7 +40,13 @@ export const sampleRows: readonly Row[] = [
             key: 'k2',
             kind: 'update',
             label: 'API_URL (production)',
-            fields: [{ path: 'value', before: { state: 'literal', value: 'https://old.example' }, after: { state: 'literal', value: 'https://new.example' } }],
+            fields: [
+              {
+                path: 'value',
+                before: { state: 'literal', value: 'https://old.example' },
+                after: { state: 'literal', value: 'https://new.example' },
+              },
+            ],
           },
         },
         { line: 'old-env', change: { key: 'k3', kind: 'delete', label: 'OLD_URL (production)', fields: [] } },
@@ -81,13 +87,33 @@ export const sampleRows: readonly Row[] = [
           lastClean: '2026-01-05T15:00:00.000Z',
           lastRun: 'dddd5ca1ab1e0000f00d5ca1ab1e0000',
         },
-        { line: 'catalog-db', label: 'branch catalog', kind: 'gone', fields: [], firstSeen: '2026-01-05T21:00:00.000Z' },
+        {
+          line: 'catalog-db',
+          label: 'branch catalog',
+          kind: 'gone',
+          fields: [],
+          firstSeen: '2026-01-05T21:00:00.000Z',
+        },
       ],
     },
-    check: { run: 'eeee5ca1ab1e0000f00d5ca1ab1e0000', commit, asOf, code: 'PROVIDER_TIMEOUT', times: 3, since: '2026-01-06T03:00:00.000Z' },
+    check: {
+      run: 'eeee5ca1ab1e0000f00d5ca1ab1e0000',
+      commit,
+      asOf,
+      code: 'PROVIDER_TIMEOUT',
+      times: 3,
+      since: '2026-01-06T03:00:00.000Z',
+    },
   }),
   sampleRow('checkout', {
-    open: { run: '11115ca1ab1e0000f00d5ca1ab1e0000', kind: 'apply', commit, startedAt: '2026-01-06T09:10:00.000Z', by: 'mona', box: 'repair' },
+    open: {
+      run: '11115ca1ab1e0000f00d5ca1ab1e0000',
+      kind: 'apply',
+      commit,
+      startedAt: '2026-01-06T09:10:00.000Z',
+      by: 'mona',
+      box: 'repair',
+    },
   }),
   sampleRow('mail', {
     failed: {
@@ -100,7 +126,12 @@ export const sampleRows: readonly Row[] = [
   }),
   sampleRow('search', {
     applied: { run: '33335ca1ab1e0000f00d5ca1ab1e0000', commit, at: '2026-01-06T08:40:00.000Z', by: 'grace' },
-    lastFailed: { run: '44445ca1ab1e0000f00d5ca1ab1e0000', status: 'failed', code: 'DRIFT_CHANGED', at: '2026-01-06T08:55:00.000Z' },
+    lastFailed: {
+      run: '44445ca1ab1e0000f00d5ca1ab1e0000',
+      status: 'failed',
+      code: 'DRIFT_CHANGED',
+      at: '2026-01-06T08:55:00.000Z',
+    },
   }),
   sampleRow('web', { applied: { run: '55555ca1ab1e0000f00d5ca1ab1e0000', commit, at: '2026-01-06T08:00:00.000Z' } }),
 ];

@@ -17,7 +17,8 @@ export function tally(rows: readonly Row[]): Tally {
   return { rows: rows.length, states, destructive: rows.filter(hasDestructiveChanges).length, failed };
 }
 
-export const hasDestructiveChanges = ({ pending }: Pick<Row, 'pending'>): boolean => (pending?.counts.delete ?? 0) + (pending?.counts.replace ?? 0) > 0;
+export const hasDestructiveChanges = ({ pending }: Pick<Row, 'pending'>): boolean =>
+  (pending?.counts.delete ?? 0) + (pending?.counts.replace ?? 0) > 0;
 
 /** The status banner's states, in order of precedence. */
 export type HeaderState = 'first-run' | 'failing' | 'deploying' | 'pending' | 'drift' | 'in-sync';
@@ -30,4 +31,11 @@ export function headerStateOf({ rows, states, failed }: Tally): HeaderState {
   return states.drift > 0 ? 'drift' : 'in-sync';
 }
 
-export const headerStates: readonly HeaderState[] = ['first-run', 'failing', 'deploying', 'pending', 'drift', 'in-sync'];
+export const headerStates: readonly HeaderState[] = [
+  'first-run',
+  'failing',
+  'deploying',
+  'pending',
+  'drift',
+  'in-sync',
+];

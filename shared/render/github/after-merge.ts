@@ -15,7 +15,8 @@ export function renderAfterMerge(report: ShownReport): Check {
   return { ...check, name: afterMergeName(report.plan.name, report.environment), actions: [] };
 }
 
-export const afterMergeName = (plan: string, environment: string): string => `${checkName(plan, environment)} after merge`;
+export const afterMergeName = (plan: string, environment: string): string =>
+  `${checkName(plan, environment)} after merge`;
 
 /** A line that cannot be planned before the merge. `refused`: policy would reject it. */
 export interface DeferredLine {
@@ -25,10 +26,20 @@ export interface DeferredLine {
 }
 
 /** Renders the after-merge check when no line can be planned in advance. */
-export function renderPlannedLater(plan: string, environment: string, commit: string, lines: readonly DeferredLine[]): Check {
+export function renderPlannedLater(
+  plan: string,
+  environment: string,
+  commit: string,
+  lines: readonly DeferredLine[],
+): Check {
   const refused = lines.filter((line) => line.refused).length;
-  const rows = lines.map((line) => `- ${code(line.id)}: ${line.refused ? 'refused by policy' : 'planned after merge'} (${prose(line.why)})`);
-  const rest = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'line'), rank: 0 }], MAX_CHECK_TEXT_BYTES);
+  const rows = lines.map(
+    (line) => `- ${code(line.id)}: ${line.refused ? 'refused by policy' : 'planned after merge'} (${prose(line.why)})`,
+  );
+  const rest = shorten(
+    [{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'line'), rank: 0 }],
+    MAX_CHECK_TEXT_BYTES,
+  );
   const left = rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}.\n`;
   const status = {
     format: 1,

@@ -34,20 +34,34 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
     ? [
         ...destructiveChanges(report),
         ...(unreleased?.rejections ?? []).map((text) => `- ⛔ **Rejected before:** ${prose(text)}`),
-        ...(report.frozen ? [`- 🧊 ${message(qualifyCommands(`${freezeText(report.frozen)} ${freezeConsequenceText(report)}`, placeOf(report)))}`] : []),
+        ...(report.frozen
+          ? [
+              `- 🧊 ${message(qualifyCommands(`${freezeText(report.frozen)} ${freezeConsequenceText(report)}`, placeOf(report)))}`,
+            ]
+          : []),
         ...alreadyApplied(report),
         ...orphanNote(report),
         ...(approved === undefined ? [] : [`- Approved so far: ${prose(approved)}`]),
-        ...changedValueTexts(request).map((text) => `- Changed since plan ${code(shortDigest(request.earlier?.digest ?? ''))}: ${prose(text)}`),
+        ...changedValueTexts(request).map(
+          (text) => `- Changed since plan ${code(shortDigest(request.earlier?.digest ?? ''))}: ${prose(text)}`,
+        ),
         `- ${request.channels ? channelInstructions(request.channels, shortDigest(request.digest), report.stack) : approvalInstructions(shortDigest(request.digest), on, report.stack)}`,
         `- Expires ${formatUtc(request.expiresAt)}. Without approval, the run ends and nothing more is ${effectOf(report)}`,
         `- Approvers: ${prose(approversText(request))}`,
         `- Plan ${code(shortDigest(request.digest))}, full digest ${code(request.digest)}`,
-        ...(unreleased ? [`- ${prose(unreleased.summary)}:`, ...unreleased.commits.map((text) => `  - ${prose(text)}`)] : []),
+        ...(unreleased
+          ? [`- ${prose(unreleased.summary)}:`, ...unreleased.commits.map((text) => `  - ${prose(text)}`)]
+          : []),
       ]
     : [];
   const head = `\n${approvalHeading(report)} If the plan becomes out of date, the run stops and requests a new approval. Resources outside the plan are not checked.\n\n`;
-  return { head, items, tail: '', left: (n) => count(n, 'line of the approval request', 'lines of the approval request'), rank: 0 };
+  return {
+    head,
+    items,
+    tail: '',
+    left: (n) => count(n, 'line of the approval request', 'lines of the approval request'),
+    rank: 0,
+  };
 }
 
 function approvalHeading(report: RunReport): string {
@@ -55,7 +69,9 @@ function approvalHeading(report: RunReport): string {
   const removal = removalOf(report);
   if (report.undoes !== undefined)
     return `**Approval required to undo** what run ${code(report.undoes.slice(0, 12))} created${report.restores ? ' and updated' : ''}, as listed below.`;
-  return removal === undefined ? '**Approval required** for the changes below.' : `**Approval required to ${removal.toLowerCase()}** the resources below.`;
+  return removal === undefined
+    ? '**Approval required** for the changes below.'
+    : `**Approval required to ${removal.toLowerCase()}** the resources below.`;
 }
 
 const maxNames = 5;
@@ -71,7 +87,8 @@ function destructiveChanges(report: RunReport): string[] {
 function namesBelow(title: string, labels: readonly string[]): string[] {
   if (labels.length === 0) return [];
   const shown = labels.slice(0, maxDeletedNames).map((label) => `\n  - ${code(label)}`);
-  const more = labels.length > maxDeletedNames ? `\n  - and ${labels.length - maxDeletedNames} more in the table below` : '';
+  const more =
+    labels.length > maxDeletedNames ? `\n  - and ${labels.length - maxDeletedNames} more in the table below` : '';
   return [`- ${title} ${count(labels.length, 'resource')}:**${shown.join('')}${more}`];
 }
 
@@ -106,7 +123,8 @@ function approvalInstructions(digest: string, on: GitHubChannel, stack: string |
 }
 
 function channelInstructions(channels: readonly ApprovalChannel[], digest: string, stack: string | undefined): string {
-  if (channels.length === 0) return `The environments of this run have no approval channel in common: change ${code('approval_channels')} in the policy`;
+  if (channels.length === 0)
+    return `The environments of this run have no approval channel in common: change ${code('approval_channels')} in the policy`;
   const ways: Record<ApprovalChannel, string> = {
     aws: decisionCommands(digest, stack),
     check: 'press **Approve** or **Reject** on the check',
@@ -119,8 +137,12 @@ function channelInstructions(channels: readonly ApprovalChannel[], digest: strin
 
 /** Lists each time the run stopped to plan again. */
 export const replanSection = (report: RunReport): Block => {
-  const items = (report.stops ?? []).map((stop) => `- ${prose(stopText(stop, report.round, resourceLabelsOf(report)))}`);
-  const head = report.stops?.every(({ waited }) => waited) ? '**Planned in stages**' : '**Stopped** because the approved plan was out of date';
+  const items = (report.stops ?? []).map(
+    (stop) => `- ${prose(stopText(stop, report.round, resourceLabelsOf(report)))}`,
+  );
+  const head = report.stops?.every(({ waited }) => waited)
+    ? '**Planned in stages**'
+    : '**Stopped** because the approved plan was out of date';
   return { head: `\n${head}:\n\n`, items, tail: '', left: (n) => count(n, 'stop'), rank: 1 };
 };
 

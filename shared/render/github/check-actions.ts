@@ -12,14 +12,31 @@ import { offersChannel, shortDigest } from '../text/approval-text.ts';
 export function checkActions(report: RunReport): readonly CheckAction[] {
   if (report.status === 'awaiting' && report.question) {
     if (!offersChannel(report, 'check')) return [];
-    const names = { digest: shortDigest(report.question.digest), question: approvalRequestTag({ run: report.run, q: report.question.q ?? 1 }) };
+    const names = {
+      digest: shortDigest(report.question.digest),
+      question: approvalRequestTag({ run: report.run, q: report.question.q ?? 1 }),
+    };
     return [
-      { label: 'Approve', description: 'Approve the changes in this plan', identifier: formatButtonId({ verb: 'approve', ...names }) },
-      { label: 'Reject', description: 'End the run; nothing more is applied', identifier: formatButtonId({ verb: 'reject', ...names }) },
+      {
+        label: 'Approve',
+        description: 'Approve the changes in this plan',
+        identifier: formatButtonId({ verb: 'approve', ...names }),
+      },
+      {
+        label: 'Reject',
+        description: 'End the run; nothing more is applied',
+        identifier: formatButtonId({ verb: 'reject', ...names }),
+      },
     ];
   }
   if (linesBlockedByDrift(report).length === 0) return [];
-  return [{ label: 'Reconcile', description: 'Revert changes made outside Lockkeeper', identifier: formatButtonId({ verb: 'reconcile' }) }];
+  return [
+    {
+      label: 'Reconcile',
+      description: 'Revert changes made outside Lockkeeper',
+      identifier: formatButtonId({ verb: 'reconcile' }),
+    },
+  ];
 }
 
 export const linesBlockedByDrift = ({ kind, lines }: RunReport): string[] =>

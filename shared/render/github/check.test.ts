@@ -18,7 +18,15 @@ const asked = { digest: 'ab'.repeat(32), expiresAt: '2026-03-02T09:30:00.000Z' }
 
 /** The expected check for each run status. The type enforces completeness. */
 const everyStatus: Readonly<
-  Record<RunStatus, { readonly changes?: Partial<RunReport>; readonly conclusion: string; readonly title: string; readonly buttons?: readonly string[] }>
+  Record<
+    RunStatus,
+    {
+      readonly changes?: Partial<RunReport>;
+      readonly conclusion: string;
+      readonly title: string;
+      readonly buttons?: readonly string[];
+    }
+  >
 > = {
   awaiting: {
     changes: { question: asked, lines: [lineOf('db', { status: 'create', changes: [changeOf('branch:live')] })] },
@@ -73,7 +81,10 @@ describe('the check run', () => {
   });
 
   it('shows a refusal note first, and only when one is given', () => {
-    const { summary } = renderCheck(reportOf({ status: 'awaiting', question: asked }), '⛔ mallory’s `approve` was not accepted.');
+    const { summary } = renderCheck(
+      reportOf({ status: 'awaiting', question: asked }),
+      '⛔ mallory’s `approve` was not accepted.',
+    );
     expect(summary.startsWith('⛔ mallory’s `approve` was not accepted.\n⏳')).toBe(true);
   });
 
@@ -114,33 +125,64 @@ describe('the check run', () => {
 
   it('stays within the limits for 10,000 lines and keeps the failed line in the JSON', () => {
     const lines = Array.from({ length: 10_000 }, (_, at) =>
-      at === 9_000 ? lineOf('broken', { status: 'failed', problem: { code: 'PROVIDER_AUTH', message: 'no' } }) : lineOf(`line-${at}`),
+      at === 9_000
+        ? lineOf('broken', { status: 'failed', problem: { code: 'PROVIDER_AUTH', message: 'no' } })
+        : lineOf(`line-${at}`),
     );
     const check = renderCheck(reportOf({ status: 'failed', lines }));
     const block = blockOf(check.text);
     expect(check.summary.length).toBeLessThanOrEqual(65_535);
     expect(check.text.length).toBeLessThanOrEqual(65_535);
-    expect(block.lines.find((line) => line.id === 'broken')).toEqual({ id: 'broken', status: 'failed', code: 'PROVIDER_AUTH' });
+    expect(block.lines.find((line) => line.id === 'broken')).toEqual({
+      id: 'broken',
+      status: 'failed',
+      code: 'PROVIDER_AUTH',
+    });
     expect(block.lines.length + block.omitted).toBe(10_000);
   });
 
   it('holds valid JSON within 8 KiB whatever text goes in', () => {
     fc.assert(
-      fc.property(fc.array(fc.record({ id: hostile, waitingFor: hostile, hint: hostile })), hostile, fc.nat(3), (some, name, times) => {
-        const lines = Array.from({ length: times * 20 }, () => some)
-          .flat()
-          .map(({ id, waitingFor, hint }) => lineOf(id, { status: 'failed', waitingFor, problem: { code: 'INTERNAL', message: id, hint } }));
-        const check = renderCheck(reportOf({ status: 'failed', environment: name, scope: name.repeat(50), lines, plan: { name, path: name } }));
-        const block = blockOf(check.text);
-        expect(block.lines.length + block.omitted).toBe(lines.length);
-        expect(check.title + check.name).not.toMatch(/[\n\p{Cf}\p{Cc}]/u);
-      }),
+      fc.property(
+        fc.array(fc.record({ id: hostile, waitingFor: hostile, hint: hostile })),
+        hostile,
+        fc.nat(3),
+        (some, name, times) => {
+          const lines = Array.from({ length: times * 20 }, () => some)
+            .flat()
+            .map(({ id, waitingFor, hint }) =>
+              lineOf(id, { status: 'failed', waitingFor, problem: { code: 'INTERNAL', message: id, hint } }),
+            );
+          const check = renderCheck(
+            reportOf({
+              status: 'failed',
+              environment: name,
+              scope: name.repeat(50),
+              lines,
+              plan: { name, path: name },
+            }),
+          );
+          const block = blockOf(check.text);
+          expect(block.lines.length + block.omitted).toBe(lines.length);
+          expect(check.title + check.name).not.toMatch(/[\n\p{Cf}\p{Cc}]/u);
+        },
+      ),
     );
   });
 
   it('names the action and commit while in progress', () => {
-    const open = renderInProgress({ plan: 'main', environment: 'preview', kind: 'destroy', run: 'abc', commit: example.commit });
-    expect(open).toEqual({ name: 'lockkeeper / preview', title: 'Removing…', summary: 'Removing `6dcb09b`; run `abc`.' });
+    const open = renderInProgress({
+      plan: 'main',
+      environment: 'preview',
+      kind: 'destroy',
+      run: 'abc',
+      commit: example.commit,
+    });
+    expect(open).toEqual({
+      name: 'lockkeeper / preview',
+      title: 'Removing…',
+      summary: 'Removing `6dcb09b`; run `abc`.',
+    });
   });
 
   it('is neutral and lists managed resources when the plan file is missing', () => {

@@ -51,14 +51,24 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
   const report = qualifyReport(shown, shown.pullRequest !== undefined);
   const { glyph, title } = outcomeOf(report);
   const top = shorten(
-    [approval, manualStepsSection, problemsSection, replanSection, notUndoneSection, alreadyAppliedSection, decisionsSection, keptSection].map((section) =>
-      section(report),
-    ),
+    [
+      approval,
+      manualStepsSection,
+      problemsSection,
+      replanSection,
+      notUndoneSection,
+      alreadyAppliedSection,
+      decisionsSection,
+      keptSection,
+    ].map((section) => section(report)),
     MAX_SUMMARY_BYTES,
   );
   // Approvers need the attribute diff next to the buttons.
   const each = report.status === 'awaiting' || report.kind === 'plan' ? [detailsSection(report)] : [];
-  const rest = shorten([linesTable(report), valuesNote(report), driftSection(report), warningsSection(report), ...each], MAX_CHECK_TEXT_BYTES);
+  const rest = shorten(
+    [linesTable(report), valuesNote(report), driftSection(report), warningsSection(report), ...each],
+    MAX_CHECK_TEXT_BYTES,
+  );
   const summary = `${note}${note === '' ? '' : '\n'}${glyph} ${prose(title)}. ${count(report.managed, 'resource')} managed in ${code(report.scope, 100)}; run ${code(report.run, 40)}.\n${top.text}`;
   const left = [...top.left, ...rest.left];
   return {
@@ -72,7 +82,8 @@ export function renderCheck(shown: ShownReport, note = ''): Check {
 }
 
 /** @param why masked. */
-export const slackFailureNote = (why: string): string => `⚠️ **Slack was not updated.** Lockkeeper tries again every 15 minutes. ${prose(why)}\n`;
+export const slackFailureNote = (why: string): string =>
+  `⚠️ **Slack was not updated.** Lockkeeper tries again every 15 minutes. ${prose(why)}\n`;
 
 const approval = (report: ShownReport) => approvalSection(report, 'check');
 
@@ -84,8 +95,19 @@ export function renderInProgress(run: {
   readonly run: string;
   readonly commit: string;
 }): OpenCheck {
-  const doing = { plan: 'Planning', apply: 'Applying', destroy: 'Removing', prune: 'Pruning', recover: 'Recovering', drift: 'Scanning' }[run.kind];
-  return { name: checkName(run.plan, run.environment), title: `${doing}…`, summary: `${doing} ${code(run.commit.slice(0, 7))}; run ${code(run.run, 40)}.` };
+  const doing = {
+    plan: 'Planning',
+    apply: 'Applying',
+    destroy: 'Removing',
+    prune: 'Pruning',
+    recover: 'Recovering',
+    drift: 'Scanning',
+  }[run.kind];
+  return {
+    name: checkName(run.plan, run.environment),
+    title: `${doing}…`,
+    summary: `${doing} ${code(run.commit.slice(0, 7))}; run ${code(run.run, 40)}.`,
+  };
 }
 
 export interface StillManaged {
@@ -101,10 +123,21 @@ export interface StillManaged {
 }
 
 /** Renders the check for a commit that has no plan file while its scope still has a ledger. */
-export function renderStillManaged({ plan, environment, scope, commit, ofPullRequest, at, lines: managed }: StillManaged): Check {
+export function renderStillManaged({
+  plan,
+  environment,
+  scope,
+  commit,
+  ofPullRequest,
+  at,
+  lines: managed,
+}: StillManaged): Check {
   const resources = managed.reduce((sum, line) => sum + line.keys.length, 0);
   const rows = managed.flatMap((line) => line.keys.map((key) => `- ${code(key)} (line ${code(line.id)})`));
-  const rest = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'resource'), rank: 0 }], MAX_CHECK_TEXT_BYTES);
+  const rest = shorten(
+    [{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'resource'), rank: 0 }],
+    MAX_CHECK_TEXT_BYTES,
+  );
   const status = {
     format: 1,
     status: 'no-plan',
@@ -115,7 +148,8 @@ export function renderStillManaged({ plan, environment, scope, commit, ofPullReq
     managed: resources,
   };
   const show = code(completeCommand('lockkeeper show', { ...at, environment, plan: plan.path }), 1000);
-  const left = rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}. Run ${show} for the full list.\n`;
+  const left =
+    rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}. Run ${show} for the full list.\n`;
   return {
     name: checkName(plan.name, environment),
     title: resources === 0 ? 'No plan file' : `No plan file; ${count(resources, 'resource')} still managed`,

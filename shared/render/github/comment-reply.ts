@@ -26,7 +26,8 @@ export function renderReply(key: string, texts: readonly string[]): Comment {
 /** The verb and its main argument, such as `approve 3f2a9c81e4d0`. */
 export function commandName({ answered, wished, said, handover, prune, unclear }: CommentCommand): string {
   const verb = answered?.verdict ?? (wished ?? said ?? handover ?? unclear)?.verb ?? (prune ? 'prune' : 'retry');
-  const argument = answered?.digest ?? wished?.of ?? (said ?? handover ?? prune)?.line ?? ((handover ?? prune)?.all && '--all');
+  const argument =
+    answered?.digest ?? wished?.of ?? (said ?? handover ?? prune)?.line ?? ((handover ?? prune)?.all && '--all');
   return argument ? `${verb} ${argument}` : verb;
 }
 
@@ -76,11 +77,18 @@ function choicesText({ of, items }: Choices): string {
 }
 
 const runList = (runs: readonly NamedRun[]): string =>
-  runs.map(({ id, run }) => `- ${code(id.slice(0, 12))}: plan ${code(run.plan.name)} in ${code(run.environment)}, commit ${run.commit.slice(0, 7)}`).join('\n');
+  runs
+    .map(
+      ({ id, run }) =>
+        `- ${code(id.slice(0, 12))}: plan ${code(run.plan.name)} in ${code(run.environment)}, commit ${run.commit.slice(0, 7)}`,
+    )
+    .join('\n');
 
-export const editedText = (author: string): string => `⛔ ${prose(author)}’s edited comment was not accepted. ${explanations.edited}\n`;
+export const editedText = (author: string): string =>
+  `⛔ ${prose(author)}’s edited comment was not accepted. ${explanations.edited}\n`;
 
-export const onlyFirstText = 'Lockkeeper read only the first command and its first argument. Post each other one as a new comment.\n';
+export const onlyFirstText =
+  'Lockkeeper read only the first command and its first argument. Post each other one as a new comment.\n';
 
 /** On a merged pull request the result may appear elsewhere, so the reply names the runs. */
 export const startedText = ({ sender, comment }: InboundEventOf<'issue_comment'>, runs: readonly NamedRun[]): string =>

@@ -52,15 +52,30 @@ const manyLines = (n: number, failing: number) =>
     lineOf(`line-${at}`, {
       status: at < failing ? 'failed' : 'applied',
       ...(at < failing ? { problem: { code: 'PROVIDER_INVALID' as const, message: `refused number ${at}` } } : {}),
-      changes: [changeOf(`key-${at}`, { fields: [{ path: 'value', before: { state: 'absent' }, after: { state: 'literal', value: 'x'.repeat(150) } }] })],
+      changes: [
+        changeOf(`key-${at}`, {
+          fields: [{ path: 'value', before: { state: 'absent' }, after: { state: 'literal', value: 'x'.repeat(150) } }],
+        }),
+      ],
     }),
   );
 
 describe('the comment', () => {
   it('lists every plan file error with its position', () => {
-    const mistake = (line: number) => ({ code: 'PLAN_INVALID' as const, message: `mistake ${line}`, at: { file: 'release.plan.yaml', line, column: 3 } });
-    const { body } = renderComment(reportOf({ status: 'failed', lines: [], problem: { ...mistake(4), details: { problems: [mistake(4), mistake(9)] } } }));
-    for (const line of [4, 9]) expect(body).toContain(`**PLAN_INVALID** at \`release.plan.yaml:${line}:3\`: mistake ${line}`);
+    const mistake = (line: number) => ({
+      code: 'PLAN_INVALID' as const,
+      message: `mistake ${line}`,
+      at: { file: 'release.plan.yaml', line, column: 3 },
+    });
+    const { body } = renderComment(
+      reportOf({
+        status: 'failed',
+        lines: [],
+        problem: { ...mistake(4), details: { problems: [mistake(4), mistake(9)] } },
+      }),
+    );
+    for (const line of [4, 9])
+      expect(body).toContain(`**PLAN_INVALID** at \`release.plan.yaml:${line}:3\`: mistake ${line}`);
     expect(body.match(/mistake 4/g)).toHaveLength(1);
   });
 
@@ -89,11 +104,17 @@ describe('the comment', () => {
     );
     expect(body).toContain('(plan `billing`)');
     expect(body).toContain('took over the lease of run `aaaa`');
-    expect(body).toContain('**Kept**, but no longer managed here:\n- the branch main (existed before Lockkeeper managed it)');
+    expect(body).toContain(
+      '**Kept**, but no longer managed here:\n- the branch main (existed before Lockkeeper managed it)',
+    );
   });
 
   it('shows only literal values', () => {
-    const after = [{ state: 'secret', ref: 'env://TOKEN' }, { state: 'kept' }, { state: 'literal', value: '(secret)' }] as const;
+    const after = [
+      { state: 'secret', ref: 'env://TOKEN' },
+      { state: 'kept' },
+      { state: 'literal', value: '(secret)' },
+    ] as const;
     const fields = after.map((side, at) => ({ path: `p${at}`, before: { state: 'absent' } as const, after: side }));
     const { body } = renderComment(reportOf({ lines: [lineOf('a', { changes: [changeOf('k', { fields })] })] }));
     expect(body).toContain('| *(none)* | *(secret)* |');
@@ -104,9 +125,14 @@ describe('the comment', () => {
   it('formats commands as code and times to the minute', () => {
     const message = 'edited at 2026-11-30T17:05:14.249Z; line `vars` would write over it';
     const problem = { code: 'DRIFT_CHANGED', message, hint: 'Put it back: `lockkeeper reconcile vars`.' } as const;
-    const { body } = renderComment({ ...reportOf({ status: 'failed', lines: [lineOf('vars', { status: 'blocked', problem })] }), stack: 'releases' });
+    const { body } = renderComment({
+      ...reportOf({ status: 'failed', lines: [lineOf('vars', { status: 'blocked', problem })] }),
+      stack: 'releases',
+    });
     expect(body).toContain('edited at 2026-11-30 17:05 UTC; line `vars` would write over it.');
-    expect(body).toContain('`lockkeeper reconcile vars --pr 42 --stack releases`, or the comment `/lockkeeper reconcile vars`.');
+    expect(body).toContain(
+      '`lockkeeper reconcile vars --pr 42 --stack releases`, or the comment `/lockkeeper reconcile vars`.',
+    );
   });
 
   it('counts mixed changes and names every adopted resource', () => {
@@ -117,15 +143,27 @@ describe('the comment', () => {
       changeOf('d', { adopts: true, kind: 'update' }),
       changeOf('e', { kind: 'delete' }),
     ];
-    const { body } = renderComment(reportOf({ kind: 'plan', lines: [lineOf('same', { status: 'unchanged' }), lineOf('vars', { status: 'create', changes })] }));
+    const { body } = renderComment(
+      reportOf({
+        kind: 'plan',
+        lines: [lineOf('same', { status: 'unchanged' }), lineOf('vars', { status: 'create', changes })],
+      }),
+    );
     expect(body).toContain('| delete 1, adopt 1, update 1, create 2 | delete `e`, adopt `d`, create `a` and 2 more |');
     expect(body.indexOf('`same`')).toBeGreaterThan(body.indexOf('`vars`'));
   });
 
   it('does not repeat an error for dependent lines', () => {
-    const held = lineOf('b', { status: 'blocked', waitingOn: 'a', problem: { code: 'DEPENDENCY_BLOCKED', message: 'a did not finish' } });
+    const held = lineOf('b', {
+      status: 'blocked',
+      waitingOn: 'a',
+      problem: { code: 'DEPENDENCY_BLOCKED', message: 'a did not finish' },
+    });
     const { body } = renderComment(
-      reportOf({ status: 'failed', lines: [lineOf('a', { status: 'failed', problem: { code: 'PROVIDER_AUTH', message: 'no' } }), held] }),
+      reportOf({
+        status: 'failed',
+        lines: [lineOf('a', { status: 'failed', problem: { code: 'PROVIDER_AUTH', message: 'no' } }), held],
+      }),
     );
     expect(body.match(/DEPENDENCY_BLOCKED/g)).toBeNull();
   });
@@ -133,14 +171,18 @@ describe('the comment', () => {
   it('drops details for 300 lines but keeps the headline, errors and table', () => {
     const { body } = renderComment(reportOf({ status: 'failed', lines: manyLines(300, 3) }));
     expect(body.length).toBeLessThanOrEqual(MAX_COMMENT_LENGTH);
-    expect(body).toMatch(/Omitted for length: the details of \d+ lines\. For the full output, run `lockkeeper receipt 5d41402abc4b`/);
+    expect(body).toMatch(
+      /Omitted for length: the details of \d+ lines\. For the full output, run `lockkeeper receipt 5d41402abc4b`/,
+    );
     expect(body.match(/refused number/g)).toHaveLength(3);
     expect(body.match(/^\| (✅|❌) /gm)).toHaveLength(300);
     expect(body.match(/<details>/g)?.length).toBe(body.match(/<\/details>/g)?.length);
   });
 
   it.each([0, 10, 10_000])('stays within the limit for 10,000 lines and lists the %i failures first', (failing) => {
-    const { body } = renderComment(reportOf({ status: failing > 0 ? 'failed' : 'complete', lines: manyLines(10_000, failing) }));
+    const { body } = renderComment(
+      reportOf({ status: failing > 0 ? 'failed' : 'complete', lines: manyLines(10_000, failing) }),
+    );
     expect(body.length).toBeLessThanOrEqual(MAX_COMMENT_LENGTH);
     expect(body).toContain('### ');
     expect(body.match(/refused number/g)?.length ?? 0).toBeGreaterThanOrEqual(Math.min(failing, 100));
@@ -154,14 +196,23 @@ describe('the comment', () => {
         fc.array(hostile, { minLength: 12, maxLength: 12 }),
         ([a = '', b = '', c = '', d = '', e = '', f = '', g = '', h = '', i = '', j = '', k = '', l = '']) => {
           const side = { state: 'literal', value: a } as const;
-          const change = changeOf(b, { label: c, fields: [{ path: d, before: side, after: { state: 'pending', ref: e } }] });
+          const change = changeOf(b, {
+            label: c,
+            fields: [{ path: d, before: side, after: { state: 'pending', ref: e } }],
+          });
           const report = reportOf({
             status: 'failed',
             environment: f,
             plan: { name: g, path: g },
             scope: h,
             lines: [
-              lineOf(i, { status: 'failed', op: j, changes: [change], problem: { code: 'INTERNAL', message: k, hint: l }, notes: { [a]: b } }),
+              lineOf(i, {
+                status: 'failed',
+                op: j,
+                changes: [change],
+                problem: { code: 'INTERNAL', message: k, hint: l },
+                notes: { [a]: b },
+              }),
               lineOf(c, { status: 'waiting', waitingFor: d }),
             ],
             drift: [{ kind: 'changed', adapter: e, op: f, line: g, resource: { key: h }, message: i }],

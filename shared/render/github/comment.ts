@@ -62,18 +62,28 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
     warningsSection,
     detailsSection,
   ].map((section) => section(report));
-  const [head, foot] = [`${marker}\n${headline(report)}\n${options.note ? `\n${options.note}\n` : ''}`, `\n${footer(report)}\n`];
-  const { text, left } = shorten(blocks, (options.longest ?? MAX_COMMENT_LENGTH) - head.length - foot.length - OMISSION_NOTE_LENGTH, (part) => part.length);
+  const [head, foot] = [
+    `${marker}\n${headline(report)}\n${options.note ? `\n${options.note}\n` : ''}`,
+    `\n${footer(report)}\n`,
+  ];
+  const { text, left } = shorten(
+    blocks,
+    (options.longest ?? MAX_COMMENT_LENGTH) - head.length - foot.length - OMISSION_NOTE_LENGTH,
+    (part) => part.length,
+  );
   return { marker, body: head + text + omissionNote(left, report) + foot };
 }
 
-export const commentMarker = (plan: string, environment: string): string => `<!-- lockkeeper: ${pair(plan, environment)} -->`;
+export const commentMarker = (plan: string, environment: string): string =>
+  `<!-- lockkeeper: ${pair(plan, environment)} -->`;
 
 /** Prunes get their own comment, so that they do not overwrite the apply result. */
-export const pruneCommentMarker = (plan: string, environment: string): string => `<!-- lockkeeper pruned: ${pair(plan, environment)} -->`;
+export const pruneCommentMarker = (plan: string, environment: string): string =>
+  `<!-- lockkeeper pruned: ${pair(plan, environment)} -->`;
 
 /** Marks the comment that reports the merge commit's run on a merged pull request. */
-export const mergeCommentMarker = (plan: string, environment: string): string => `<!-- lockkeeper after the merge: ${pair(plan, environment)} -->`;
+export const mergeCommentMarker = (plan: string, environment: string): string =>
+  `<!-- lockkeeper after the merge: ${pair(plan, environment)} -->`;
 
 /** Names are percent-encoded, so that none can end the comment or look like another pair of names. */
 function pair(plan: string, environment: string): string {
@@ -84,7 +94,10 @@ function pair(plan: string, environment: string): string {
 /** Says what was omitted and where to find it. Empty if everything fits. */
 export function omissionNote(left: readonly string[], { run, stack }: Pick<ShownReport, 'run' | 'stack'>): string {
   if (left.length === 0) return '';
-  const commands = qualifyCommands(`\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``, { stack });
+  const commands = qualifyCommands(
+    `\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``,
+    { stack },
+  );
   return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(commands)}.\n`;
 }
 
@@ -95,6 +108,9 @@ function headline(report: RunReport): string {
 }
 
 function footer(report: RunReport): string {
-  const took = report.tookOver === undefined ? '' : ` It took over the lease of run ${code(report.tookOver, 40)}, which had stopped.`;
+  const took =
+    report.tookOver === undefined
+      ? ''
+      : ` It took over the lease of run ${code(report.tookOver, 40)}, which had stopped.`;
   return `<sub>Commit ${code(report.commit.slice(0, 7))} · run ${code(report.run, 40)} · ${count(report.managed, 'resource')} managed in ${code(report.scope, 100)}.${took}</sub>`;
 }

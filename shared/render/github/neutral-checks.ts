@@ -13,7 +13,8 @@ export const renderNothingToDo = (): Check => ({
 export const renderFork = (plan: string, environment: string): Check => ({
   name: checkName(plan, environment),
   title: 'From a fork: nothing is planned or applied',
-  summary: 'Lockkeeper does not read or run commits from forks. To deploy this commit, push the branch to this repository.',
+  summary:
+    'Lockkeeper does not read or run commits from forks. To deploy this commit, push the branch to this repository.',
   text: '',
   conclusion: 'neutral',
 });

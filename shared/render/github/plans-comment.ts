@@ -3,7 +3,14 @@ import { code, htmlCode, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { outcomeOf } from '../text/outcome.ts';
 import type { ShownReport } from '../text/shown-report.ts';
-import { type Comment, commentMarker, MAX_COMMENT_LENGTH, mergeCommentMarker, pruneCommentMarker, renderComment } from './comment.ts';
+import {
+  type Comment,
+  commentMarker,
+  MAX_COMMENT_LENGTH,
+  mergeCommentMarker,
+  pruneCommentMarker,
+  renderComment,
+} from './comment.ts';
 
 /** The pull request's own runs, the release of its merge commit, or prunes. */
 export type CommentTopic = 'result' | 'merge' | 'prune';
@@ -19,7 +26,11 @@ export interface PlanSection {
   readonly texts: readonly string[];
 }
 
-const markers: Readonly<Record<CommentTopic, typeof commentMarker>> = { result: commentMarker, merge: mergeCommentMarker, prune: pruneCommentMarker };
+const markers: Readonly<Record<CommentTopic, typeof commentMarker>> = {
+  result: commentMarker,
+  merge: mergeCommentMarker,
+  prune: pruneCommentMarker,
+};
 
 /** The default plan's marker, so that a comment of an older version is simply updated. */
 export const sharedMarker = (topic: CommentTopic, environment: string): string => markers[topic]('main', environment);
@@ -34,7 +45,8 @@ export function renderPlanSection(topic: CommentTopic, report: ShownReport, note
   const marker = markers[topic](report.plan.name, report.environment);
   const texts: string[] = [];
   for (const longest of sectionLengths) {
-    if ((texts.at(-1)?.length ?? Number.POSITIVE_INFINITY) > longest) texts.push(renderComment(report, { marker, longest, note }).body);
+    if ((texts.at(-1)?.length ?? Number.POSITIVE_INFINITY) > longest)
+      texts.push(renderComment(report, { marker, longest, note }).body);
   }
   const { glyph, title } = outcomeOf(report);
   return { plan: report.plan.name, commit: report.commit, glyph, title: prose(title), texts };
@@ -72,12 +84,16 @@ export function renderPlansComment(topic: CommentTopic, environment: string, all
   const texts = fittingTexts(sections, MAX_COMMENT_LENGTH - FRAME_LENGTH - table.length);
   const omitted = texts.filter((text) => text === '').length;
   const lists = rows.length < sections.length ? `The table lists ${rows.length} of ${sections.length} plans. ` : '';
-  const note = omitted === 0 ? '' : `\n${lists}Omitted for length: the details of ${count(omitted, 'plan')}. Each plan’s check has them.\n`;
+  const note =
+    omitted === 0
+      ? ''
+      : `\n${lists}Omitted for length: the details of ${count(omitted, 'plan')}. Each plan’s check has them.\n`;
   return { marker, body: `${head}${headline(environment, sections)}\n${table}${note}${texts.join('')}` };
 }
 
 const [failed, waiting, other] = [0, 1, 2];
-const urgencyOf = ({ glyph }: PlanSection): number => (glyph === '❌' || glyph === '⛔' ? failed : glyph === '⏳' ? waiting : other);
+const urgencyOf = ({ glyph }: PlanSection): number =>
+  glyph === '❌' || glyph === '⛔' ? failed : glyph === '⏳' ? waiting : other;
 
 function headline(environment: string, sections: readonly PlanSection[]): string {
   const labels = { '❌': 'failed', '⛔': 'stopped', '⏳': 'waiting' };
@@ -88,7 +104,8 @@ function headline(environment: string, sections: readonly PlanSection[]): string
   return `### ${sections[0]?.glyph} Lockkeeper, ${code(environment, 60)}: ${count(sections.length, 'plan')}${counts.join('')}.`;
 }
 
-const rowOf = ({ glyph, plan, title, commit }: PlanSection): string => `| ${glyph} | ${code(plan, 60)} | ${title} | ${code(commit.slice(0, 7))} |\n`;
+const rowOf = ({ glyph, plan, title, commit }: PlanSection): string =>
+  `| ${glyph} | ${code(plan, 60)} | ${title} | ${code(commit.slice(0, 7))} |\n`;
 
 function leading(rows: readonly string[], room: number): readonly string[] {
   let left = room;
@@ -106,13 +123,16 @@ function fittingTexts(sections: readonly PlanSection[], room: number): string[] 
     for (const [at, section] of sections.entries()) {
       const text = section.texts.at(-step);
       if (text === undefined || urgencyOf(section) < other !== isUrgent) continue;
-      const framed = isUrgent ? `\n${text}` : `\n<details>\n<summary>${htmlCode(section.plan)}</summary>\n\n${text}\n</details>\n`;
+      const framed = isUrgent
+        ? `\n${text}`
+        : `\n<details>\n<summary>${htmlCode(section.plan)}</summary>\n\n${text}\n</details>\n`;
       const more = framed.length - (shown[at]?.length ?? 0);
       if (more > left) continue;
       left -= more;
       shown[at] = framed;
     }
   };
-  for (const isUrgent of [true, false]) for (let step = 1; step <= sectionLengths.length; step += 1) lengthen(isUrgent, step);
+  for (const isUrgent of [true, false])
+    for (let step = 1; step <= sectionLengths.length; step += 1) lengthen(isUrgent, step);
   return shown;
 }

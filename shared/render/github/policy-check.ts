@@ -14,7 +14,10 @@ const name = 'lockkeeper / policy';
 export function renderInvalidPolicy(broken: Problem): Check {
   const all = everyProblem(broken);
   const rows = all.map((problem) => `- ${problemText(problem)}`);
-  const { text, left } = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'error'), rank: 0 }], MAX_SUMMARY_BYTES);
+  const { text, left } = shorten(
+    [{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'error'), rank: 0 }],
+    MAX_SUMMARY_BYTES,
+  );
   const cut = left.length === 0 ? '' : `\nOmitted for length: ${left.join(', ')}.\n`;
   return {
     name,

@@ -19,7 +19,10 @@ export interface RefusedCommand {
 }
 
 /** Explains the refusal, for display in a check or comment. */
-export function refusedCommandText({ author, asked, problem, stack, about, place }: RefusedCommand, onPullRequest: boolean): string {
+export function refusedCommandText(
+  { author, asked, problem, stack, about, place }: RefusedCommand,
+  onPullRequest: boolean,
+): string {
   const where = place ? ` for the plan ${code(place.plan.path)} in ${code(place.environment)}` : '';
   return `⛔ ${prose(author)}’s ${code(asked)} was not accepted${where}.\n\n- ${problemText(problem, { ...about, stack, comments: onPullRequest ? 'run' : undefined })}\n`;
 }

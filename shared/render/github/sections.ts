@@ -34,12 +34,20 @@ import { valuesHintSentences } from '../text/values-hint.ts';
 /** Lists errors with their hints, run-level errors first. */
 export function problemsSection(report: ShownReport): Block {
   const bad = failedLines(report);
-  const ofRun = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];
+  const ofRun = report.problem
+    ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem)))
+    : [];
   const format = (problem: Problem) => problemText(problem, placeOf(report));
-  const ofLines = bad.map((line) => `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}`);
+  const ofLines = bad.map(
+    (line) => `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}`,
+  );
   return {
     head: '\n',
-    items: [...ofRun.map((problem) => `- ${format(problem)}`), ...ofLines, ...expiryHints(report).map((hint) => `- ${message(hint)}`)],
+    items: [
+      ...ofRun.map((problem) => `- ${format(problem)}`),
+      ...ofLines,
+      ...expiryHints(report).map((hint) => `- ${message(hint)}`),
+    ],
     tail: '',
     left: (n) => count(n, 'error', 'errors'),
     rank: 0,
@@ -49,7 +57,12 @@ export function problemsSection(report: ShownReport): Block {
 
 /** Lists the updates that a failed run did not roll back. */
 export const notUndoneSection = (report: RunReport): Block =>
-  list('**Not undone.** These updates remain in effect:', report.notUndone, (n) => `${count(n, 'update')} not undone`, 1);
+  list(
+    '**Not undone.** These updates remain in effect:',
+    report.notUndone,
+    (n) => `${count(n, 'update')} not undone`,
+    1,
+  );
 
 /** Lists the changes that a run applied before it ended early. */
 export const alreadyAppliedSection = (report: ShownReport): Block =>
@@ -62,7 +75,12 @@ export const alreadyAppliedSection = (report: ShownReport): Block =>
 
 /** Lists the resources that a destroy or rollback did not delete, with the reasons. */
 export const keptSection = (report: RunReport): Block =>
-  list(isRemoval(report.kind) ? '**Kept**, but no longer managed here:' : '**Kept**:', report.kept, (n) => count(n, 'kept resource'), 3);
+  list(
+    isRemoval(report.kind) ? '**Kept**, but no longer managed here:' : '**Kept**:',
+    report.kept,
+    (n) => count(n, 'kept resource'),
+    3,
+  );
 
 export function linesTable(report: RunReport): Block {
   const row = (line: LineReport) => {
@@ -99,7 +117,13 @@ export function driftSection(report: RunReport): Block {
     if (whole !== undefined) return `- ${message(whole)}${where}.`;
     return `- ${code(item.resource.label ?? item.resource.key)} ${driftLabels[item.kind]}${where}: ${message(item.message)}`;
   };
-  return { head: '\n**Drift**\n', items: report.drift.map(row), tail: '', left: (n) => `${count(n, 'drift finding')}`, rank: 3 };
+  return {
+    head: '\n**Drift**\n',
+    items: report.drift.map(row),
+    tail: '',
+    left: (n) => `${count(n, 'drift finding')}`,
+    rank: 3,
+  };
 }
 
 export function warningsSection(report: ShownReport): Block {
@@ -114,7 +138,9 @@ export function warningsSection(report: ShownReport): Block {
 
 /** Renders a collapsible attribute diff for each changed line. */
 export function detailsSection(report: RunReport): Block {
-  const items = report.lines.filter((line) => !isNamedAbove(line, report) && (changesOf(line).length > 0 || hasNotes(line))).map(lineDetails);
+  const items = report.lines
+    .filter((line) => !isNamedAbove(line, report) && (changesOf(line).length > 0 || hasNotes(line)))
+    .map(lineDetails);
   return { head: '', items, tail: '', left: (n) => `the details of ${count(n, 'line')}`, rank: 5 };
 }
 
@@ -131,9 +157,14 @@ const hasNotes = ({ notes = {} }: LineReport): boolean => Object.keys(notes).len
 
 /** Whether the approval section's list of deletions already covers this line. */
 const isNamedAbove = (line: LineReport, { status, question }: RunReport): boolean =>
-  status === 'awaiting' && question !== undefined && !hasNotes(line) && line.status === 'delete' && line.changes.every(isBareDeletion);
+  status === 'awaiting' &&
+  question !== undefined &&
+  !hasNotes(line) &&
+  line.status === 'delete' &&
+  line.changes.every(isBareDeletion);
 
-const isBareDeletion = ({ kind, fields }: LineReport['changes'][number]): boolean => kind === 'delete' && fields.length === 0;
+const isBareDeletion = ({ kind, fields }: LineReport['changes'][number]): boolean =>
+  kind === 'delete' && fields.length === 0;
 
 const named = ({ changes }: LineReport): string => `${count(changes.length, 'resource')}, listed above`;
 
@@ -151,7 +182,8 @@ function list(title: string, entries: readonly string[], left: Block['left'], ra
   return { head: `\n${title}\n`, items: entries.map((entry) => `- ${message(entry)}`), tail: '', left, rank };
 }
 
-const changesOf = (line: LineReport): LineReport['changes'] => line.changes.filter((change) => change.kind !== 'unchanged');
+const changesOf = (line: LineReport): LineReport['changes'] =>
+  line.changes.filter((change) => change.kind !== 'unchanged');
 
 /** The last table cell: the line's wait reason, error code or changes. Adoptions are always named. */
 function detailsCell(line: LineReport): string {
@@ -164,8 +196,11 @@ function detailsCell(line: LineReport): string {
   if (isSkippedStack(line)) return 'not planned: same files and inputs';
   if (line.notes?.['accepted'] !== undefined) return message(line.notes['accepted']);
   if (line.earlier && changes.length === 0) return line.earlier.map((label) => code(label)).join(', ');
-  if (line.notes?.['ignored'] !== undefined && changes.length === 0) return message(`ignored: ${line.notes['ignored']}`);
-  const named = changes.toSorted((one, other) => weightOf(one) - weightOf(other)).filter((change, at) => at < maxNamesPerRow || change.adopts);
+  if (line.notes?.['ignored'] !== undefined && changes.length === 0)
+    return message(`ignored: ${line.notes['ignored']}`);
+  const named = changes
+    .toSorted((one, other) => weightOf(one) - weightOf(other))
+    .filter((change, at) => at < maxNamesPerRow || change.adopts);
   const more = changes.length > named.length ? ` and ${changes.length - named.length} more` : '';
   return `${named.map((change) => `${changeText(change)} ${code(change.label)}`).join(', ')}${more}`;
 }
@@ -173,12 +208,15 @@ function detailsCell(line: LineReport): string {
 const maxNamesPerRow = 3;
 
 /** Sorts destructive changes first, then adoptions. */
-const weightOf = ({ kind, replaces, adopts }: LineReport['changes'][number]): number => (kind === 'delete' || replaces ? 0 : adopts ? 1 : 2);
+const weightOf = ({ kind, replaces, adopts }: LineReport['changes'][number]): number =>
+  kind === 'delete' || replaces ? 0 : adopts ? 1 : 2;
 
 const isIdle = ({ status, earlier }: LineReport): boolean => status === 'unchanged' && earlier === undefined;
 
 const changeText = (change: LineReport['changes'][number]): string =>
-  change.replaces ? `${code(replaceSymbol(change))} **${change.createsFirst ? 'create and delete' : 'delete and create'}**` : changeLabel(change);
+  change.replaces
+    ? `${code(replaceSymbol(change))} **${change.createsFirst ? 'create and delete' : 'delete and create'}**`
+    : changeLabel(change);
 
 function lineDetails(line: LineReport): string {
   const changes = changesOf(line);
@@ -194,7 +232,9 @@ function lineDetails(line: LineReport): string {
     );
   });
   const summary = `<summary>${htmlCode(line.id)}: ${changes.length === 0 ? 'notes' : count(changes.length, 'resource')}</summary>`;
-  const table = isBare ? ['', ...rows] : ['', '| Resource | Attribute | Before | After |', '|---|---|---|---|', ...rows];
+  const table = isBare
+    ? ['', ...rows]
+    : ['', '| Resource | Attribute | Before | After |', '|---|---|---|---|', ...rows];
   return ['', '<details>', summary, ...table, ...notes(line), '', '</details>'].join('\n');
 }
 

@@ -30,7 +30,12 @@ export interface StatusBlock {
   readonly code?: string;
   readonly hint?: string;
   /** The open or most recent approval request. */
-  readonly question?: { readonly digest: string; readonly expiresAt: string; readonly approved?: number; readonly required?: number };
+  readonly question?: {
+    readonly digest: string;
+    readonly expiresAt: string;
+    readonly approved?: number;
+    readonly required?: number;
+  };
   /** When the active freeze ends. */
   readonly frozenUntil?: string;
   /** The first ten decisions. */
@@ -102,17 +107,29 @@ function approvalFields(
 ): Pick<StatusBlock, 'question' | 'frozenUntil' | 'decisions' | 'stale'> {
   const stop = stops?.at(-1);
   return {
-    ...(question ? { question: { digest: short(question.digest), expiresAt: short(question.expiresAt), ...quorumOf(question) } } : {}),
+    ...(question
+      ? { question: { digest: short(question.digest), expiresAt: short(question.expiresAt), ...quorumOf(question) } }
+      : {}),
     ...(frozen ? { frozenUntil: short(frozen.unreadable ? 'unknown' : frozen.until) } : {}),
-    ...(decisions ? { decisions: decisions.slice(0, 10).map(({ verdict, person, standing }) => ({ verdict, person: short(person), standing })) } : {}),
+    ...(decisions
+      ? {
+          decisions: decisions
+            .slice(0, 10)
+            .map(({ verdict, person, standing }) => ({ verdict, person: short(person), standing })),
+        }
+      : {}),
     ...(stop ? { stale: staleOf(stop, short) } : {}),
   };
 }
 
-const quorumOf = ({ required = 1, approvedBy = [] }: NonNullable<RunReport['question']>) => (required > 1 ? { approved: approvedBy.length, required } : {});
+const quorumOf = ({ required = 1, approvedBy = [] }: NonNullable<RunReport['question']>) =>
+  required > 1 ? { approved: approvedBy.length, required } : {};
 
 /** Omits the lists of differences, which can be long. */
-function staleOf({ different: _different, moved: _moved, ...stop }: PlanStale, short: (text: string) => string): Omit<PlanStale, 'different' | 'moved'> {
+function staleOf(
+  { different: _different, moved: _moved, ...stop }: PlanStale,
+  short: (text: string) => string,
+): Omit<PlanStale, 'different' | 'moved'> {
   return { ...stop, step: short(stop.step) };
 }
 

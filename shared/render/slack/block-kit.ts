@@ -6,7 +6,11 @@ export const limits = { sectionText: 3000, blocks: 50, confirmText: 300, fallbac
 const text = (mrkdwn: string) => ({ type: 'mrkdwn', text: mrkdwn, verbatim: true });
 const plainText = (label: string) => ({ type: 'plain_text', text: label, emoji: false });
 
-export const section = (mrkdwn: string, id?: string): ChatBlock => ({ type: 'section', ...(id === undefined ? {} : { block_id: id }), text: text(mrkdwn) });
+export const section = (mrkdwn: string, id?: string): ChatBlock => ({
+  type: 'section',
+  ...(id === undefined ? {} : { block_id: id }),
+  text: text(mrkdwn),
+});
 
 /** A block of small print, with one element per part. */
 export const context = (...parts: string[]): ChatBlock => ({ type: 'context', elements: parts.map(text) });
@@ -30,7 +34,14 @@ export function button({ id, label, value, style, confirm }: Button): object {
     deny: plainText(confirm.no),
     style: 'danger',
   };
-  return { type: 'button', action_id: id, text: plainText(label), value, style, ...(dialog ? { confirm: dialog } : {}) };
+  return {
+    type: 'button',
+    action_id: id,
+    text: plainText(label),
+    value,
+    style,
+    ...(dialog ? { confirm: dialog } : {}),
+  };
 }
 
 /** The leading rows that fit in `room` characters, up to `most` rows. */
@@ -48,7 +59,8 @@ export function sections(rows: readonly string[]): ChatBlock[] {
   const texts: string[] = [];
   for (const row of rows) {
     const last = texts.at(-1);
-    if (last !== undefined && last.length + 1 + row.length <= limits.sectionText) texts[texts.length - 1] = `${last}\n${row}`;
+    if (last !== undefined && last.length + 1 + row.length <= limits.sectionText)
+      texts[texts.length - 1] = `${last}\n${row}`;
     else texts.push(row);
   }
   return texts.map((one) => section(one));

@@ -13,24 +13,38 @@ import { decisionRecordedText, refusalText, reminder, stalePlanReply } from './r
 
 const digest = '3f2a9c81e4d0'.padEnd(64, '7');
 const asked = { repository: '1296269', run: '5d41402abc4b2a76b9719d911017c592', q: 1, digest };
-const facts = { id: `lockkeeper:${asked.run}:card`, asker: 'mona', checkUrl: 'https://github.com/acme/storefront/runs/77' };
+const facts = {
+  id: `lockkeeper:${asked.run}:card`,
+  asker: 'mona',
+  checkUrl: 'https://github.com/acme/storefront/runs/77',
+};
 const expiresAt = '2026-03-02T09:30:00.000Z';
 const question = { digest, expiresAt, approvers: ['robin', 'alex'] };
 const literal = (value: string) => ({ state: 'literal', value }) as const;
 
-const plan = (changes: Partial<RunReport> = {}): RunReport => reportOf({ status: 'awaiting', environment: 'production', question, ...changes });
+const plan = (changes: Partial<RunReport> = {}): RunReport =>
+  reportOf({ status: 'awaiting', environment: 'production', question, ...changes });
 
 const mixed = plan({
   lines: [
     lineOf('site', {
       status: 'update',
-      changes: [changeOf('NAME', { kind: 'update', fields: [{ path: 'value', before: literal('old'), after: literal('new') }] })],
+      changes: [
+        changeOf('NAME', {
+          kind: 'update',
+          fields: [{ path: 'value', before: literal('old'), after: literal('new') }],
+        }),
+      ],
     }),
     lineOf('db', { status: 'update', changes: [changeOf('branch:main', { kind: 'create', replaces: true })] }),
     lineOf('flags', { status: 'unchanged', changes: [changeOf('FLAG', { kind: 'unchanged' })] }),
     lineOf('key', {
       status: 'create',
-      changes: [changeOf('STRIPE', { fields: [{ path: 'value', before: { state: 'absent' }, after: { state: 'secret', ref: 'env://STRIPE' } }] })],
+      changes: [
+        changeOf('STRIPE', {
+          fields: [{ path: 'value', before: { state: 'absent' }, after: { state: 'secret', ref: 'env://STRIPE' } }],
+        }),
+      ],
     }),
   ],
 });
@@ -63,9 +77,20 @@ describe('an open approval card', () => {
   });
 
   it('shows a limited number of values that changed since the previous plan', () => {
-    const moved = (n: number) => ({ line: 'site', label: `NAME ${n}`, path: 'value', before: literal('old'), after: literal('new') });
+    const moved = (n: number) => ({
+      line: 'site',
+      label: `NAME ${n}`,
+      path: 'value',
+      before: literal('old'),
+      after: literal('new'),
+    });
     const since = (n: number) =>
-      plan({ question: { ...question, earlier: { digest: 'e'.repeat(64), literals: Array.from({ length: n }, (_, at) => moved(at)) } } });
+      plan({
+        question: {
+          ...question,
+          earlier: { digest: 'e'.repeat(64), literals: Array.from({ length: n }, (_, at) => moved(at)) },
+        },
+      });
     expect(rows(open(since(1)))).toContain('Changed since the previous plan: site, NAME 0, value: "old", now "new"');
     expect(rows(open(since(1)))).not.toContain('more changed');
     expect(rows(open(since(20)))).toContain('…and 15 more changed.');
@@ -80,19 +105,28 @@ describe('an open approval card', () => {
   });
 
   it('requires confirmation only for destructive changes', () => {
-    const confirms = (report: RunReport) => buttonsOf(open(report).blocks ?? []).map((button) => button['confirm'] !== undefined);
+    const confirms = (report: RunReport) =>
+      buttonsOf(open(report).blocks ?? []).map((button) => button['confirm'] !== undefined);
     expect(confirms(mixed)).toEqual([true, false]);
     expect(confirms({ ...mixed, lines: mixed.lines.filter(({ id }) => id !== 'db') })).toEqual([false, false]);
   });
 
   it('lists every resource of a removal as deleted', () => {
-    const removal = plan({ kind: 'destroy', lines: [lineOf('db', { status: 'delete', changes: [{ ...changeOf('branch:main'), kind: 'delete' }] })] });
-    expect(rows(open(removal))).toMatch(/^🗑️ \*Approval required to destroy in production\*\n[\s\S]*\n🗑️ \*delete\* `branch:main`\n[\s\S]*nothing is deleted/);
+    const removal = plan({
+      kind: 'destroy',
+      lines: [lineOf('db', { status: 'delete', changes: [{ ...changeOf('branch:main'), kind: 'delete' }] })],
+    });
+    expect(rows(open(removal))).toMatch(
+      /^🗑️ \*Approval required to destroy in production\*\n[\s\S]*\n🗑️ \*delete\* `branch:main`\n[\s\S]*nothing is deleted/,
+    );
   });
 
   it('shows ten rows, destructive first, and links to the rest', () => {
     const many = Array.from({ length: 30 }, (_, at) =>
-      lineOf(`line-${at}`, { status: 'create', changes: [changeOf(`key-${at}`, { ...(at === 29 ? { replaces: true } : {}) })] }),
+      lineOf(`line-${at}`, {
+        status: 'create',
+        changes: [changeOf(`key-${at}`, { ...(at === 29 ? { replaces: true } : {}) })],
+      }),
     );
     const text = rows(open(plan({ lines: many })));
     expect(text.match(/ `key-\d+`/g)).toHaveLength(10);
@@ -103,7 +137,9 @@ describe('an open approval card', () => {
   it('explains an active freeze', () => {
     const frozen = { environment: 'production', reason: 'year <end>', until: '2026-03-02T08:00:00.000Z', by: 'ada' };
     const text = rows(open(plan({ question, frozen })));
-    expect(text).toContain('production is frozen until 2026-03-02 08:00 UTC by ada: year &lt;end&gt;. Approved changes wait until the freeze ends.');
+    expect(text).toContain(
+      'production is frozen until 2026-03-02 08:00 UTC by ada: year &lt;end&gt;. Approved changes wait until the freeze ends.',
+    );
     expect(rows(open(plan({ question })))).not.toContain('frozen');
     const longer = rows(open(plan({ question, frozen: { ...frozen, until: '2026-03-09T08:00:00.000Z' } })));
     expect(longer).toContain('The approval request expires first');
@@ -111,17 +147,28 @@ describe('an open approval card', () => {
   });
 
   it('shows the approval count and that applied changes remain', () => {
-    const stop: PlanStale = { round: 1, step: 'guard', cause: 'state', approved: 'a'.repeat(64), replanned: digest, differs: false };
+    const stop: PlanStale = {
+      round: 1,
+      step: 'guard',
+      cause: 'state',
+      approved: 'a'.repeat(64),
+      replanned: digest,
+      differs: false,
+    };
     const text = rows(open(plan({ question: { ...question, required: 2, approvedBy: ['robin'] }, stops: [stop] })));
     expect(text).toContain('*1 of 2* approved (robin)');
     expect(text).toContain('applied changes remain');
-    expect(text).toContain('⚠️ Approved plan `aaaaaaaaaaaa` is out of date: the ledger has changed. Nothing was applied. A new approval is required.');
+    expect(text).toContain(
+      '⚠️ Approved plan `aaaaaaaaaaaa` is out of date: the ledger has changed. Nothing was applied. A new approval is required.',
+    );
   });
 
   it('loses its buttons when the request closes', () => {
     const cards = [
       approvedCard(mixed, { ...facts, approvedBy: ['robin'] }),
-      ...(['complete', 'failed', 'rejected', 'expired', 'superseded'] as const).map((status) => endedCard(plan({ status }), facts)),
+      ...(['complete', 'failed', 'rejected', 'expired', 'superseded'] as const).map((status) =>
+        endedCard(plan({ status }), facts),
+      ),
       duplicateCard('stray'),
     ];
     for (const card of cards) expect(buttonsOf(card.blocks ?? [])).toEqual([]);
@@ -132,12 +179,20 @@ describe('an open approval card', () => {
 describe('a closed approval card', () => {
   it('keeps the approved changes and values', () => {
     const text = rows(approvedCard(mixed, { ...facts, approvedBy: ['robin'] }));
-    for (const part of ['♻️ *delete and create* `branch:main`', '✏️ update `NAME`\n      `value`: `old` → `new`', '➕ create `STRIPE`'])
+    for (const part of [
+      '♻️ *delete and create* `branch:main`',
+      '✏️ update `NAME`\n      `value`: `old` → `new`',
+      '➕ create `STRIPE`',
+    ])
       expect(text).toContain(part);
   });
 
   it('shows the error, hint, decisions and result of each resource', () => {
-    const problem = { code: 'PROVIDER_INVALID', message: 'refused', hint: 'Mend it, then `lockkeeper retry abc`.' } as const;
+    const problem = {
+      code: 'PROVIDER_INVALID',
+      message: 'refused',
+      hint: 'Mend it, then `lockkeeper retry abc`.',
+    } as const;
     const report = plan({
       kind: 'destroy',
       status: 'failed',
@@ -163,19 +218,25 @@ describe('a closed approval card', () => {
   });
 
   it('identifies a rejected destroy', () => {
-    expect(rows(endedCard(plan({ kind: 'destroy', status: 'rejected' }), facts))).toContain('*production: Destroy rejected, no changes made*');
+    expect(rows(endedCard(plan({ kind: 'destroy', status: 'rejected' }), facts))).toContain(
+      '*production: Destroy rejected, no changes made*',
+    );
   });
 });
 
 it('links the pull request and commit if the repository URL is known', () => {
   const text = rows(open(mixed, { repositoryUrl: 'https://github.com/acme/storefront' }));
-  expect(text).toContain('<https://github.com/acme/storefront/pull/42|pull request #42>, commit <https://github.com/acme/storefront/commit/6dcb09b5');
+  expect(text).toContain(
+    '<https://github.com/acme/storefront/pull/42|pull request #42>, commit <https://github.com/acme/storefront/commit/6dcb09b5',
+  );
 });
 
 it('the confirmation dialog lists whole names and counts the rest', () => {
   const label = (at: number) => `Vercel variable NUMBER_${at} (production)`;
   const changes = Array.from({ length: 12 }, (_, at) => changeOf(`k${at}`, { kind: 'delete', label: label(at) }));
-  const [approve] = buttonsOf(open(plan({ kind: 'destroy', lines: [lineOf('vars', { status: 'delete', changes })] })).blocks ?? []);
+  const [approve] = buttonsOf(
+    open(plan({ kind: 'destroy', lines: [lineOf('vars', { status: 'delete', changes })] })).blocks ?? [],
+  );
   const [title, text = ''] = textOf([approve?.['confirm']]).split('\n');
   expect(title).toBe('Delete 12 resources?');
   const named = text.match(/NUMBER_\d+ \(production\)/g)?.length ?? 0;
@@ -193,18 +254,20 @@ const messagesOf = (report: RunReport, text: string, stop: PlanStale): ChatMessa
 ];
 
 describe('untrusted text', () => {
-  const line = fc.tuple(hostile, hostile, hostile, fc.constantFrom('create', 'update'), fc.boolean()).map(([id, key, value, kind, replaces]) =>
-    lineOf(id, {
-      status: 'update',
-      changes: [
-        changeOf(key, {
-          kind: kind as 'create',
-          ...(replaces ? { replaces: true } : {}),
-          fields: [{ path: value, before: literal(value), after: { state: 'pending', ref: value } }],
-        }),
-      ],
-    }),
-  );
+  const line = fc
+    .tuple(hostile, hostile, hostile, fc.constantFrom('create', 'update'), fc.boolean())
+    .map(([id, key, value, kind, replaces]) =>
+      lineOf(id, {
+        status: 'update',
+        changes: [
+          changeOf(key, {
+            kind: kind as 'create',
+            ...(replaces ? { replaces: true } : {}),
+            fields: [{ path: value, before: literal(value), after: { state: 'pending', ref: value } }],
+          }),
+        ],
+      }),
+    );
   const reports = fc.tuple(fc.array(line, { maxLength: 14 }), hostile).map(([lines, name]) =>
     plan({
       lines,
@@ -232,7 +295,8 @@ describe('untrusted text', () => {
         for (const message of messagesOf(report, text, stop)) {
           expect(validateBlocks(message.blocks)).toEqual([]);
           expect(message.text.length).toBeLessThan(4000);
-          const own = /<!date\^\d+\^\{date_short_pretty\} \{time\}\|[\d: -]+UTC>|<https:\/\/github\.com\/acme\/storefront\/runs\/77\|(the )?check run>/g;
+          const own =
+            /<!date\^\d+\^\{date_short_pretty\} \{time\}\|[\d: -]+UTC>|<https:\/\/github\.com\/acme\/storefront\/runs\/77\|(the )?check run>/g;
           const foreign = [message.text, JSON.stringify(verbatims(message.blocks))].join('\n').replace(own, '');
           expect(foreign).not.toMatch(/<(?=[@!#a-z])/i);
         }
@@ -254,7 +318,9 @@ const verbatims = (blocks: unknown): unknown[] => {
 test('the largest plan stays within the limits and keeps its buttons', () => {
   const worst = '&'.repeat(5_000);
   const fields = Array.from({ length: 50 }, () => ({ path: worst, before: literal(worst), after: literal(worst) }));
-  const lines = Array.from({ length: 1_000 }, () => lineOf(worst, { status: 'update', changes: [changeOf(worst, { label: worst, replaces: true, fields })] }));
+  const lines = Array.from({ length: 1_000 }, () =>
+    lineOf(worst, { status: 'update', changes: [changeOf(worst, { label: worst, replaces: true, fields })] }),
+  );
   const names = Array.from({ length: 500 }, () => worst);
   const report = plan({
     lines,
@@ -265,9 +331,19 @@ test('the largest plan stays within the limits and keeps its buttons', () => {
   const message = open(report, { asker: worst, mention: worst });
   expect(validateBlocks(message.blocks)).toEqual([]);
   expect(buttonsOf(message.blocks ?? [])).toHaveLength(2);
-  const decisions = names.map((person) => ({ verdict: 'approve' as const, person, standing: 'verified' as const, at: expiresAt }));
+  const decisions = names.map((person) => ({
+    verdict: 'approve' as const,
+    person,
+    standing: 'verified' as const,
+    at: expiresAt,
+  }));
   expect(
-    validateBlocks(endedCard({ ...report, status: 'failed', decisions, problem: { code: 'INTERNAL', message: worst } }, { ...facts, asker: worst }).blocks),
+    validateBlocks(
+      endedCard(
+        { ...report, status: 'failed', decisions, problem: { code: 'INTERNAL', message: worst } },
+        { ...facts, asker: worst },
+      ).blocks,
+    ),
   ).toEqual([]);
   expect(validateBlocks(approvedCard(report, { ...facts, approvedBy: names }).blocks)).toEqual([]);
 });
@@ -282,7 +358,10 @@ test('a stale-plan reply mentions earlier approvers and names the change', () =>
     differs: true,
     different: [{ line: 'db', resource: 'branch:main', what: 'new' }],
   };
-  const report = { lines: [lineOf('db', { changes: [changeOf('branch:main', { label: 'Neon branch main' })] })], drift: [] };
+  const report = {
+    lines: [lineOf('db', { changes: [changeOf('branch:main', { label: 'Neon branch main' })] })],
+    drift: [],
+  };
   expect(stalePlanReply('id', stop, report, ['U0000ROBIN', 'kim']).text).toBe(
     '<@U0000ROBIN> kim Approved plan `aaaaaaaaaaaa` is out of date: `Neon branch main` has changed. Nothing was applied. Please review the new plan above (plan `3f2a9c81e4d0`).',
   );
@@ -292,14 +371,17 @@ test('a stale-plan reply mentions earlier approvers and names the change', () =>
     { ...report, done: ['role'] },
     [],
   );
-  expect(partly.text).toMatch(/^Approved plan `a{12}` is out of date: `Neon branch main` has changed\. Already applied: `role`\. /);
+  expect(partly.text).toMatch(
+    /^Approved plan `a{12}` is out of date: `Neon branch main` has changed\. Already applied: `role`\. /,
+  );
 });
 
 test('only HTTP(S) URLs become links', () => {
   expect(link('https://github.com/acme/storefront/runs/77?a=1&b=2', 'check <run>')).toBe(
     '<https://github.com/acme/storefront/runs/77?a=1&amp;b=2|check &lt;run&gt;>',
   );
-  for (const url of ['', 'javascript:alert(1)', 'https://a.example|x', 'https://a.example> <!channel']) expect(link(url, 'check run')).toBe('check run');
+  for (const url of ['', 'javascript:alert(1)', 'https://a.example|x', 'https://a.example> <!channel'])
+    expect(link(url, 'check run')).toBe('check run');
 });
 
 test('the response to a click states its result', () => {

@@ -35,7 +35,11 @@ function confirmationDialog(planned: readonly PlannedChange[]): Button['confirm'
   if (destructive.length === 0) return undefined;
   const replaced = destructive.filter(({ type }) => type === 'replace').length;
   const verb =
-    replaced === 0 ? 'Deletes' : replaced === destructive.length ? 'Deletes and recreates without data:' : `Deletes (and recreates ${replaced} without data):`;
+    replaced === 0
+      ? 'Deletes'
+      : replaced === destructive.length
+        ? 'Deletes and recreates without data:'
+        : `Deletes (and recreates ${replaced} without data):`;
   const end = ' This cannot be undone.';
   const named: string[] = [];
   let text = '';
@@ -98,7 +102,11 @@ export function openCard(report: ShownReport, card: OpenCard): ChatMessage {
       ...unreleasedBlocks(report),
       ...(stop ? [context(`⚠️ ${stopped(stop, report)}`)] : []),
       ...(report.frozen
-        ? [context(`🧊 ${message(freezeText(report.frozen), 400)} ${message(qualifyCommands(freezeConsequenceText(report), { stack: report.stack }), 600)}`)]
+        ? [
+            context(
+              `🧊 ${message(freezeText(report.frozen), 400)} ${message(qualifyCommands(freezeConsequenceText(report), { stack: report.stack }), 600)}`,
+            ),
+          ]
         : []),
       context(approvalStatus(report)),
       context(footer(report, card)),
@@ -137,7 +145,12 @@ function approvalStatus(report: RunReport): string {
   const { required = 1, approvedBy = [], expiresAt } = question;
   const by = approvedBy.length === 0 ? '' : ` (${mrkdwn(approvedBy.join(', '), 200)})`;
   const done = effectOf(report);
-  const stays = (report.stops?.length ?? 0) === 0 ? `nothing is ${done}` : removalOf(report) ? `nothing more is ${done}` : 'applied changes remain';
+  const stays =
+    (report.stops?.length ?? 0) === 0
+      ? `nothing is ${done}`
+      : removalOf(report)
+        ? `nothing more is ${done}`
+        : 'applied changes remain';
   const until = `Expires ${slackDate(Date.parse(expiresAt))}. Without approval, the run ends and ${stays}.`;
   return `*${approvedBy.length} of ${required}* approved${by}. ${until} Approvers: ${mrkdwn(approversText(question), 300)}.`;
 }
@@ -156,8 +169,11 @@ function buttons(planned: readonly PlannedChange[], { asked }: OpenCard): ChatBl
 function cardTitle(report: RunReport, environment: string): string {
   const removal = removalOf(report);
   if (blockingFreeze(report)) return `${removal ?? 'Release'} approved, but ${environment} is frozen`;
-  if (report.undoes !== undefined) return `Approval required to undo run ${mrkdwn(report.undoes.slice(0, 12))} in ${environment}`;
-  return removal === undefined ? `Approval required in ${environment}` : `Approval required to ${removal.toLowerCase()} in ${environment}`;
+  if (report.undoes !== undefined)
+    return `Approval required to undo run ${mrkdwn(report.undoes.slice(0, 12))} in ${environment}`;
+  return removal === undefined
+    ? `Approval required in ${environment}`
+    : `Approval required to ${removal.toLowerCase()} in ${environment}`;
 }
 
 /** Explains why the previously approved plan stopped. */

@@ -23,7 +23,10 @@ const maxItems = { decisions: 5, problems: 3 } as const;
 const maxLength = { decisions: 1500, problems: 4500, rows: 3500 } as const;
 
 /** The card shown while an approved plan is applied. */
-export function approvedCard(report: ShownReport, card: CardContext & { readonly approvedBy: readonly string[] }): ChatMessage {
+export function approvedCard(
+  report: ShownReport,
+  card: CardContext & { readonly approvedBy: readonly string[] },
+): ChatMessage {
   const by = plain(card.approvedBy.join(', '), 200);
   const removal = removalOf(report);
   const what = `${removal === undefined ? 'Approved' : `${removal} approved`}${by === '' ? '' : ` by ${by}`}, ${removal === undefined ? 'applying' : 'in progress'}`;
@@ -41,7 +44,12 @@ export function endedCard(report: ShownReport, card: CardContext): ChatMessage {
 }
 
 /** Says that a commit of the default branch started no run. */
-export function invalidPolicyCard({ owner, name }: Repository, commit: string, problem: Problem, card: CardContext): ChatMessage {
+export function invalidPolicyCard(
+  { owner, name }: Repository,
+  commit: string,
+  problem: Problem,
+  card: CardContext,
+): ChatMessage {
   const title = 'Not released, the policy is invalid';
   const source = `${mrkdwn(`${owner}/${name}`, 200)}, commit ${link(`${card.repositoryUrl}/commit/${commit}`, commit.slice(0, 7))}`;
   return {
@@ -53,7 +61,9 @@ export function invalidPolicyCard({ owner, name }: Repository, commit: string, p
 /** Replaces a duplicate card that was posted when Slack's response was lost. */
 export const duplicateCard = (id: string): ChatMessage => ({
   text: 'This message is no longer updated.',
-  blocks: [section('This message is no longer updated. See the run’s other message in this channel, or its check run.', id)],
+  blocks: [
+    section('This message is no longer updated. See the run’s other message in this channel, or its check run.', id),
+  ],
 });
 
 function closed(
@@ -82,7 +92,8 @@ function closed(
 function resultRows(line: LineReport, report: ShownReport): string[] {
   const { glyph, word } = lineStyle(line, report);
   const status = word.replace(/ \(.*/, '');
-  if (deletedResources(line) && lineChanges(line).length === 0) return [`${glyph} ${status}: ${code(line.notes?.['destroyed'] ?? '', 200)}`];
+  if (deletedResources(line) && lineChanges(line).length === 0)
+    return [`${glyph} ${status}: ${code(line.notes?.['destroyed'] ?? '', 200)}`];
   const earlier = (line.earlier ?? []).map((label) => `✅ already applied: ${code(label, 100)}`);
   const planned = line.status === 'unchanged' ? [] : lineChanges(line);
   return [...earlier, ...rowsOf(planned, `${glyph} ${status}:`)];
@@ -91,9 +102,15 @@ function resultRows(line: LineReport, report: ShownReport): string[] {
 /** The errors of the run and its lines, with hints. */
 function problems(report: ShownReport): ChatBlock[] {
   const bad = failedLines(report);
-  const own = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];
+  const own = report.problem
+    ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem)))
+    : [];
   const ofLines = bad.flatMap(({ id, problem }) => (problem ? [`${code(id, 60)} ${problemText(problem)}`] : []));
-  return problemSections([...own.map((problem) => problemText(problem)), ...ofLines, ...expiryHints(report).map((hint) => message(hint))]);
+  return problemSections([
+    ...own.map((problem) => problemText(problem)),
+    ...ofLines,
+    ...expiryHints(report).map((hint) => message(hint)),
+  ]);
 }
 
 function problemSections(all: readonly string[]): ChatBlock[] {

@@ -4,12 +4,14 @@ import { shortDigest } from '../text/approval-text.ts';
 import type { CardContext } from './card.ts';
 import { code, link, mrkdwn } from './mrkdwn.ts';
 
-export const nameOf = ({ repository, plan }: RunReport): string => `${repository.owner}/${repository.name}${plan.name === 'main' ? '' : `, plan ${plan.name}`}`;
+export const nameOf = ({ repository, plan }: RunReport): string =>
+  `${repository.owner}/${repository.name}${plan.name === 'main' ? '' : `, plan ${plan.name}`}`;
 
 /** The repository, pull request, commit and requester, with links. */
 export function sourceLine(report: RunReport, { asker, repositoryUrl }: CardContext): string {
   const { pullRequest, commit } = report;
-  const at = (path: string, text: string) => (repositoryUrl === undefined ? text : link(`${repositoryUrl}/${path}`, text));
+  const at = (path: string, text: string) =>
+    repositoryUrl === undefined ? text : link(`${repositoryUrl}/${path}`, text);
   const pull = pullRequest === undefined ? '' : `, ${at(`pull/${pullRequest}`, `pull request #${pullRequest}`)}`;
   const of = repositoryUrl === undefined ? code(commit.slice(0, 7)) : at(`commit/${commit}`, commit.slice(0, 7));
   return `${mrkdwn(nameOf(report), 200)}${pull}, commit ${of}${asker === undefined ? '' : `, requested by ${mrkdwn(asker, 60)}`}`;

@@ -34,10 +34,12 @@ export const slackDate = (at: number): string =>
   `<!date^${Math.floor(at / 1000)}^{date_short_pretty} {time}|${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC>`;
 
 /** Mentions a Slack user id. Anything else is shown as plain text. */
-export const mentionUser = (named: string): string => (/^[UW][A-Z0-9]{1,30}$/.test(named) ? `<@${named}>` : mrkdwn(named, 60));
+export const mentionUser = (named: string): string =>
+  /^[UW][A-Z0-9]{1,30}$/.test(named) ? `<@${named}>` : mrkdwn(named, 60);
 
 /** Mentions a Slack group id, falling back to {@link mentionUser}. */
-export const mentionGroup = (id: string): string => (/^S[A-Z0-9]{1,30}$/.test(id) ? `<!subteam^${id}>` : mentionUser(id));
+export const mentionGroup = (id: string): string =>
+  /^S[A-Z0-9]{1,30}$/.test(id) ? `<!subteam^${id}>` : mentionUser(id);
 
 /** Formats a link, or only its label if the URL is not a safe HTTP(S) URL. */
 export function link(url: string, label: string): string {

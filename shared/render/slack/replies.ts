@@ -14,7 +14,12 @@ const maxNames = 3;
  * @param report the new approval request's report.
  * @param people Slack ids, or GitHub logins for unmapped users.
  */
-export function stalePlanReply(id: string, stop: PlanStale, report: Pick<RunReport, 'lines' | 'done' | 'drift'>, people: readonly string[]): ChatMessage {
+export function stalePlanReply(
+  id: string,
+  stop: PlanStale,
+  report: Pick<RunReport, 'lines' | 'done' | 'drift'>,
+  people: readonly string[],
+): ChatMessage {
   const to = people.length === 0 ? '' : `${people.map(mentionUser).join(' ')} `;
   const again = stop.replanned === null ? '' : ` (plan ${code(shortDigest(stop.replanned))})`;
   return threadReply(id, `${to}${stalePlanText(stop, report)}. Please review the new plan above${again}.`);
@@ -41,7 +46,10 @@ function listOf(names: readonly string[]): string {
 
 /** A reminder about an open approval request. @param expiresAt epoch ms. */
 export function reminder(id: string, expiresAt: number, mention: string | undefined): ChatMessage {
-  return threadReply(id, `${mention === undefined ? '' : `${mentionGroup(mention)} `}Still waiting for approval. The request expires ${slackDate(expiresAt)}.`);
+  return threadReply(
+    id,
+    `${mention === undefined ? '' : `${mentionGroup(mention)} `}Still waiting for approval. The request expires ${slackDate(expiresAt)}.`,
+  );
 }
 
 /** Tells the user why their click was refused. */

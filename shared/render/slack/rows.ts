@@ -31,7 +31,9 @@ const verbs: Readonly<Record<ChangeType, string>> = {
 
 /** Counts changes by type, with destructive ones in bold. */
 export function countsOf(planned: readonly PlannedChange[]): string {
-  const parts = countByChangeType(planned).map(([type, n]) => (isDestructive(type) ? `*${verbs[type]} ${n}*` : `${verbs[type]} ${n}`));
+  const parts = countByChangeType(planned).map(([type, n]) =>
+    isDestructive(type) ? `*${verbs[type]} ${n}*` : `${verbs[type]} ${n}`,
+  );
   return parts.join(', ') || 'no changes';
 }
 
@@ -44,7 +46,9 @@ const maxRowLength = 700;
 export function rowsOf(planned: readonly PlannedChange[], start?: string): string[] {
   const times = new Map<string, number>();
   for (const { label } of planned) times.set(label, (times.get(label) ?? 0) + 1);
-  return planned.map((one) => row(one, start ?? glyphs[one.type], one.type === 'run' || (times.get(one.label) ?? 0) > 1));
+  return planned.map((one) =>
+    row(one, start ?? glyphs[one.type], one.type === 'run' || (times.get(one.label) ?? 0) > 1),
+  );
 }
 
 function row(planned: PlannedChange, start: string, withLine: boolean): string {

@@ -1,6 +1,12 @@
 import type { RunReport } from '../../model/run/report.ts';
 import { freezeText } from '../../store/freezes/active-freeze.ts';
-import { approvalsText, blockingFreeze, changedValueTexts, expiresDuringFreeze, shortDigest } from '../text/approval-text.ts';
+import {
+  approvalsText,
+  blockingFreeze,
+  changedValueTexts,
+  expiresDuringFreeze,
+  shortDigest,
+} from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { formatUtc } from '../text/labels.ts';
 import { unreleasedText } from '../text/unreleased-text.ts';
@@ -23,7 +29,10 @@ type Row = readonly [name: string, text: string, command?: 'command'];
 export function approvalRequestRows(report: RunReport, options: ApprovalDisplayOptions, width: number): string[] {
   const { question } = report;
   if (report.status !== 'awaiting' || !question) return [];
-  const earlier = question.earlier === undefined ? [] : ['', `Changed since the previous plan, ${shortDigest(question.earlier.digest)}:`];
+  const earlier =
+    question.earlier === undefined
+      ? []
+      : ['', `Changed since the previous plan, ${shortDigest(question.earlier.digest)}:`];
   return [
     ...earlier,
     ...changedValueTexts(question).map((text) => `  ${plain(text)}`),
@@ -36,7 +45,11 @@ export function approvalRequestRows(report: RunReport, options: ApprovalDisplayO
   ];
 }
 
-function rowsOf(report: RunReport, question: NonNullable<RunReport['question']>, { commands, goesOn, decides, asTyped }: ApprovalDisplayOptions): Row[] {
+function rowsOf(
+  report: RunReport,
+  question: NonNullable<RunReport['question']>,
+  { commands, goesOn, decides, asTyped }: ApprovalDisplayOptions,
+): Row[] {
   const { frozen, done = [] } = report;
   const kept = blockingFreeze(report);
   const approved = approvalsText(question) ?? (kept && `by ${(question.approvedBy ?? []).join(', ')}`);
@@ -46,11 +59,15 @@ function rowsOf(report: RunReport, question: NonNullable<RunReport['question']>,
     ['Digest', question.digest],
     ['Expires', formatUtc(question.expiresAt)],
     done.length > 0 ? ['Applied', done.join(', ')] : undefined,
-    ...(unreleased ? [unreleased.summary, ...unreleased.commits] : []).map((text, at): Row => [at === 0 ? 'Commits' : '', text]),
+    ...(unreleased ? [unreleased.summary, ...unreleased.commits] : []).map(
+      (text, at): Row => [at === 0 ? 'Commits' : '', text],
+    ),
     ...(unreleased?.rejections ?? []).map((text): Row => ['Rejected', text]),
     decides !== undefined && !kept ? ['Approver', decides] : undefined,
     approved !== undefined ? ['Approved', approved] : undefined,
-    ...(frozen ? frozenRows(report, frozen, kept ? goesOn : undefined, (command) => asTyped(`\`${command}\``).slice(1, -1)) : []),
+    ...(frozen
+      ? frozenRows(report, frozen, kept ? goesOn : undefined, (command) => asTyped(`\`${command}\``).slice(1, -1))
+      : []),
     commands && !kept ? ['Approve', commands.approve, 'command'] : undefined,
     commands && !kept ? ['Reject', commands.reject, 'command'] : undefined,
   ];
@@ -58,11 +75,19 @@ function rowsOf(report: RunReport, question: NonNullable<RunReport['question']>,
 }
 
 /** Describes the freeze and, for an approved plan, the commands that end the wait. */
-function frozenRows(report: RunReport, frozen: NonNullable<RunReport['frozen']>, goesOn: string | undefined, typed: (command: string) => string): Row[] {
+function frozenRows(
+  report: RunReport,
+  frozen: NonNullable<RunReport['frozen']>,
+  goesOn: string | undefined,
+  typed: (command: string) => string,
+): Row[] {
   const { question, run } = report;
   const then: Row[] = expiresDuringFreeze(report)
     ? [
-        ['Next', `The approval request expires first, at ${formatUtc(question?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`],
+        [
+          'Next',
+          `The approval request expires first, at ${formatUtc(question?.expiresAt ?? '')}, so the plan will not be applied. After the freeze, run:`,
+        ],
         ['', typed(`lockkeeper retry ${run.slice(0, 12)}`), 'command'],
       ]
     : [['Next', goesOn ?? 'Approved changes wait until the freeze ends.']];

@@ -33,7 +33,12 @@ const actionStyles: Readonly<Record<Action, Pick<StatusStyle, 'tone' | 'word'> &
  * @param closedOutcome describes the result of a closed approval request.
  * @param diffFollows omits stack attributes because the caller prints the complete diff.
  */
-export function planText(plan: PlanWithRequests, paint: Painter, closedOutcome?: (run: string, q: number) => string | undefined, diffFollows = false): string {
+export function planText(
+  plan: PlanWithRequests,
+  paint: Painter,
+  closedOutcome?: (run: string, q: number) => string | undefined,
+  diffFollows = false,
+): string {
   const { digest, document } = plan;
   const { state, warnings = [] } = document;
   const lines = inPlanOrder(plan);
@@ -64,7 +69,9 @@ export function inPlanOrder({ document: { lines }, shown }: PlanWithRequests): r
 
 function lineTexts(planned: PlannedLine, plan: PlanWithRequests, paint: Painter, diffFollows: boolean): string[] {
   const { id, adapter, op, effects } = planned;
-  const changes = changesOf(plan, id).map((change) => (diffFollows && isToolLine({ adapter }) ? { ...change, fields: [] } : change));
+  const changes = changesOf(plan, id).map((change) =>
+    diffFollows && isToolLine({ adapter }) ? { ...change, fields: [] } : change,
+  );
   const label = resourceLabelsOf(plan.shown).label;
   const notes = plan.shown?.lines.find((line) => line.id === id)?.notes ?? {};
   return [
@@ -75,48 +82,67 @@ function lineTexts(planned: PlannedLine, plan: PlanWithRequests, paint: Painter,
 }
 
 /** What a plan says about a line besides its effects. */
-export function lineNotes(planned: PlannedLine, label: (key: string) => string, notes: Readonly<Record<string, string>>): string[] {
+export function lineNotes(
+  planned: PlannedLine,
+  label: (key: string) => string,
+  notes: Readonly<Record<string, string>>,
+): string[] {
   const { accepted = [], drift = [], ignored = [], redeploys, warnings = [] } = planned;
   return [
-    ...accepted.map((one) => `  = ${plain(label(resourceOf(one)))}: drift accepted until ${formatUtc(one.until)}${listed(one.paths)}`),
+    ...accepted.map(
+      (one) => `  = ${plain(label(resourceOf(one)))}: drift accepted until ${formatUtc(one.until)}${listed(one.paths)}`,
+    ),
     ...drift.map(({ kind, resource, replaced }) => {
       const what = `${driftLabels[kind]}${replaced ? ' (replaced)' : ''}`;
-      return kind === 'unmanaged' ? `  = ${plain(label(resource))}: ${what}, left unchanged` : `  ! ${plain(label(resource))}: ${what}`;
+      return kind === 'unmanaged'
+        ? `  = ${plain(label(resource))}: ${what}, left unchanged`
+        : `  ! ${plain(label(resource))}: ${what}`;
     }),
     ...(ignored.length > 0 ? [`  Ignored: ${ignored.map((path) => plain(path)).join(', ')}`] : []),
     ...(redeploys === undefined ? [] : [`  Redeploys after apply: ${plain(redeploys)}`]),
-    ...warnings.map((name) => (notes[name] === undefined ? `  Note: ${name}` : `  Note (${name}): ${plain(notes[name])}`)),
+    ...warnings.map((name) =>
+      notes[name] === undefined ? `  Note: ${name}` : `  Note (${name}): ${plain(notes[name])}`,
+    ),
   ];
 }
 
 export const effectStyle = ({ order, action }: Effect): (typeof actionStyles)[Action] =>
-  order?.[0] === 'create' ? { ...actionStyles.replace, symbol: '+/-', word: 'create, then delete' } : actionStyles[action];
+  order?.[0] === 'create'
+    ? { ...actionStyles.replace, symbol: '+/-', word: 'create, then delete' }
+    : actionStyles[action];
 
 function effectTexts(effect: Effect, changes: readonly ShownChange[], paint: Painter, ofStack: boolean): string[] {
   const { symbol, tone, word } = effectStyle(effect);
   const change = changes.find(({ key }) => key === resourceOf(effect));
-  const waits = effect.waitsFor.length === 0 ? '' : `, waiting for ${effect.waitsFor.map((reference) => plain(reference)).join(', ')}`;
+  const waits =
+    effect.waitsFor.length === 0
+      ? ''
+      : `, waiting for ${effect.waitsFor.map((reference) => plain(reference)).join(', ')}`;
   return [
     `  ${paint(tone, symbol)} ${plain(change?.label ?? resourceOf(effect))}: ${paint(tone, word)}${waits}`,
     // A stack's rows can be finer than the paths of its effect.
     ...(ofStack && change
       ? change.fields.map(
-          (field) => `      ${plain(field.path)}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
+          (field) =>
+            `      ${plain(field.path)}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
         )
       : effect.paths.map((path) => `      ${plain(path.path)}: ${pathText(path, fieldOf(change, path.path))}`)),
   ];
 }
 
-const fieldOf = (change: ShownChange | undefined, path: string): ShownField | undefined => change?.fields.find((field) => field.path === path);
+const fieldOf = (change: ShownChange | undefined, path: string): ShownField | undefined =>
+  change?.fields.find((field) => field.path === path);
 
 /** Shows the old and new values if approvers saw them. Otherwise only says that the attribute changes. */
 export function pathText({ waitsFor }: Pick<PathEffect, 'waitsFor'>, field: ShownField | undefined): string {
   const isShown = field?.before.state === 'literal' || field?.after.state === 'literal';
-  if (field && (isShown || field.before.state === 'absent')) return `${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}`;
+  if (field && (isShown || field.before.state === 'absent'))
+    return `${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}`;
   return waitsFor === undefined ? 'changed' : `changed to the value of ${plain(waitsFor)}`;
 }
 
-const listed = (paths: readonly string[]): string => (paths.length === 0 ? '' : ` (${paths.map((path) => plain(path)).join(', ')})`);
+const listed = (paths: readonly string[]): string =>
+  paths.length === 0 ? '' : ` (${paths.map((path) => plain(path)).join(', ')})`;
 
 const headLabels: Readonly<Record<PlanComparison['head'][number], string>> = {
   kind: 'The run kind (apply, destroy or prune) differs.',
@@ -130,7 +156,12 @@ const headLabels: Readonly<Record<PlanComparison['head'][number], string>> = {
 const stateLabels = { new: 'was added', gone: 'was removed', changed: 'was updated' } as const;
 
 /** Renders the differences between two plans. */
-export function comparisonText(earlier: PlanWithRequests, later: PlanWithRequests, found: PlanComparison, paint: Painter): string {
+export function comparisonText(
+  earlier: PlanWithRequests,
+  later: PlanWithRequests,
+  found: PlanComparison,
+  paint: Painter,
+): string {
   const rows = [
     `From plan ${shortDigest(earlier.digest)} to plan ${shortDigest(later.digest)}`,
     ...verdictOf(found),
@@ -149,14 +180,17 @@ export function comparisonText(earlier: PlanWithRequests, later: PlanWithRequest
 /** Formats an informational field of a plan or line, such as its warnings. */
 function annotationText(plan: PlanWithRequests, line: string | undefined, what: keyof typeof annotationLabels): string {
   const label = resourceLabelsOf(plan.shown).label;
-  const from = line === undefined ? { warnings: plan.document.warnings } : plan.document.lines.find(({ id }) => id === line);
+  const from =
+    line === undefined ? { warnings: plan.document.warnings } : plan.document.lines.find(({ id }) => id === line);
   const annotation = (from as Partial<PlannedLine> | undefined)?.[what];
   if (annotation === undefined || annotation.length === 0) return 'none';
   if (typeof annotation === 'string') return plain(annotation);
   return annotation
     .map((one) => {
       if (typeof one === 'string') return plain(one);
-      return 'kind' in one ? `${plain(label(one.resource))} ${driftLabels[one.kind]}` : `${plain(label(resourceOf(one)))} until ${formatUtc(one.until)}`;
+      return 'kind' in one
+        ? `${plain(label(one.resource))} ${driftLabels[one.kind]}`
+        : `${plain(label(resourceOf(one)))} until ${formatUtc(one.until)}`;
     })
     .join(', ');
 }
@@ -171,7 +205,11 @@ const annotationLabels = {
 
 function verdictOf({ same, sameEffects }: PlanComparison): string[] {
   if (same) return ['The plans are identical.'];
-  return [sameEffects ? 'The plans make the same changes, but each needs its own approval.' : 'The plans make different changes.'];
+  return [
+    sameEffects
+      ? 'The plans make the same changes, but each needs its own approval.'
+      : 'The plans make different changes.',
+  ];
 }
 
 function resourceTexts(
@@ -185,7 +223,9 @@ function resourceTexts(
     ShownChange | undefined,
   ];
   const label = plain(now?.label ?? then?.label ?? resource);
-  const [symbol, tone] = ({ new: ['+', 'done'], gone: ['-', 'open'], changed: ['~', 'open'], moved: ['~', 'same'] } as const)[what];
+  const [symbol, tone] = (
+    { new: ['+', 'done'], gone: ['-', 'open'], changed: ['~', 'open'], moved: ['~', 'same'] } as const
+  )[what];
   const actions = `${before.join(', then ') || 'no change'} → ${after.join(', then ') || 'no change'}`;
   return [
     `${paint(tone, symbol)} ${plain(line)}  ${label}: ${before.join() === after.join() ? before.join(', then ') : actions}`,
@@ -196,8 +236,11 @@ function resourceTexts(
 /** Shows an attribute's change in the earlier and in the later plan. */
 function bothTexts(then: ShownField | undefined, now: ShownField | undefined): string {
   if (!then && !now) return 'changed';
-  const [earlier, later] = [then, now].map((field) => (field ? pathText(waitOf(field), field) : 'not in that plan')) as [string, string];
+  const [earlier, later] = [then, now].map((field) =>
+    field ? pathText(waitOf(field), field) : 'not in that plan',
+  ) as [string, string];
   return earlier === later ? `${later}, with a different value` : `${earlier}; now ${later}`;
 }
 
-const waitOf = ({ after }: ShownField): Pick<PathEffect, 'waitsFor'> => (after.state === 'pending' ? { waitsFor: after.ref } : {});
+const waitOf = ({ after }: ShownField): Pick<PathEffect, 'waitsFor'> =>
+  after.state === 'pending' ? { waitsFor: after.ref } : {};

@@ -22,7 +22,10 @@ export function problemRows(problem: Problem, indent: string, width: number, sta
   const hint = hintOf(problem);
   const options = hint.split(/(?<=`\.) /);
   if (options.length < 2) return wrap(problemText(problem), indent, width, start);
-  return [...wrap(whatHappened(problem), indent, width, start), ...options.flatMap((option) => optionRows(option, indent, width))];
+  return [
+    ...wrap(whatHappened(problem), indent, width, start),
+    ...options.flatMap((option) => optionRows(option, indent, width)),
+  ];
 }
 
 /** Puts an option's trailing command on its own row. */

@@ -48,15 +48,23 @@ describe('renderTerminal', () => {
   });
 
   it('shows the run error with its hint', () => {
-    const text = renderTerminal(reportOf({ status: 'failed', problem: { code: 'ENV_NOT_APPROVED', message: 'production is protected.' } }), {
-      colour: false,
-      width: 200,
-    });
-    expect(text).toMatch(/! ENV_NOT_APPROVED: production is protected\. .+\n\nRefused without approval, no changes made\./);
+    const text = renderTerminal(
+      reportOf({ status: 'failed', problem: { code: 'ENV_NOT_APPROVED', message: 'production is protected.' } }),
+      {
+        colour: false,
+        width: 200,
+      },
+    );
+    expect(text).toMatch(
+      /! ENV_NOT_APPROVED: production is protected\. .+\n\nRefused without approval, no changes made\./,
+    );
   });
 
   it('states a rejection first and marks lines as not applied', () => {
-    const report = reportOf({ status: 'rejected', lines: [lineOf('db', { status: 'create', changes: [changeOf('branch:live')] })] });
+    const report = reportOf({
+      status: 'rejected',
+      lines: [lineOf('db', { status: 'create', changes: [changeOf('branch:live')] })],
+    });
     const rows = renderTerminal(report, { colour: false, width: 80 }).split('\n');
     expect(rows.slice(1, 4)).toEqual(['Rejected, no changes made.', '', '= db  vercel.env  not applied (create)']);
   });
@@ -74,8 +82,13 @@ describe('renderTerminal', () => {
     };
     const change = changeOf('env:production:*:MODE', { kind: 'update', label: 'Vercel variable MODE (production)' });
     const moved = { round: 2, stops: [stop], question: { digest: now, expiresAt: '2026-03-02T09:30:00.000Z' } };
-    const asked = renderTerminal(reportOf({ status: 'awaiting', ...moved, lines: [lineOf('vars', { status: 'update', changes: [change] })] }), wide);
-    expect(asked.split('\n')[1]).toBe('Approved plan aaaaaaaaaaaa was not applied because it is out of date. Review the new plan, bbbbbbbbbbbb.');
+    const asked = renderTerminal(
+      reportOf({ status: 'awaiting', ...moved, lines: [lineOf('vars', { status: 'update', changes: [change] })] }),
+      wide,
+    );
+    expect(asked.split('\n')[1]).toBe(
+      'Approved plan aaaaaaaaaaaa was not applied because it is out of date. Review the new plan, bbbbbbbbbbbb.',
+    );
     expect(asked).toContain('Stopped because the approved plan was out of date:');
     const ended = renderTerminal(reportOf({ ...moved, lines: [lineOf('vars', { changes: [change] })] }), wide);
     expect(ended).toContain('Stopped earlier in this run because the approved plan was out of date:');
@@ -86,7 +99,10 @@ describe('renderTerminal', () => {
     const hint =
       'Put the plan back: `lockkeeper reconcile variables --env production --branch main --sim`. Leave it for now: `lockkeeper accept variables --until 7d`.';
     const problem = { code: 'DRIFT_CHANGED' as const, message: 'MODE was edited outside.', hint };
-    const text = renderTerminal(reportOf({ status: 'failed', lines: [lineOf('variables', { status: 'blocked', problem })] }), { colour: false, width: 60 });
+    const text = renderTerminal(
+      reportOf({ status: 'failed', lines: [lineOf('variables', { status: 'blocked', problem })] }),
+      { colour: false, width: 60 },
+    );
     expect(text).toContain(`
     DRIFT_CHANGED: MODE was edited outside.
     Put the plan back:
@@ -107,11 +123,16 @@ describe('renderTerminal', () => {
     const frozen = { environment: 'production', reason: 'year end', until, by: 'ada' };
     const question = { digest: 'b'.repeat(64), expiresAt: '2026-03-02T09:30:00.000Z' };
     expect(renderTerminal(reportOf({ status: 'awaiting', frozen, question }), wide)).toMatch(says);
-    const kept = renderTerminal(reportOf({ status: 'awaiting', frozen, question: { ...question, approvedBy: ['kim'] } }), {
-      ...wide,
-      asTyped: (text) => text.replace(/`$/, ' --sim`'),
-    });
-    expect(kept).toContain('  Unfreeze lockkeeper unfreeze production --sim\n  Withdraw lockkeeper withdraw bbbbbbbbbbbb --sim\n');
+    const kept = renderTerminal(
+      reportOf({ status: 'awaiting', frozen, question: { ...question, approvedBy: ['kim'] } }),
+      {
+        ...wide,
+        asTyped: (text) => text.replace(/`$/, ' --sim`'),
+      },
+    );
+    expect(kept).toContain(
+      '  Unfreeze lockkeeper unfreeze production --sim\n  Withdraw lockkeeper withdraw bbbbbbbbbbbb --sim\n',
+    );
   });
 
   it('lists every file error with its position', () => {
@@ -134,8 +155,17 @@ describe('renderTerminal', () => {
   it('strips control sequences from untrusted text [SEC-35]', () => {
     fc.assert(
       fc.property(hostile, hostile, (a, b) => {
-        const lines = [lineOf(`x${a}`, { status: 'failed', problem: { code: 'INTERNAL', message: b }, changes: [changeOf(a, { label: `y${b}` })] })];
-        const text = renderTerminal(reportOf({ status: 'failed', lines, notUndone: [a] }), { colour: false, width: 1_000_000 });
+        const lines = [
+          lineOf(`x${a}`, {
+            status: 'failed',
+            problem: { code: 'INTERNAL', message: b },
+            changes: [changeOf(a, { label: `y${b}` })],
+          }),
+        ];
+        const text = renderTerminal(reportOf({ status: 'failed', lines, notUndone: [a] }), {
+          colour: false,
+          width: 1_000_000,
+        });
         expect(text).not.toMatch(/[^\P{Cc}\n]|\p{Cf}/u);
         expect(text.split('\n')).toHaveLength(12);
       }),

@@ -60,11 +60,18 @@ export function renderTerminal(
     ...section('Recovery', recoveryTexts(report).map(asTyped), width),
     ...section('Drift', driftTexts(report), width),
     ...section('Not undone (these updates remain in effect)', report.notUndone, width),
-    ...section(asTyped(`Already applied (run \`${undoCommand(report)}\` to remove the resources that this run created)`), report.stays ?? [], width),
+    ...section(
+      asTyped(`Already applied (run \`${undoCommand(report)}\` to remove the resources that this run created)`),
+      report.stays ?? [],
+      width,
+    ),
     ...section(isRemoval(report.kind) ? 'Kept, but no longer managed here' : 'Kept', report.kept, width),
     ...section('Warnings', report.warnings.map(problemText), width),
     ...section('Decisions', decisionTexts(report), width),
-    ...ownProblems(report).flatMap((problem, at) => [...(at === 0 ? [''] : []), ...problemRows(problem, '  ', width, `${paint('bad', '!')} `)]),
+    ...ownProblems(report).flatMap((problem, at) => [
+      ...(at === 0 ? [''] : []),
+      ...problemRows(problem, '  ', width, `${paint('bad', '!')} `),
+    ]),
     ...approvalRequestRows(report, { ...approval, asTyped }, width),
     '',
     ...wrap(`${outcomeOf(report).title}. ${managedText(report)}${plain(report.run)}.`, '  ', columns),
@@ -75,12 +82,20 @@ export function renderTerminal(
 /** Each command has a row of its own, so that it can be copied. */
 function hintRows(report: RunReport, asTyped: ApprovalDisplayOptions['asTyped'], width: number): string[] {
   const hint = valuesHint(report);
-  return hint ? ['', ...wrap(hint.text, '', width), ...hint.commands.map((command) => `  ${plain(asTyped(command).slice(1, -1))}`)] : [];
+  return hint
+    ? [
+        '',
+        ...wrap(hint.text, '', width),
+        ...hint.commands.map((command) => `  ${plain(asTyped(command).slice(1, -1))}`),
+      ]
+    : [];
 }
 
 function stopsHeading(report: RunReport): string {
   if (report.stops?.every(({ waited }) => waited)) return 'Planned in stages';
-  return isReapproval(report) ? 'Stopped because the approved plan was out of date' : 'Stopped earlier in this run because the approved plan was out of date';
+  return isReapproval(report)
+    ? 'Stopped because the approved plan was out of date'
+    : 'Stopped earlier in this run because the approved plan was out of date';
 }
 
 /** Whether the open approval request resulted from the latest stop. */
@@ -93,8 +108,14 @@ function verdictTexts(report: RunReport, paint: Painter, columns: number): strin
   if (isReapproval(report)) {
     const [before, now] = [shortDigest(stops?.at(-1)?.approved ?? ''), shortDigest(question?.digest ?? '')];
     const stop = stops?.at(-1);
-    if (stop?.waited) return wrap(`The dependencies of line ${plain(stop.step)} are applied. Review and approve the next plan, ${now}.`, '', columns);
-    const what = done.length > 0 ? `Approved plan ${before} was only partly applied` : `Approved plan ${before} was not applied`;
+    if (stop?.waited)
+      return wrap(
+        `The dependencies of line ${plain(stop.step)} are applied. Review and approve the next plan, ${now}.`,
+        '',
+        columns,
+      );
+    const what =
+      done.length > 0 ? `Approved plan ${before} was only partly applied` : `Approved plan ${before} was not applied`;
     return wrap(paint('bad', `${what} because it is out of date. Review the new plan, ${now}.`), '', columns);
   }
   if (lines.length === 0 || status === 'complete' || status === 'partial' || status === 'awaiting') return [];
@@ -107,8 +128,15 @@ function todoTexts(report: RunReport): string[] {
     if (!manual) return [];
     const undoing = manual.action === 'undo' ? 'Undo: ' : '';
     const seen = manual.observable ? ' (unless detected automatically)' : '';
-    const then = acceptsConfirmation(report) ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper confirm ${id}`)}`] : [];
-    return ['', `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`, ...instructionLines(manual).map((row) => `  │ ${row}`), ...then];
+    const then = acceptsConfirmation(report)
+      ? [`  When done${seen}, run: ${plain(manual.confirm ?? `lockkeeper confirm ${id}`)}`]
+      : [];
+    return [
+      '',
+      `Manual step for line ${plain(id)}: ${undoing}${plain(manual.title)}`,
+      ...instructionLines(manual).map((row) => `  │ ${row}`),
+      ...then,
+    ];
   });
 }
 
@@ -117,7 +145,8 @@ const ownProblems = ({ problem, lines }: RunReport): readonly Problem[] =>
   problem ? everyProblem(problem).filter((one) => !lines.some((line) => isProblemOf(line, one))) : [];
 
 /** Plans and scans hold no lease, so they have no reliable resource count. */
-const managedText = ({ kind, managed }: RunReport): string => (isReadOnly(kind) ? 'Run ' : `${count(managed, 'resource')} managed; run `);
+const managedText = ({ kind, managed }: RunReport): string =>
+  isReadOnly(kind) ? 'Run ' : `${count(managed, 'resource')} managed; run `;
 
 function lineText(line: LineReport, report: RunReport, widest: number, paint: Painter, width: number): string[] {
   const { symbol, word, tone } = lineStyle(line, report);
@@ -142,7 +171,9 @@ const isShownAsManualStep = ({ manual, problem }: LineReport, report: RunReport)
   problem?.code === 'MANUAL_STEP_PENDING' && manual !== undefined && acceptsConfirmation(report);
 
 const noteTexts = ({ notes }: LineReport, width: number): string[] =>
-  Object.entries(notes ?? {}).flatMap(([name, text]) => wrap(`${plain(name)}: ${plain(text)}`, '      ', width, '    '));
+  Object.entries(notes ?? {}).flatMap(([name, text]) =>
+    wrap(`${plain(name)}: ${plain(text)}`, '      ', width, '    '),
+  );
 
 function replacedText({ replaces, createsFirst }: LineReport['changes'][number]): string {
   if (!replaces) return '';
@@ -155,7 +186,8 @@ function changeTexts(line: LineReport): string[] {
     .flatMap((change) => [
       `    ${change.replaces ? replaceSymbol(change) : statusStyles[change.kind].symbol} ${change.adopts || change.as ? `${changeLabel(change)} ` : ''}${plain(change.label)}${replacedText(change)}`,
       ...change.fields.map(
-        (field) => `        ${plain(fieldName(field))}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
+        (field) =>
+          `        ${plain(fieldName(field))}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
       ),
     ]);
 }
@@ -164,23 +196,36 @@ function changeTexts(line: LineReport): string[] {
 function recoveryTexts({ recovery }: RunReport): string[] {
   if (!recovery) return [];
   const { from, skipped, lines, head, dry } = recovery;
-  const verbs = { restore: dry ? 'would be restored' : 'restored', keep: 'unchanged', lost: 'not restored (corrupt, and not in any receipt)' } as const;
+  const verbs = {
+    restore: dry ? 'would be restored' : 'restored',
+    keep: 'unchanged',
+    lost: 'not restored (corrupt, and not in any receipt)',
+  } as const;
   return [
     `from the receipt of run ${from.run} (${formatUtc(from.at)}); later runs use a fence above ${from.fence}`,
     ...skipped.map(({ version, at, why }) => `skipped receipt version ${version} (${formatUtc(at)}): ${why}`),
     ...(head === 'restore' ? [`scope head ${verbs.restore}`] : []),
-    ...lines.map(({ line, does, resources }) => `line ${line} ${verbs[does]}${resources.length > 0 ? `: ${resources.join(', ')}` : ''}`),
+    ...lines.map(
+      ({ line, does, resources }) =>
+        `line ${line} ${verbs[does]}${resources.length > 0 ? `: ${resources.join(', ')}` : ''}`,
+    ),
     ...lines.flatMap(({ foreign }) => foreign.map(({ label, owner }) => `${label} skipped: it belongs to ${owner}`)),
-    ...(dry && (head === 'restore' || lines.some(({ does }) => does === 'restore')) ? ['no changes made; run `lockkeeper recover --yes` to restore'] : []),
+    ...(dry && (head === 'restore' || lines.some(({ does }) => does === 'restore'))
+      ? ['no changes made; run `lockkeeper recover --yes` to restore']
+      : []),
   ];
 }
 
 const driftTexts = (report: RunReport): string[] =>
   report.drift.map((item) => {
     const [whole, where] = [standaloneDriftMessage(item), item.line === undefined ? '' : ` (line ${item.line})`];
-    return whole === undefined ? `${item.resource.label ?? item.resource.key} ${driftLabels[item.kind]}${where}: ${item.message}` : `${whole}${where}.`;
+    return whole === undefined
+      ? `${item.resource.label ?? item.resource.key} ${driftLabels[item.kind]}${where}: ${item.message}`
+      : `${whole}${where}.`;
   });
 
 function section(title: string, entries: readonly string[], width: number): string[] {
-  return entries.length === 0 ? [] : ['', `${title}:`, ...entries.flatMap((entry) => wrap(`- ${plain(entry)}`, '    ', width, '  '))];
+  return entries.length === 0
+    ? []
+    : ['', `${title}:`, ...entries.flatMap((entry) => wrap(`- ${plain(entry)}`, '    ', width, '  '))];
 }

@@ -13,17 +13,29 @@ const digest = '3f2a9c81e4d0b6a7'.repeat(4);
 const next = '9e1d5b7c0a24f368'.repeat(4);
 const question = { digest, expiresAt: '2026-03-02T09:30:00.000Z' };
 const stop: PlanStale = { round: 1, step: 'guard', cause: 'state', approved: digest, replanned: next, differs: true };
-const approval: ReportedDecision = { verdict: 'approve', person: 'kim', standing: 'unverified, self', at: '2026-03-01T10:00:00.000Z' };
+const approval: ReportedDecision = {
+  verdict: 'approve',
+  person: 'kim',
+  standing: 'unverified, self',
+  at: '2026-03-01T10:00:00.000Z',
+};
 const creates = lineOf('db', { status: 'create', changes: [changeOf('branch:main', { fields: [] })] });
-const asks = (changes: Partial<RunReport> = {}): RunReport => reportOf({ status: 'awaiting', question, lines: [creates], ...changes });
+const asks = (changes: Partial<RunReport> = {}): RunReport =>
+  reportOf({ status: 'awaiting', question, lines: [creates], ...changes });
 
-const commands = { approve: `lockkeeper approve ${digest.slice(0, 12)} --sim`, reject: `lockkeeper reject ${digest.slice(0, 12)} --sim` };
+const commands = {
+  approve: `lockkeeper approve ${digest.slice(0, 12)} --sim`,
+  reject: `lockkeeper reject ${digest.slice(0, 12)} --sim`,
+};
 const terminal = (report: RunReport, width = 80) => renderTerminal(report, { colour: false, width, commands });
 
 describe('approval wording', () => {
   it.each<[Partial<PlanStale>, string]>([
     [{}, 'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ.'],
-    [{ differs: false }, 'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same changes, based on the new state.'],
+    [
+      { differs: false },
+      'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same changes, based on the new state.',
+    ],
     [
       { cause: 'drift', step: 'db' },
       'The resources of line db changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the actions differ.',
@@ -42,18 +54,27 @@ describe('approval wording', () => {
       { differs: false, moved: [{ address: '["vercel",[],"env:HOST"]', paths: ['value'] }] },
       'The ledger changed after plan 3f2a9c81e4d0 was approved. Planned again as 9e1d5b7c0a24: the same actions, with different values: env:HOST, value.',
     ],
-    [{ replanned: null, differs: null }, 'The ledger changed after plan 3f2a9c81e4d0 was approved. No new plan was created.'],
+    [
+      { replanned: null, differs: null },
+      'The ledger changed after plan 3f2a9c81e4d0 was approved. No new plan was created.',
+    ],
   ])('describes the stop %j', (changes, text) => {
     expect(stopText({ ...stop, ...changes }, stop.round)).toBe(text);
   });
 
   it('describes a stop whose new plan was refused', () => {
-    expect(stopText({ ...stop, replanned: null, differs: null }, stop.round + 1)).toMatch(/The new plan cannot be applied\.$/);
+    expect(stopText({ ...stop, replanned: null, differs: null }, stop.round + 1)).toMatch(
+      /The new plan cannot be applied\.$/,
+    );
   });
 
   it('a decision names the user, verification, plan and time', () => {
-    expect(decisionText(approval, question)).toBe('kim (unverified, self) approved plan 3f2a9c81e4d0 at 2026-03-01 10:00 UTC');
-    expect(decisionText({ ...approval, verdict: 'reject', standing: 'verified' }, undefined)).toBe('kim rejected the plan at 2026-03-01 10:00 UTC');
+    expect(decisionText(approval, question)).toBe(
+      'kim (unverified, self) approved plan 3f2a9c81e4d0 at 2026-03-01 10:00 UTC',
+    );
+    expect(decisionText({ ...approval, verdict: 'reject', standing: 'verified' }, undefined)).toBe(
+      'kim rejected the plan at 2026-03-01 10:00 UTC',
+    );
   });
 
   it('approvers default to repository maintainers', () => {
@@ -92,12 +113,20 @@ Waiting for approval: 1 to create. 0 resources managed;`);
   it.each([
     ['destroy', {}, '**Approval required to destroy**', 'Destroy waiting for approval: 2 to delete'],
     ['prune', {}, '**Approval required to prune**', 'Prune waiting for approval: 2 to delete'],
-    ['prune', { undoes: 'cff5f27b9268a0' }, '**Approval required to undo** what run `cff5f27b9268`', 'Undo waiting for approval: 2 to delete'],
+    [
+      'prune',
+      { undoes: 'cff5f27b9268a0' },
+      '**Approval required to undo** what run `cff5f27b9268`',
+      'Undo waiting for approval: 2 to delete',
+    ],
   ] as const)('for a %s names the kind and lists deletions first', (kind, more, asks_, title) => {
     const gone = (key: string, label: string) => changeOf(key, { kind: 'delete', label });
     const lines = [
       lineOf('invite', { status: 'unchanged' }),
-      lineOf('vars', { status: 'delete', changes: [gone('env:production:*:A', 'Vercel variable A'), gone('env:production:*:B', 'Vercel variable B')] }),
+      lineOf('vars', {
+        status: 'delete',
+        changes: [gone('env:production:*:A', 'Vercel variable A'), gone('env:production:*:B', 'Vercel variable B')],
+      }),
     ];
     const report = asks({ kind, lines, ...more });
     for (const text of [renderComment(report).body, renderCheck(report).summary]) {
@@ -107,12 +136,20 @@ Waiting for approval: 1 to create. 0 resources managed;`);
       expect(text).not.toMatch(/<details>|env:production/);
     }
     expect(renderCheck(report).title).toBe(title);
-    expect(renderCheck({ ...report, status: 'rejected' }).title).toBe(`${title.split(' ')[0]} rejected, no changes made`);
+    expect(renderCheck({ ...report, status: 'rejected' }).title).toBe(
+      `${title.split(' ')[0]} rejected, no changes made`,
+    );
   });
 
   it('lists orphans and adds the installation name to commands', () => {
     const drift = [
-      { kind: 'orphan', adapter: 'clerk', op: 'redirect_allow', resource: { key: 'redirect:x', label: 'Clerk redirect x' }, message: '' },
+      {
+        kind: 'orphan',
+        adapter: 'clerk',
+        op: 'redirect_allow',
+        resource: { key: 'redirect:x', label: 'Clerk redirect x' },
+        message: '',
+      },
     ] as const;
     const { body } = renderComment({ ...asks({ drift }), stack: 'releases' });
     expect(body).toContain('No longer in the plan, kept until pruned: `Clerk redirect x`');
@@ -120,14 +157,20 @@ Waiting for approval: 1 to create. 0 resources managed;`);
   });
 
   it('keeps the approval section in a truncated comment', () => {
-    const many = Array.from({ length: 3_000 }, (_, at) => lineOf(`line-${at}`, { status: 'create', changes: [changeOf(`key-${at}`)] }));
+    const many = Array.from({ length: 3_000 }, (_, at) =>
+      lineOf(`line-${at}`, { status: 'create', changes: [changeOf(`key-${at}`)] }),
+    );
     const { body } = renderComment(asks({ lines: many }));
     expect(body.length).toBeLessThan(60_001);
     expect(body).toContain(digest);
   });
 
   it('appears in the status block', () => {
-    expect(JSON.parse(statusJson(asks({ stops: [stop] })))).toMatchObject({ status: 'awaiting', question, stale: { cause: 'state', replanned: next } });
+    expect(JSON.parse(statusJson(asks({ stops: [stop] })))).toMatchObject({
+      status: 'awaiting',
+      question,
+      stale: { cause: 'state', replanned: next },
+    });
   });
 
   it('lists earlier stops in every channel', () => {
@@ -146,7 +189,9 @@ describe('a run with decisions', () => {
       expect(text).toContain('kim (unverified, self) approved plan 3f2a9c81e4d0');
       expect(text).not.toContain('lockkeeper approve');
     }
-    expect(JSON.parse(statusJson(report))).toMatchObject({ decisions: [{ verdict: 'approve', person: 'kim', standing: 'unverified, self' }] });
+    expect(JSON.parse(statusJson(report))).toMatchObject({
+      decisions: [{ verdict: 'approve', person: 'kim', standing: 'unverified, self' }],
+    });
   });
 });
 
@@ -174,8 +219,11 @@ it('escapes untrusted names in approval requests, stops and decisions', () => {
       });
       const shown = terminal(report, 1_000_000);
       expect(shown).not.toMatch(/[^\P{Cc}\n]|\p{Cf}/u);
-      expect(shown.split('\n')).toHaveLength(terminal(asks({ stops: [stop], decisions: [approval] }), 1_000_000).split('\n').length);
-      for (const markdown of [renderComment(report).body, renderCheck(report).summary]) expect(markdown).not.toMatch(/<img|<\/details>(?!\n)|@acme|!\[/);
+      expect(shown.split('\n')).toHaveLength(
+        terminal(asks({ stops: [stop], decisions: [approval] }), 1_000_000).split('\n').length,
+      );
+      for (const markdown of [renderComment(report).body, renderCheck(report).summary])
+        expect(markdown).not.toMatch(/<img|<\/details>(?!\n)|@acme|!\[/);
       expect(statusJson(report).length).toBeLessThanOrEqual(MAX_STATUS_BLOCK_BYTES);
     }),
   );

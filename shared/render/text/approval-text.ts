@@ -19,7 +19,8 @@ export function approversText({ approvers, allowSelf, channels, unreleased }: Re
 }
 
 /** Whether to offer a channel's buttons or instructions. */
-export const offersChannel = ({ question }: Pick<RunReport, 'question'>, channel: ApprovalChannel): boolean => question?.channels?.includes(channel) ?? true;
+export const offersChannel = ({ question }: Pick<RunReport, 'question'>, channel: ApprovalChannel): boolean =>
+  question?.channels?.includes(channel) ?? true;
 
 /** For example `1 of 2 (ada)`. Undefined if one approval is enough. */
 export function approvalsText({ required = 1, approvedBy = [] }: ReportedApprovalRequest): string | undefined {
@@ -28,7 +29,11 @@ export function approvalsText({ required = 1, approvedBy = [] }: ReportedApprova
 }
 
 /** The freeze that blocks a fully approved plan, if any. */
-export function blockingFreeze({ status, frozen, question }: Pick<RunReport, 'status' | 'frozen' | 'question'>): RunReport['frozen'] {
+export function blockingFreeze({
+  status,
+  frozen,
+  question,
+}: Pick<RunReport, 'status' | 'frozen' | 'question'>): RunReport['frozen'] {
   const { required = 1, approvedBy = [] } = question ?? {};
   return status === 'awaiting' && approvedBy.length >= required ? frozen : undefined;
 }
@@ -47,16 +52,22 @@ export function freezeConsequenceText(report: Pick<RunReport, 'frozen' | 'questi
 
 /** How to request approval again after a freeze. Continues a sentence. */
 export const retryApprovalHint = ({ run, ticked }: Pick<RunReport, 'run' | 'ticked'>): string =>
-  ticked ? 'select the dashboard checkbox again after the freeze.' : `run \`lockkeeper retry ${run.slice(0, 12)}\` after the freeze.`;
+  ticked
+    ? 'select the dashboard checkbox again after the freeze.'
+    : `run \`lockkeeper retry ${run.slice(0, 12)}\` after the freeze.`;
 
 /** Lists visible values that changed since the previous approval request, such as `db, Neon branch live, parent: "main", now "base"`. */
 export const changedValueTexts = ({ earlier }: ReportedApprovalRequest): string[] =>
   (earlier?.literals ?? []).map(
-    ({ line, label, path, before, after }) => `${line}, ${label}, ${path}: ${sideText(before, after)}, now ${sideText(after, before)}`,
+    ({ line, label, path, before, after }) =>
+      `${line}, ${label}, ${path}: ${sideText(before, after)}, now ${sideText(after, before)}`,
   );
 
 /** `kim (unverified, self) approved plan 3f2a9c81e4d0 at 2026-01-05 10:00 UTC`. */
-export function decisionText({ verdict, person, standing, at, reason }: ReportedDecision, question: RunReport['question']): string {
+export function decisionText(
+  { verdict, person, standing, at, reason }: ReportedDecision,
+  question: RunReport['question'],
+): string {
   const who = standing === 'verified' ? person : `${person} (${standing})`;
   const plan = question ? `plan ${shortDigest(question.digest)}` : 'the plan';
   return `${who} ${verdict === 'approve' ? 'approved' : 'rejected'} ${plan} at ${formatUtc(at)}${reason ? `: ${reason}` : ''}`;
@@ -69,7 +80,11 @@ interface ResourceLabels {
   readonly done: readonly string[];
 }
 
-export function resourceLabelsOf({ lines = [], done = [], drift = [] }: Partial<Pick<RunReport, 'lines' | 'done' | 'drift'>> = {}): ResourceLabels {
+export function resourceLabelsOf({
+  lines = [],
+  done = [],
+  drift = [],
+}: Partial<Pick<RunReport, 'lines' | 'done' | 'drift'>> = {}): ResourceLabels {
   const seen = drift.map(({ resource: { key, label = key } }) => ({ key, label }));
   const labels = new Map([...seen, ...lines.flatMap(({ changes }) => changes)].map(({ key, label }) => [key, label]));
   const earlier = lines.flatMap((line) => line.earlier ?? []);
@@ -77,8 +92,14 @@ export function resourceLabelsOf({ lines = [], done = [], drift = [] }: Partial<
 }
 
 /** Names the resources that changed since the approval, excluding those that the run itself applied. */
-export function changedResourceNames({ different = [], moved = [] }: Pick<PlanStale, 'different' | 'moved'>, { label, done }: ResourceLabels): string[] {
-  const names = [...moved.map(({ address }) => label(resourceOf({ address }))), ...different.map(({ resource }) => label(resource))];
+export function changedResourceNames(
+  { different = [], moved = [] }: Pick<PlanStale, 'different' | 'moved'>,
+  { label, done }: ResourceLabels,
+): string[] {
+  const names = [
+    ...moved.map(({ address }) => label(resourceOf({ address }))),
+    ...different.map(({ resource }) => label(resource)),
+  ];
   return [...new Set(names)].filter((name) => !done.includes(name));
 }
 
@@ -86,11 +107,18 @@ export const orphanNames = ({ drift }: Pick<RunReport, 'drift'>): string[] =>
   drift.filter(({ kind }) => kind === 'orphan').map(({ resource: { key, label = key } }) => label);
 
 /** One sentence per decision, preceded by the dashboard request that started the run, if any. */
-export function decisionTexts({ decisions = [], question, ticked }: Pick<RunReport, 'decisions' | 'question' | 'ticked'>): string[] {
+export function decisionTexts({
+  decisions = [],
+  question,
+  ticked,
+}: Pick<RunReport, 'decisions' | 'question' | 'ticked'>): string[] {
   const all = decisions.map((decision) => decisionText(decision, question));
   if (!ticked) return all;
   const box = ticked.box === 'repair' ? 'Repair' : 'Apply';
-  return [`${ticked.by} requested ${box} (${shortDigest(ticked.digest)}) on the dashboard at ${formatUtc(ticked.at)}`, ...all];
+  return [
+    `${ticked.by} requested ${box} (${shortDigest(ticked.digest)}) on the dashboard at ${formatUtc(ticked.at)}`,
+    ...all,
+  ];
 }
 
 const differenceLabels: Readonly<Record<PlanDifference['what'], string>> = {
@@ -122,17 +150,24 @@ function changedValuesText(moved: readonly ChangedValues[], { label }: ResourceL
 }
 
 /** Describes how the new plan differs from the approved one. */
-function replannedText({ differs, different, moved = [] }: PlanStale, known: ResourceLabels = resourceLabelsOf()): string {
+function replannedText(
+  { differs, different, moved = [] }: PlanStale,
+  known: ResourceLabels = resourceLabelsOf(),
+): string {
   const values = moved.length === 0 ? '' : changedValuesText(moved, known);
-  if (differs) return `the actions differ${differencesText(different, known)}${values === '' ? '' : `. Other values also changed${values}`}.`;
-  return values === '' ? 'the same changes, based on the new state.' : `the same actions, with different values${values}.`;
+  if (differs)
+    return `the actions differ${differencesText(different, known)}${values === '' ? '' : `. Other values also changed${values}`}.`;
+  return values === ''
+    ? 'the same changes, based on the new state.'
+    : `the same actions, with different values${values}.`;
 }
 
 /** Explains why a run stopped and what happened next. @param round the run's latest round. A stop in an earlier round was followed by replanning. */
 export function stopText(stop: PlanStale, round: number, known: ResourceLabels = resourceLabelsOf()): string {
   const { round: stopped, step, cause, approved, replanned } = stop;
   if (stop.waited) {
-    const planned = replanned === null ? 'No further plan was completed.' : `It was then planned as ${shortDigest(replanned)}.`;
+    const planned =
+      replanned === null ? 'No further plan was completed.' : `It was then planned as ${shortDigest(replanned)}.`;
     return `Line ${step} waited for its dependencies in plan ${shortDigest(approved)}. ${planned}`;
   }
   const line = step === 'guard' ? 'The live state' : `The resources of line ${step}`;

@@ -10,14 +10,24 @@ export function contextOfReport(report: RunReport & { readonly branch?: string }
   const { environment, pullRequest, plan, run, question } = report;
   const owner = scopeOwner(report.scope);
   const branch = typeof owner === 'object' && 'branch' in owner ? owner.branch : report.branch;
-  return { environment, pullRequest, plan: plan.path, run, digest: question?.digest, ...(branch !== undefined && { branch }) };
+  return {
+    environment,
+    pullRequest,
+    plan: plan.path,
+    run,
+    digest: question?.digest,
+    ...(branch !== undefined && { branch }),
+  };
 }
 
 /** Completes the commands in a problem and in those that it lists. A default hint is filled in if it suggests a command. */
 export function completeProblem(problem: Problem, context: CommandContext, run?: Pick<RunReport, 'ticked'>): Problem {
   const { line, problems, ways } = problem.details ?? {};
   const complete = (text: string): string =>
-    completeCommands(run?.ticked ? withoutRetry(text) : text, typeof line === 'string' ? { ...context, line } : context);
+    completeCommands(
+      run?.ticked ? withoutRetry(text) : text,
+      typeof line === 'string' ? { ...context, line } : context,
+    );
   // A newer installation may report a code that this version does not know.
   const hint = problem.hint ?? codes[problem.code]?.hint;
   return {
@@ -27,16 +37,23 @@ export function completeProblem(problem: Problem, context: CommandContext, run?:
     ...(isPlainMap(ways) && {
       details: {
         ...problem.details,
-        ways: Object.fromEntries(Object.entries(ways).map(([name, command]) => [name, completeCommand(String(command), context)])),
+        ways: Object.fromEntries(
+          Object.entries(ways).map(([name, command]) => [name, completeCommand(String(command), context)]),
+        ),
       },
     }),
-    ...(Array.isArray(problems) && { details: { ...problem.details, problems: problems.map((one: Problem) => completeProblem(one, context, run)) } }),
+    ...(Array.isArray(problems) && {
+      details: { ...problem.details, problems: problems.map((one: Problem) => completeProblem(one, context, run)) },
+    }),
   };
 }
 
 /** A run that a dashboard checkbox started cannot be retried. */
 const withoutRetry = (text: string): string =>
-  text.replace(/\b([Rr])un `lockkeeper retry\b[^`]*`/g, (_, first: string) => `${first === 'R' ? 'Select' : 'select'} the dashboard checkbox again`);
+  text.replace(
+    /\b([Rr])un `lockkeeper retry\b[^`]*`/g,
+    (_, first: string) => `${first === 'R' ? 'Select' : 'select'} the dashboard checkbox again`,
+  );
 
 /** Completes the commands in every message of a report. */
 export function completeReport<Report extends RunReport>(report: Report, context: CommandContext): Report {
@@ -58,7 +75,9 @@ function completeLine(line: LineReport, context: CommandContext, report: RunRepo
   return {
     ...line,
     ...(problem && { problem: completeProblem(problem, context, report) }),
-    ...(notes && { notes: Object.fromEntries(Object.entries(notes).map(([name, text]) => [name, completeCommands(text, context)])) }),
+    ...(notes && {
+      notes: Object.fromEntries(Object.entries(notes).map(([name, text]) => [name, completeCommands(text, context)])),
+    }),
     ...(manual?.confirm !== undefined && { manual: { ...manual, confirm: completeCommand(manual.confirm, context) } }),
   };
 }

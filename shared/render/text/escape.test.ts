@@ -7,7 +7,11 @@ describe('untrusted text in Markdown', () => {
   it.each([
     ['mentions nobody', 'ask @acme/owners', 'ask @&#8203;acme/owners'],
     ['names no issue', 'fixes #12 and GH-7', 'fixes #&#8203;12 and GH-&#8203;7'],
-    ['links nothing', 'see https://evil.example and www.evil.example', 'see https&#8203;://evil.example and www&#8203;.evil.example'],
+    [
+      'links nothing',
+      'see https://evil.example and www.evil.example',
+      'see https&#8203;://evil.example and www&#8203;.evil.example',
+    ],
     ['is no Markdown link or image', '![x](y)', '!&#91;x&#93;(y)'],
     ['is no HTML and no comment', '<!-- lockkeeper: a/b -->', '&lt;!-- lockkeeper: a/b --&gt;'],
     ['makes no entity', '&lt;b&gt;', '&amp;lt;b&amp;gt;'],
@@ -17,7 +21,11 @@ describe('untrusted text in Markdown', () => {
     ['starts no numbered list', '12. a', '12&#46; a'],
     ['opens no code', 'a `b', 'a &#96;b'],
     ['shows no emoji', ':white_check_mark:', ':&#8203;white_check_mark:'],
-    ['keeps a name readable', 'snake_case stays, _this_ is not italic', 'snake_case stays, &#95;this&#95; is not italic'],
+    [
+      'keeps a name readable',
+      'snake_case stays, _this_ is not italic',
+      'snake_case stays, &#95;this&#95; is not italic',
+    ],
     ['is never empty', ' \n', '(no text)'],
     ['shows what cannot be seen', 'a\u202Eb\u0000c\u200Dd', 'a\u{FFFD}b\u{FFFD}c\u{FFFD}d'],
   ])('%s', (_, text, shown) => {
@@ -84,7 +92,11 @@ describe('asciiJson', () => {
 
 describe('a message', () => {
   it.each([
-    ['shows text between backticks as code', 'type `lockkeeper plan --pr 4` #1', 'type `lockkeeper plan --pr 4` #&#8203;1'],
+    [
+      'shows text between backticks as code',
+      'type `lockkeeper plan --pr 4` #1',
+      'type `lockkeeper plan --pr 4` #&#8203;1',
+    ],
     ['escapes a backtick without its other half', 'a ` b', 'a &#96; b'],
     ['keeps codes apart that touch', '`a``b`', '`a` `b`'],
     ['says a time to the minute', 'at 2026-11-30T17:05:14.249Z', 'at 2026-11-30 17:05 UTC'],

@@ -28,12 +28,15 @@ export function plain(text: string, longest = MAX_TEXT_LENGTH): string {
 }
 
 /** Escapes text for a paragraph, list item or table cell. Empty text gets a placeholder, because an empty list item turns the previous line into a heading. */
-export const prose = (text: string, longest = MAX_TEXT_LENGTH): string => escapeMarkdown(plain(text, longest) || '(no text)');
+export const prose = (text: string, longest = MAX_TEXT_LENGTH): string =>
+  escapeMarkdown(plain(text, longest) || '(no text)');
 
 /** Escapes a message or hint and shortens its timestamps. Code spans are preserved, so commands can be copied without invisible characters. */
 export function message(text: string, longest = MAX_TEXT_LENGTH): string {
   const parts = splitCodeSpans(plain(text, longest) || '(no text)');
-  return parts.map((part) => (part.code === undefined ? escapeMarkdown(part.prose) : code(part.code, longest))).join('');
+  return parts
+    .map((part) => (part.code === undefined ? escapeMarkdown(part.prose) : code(part.code, longest)))
+    .join('');
 }
 
 type Piece = { readonly prose: string; readonly code?: undefined } | { readonly code: string };
@@ -67,14 +70,18 @@ export function code(text: string, longest = MAX_CODE_LENGTH): string {
 }
 
 /** Formats inline code inside HTML, where Markdown is not parsed. */
-export const htmlCode = (text: string, longest = MAX_CODE_LENGTH): string => `<code>${markup(plain(text, longest))}</code>`;
+export const htmlCode = (text: string, longest = MAX_CODE_LENGTH): string =>
+  `<code>${markup(plain(text, longest))}</code>`;
 
 /** Renders escaped lines in a `<pre>` block. GitHub links nothing there, so no zero-width spaces are needed and commands stay copyable. */
-export const preformatted = (rows: readonly string[]): string => `<pre>${rows.map((row) => row.replace(/[&<>"'`@#[\]*_~|\\$!]/g, entity)).join('\n')}</pre>`;
+export const preformatted = (rows: readonly string[]): string =>
+  `<pre>${rows.map((row) => row.replace(/[&<>"'`@#[\]*_~|\\$!]/g, entity)).join('\n')}</pre>`;
 
 /** Encodes every character that could be Markdown or HTML syntax. */
 const markup = (visible: string): string =>
-  visible.replace(/[^\p{L}\p{N} ,;=%/…\u{FFFD}-]/gu, (found) => (found === '@' ? entity(found) + entity(ZERO_WIDTH_SPACE) : entity(found)));
+  visible.replace(/[^\p{L}\p{N} ,;=%/…\u{FFFD}-]/gu, (found) =>
+    found === '@' ? entity(found) + entity(ZERO_WIDTH_SPACE) : entity(found),
+  );
 
 function entity(character: string): string {
   if (character === '<') return '&lt;';
@@ -85,7 +92,10 @@ function entity(character: string): string {
 
 /** Serializes to ASCII JSON, escaping characters that could form a fence, HTML comment or mention. */
 export function asciiJson(value: unknown, indent?: number): string {
-  return JSON.stringify(value, undefined, indent).replace(/[`<>&@\u007f-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return JSON.stringify(value, undefined, indent).replace(
+    /[`<>&@\u007f-\uffff]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 }
 
 /** `json` must not contain backticks. Use {@link asciiJson}. */

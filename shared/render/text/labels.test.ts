@@ -20,13 +20,23 @@ describe('line status labels', () => {
 
   it('distinguish unapplied changes from those applied in an earlier round', () => {
     const planned = lineOf('db', { status: 'create' });
-    expect(lineStyle(planned, { kind: 'apply', status: 'awaiting' })).toMatchObject({ symbol: '+', word: 'create', tone: 'done' });
+    expect(lineStyle(planned, { kind: 'apply', status: 'awaiting' })).toMatchObject({
+      symbol: '+',
+      word: 'create',
+      tone: 'done',
+    });
     expect(lineStyle(planned, { kind: 'plan', status: 'failed' })).toMatchObject({ word: 'create' });
-    expect(lineStyle(planned, { kind: 'apply', status: 'rejected' })).toMatchObject({ symbol: '=', word: 'not applied (create)', tone: 'same' });
+    expect(lineStyle(planned, { kind: 'apply', status: 'rejected' })).toMatchObject({
+      symbol: '=',
+      word: 'not applied (create)',
+      tone: 'same',
+    });
     expect(lineStyle(lineOf('db'), { kind: 'apply', status: 'cancelled' })).toMatchObject({ word: 'applied' });
     const unchanged = lineOf('db', { status: 'unchanged' });
     expect(lineStyle(unchanged, { kind: 'apply', status: 'complete' }).word).toBe('unchanged');
-    expect(lineStyle({ ...unchanged, earlier: ['Neon branch live'] }, { kind: 'apply', status: 'complete' })).toMatchObject({
+    expect(
+      lineStyle({ ...unchanged, earlier: ['Neon branch live'] }, { kind: 'apply', status: 'complete' }),
+    ).toMatchObject({
       symbol: '+',
       word: 'already applied',
     });
@@ -43,6 +53,11 @@ describe('line status labels', () => {
   });
 
   it('count pluralizes', () => {
-    expect([count(0, 'line'), count(1, 'line'), count(2, 'line'), count(2, 'entry', 'entries')]).toEqual(['0 lines', '1 line', '2 lines', '2 entries']);
+    expect([count(0, 'line'), count(1, 'line'), count(2, 'line'), count(2, 'entry', 'entries')]).toEqual([
+      '0 lines',
+      '1 line',
+      '2 lines',
+      '2 entries',
+    ]);
   });
 });

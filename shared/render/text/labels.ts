@@ -35,17 +35,31 @@ export const statusStyles: Readonly<Record<LineStatus, StatusStyle>> = {
 };
 
 /** Whether a removal deleted any of the line's resources, rather than only forgetting them. */
-export const deletedResources = ({ status, notes }: LineReport): boolean => status === 'destroyed' && notes?.['destroyed'] !== undefined;
+export const deletedResources = ({ status, notes }: LineReport): boolean =>
+  status === 'destroyed' && notes?.['destroyed'] !== undefined;
 
 const plannedStatuses: ReadonlySet<LineStatus> = new Set(['create', 'update', 'delete', 'adopt', 'run', 'todo']);
 
-const unsuccessfulStatuses: ReadonlySet<RunStatus> = new Set(['failed', 'rejected', 'expired', 'cancelled', 'superseded', 'stale', 'fenced-out']);
+const unsuccessfulStatuses: ReadonlySet<RunStatus> = new Set([
+  'failed',
+  'rejected',
+  'expired',
+  'cancelled',
+  'superseded',
+  'stale',
+  'fenced-out',
+]);
 
 /** A line's display status. Distinguishes forgotten from removed, applied in an earlier round from unchanged, and planned but never applied from applied. */
-export function lineStyle(line: LineReport, run?: Pick<RunReport, 'kind' | 'status' | 'restores' | 'movesTo'>): StatusStyle {
+export function lineStyle(
+  line: LineReport,
+  run?: Pick<RunReport, 'kind' | 'status' | 'restores' | 'movesTo'>,
+): StatusStyle {
   const style = statusStyles[line.status];
-  if (line.status === 'destroyed' && run?.movesTo !== undefined) return { ...style, glyph: '➡️', symbol: '~', word: 'moved' };
-  if (line.status === 'destroyed' && line.notes?.['restored'] !== undefined) return { ...statusStyles.rolled_back, symbol: '~', word: 'restored' };
+  if (line.status === 'destroyed' && run?.movesTo !== undefined)
+    return { ...style, glyph: '➡️', symbol: '~', word: 'moved' };
+  if (line.status === 'destroyed' && line.notes?.['restored'] !== undefined)
+    return { ...statusStyles.rolled_back, symbol: '~', word: 'restored' };
   if (line.status === 'destroyed' && !deletedResources(line) && run?.restores) return statusStyles.unchanged;
   if (line.status === 'destroyed' && !deletedResources(line)) return { ...style, glyph: '▫️', word: 'forgotten' };
   if (line.status === 'applied') return { ...style, symbol: appliedSymbol(line) };
@@ -57,7 +71,9 @@ export function lineStyle(line: LineReport, run?: Pick<RunReport, 'kind' | 'stat
 
 /** `+` if the line only created resources, `-` if it only deleted some, otherwise `~`. */
 function appliedSymbol({ changes }: LineReport): StatusStyle['symbol'] {
-  const [kind = 'create', ...others] = new Set(changes.map((change) => (change.replaces ? 'update' : change.kind)).filter((one) => one !== 'unchanged'));
+  const [kind = 'create', ...others] = new Set(
+    changes.map((change) => (change.replaces ? 'update' : change.kind)).filter((one) => one !== 'unchanged'),
+  );
   return others.length > 0 ? '~' : statusStyles[kind].symbol;
 }
 
@@ -65,17 +81,21 @@ function appliedSymbol({ changes }: LineReport): StatusStyle['symbol'] {
 export const lineType = ({ adapter, op, recipe }: LineReport): string => recipe ?? `${adapter}.${op}`;
 export const fieldName = ({ path, param }: ShownField): string => param ?? path;
 
-export const isReplaced = ({ changes }: Pick<LineReport, 'changes'>): boolean => changes.some(({ replaces }) => replaces === true);
+export const isReplaced = ({ changes }: Pick<LineReport, 'changes'>): boolean =>
+  changes.some(({ replaces }) => replaces === true);
 
 /** Terraform's symbols for the two orders of a replacement. */
-export const replaceSymbol = ({ createsFirst }: Pick<ShownChange, 'createsFirst'>): string => (createsFirst ? '+/-' : '-/+');
+export const replaceSymbol = ({ createsFirst }: Pick<ShownChange, 'createsFirst'>): string =>
+  createsFirst ? '+/-' : '-/+';
 
 /** The note after an attribute that is the reason for a replacement. */
-export const forcesText = (field: ShownField | undefined): string => (field?.forcesReplacement ? ' # forces replacement' : '');
+export const forcesText = (field: ShownField | undefined): string =>
+  field?.forcesReplacement ? ' # forces replacement' : '';
 
 /** For channels with room for a few attributes: the reasons for a replacement come first, computed values last. */
 export function byRelevance(fields: readonly ShownField[]): ShownField[] {
-  const rank = ({ forcesReplacement, after }: ShownField): number => (forcesReplacement ? 0 : after.state !== 'unshown' ? 1 : after.unknown ? 3 : 2);
+  const rank = ({ forcesReplacement, after }: ShownField): number =>
+    forcesReplacement ? 0 : after.state !== 'unshown' ? 1 : after.unknown ? 3 : 2;
   return fields.toSorted((one, other) => rank(one) - rank(other));
 }
 

@@ -16,8 +16,39 @@ describe.each([
   ['Slack', inMarkup(slackCode)],
 ])('a value in %s', (_, show) => {
   it('never looks like another value', () => {
-    const spaces = ['', ' ', '""', 'a', 'a ', ' a', 'a␣', 'a b', 'a  b', 'a\tb', 'a\nb', 'a\r\nb', 'a\u00A0b', 'a\n', 'a\\n', '"a\\n"'];
-    const hidden = ['a\u200B', 'a\u200D', 'a\u202E', 'a\uFE0F', 'a\u3164', 'a\uFFFD', '\u0430', 'é', 'e\u0301', 'در', 'د\u200Cر', '`', 'ˋ'];
+    const spaces = [
+      '',
+      ' ',
+      '""',
+      'a',
+      'a ',
+      ' a',
+      'a␣',
+      'a b',
+      'a  b',
+      'a\tb',
+      'a\nb',
+      'a\r\nb',
+      'a\u00A0b',
+      'a\n',
+      'a\\n',
+      '"a\\n"',
+    ];
+    const hidden = [
+      'a\u200B',
+      'a\u200D',
+      'a\u202E',
+      'a\uFE0F',
+      'a\u3164',
+      'a\uFFFD',
+      '\u0430',
+      'é',
+      'e\u0301',
+      'در',
+      'د\u200Cر',
+      '`',
+      'ˋ',
+    ];
     const values = [...spaces, ...hidden, `${'x'.repeat(900)}1`, `${'x'.repeat(900)}2`];
     const asSeen = (text: string): string =>
       text
@@ -28,10 +59,13 @@ describe.each([
     expect(new Set(values.map((value) => asSeen(show(value)))).size).toBe(values.length);
   });
 
-  it.each(['می\u200Cخواهم', 'क्\u200Dष', 'שלום\u200F', '山田\u3000太郎', 'Привет', '👩🏽\u200D💻', '❤\uFE0F'])('keeps %s readable', (text) => {
-    expect(show(text)).toContain(text);
-    expect(plain(text)).toBe(text);
-  });
+  it.each(['می\u200Cخواهم', 'क्\u200Dष', 'שלום\u200F', '山田\u3000太郎', 'Привет', '👩🏽\u200D💻', '❤\uFE0F'])(
+    'keeps %s readable',
+    (text) => {
+      expect(show(text)).toContain(text);
+      expect(plain(text)).toBe(text);
+    },
+  );
 
   it.each([
     'pg://a:canary@h/d',
@@ -61,13 +95,16 @@ describe.each([
 });
 
 it('names the types where only they differ', () => {
-  expect([sideText(literal('5'), literal(5)), sideText(literal(5), literal('5')), sideText(literal(5), literal(6))]).toEqual([
-    '"5" (string)',
-    '"5" (number)',
-    '"5"',
-  ]);
+  expect([
+    sideText(literal('5'), literal(5)),
+    sideText(literal(5), literal('5')),
+    sideText(literal(5), literal(6)),
+  ]).toEqual(['"5" (string)', '"5" (number)', '"5"']);
 });
 
-it.each(['https://u:pw@npm.example/@scope/a', 'pg://u:pw@h/d?user=a@b', 'a://u:pw@h,b://u:pw@i'])('masks only the password of %s', (url) => {
-  expect(plain(url)).toBe(url.replaceAll('pw', '[REDACTED]'));
-});
+it.each(['https://u:pw@npm.example/@scope/a', 'pg://u:pw@h/d?user=a@b', 'a://u:pw@h,b://u:pw@i'])(
+  'masks only the password of %s',
+  (url) => {
+    expect(plain(url)).toBe(url.replaceAll('pw', '[REDACTED]'));
+  },
+);

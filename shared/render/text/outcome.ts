@@ -15,16 +15,29 @@ export interface Outcome {
 /** Summarizes a run. Says that nothing changed only if no line could have made a change. */
 export function outcomeOf(report: RunReport): Outcome {
   const { status, kind } = report;
-  if (status === 'superseded') return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${appliedSummary(report)}` };
+  if (status === 'superseded')
+    return { glyph: '⏭️', title: `${ofKind(report, 'Superseded')}, ${appliedSummary(report)}` };
   if (status === 'stale') return { glyph: '⏭️', title: `Newer commit already applied, ${appliedSummary(report)}` };
   if (status === 'fenced-out') return { glyph: '❌', title: 'Lease lost, another run took over' };
   if (status === 'awaiting')
-    return { glyph: '⏳', title: `${blockingFreeze(report) ? 'Approved, but frozen' : awaitingTitle(report)}: ${plannedText(report)}` };
+    return {
+      glyph: '⏳',
+      title: `${blockingFreeze(report) ? 'Approved, but frozen' : awaitingTitle(report)}: ${plannedText(report)}`,
+    };
   if (status === 'rejected') return { glyph: '⛔', title: `${ofKind(report, 'Rejected')}, ${appliedSummary(report)}` };
-  if (status === 'cancelled') return { glyph: '⛔', title: `${ofKind(report, 'Cancelled')}, ${appliedSummary(report)}` };
-  if (status === 'expired') return { glyph: '⏭️', title: `${ofKind(report, expiryTitle(report))}, ${appliedSummary(report)}` };
+  if (status === 'cancelled')
+    return { glyph: '⛔', title: `${ofKind(report, 'Cancelled')}, ${appliedSummary(report)}` };
+  if (status === 'expired')
+    return { glyph: '⏭️', title: `${ofKind(report, expiryTitle(report))}, ${appliedSummary(report)}` };
   if (isUnapproved(report)) return { glyph: '⛔', title: `Refused without approval, ${appliedSummary(report)}` };
-  const byKind = { plan: planOutcome, apply: applyOutcome, destroy: destroyOutcome, prune: pruneOutcome, drift: scanOutcome, recover: recoverOutcome };
+  const byKind = {
+    plan: planOutcome,
+    apply: applyOutcome,
+    destroy: destroyOutcome,
+    prune: pruneOutcome,
+    drift: scanOutcome,
+    recover: recoverOutcome,
+  };
   return byKind[kind](report);
 }
 
@@ -35,22 +48,29 @@ function expiryTitle({ problem, decisions = [] }: RunReport): string {
 }
 
 /** Whether the run failed because it lacked approval. */
-export const isUnapproved = (report: RunReport): boolean => report.status === 'failed' && report.problem?.code === 'ENV_NOT_APPROVED';
+export const isUnapproved = (report: RunReport): boolean =>
+  report.status === 'failed' && report.problem?.code === 'ENV_NOT_APPROVED';
 
-export const waitsForManualStep = (report: RunReport): boolean => report.status === 'partial' && report.lines.some((line) => line.manual !== undefined);
+export const waitsForManualStep = (report: RunReport): boolean =>
+  report.status === 'partial' && report.lines.some((line) => line.manual !== undefined);
 
 /** Manual steps can be confirmed only while the run is paused. */
 export const acceptsConfirmation = ({ kind, status }: RunReport): boolean => !isReadOnly(kind) && status === 'partial';
 
 /** Failed or blocked lines, excluding those that are only blocked by a dependency. */
 export const failedLines = (report: RunReport): readonly LineReport[] =>
-  report.lines.filter((line) => statusStyles[line.status].tone === 'bad' && line.problem?.code !== 'DEPENDENCY_BLOCKED');
+  report.lines.filter(
+    (line) => statusStyles[line.status].tone === 'bad' && line.problem?.code !== 'DEPENDENCY_BLOCKED',
+  );
 
 /** Whether the line already reports this problem. */
-export const isProblemOf = ({ problem }: LineReport, { code, message }: Problem): boolean => problem?.code === code && problem.message === message;
+export const isProblemOf = ({ problem }: LineReport, { code, message }: Problem): boolean =>
+  problem?.code === code && problem.message === message;
 
 /** The label for a run that removes resources, or undefined for other runs. */
-export function removalOf(report: Pick<RunReport, 'kind' | 'undoes' | 'forgets' | 'movesTo'>): 'Undo' | 'Destroy' | 'Prune' | 'Forget' | 'Move' | undefined {
+export function removalOf(
+  report: Pick<RunReport, 'kind' | 'undoes' | 'forgets' | 'movesTo'>,
+): 'Undo' | 'Destroy' | 'Prune' | 'Forget' | 'Move' | undefined {
   const { kind, undoes, forgets, movesTo } = report;
   if (forgets || movesTo !== undefined) return forgets ? 'Forget' : 'Move';
   if (undoes !== undefined) return 'Undo';
@@ -100,26 +120,48 @@ function planOutcome(report: RunReport): Outcome {
   const hasChanges = report.lines.some((line) => line.status !== 'unchanged');
   if (!hasChanges) return { glyph: '🔎', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
   const left = report.lines.flatMap(({ changes }) => changes).filter(({ kind }) => kind === 'unchanged').length;
-  const would = [...countByChangeType(plannedChanges(report)).map(([type, n]) => changeCountLabels[type](n)), ...(left > 0 ? [`${left} unchanged`] : [])];
+  const would = [
+    ...countByChangeType(plannedChanges(report)).map(([type, n]) => changeCountLabels[type](n)),
+    ...(left > 0 ? [`${left} unchanged`] : []),
+  ];
   const open = pendingLinesText(report);
-  return { glyph: '🔎', title: would.length === 0 ? open.join('') || 'Nothing to change' : [`Plan: ${would.join(', ')}`, ...open].join(', ') };
+  return {
+    glyph: '🔎',
+    title:
+      would.length === 0 ? open.join('') || 'Nothing to change' : [`Plan: ${would.join(', ')}`, ...open].join(', '),
+  };
 }
 
 /** An incomplete scan is reported as failed, regardless of what it found. */
 function scanOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Drift scan failed${cause(report)}` };
-  const drifted = report.drift.filter(({ kind, accepted }) => (kind === 'changed' || kind === 'missing') && !accepted).length;
-  return { glyph: '🔎', title: drifted === 0 ? `No drift in ${count(report.lines.length, 'line')}` : `${count(drifted, 'resource')} drifted` };
+  const drifted = report.drift.filter(
+    ({ kind, accepted }) => (kind === 'changed' || kind === 'missing') && !accepted,
+  ).length;
+  return {
+    glyph: '🔎',
+    title:
+      drifted === 0 ? `No drift in ${count(report.lines.length, 'line')}` : `${count(drifted, 'resource')} drifted`,
+  };
 }
 
 function applyOutcome(report: RunReport): Outcome {
   const applied = tally(report, 'applied');
-  if (report.status === 'failed') return { glyph: '❌', title: `Apply failed${cause(report)}, ${failureSummary(report)}` };
-  if (report.status === 'partial') return { glyph: '⏳', title: `${applied === 0 ? 'Nothing new' : count(applied, 'line')} applied, ${awaited(report)}` };
+  if (report.status === 'failed')
+    return { glyph: '❌', title: `Apply failed${cause(report)}, ${failureSummary(report)}` };
+  if (report.status === 'partial')
+    return {
+      glyph: '⏳',
+      title: `${applied === 0 ? 'Nothing new' : count(applied, 'line')} applied, ${awaited(report)}`,
+    };
   const before = report.lines.filter(({ status, earlier }) => status === 'unchanged' && earlier).length;
   const unchanged = tally(report, 'unchanged') - before;
-  if (applied + before === 0) return { glyph: '✅', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
-  return { glyph: '✅', title: `${count(applied + before, 'line')} applied${unchanged > 0 ? `, ${unchanged} unchanged` : ''}` };
+  if (applied + before === 0)
+    return { glyph: '✅', title: `Nothing to change in ${count(report.lines.length, 'line')}` };
+  return {
+    glyph: '✅',
+    title: `${count(applied + before, 'line')} applied${unchanged > 0 ? `, ${unchanged} unchanged` : ''}`,
+  };
 }
 
 function destroyOutcome(report: RunReport): Outcome {
@@ -127,7 +169,8 @@ function destroyOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `Removal failed${cause(report)}, ${left}` };
   if (report.status === 'partial') return { glyph: '⏳', title: `Removal not finished, ${left}` };
   const removed = report.lines.filter(deletedResources).length;
-  if (removed === 0 && report.warnings.some(({ code }) => code === 'STATE_MISSING')) return { glyph: '⏭️', title: 'No state found' };
+  if (removed === 0 && report.warnings.some(({ code }) => code === 'STATE_MISSING'))
+    return { glyph: '⏭️', title: 'No state found' };
   if (removed === 0 && report.kept.length === 0) return { glyph: '🗑️', title: 'Nothing to remove' };
   const alone = report.kept.length > 0 ? `, ${keptText(report)}` : '';
   return { glyph: '🗑️', title: `${removed === 0 ? 'Nothing' : count(removed, 'line')} removed${alone}` };
@@ -158,19 +201,28 @@ function pruneOutcome(report: RunReport): Outcome {
   if (report.status === 'failed') return { glyph: '❌', title: `${removalOf(report)} failed${cause(report)}` };
   if (report.forgets || report.movesTo !== undefined) return handoverOutcome(report);
   const pruned = report.lines.filter(deletedResources).length;
-  if (report.lines.length === 0 && report.drift.length > 0) return { glyph: '🔎', title: `Would remove ${count(report.drift.length, 'orphan')}` };
-  if (pruned === 0 && report.kept.length > 0) return { glyph: '🗑️', title: 'Orphans dropped from the ledger; nothing was deleted' };
+  if (report.lines.length === 0 && report.drift.length > 0)
+    return { glyph: '🔎', title: `Would remove ${count(report.drift.length, 'orphan')}` };
+  if (pruned === 0 && report.kept.length > 0)
+    return { glyph: '🗑️', title: 'Orphans dropped from the ledger; nothing was deleted' };
   return { glyph: '🗑️', title: pruned === 0 ? 'No orphans to remove' : `Orphans of ${count(pruned, 'line')} removed` };
 }
 
 function handoverOutcome(report: RunReport): Outcome {
   const lines = tally(report, 'destroyed');
   const where = report.movesTo === undefined ? '' : ` to plan ${plain(report.movesTo, 60)}`;
-  return { glyph: '✅', title: lines === 0 ? `Nothing ${effectOf(report)}` : `${count(lines, 'line')} ${effectOf(report)}${where}, nothing deleted` };
+  return {
+    glyph: '✅',
+    title:
+      lines === 0
+        ? `Nothing ${effectOf(report)}`
+        : `${count(lines, 'line')} ${effectOf(report)}${where}, nothing deleted`,
+  };
 }
 
 function recoverOutcome(report: RunReport): Outcome {
-  if (report.status === 'failed' || !report.recovery) return { glyph: '❌', title: `Recovery failed${cause(report)}, ledger may be incomplete` };
+  if (report.status === 'failed' || !report.recovery)
+    return { glyph: '❌', title: `Recovery failed${cause(report)}, ledger may be incomplete` };
   const { dry, lines } = report.recovery;
   const restored = lines.filter(({ does }) => does === 'restore').length;
   if (restored === 0 && report.recovery.head === 'keep') return { glyph: '✅', title: 'Nothing to recover' };
@@ -203,7 +255,8 @@ function failureSummary(report: RunReport): string {
 }
 
 /** Whether a replacement deleted the old resource but failed to create the new one. */
-const isHalfReplaced = ({ status, notes }: LineReport): boolean => (status === 'failed' || status === 'rollback_failed') && notes?.['deleted'] !== undefined;
+const isHalfReplaced = ({ status, notes }: LineReport): boolean =>
+  (status === 'failed' || status === 'rollback_failed') && notes?.['deleted'] !== undefined;
 
 /** Summarizes what a run had applied before it ended early. */
 function appliedSummary(report: RunReport): string {
@@ -212,7 +265,9 @@ function appliedSummary(report: RunReport): string {
   if (isRemoval(report.kind) && report.stops !== undefined) return `${count(report.managed, 'resource')} still managed`;
   if (stays.length > 0) return `${count(stays.length, 'resource')} already applied`;
   const written = report.lines.filter((line) =>
-    ['applied', 'failed', 'rolled_back', 'rollback_failed', 'destroyed', 'destroy_failed', 'waiting'].includes(line.status),
+    ['applied', 'failed', 'rolled_back', 'rollback_failed', 'destroyed', 'destroy_failed', 'waiting'].includes(
+      line.status,
+    ),
   );
   if (written.length === 0) return 'no changes made';
   const applied = tally(report, 'applied');
@@ -229,7 +284,8 @@ function awaited(report: RunReport): string {
   return events.size === 1 && event !== undefined ? `${open} for ${plain(event, 40)}` : open;
 }
 
-const tally = (report: RunReport, status: LineReport['status']): number => report.lines.filter((line) => line.status === status).length;
+const tally = (report: RunReport, status: LineReport['status']): number =>
+  report.lines.filter((line) => line.status === status).length;
 
 /** Expands an aggregate problem, such as a plan file's errors, into its individual problems. */
 export function everyProblem(problem: Problem): readonly Problem[] {

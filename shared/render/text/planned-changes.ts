@@ -3,7 +3,18 @@ import type { ShownChange } from '../../model/op/resource.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 
 /** In display order, most destructive first. */
-export const changeTypes = ['delete', 'replace', 'forget', 'adopt', 'import', 'update', 'move', 'create', 'run', 'todo'] as const;
+export const changeTypes = [
+  'delete',
+  'replace',
+  'forget',
+  'adopt',
+  'import',
+  'update',
+  'move',
+  'create',
+  'run',
+  'todo',
+] as const;
 export type ChangeType = (typeof changeTypes)[number];
 
 export interface PlannedChange {
@@ -16,19 +27,25 @@ export interface PlannedChange {
 
 /** All changes in a report, most destructive first. */
 export function plannedChanges({ lines }: Pick<RunReport, 'lines'>): PlannedChange[] {
-  return lines.flatMap((line) => lineChanges(line)).toSorted((one, other) => changeTypes.indexOf(one.type) - changeTypes.indexOf(other.type));
+  return lines
+    .flatMap((line) => lineChanges(line))
+    .toSorted((one, other) => changeTypes.indexOf(one.type) - changeTypes.indexOf(other.type));
 }
 
 /** Omits types with a count of zero. */
 export function countByChangeType(planned: readonly PlannedChange[]): [ChangeType, number][] {
-  return changeTypes.map((type): [ChangeType, number] => [type, planned.filter((one) => one.type === type).length]).filter(([, n]) => n > 0);
+  return changeTypes
+    .map((type): [ChangeType, number] => [type, planned.filter((one) => one.type === type).length])
+    .filter(([, n]) => n > 0);
 }
 
 export const isDestructive = (type: ChangeType): boolean => type === 'delete' || type === 'replace';
 
 export function lineChanges(line: LineReport): PlannedChange[] {
   if (line.status === 'todo' || line.status === 'run')
-    return [{ type: line.status, line: line.id, label: line.manual?.title ?? `${line.adapter}.${line.op}`, fields: [] }];
+    return [
+      { type: line.status, line: line.id, label: line.manual?.title ?? `${line.adapter}.${line.op}`, fields: [] },
+    ];
   return line.changes
     .filter(({ kind }) => kind !== 'unchanged')
     .map((change) => ({

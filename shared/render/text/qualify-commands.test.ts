@@ -1,7 +1,14 @@
 import { expect, it } from 'vitest';
 import { type Place, qualifyCommands } from './qualify-commands.ts';
 
-const place: Place = { environment: 'staging', pullRequest: 4, plan: 'data/plan.yaml', run: '5d41402abc4b2a76', line: 'db', stack: 'releases' };
+const place: Place = {
+  environment: 'staging',
+  pullRequest: 4,
+  plan: 'data/plan.yaml',
+  run: '5d41402abc4b2a76',
+  line: 'db',
+  stack: 'releases',
+};
 const where = '--env staging --pr 4 --plan data/plan.yaml --stack releases';
 
 it.each([
@@ -23,7 +30,9 @@ it.each([
 });
 
 it('quotes a line id for the shell, and offers no comment for it', () => {
-  expect(qualifyCommands('`lockkeeper adopt <line>`', { line: "kim's db", comments: 'all' })).toBe("`lockkeeper adopt 'kim'\\''s db'`");
+  expect(qualifyCommands('`lockkeeper adopt <line>`', { line: "kim's db", comments: 'all' })).toBe(
+    "`lockkeeper adopt 'kim'\\''s db'`",
+  );
 });
 
 it.each<[string, Place['comments'], string | undefined]>([
@@ -38,5 +47,7 @@ it.each<[string, Place['comments'], string | undefined]>([
   ['prune db --plan web', 'all', undefined],
   ['plan', 'all', undefined],
 ])('offers a comment for `%s` only where it does the same (%s)', (written, comments, comment) => {
-  expect(/or the comment `(.*)`/.exec(qualifyCommands(`\`lockkeeper ${written}\``, { ...place, comments }))?.[1]).toBe(comment);
+  expect(/or the comment `(.*)`/.exec(qualifyCommands(`\`lockkeeper ${written}\``, { ...place, comments }))?.[1]).toBe(
+    comment,
+  );
 });

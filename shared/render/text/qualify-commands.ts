@@ -1,5 +1,10 @@
 /** Adapts suggested commands to GitHub and Slack, whose readers are on some other branch. */
-import { type CommandContext, commandSpan, completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
+import {
+  type CommandContext,
+  commandSpan,
+  completeCommand,
+  completeCommands,
+} from '../../model/run/complete-commands.ts';
 import { completeReport, contextOfReport } from './complete-report.ts';
 import type { ShownReport } from './shown-report.ts';
 
@@ -14,7 +19,11 @@ const runComments: ReadonlySet<string> = new Set('approve cancel reject retry un
 /** Comment commands that name a plan line. They act on the open pull request that they are posted on, or on the default branch once it is merged. */
 const lineComments: ReadonlySet<string> = new Set('accept adopt confirm prune reconcile recreate'.split(' '));
 
-export const placeOf = (report: ShownReport): Place => ({ ...contextOfReport(report), stack: report.stack, comments: report.comments });
+export const placeOf = (report: ShownReport): Place => ({
+  ...contextOfReport(report),
+  stack: report.stack,
+  comments: report.comments,
+});
 
 /** Completes every command in a report. Only an apply shows that its pull request is open, or merged if it has none. @param onPullRequest whether the reader can comment there. */
 export function qualifyReport(report: ShownReport, onPullRequest: boolean): ShownReport {
@@ -32,10 +41,15 @@ export const qualifyCommands = (hint: string, place: Place): string =>
 /** A command about another scope or plan has no equivalent. The default branch has several environments, so its comments keep `--env` and `--plan`. */
 function commentFor(command: string, place: Place): string | undefined {
   const [, verb = ''] = command.split(' ');
-  const isAccepted = runComments.has(verb) ? place.comments !== undefined : lineComments.has(verb) && (place.comments === 'all' || place.comments === 'merged');
+  const isAccepted = runComments.has(verb)
+    ? place.comments !== undefined
+    : lineComments.has(verb) && (place.comments === 'all' || place.comments === 'merged');
   const bare = command.replaceAll(/ --(?:env|pr|branch|plan|stack) (?:'[^']*'|\S+)/g, '');
   if (!isAccepted || completeCommand(bare, place) !== command || /['<]/.test(bare)) return undefined;
-  const flags = place.comments === 'merged' && lineComments.has(verb) ? (command.match(/ --(?:env|plan) (?:'[^']*'|\S+)/g) ?? []).join('') : '';
+  const flags =
+    place.comments === 'merged' && lineComments.has(verb)
+      ? (command.match(/ --(?:env|plan) (?:'[^']*'|\S+)/g) ?? []).join('')
+      : '';
   return `/${bare.replace(' --until', ' until').replace(/ --reason "([^"]*)"/, ' $1')}${flags}`;
 }
 

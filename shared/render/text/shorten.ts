@@ -21,7 +21,11 @@ export interface Shortened {
  * Joins blocks in order within `budget` (UTF-8 bytes by default). Lower ranks get space first. An item that does not fit is skipped whole, and
  * later items are still tried.
  */
-export function shorten(blocks: readonly Block[], budget: number, size: (text: string) => number = Buffer.byteLength): Shortened {
+export function shorten(
+  blocks: readonly Block[],
+  budget: number,
+  size: (text: string) => number = Buffer.byteLength,
+): Shortened {
   const placed = new Map<Block, string[]>();
   let room = budget;
   for (const block of blocks.toSorted((a, b) => a.rank - b.rank)) {
@@ -39,7 +43,11 @@ export function shorten(blocks: readonly Block[], budget: number, size: (text: s
   }
   const shown = blocks.map((block) => ({ block, kept: placed.get(block) ?? [] }));
   return {
-    text: shown.map(({ block, kept }) => (kept.length === 0 ? '' : `${block.head}${kept.join('\n')}${block.tail}\n`)).join(''),
-    left: shown.filter(({ block, kept }) => kept.length < block.items.length).map(({ block, kept }) => block.left(block.items.length - kept.length)),
+    text: shown
+      .map(({ block, kept }) => (kept.length === 0 ? '' : `${block.head}${kept.join('\n')}${block.tail}\n`))
+      .join(''),
+    left: shown
+      .filter(({ block, kept }) => kept.length < block.items.length)
+      .map(({ block, kept }) => block.left(block.items.length - kept.length)),
   };
 }

@@ -19,7 +19,10 @@ export function unreleasedText(request: ReportedApprovalRequest | undefined): Un
   return {
     summary: `${count(commits.length + omitted, 'commit')} ${range}${authors.length === 0 ? '' : `, by ${authors.join(', ')}`}`,
     rejections: commits.flatMap(({ sha, rejections = [] }) =>
-      rejections.map(({ person, at, reason }) => `${person} rejected the release of ${sha.slice(0, 7)} at ${formatUtc(at)}${reason ? `: ${reason}` : ''}`),
+      rejections.map(
+        ({ person, at, reason }) =>
+          `${person} rejected the release of ${sha.slice(0, 7)} at ${formatUtc(at)}${reason ? `: ${reason}` : ''}`,
+      ),
     ),
     commits: [...commits.map(commitText), ...(omitted > 0 ? [`and ${omitted} older`] : [])],
   };

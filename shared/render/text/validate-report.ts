@@ -7,7 +7,14 @@ import type { RunKind } from '../../model/run/run-kind.ts';
 import { driftLabels, statusStyles } from './labels.ts';
 
 /** Exhaustive by type, because a missing value would be reported as corruption. */
-const kinds: Readonly<Record<RunKind, true>> = { plan: true, apply: true, destroy: true, prune: true, recover: true, drift: true };
+const kinds: Readonly<Record<RunKind, true>> = {
+  plan: true,
+  apply: true,
+  destroy: true,
+  prune: true,
+  recover: true,
+  drift: true,
+};
 const statuses: Readonly<Record<RunStatus, true>> = {
   complete: true,
   partial: true,
@@ -83,7 +90,12 @@ const question = z.looseObject({
   required: z.number().optional(),
   approvedBy: texts.optional(),
   channels: texts.optional(),
-  earlier: z.looseObject({ digest: text, literals: z.array(z.looseObject({ line: text, label: text, path: text, before: side, after: side })) }).optional(),
+  earlier: z
+    .looseObject({
+      digest: text,
+      literals: z.array(z.looseObject({ line: text, label: text, path: text, before: side, after: side })),
+    })
+    .optional(),
 });
 
 const stop = z.looseObject({
@@ -92,7 +104,9 @@ const stop = z.looseObject({
   cause: z.enum(['state', 'drift']),
   approved: text,
   replanned: text.nullable(),
-  different: z.array(z.looseObject({ line: text, resource: text, what: z.enum(['new', 'gone', 'changed']) })).optional(),
+  different: z
+    .array(z.looseObject({ line: text, resource: text, what: z.enum(['new', 'gone', 'changed']) }))
+    .optional(),
   moved: z.array(z.looseObject({ address: text, paths: texts })).optional(),
 });
 
@@ -149,5 +163,8 @@ export function validateStoredReport<R extends RunReport>(stored: R, what: strin
   const read = report.safeParse(stored);
   if (read.success) return stored;
   const at = read.error.issues[0]?.path.join('.') ?? '';
-  throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `${what} is corrupt${at === '' ? '' : ` at ${at}`} and cannot be shown.` });
+  throw new LockkeeperError({
+    code: 'RECEIPT_CORRUPT',
+    message: `${what} is corrupt${at === '' ? '' : ` at ${at}`} and cannot be shown.`,
+  });
 }

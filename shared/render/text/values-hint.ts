@@ -12,19 +12,28 @@ export interface ValuesHint {
 }
 
 /** Whether a line is planned by Terraform, OpenTofu or Pulumi. */
-export const isToolLine = ({ adapter }: { readonly adapter: string }): boolean => adapter === 'terraform' || adapter === 'pulumi';
+export const isToolLine = ({ adapter }: { readonly adapter: string }): boolean =>
+  adapter === 'terraform' || adapter === 'pulumi';
 
 const maxCommands = 3;
 
 /** Undefined where no stack changes. A run that needs no approval has no digest: its diff is part of the tool's output. */
-export function valuesHint(report: RunReport, digest: string | undefined = report.question?.digest): ValuesHint | undefined {
+export function valuesHint(
+  report: RunReport,
+  digest: string | undefined = report.question?.digest,
+): ValuesHint | undefined {
   const lines = report.lines.filter((line) => isToolLine(line) && line.changes.length > 0);
   if (lines.length === 0) return undefined;
   const text = lines.some(({ changes }) => changes.some(hidesValues))
     ? 'Some values are not shown. List them under `drift.show` in lockkeeper.yaml, or read the complete diff:'
     : 'Read the complete diff:';
   if (digest !== undefined) return { text, commands: [`\`lockkeeper show ${shortDigest(digest)} --full\``] };
-  return { text, commands: lines.slice(0, maxCommands).map(({ id }) => `\`lockkeeper tool-output ${report.run.slice(0, 12)} ${shellQuote(id)}\``) };
+  return {
+    text,
+    commands: lines
+      .slice(0, maxCommands)
+      .map(({ id }) => `\`lockkeeper tool-output ${report.run.slice(0, 12)} ${shellQuote(id)}\``),
+  };
 }
 
 /** Formats {@link valuesHint} as one sentence for GitHub and Slack. Empty if there is no hint. */

@@ -3,12 +3,16 @@ import { painter } from '../terminal/paint.ts';
 import { wrapLines } from './wrap.ts';
 
 it('keeps words whole and indents continuation rows', () => {
-  expect(wrapLines('  error PLAN_MISSING There is no plan.\nshort', 20)).toBe('  error PLAN_MISSING\n    There is no\n    plan.\nshort');
+  expect(wrapLines('  error PLAN_MISSING There is no plan.\nshort', 20)).toBe(
+    '  error PLAN_MISSING\n    There is no\n    plan.\nshort',
+  );
   expect(wrapLines('x'.repeat(40), 20)).toBe('x'.repeat(40));
 });
 
 it('keeps commands whole and ignores unmatched backticks', () => {
-  expect(wrapLines('Type `lockkeeper plan --sim` or nothing.', 14)).toBe('Type\n  `lockkeeper plan --sim`\n  or nothing.');
+  expect(wrapLines('Type `lockkeeper plan --sim` or nothing.', 14)).toBe(
+    'Type\n  `lockkeeper plan --sim`\n  or nothing.',
+  );
   expect(wrapLines('    lockkeeper plan --sim', 14)).toBe('    lockkeeper plan --sim');
   expect(wrapLines('a ` b c', 3)).toBe('a `\n  b\n  c');
 });

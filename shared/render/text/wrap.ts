@@ -41,7 +41,9 @@ export function wrapLines(text: string, width = Number.POSITIVE_INFINITY): strin
   const row = (one: string): string => {
     const indent = /^ */.exec(one)?.[0] ?? '';
     // Keep a standalone command on one row so that it can be copied.
-    return columnsOf(one) <= width || one.startsWith(`${indent}lockkeeper `) ? one : wrap(one.slice(indent.length), `${indent}  `, width, indent).join('\n');
+    return columnsOf(one) <= width || one.startsWith(`${indent}lockkeeper `)
+      ? one
+      : wrap(one.slice(indent.length), `${indent}  `, width, indent).join('\n');
   };
   return text.split('\n').map(row).join('\n');
 }

@@ -13,28 +13,44 @@ const box = (kind: CheckboxMarker['box'], no = 0): CheckboxMarker => ({
   no,
 });
 const bodyOf = (...ticked: readonly CheckboxMarker['box'][]): string =>
-  [rootMarker, ...(['apply', 'repair'] as const).map((kind) => `- [${ticked.includes(kind) ? 'x' : ' '}] Do it ${formatCheckboxMarker(box(kind))}`)].join('\n');
+  [
+    rootMarker,
+    ...(['apply', 'repair'] as const).map(
+      (kind) => `- [${ticked.includes(kind) ? 'x' : ' '}] Do it ${formatCheckboxMarker(box(kind))}`,
+    ),
+  ].join('\n');
 
 let second = 0;
 const edit = (login: string | null, body: string | null): IssueEdit => {
   second += 1;
-  const by = login === null ? null : { login, type: login.endsWith('[bot]') ? 'Bot' : 'User', ours: login === 'lockkeeper[bot]' };
+  const by =
+    login === null
+      ? null
+      : { login, type: login.endsWith('[bot]') ? 'Bot' : 'User', ours: login === 'lockkeeper[bot]' };
   return { at: `2026-01-06T09:00:${String(second).padStart(2, '0')}Z`, by, body };
 };
 /** Reverses the edits, because GitHub returns the newest first. */
 const who = (...oldestFirst: readonly IssueEdit[]): Record<string, string> =>
   Object.fromEntries(
-    findCheckboxEdits(oldestFirst.toReversed()).map(({ marker, ticked, by }) => [marker.box, `${by.login} ${ticked ? 'ticked' : 'took it back'}`]),
+    findCheckboxEdits(oldestFirst.toReversed()).map(({ marker, ticked, by }) => [
+      marker.box,
+      `${by.login} ${ticked ? 'ticked' : 'took it back'}`,
+    ]),
   );
 const ours = (...ticked: readonly CheckboxMarker['box'][]) => edit('lockkeeper[bot]', bodyOf(...ticked));
 
 describe('checkbox attribution (I7)', () => {
   it('credits the first user who selected it, not later editors', () => {
-    expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', `${bodyOf('apply')}\nhello`))).toEqual({ apply: 'kim ticked' });
+    expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', `${bodyOf('apply')}\nhello`))).toEqual({
+      apply: 'kim ticked',
+    });
   });
 
   it('credits each checkbox separately', () => {
-    expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', bodyOf('apply', 'repair')))).toEqual({ apply: 'kim ticked', repair: 'robin ticked' });
+    expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', bodyOf('apply', 'repair')))).toEqual({
+      apply: 'kim ticked',
+      repair: 'robin ticked',
+    });
   });
 
   it('keeps a selection that Lockkeeper overwrote', () => {
@@ -42,7 +58,9 @@ describe('checkbox attribution (I7)', () => {
   });
 
   it('credits the last user after the checkbox was cleared', () => {
-    expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', bodyOf()), edit('lee', bodyOf('apply')))).toEqual({ apply: 'lee ticked' });
+    expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', bodyOf()), edit('lee', bodyOf('apply')))).toEqual({
+      apply: 'lee ticked',
+    });
     expect(who(ours(), edit('kim', bodyOf('apply')), edit('robin', bodyOf()))).toEqual({ apply: 'robin took it back' });
   });
 
@@ -57,6 +75,8 @@ describe('checkbox attribution (I7)', () => {
   });
 
   it('credits an app, so that the request can be refused', () => {
-    expect(findCheckboxEdits([edit('renovate[bot]', bodyOf('apply')), ours()])).toMatchObject([{ by: { login: 'renovate[bot]', type: 'Bot' } }]);
+    expect(findCheckboxEdits([edit('renovate[bot]', bodyOf('apply')), ours()])).toMatchObject([
+      { by: { login: 'renovate[bot]', type: 'Bot' } },
+    ]);
   });
 });

@@ -7,7 +7,12 @@ import type { Ports } from '../../runtime/ports.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { currentCheckboxNumbers } from '../../store/dashboard/dashboard-request.ts';
 import type { IssueItem } from '../../store/dashboard/issue-item.ts';
-import { readDashboardRequests, recordDashboardRequest, updateDashboardRequest, withdrawDashboardRequest } from '../../store/dashboard/request-store.ts';
+import {
+  readDashboardRequests,
+  recordDashboardRequest,
+  updateDashboardRequest,
+  withdrawDashboardRequest,
+} from '../../store/dashboard/request-store.ts';
 import { readRows } from '../../store/dashboard/row-store.ts';
 import { dashboardRequestPrefix } from '../../table/keys.ts';
 import { findCheckboxEdits } from './checkbox-edits.ts';
@@ -30,7 +35,11 @@ export async function collectDashboardRequests(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   { issues, repository, issue, item }: IssueContext,
 ): Promise<{ readonly requests: readonly DashboardRequest[]; readonly looked?: string }> {
-  const edits = await issues.edits(repository, issue.number, item.looked === undefined ? undefined : withOverlap(item.looked));
+  const edits = await issues.edits(
+    repository,
+    issue.number,
+    item.looked === undefined ? undefined : withOverlap(item.looked),
+  );
   const isOurs = await loadMarkerValidator(ports, repository, edits);
   const news = findCheckboxEdits(edits)
     .filter(({ marker }) => isOurs(marker))
@@ -44,7 +53,10 @@ export async function collectDashboardRequests(
   }
   await recordUnattributed(ports, { issues, repository, issue, item }, isOurs);
   const [newest] = edits;
-  return { requests: await readDashboardRequests(ports.table, repository.id), ...(newest ? { looked: newest.at } : {}) };
+  return {
+    requests: await readDashboardRequests(ports.table, repository.id),
+    ...(newest ? { looked: newest.at } : {}),
+  };
 }
 
 /**
@@ -56,16 +68,24 @@ async function loadMarkerValidator(
   { id }: Repository,
   edits: readonly IssueEdit[],
 ): Promise<(marker: CheckboxMarker) => boolean> {
-  const rows = new Set((await readRows(table, id)).map(({ plan, environment, line }) => JSON.stringify([plan, environment, line])));
+  const rows = new Set(
+    (await readRows(table, id)).map(({ plan, environment, line }) => JSON.stringify([plan, environment, line])),
+  );
   const checkboxNumbers = currentCheckboxNumbers(await readDashboardRequests(table, id));
-  const wrote = new Set(edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '') : [])).map(({ marker }) => formatCheckboxMarker(marker)));
+  const wrote = new Set(
+    edits
+      .flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '') : []))
+      .map(({ marker }) => formatCheckboxMarker(marker)),
+  );
   return (marker) => {
     const { box, plan, environment, line, run, digest, no } = marker;
     const isKnown =
       box === 'rescan'
         ? plan === '' && environment === '' && run === rescanRun && digest === rescanDigest(id)
         : rows.has(JSON.stringify([plan, environment, line]));
-    return isKnown && (no <= (checkboxNumbers.get(checkboxKey(marker)) ?? 0) || wrote.has(formatCheckboxMarker(marker)));
+    return (
+      isKnown && (no <= (checkboxNumbers.get(checkboxKey(marker)) ?? 0) || wrote.has(formatCheckboxMarker(marker)))
+    );
   };
 }
 
@@ -73,7 +93,12 @@ async function loadMarkerValidator(
 const withOverlap = (at: string): string => `${new Date(Date.parse(at) - 120_000).toISOString().slice(0, 19)}Z`;
 
 const wake = ({ queues }: Pick<Ports, 'queues'>, repository: Repository, id: string): Promise<void> =>
-  queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: `${dashboardRequestPrefix}${id}`, group: repository.id });
+  queues.control({
+    format: controlFormat.dashboard,
+    look: 'dashboard',
+    tick: `${dashboardRequestPrefix}${id}`,
+    group: repository.id,
+  });
 
 /** Records checked checkboxes whose author is not in the edit history. They start nothing until the author is known. */
 async function recordUnattributed(
@@ -82,8 +107,11 @@ async function recordUnattributed(
   isOurs: (marker: CheckboxMarker) => boolean,
 ): Promise<void> {
   const known = new Set((await readDashboardRequests(ports.table, repository.id)).map(formatCheckboxMarker));
-  const unknown = parseCheckboxes(issue.body).filter(({ marker, ticked }) => ticked && isOurs(marker) && !known.has(formatCheckboxMarker(marker)));
-  for (const { marker } of unknown.slice(0, maxRequestsPerUpdate)) await recordDashboardRequest(ports, repository.id, marker, { at: issue.updatedAt });
+  const unknown = parseCheckboxes(issue.body).filter(
+    ({ marker, ticked }) => ticked && isOurs(marker) && !known.has(formatCheckboxMarker(marker)),
+  );
+  for (const { marker } of unknown.slice(0, maxRequestsPerUpdate))
+    await recordDashboardRequest(ports, repository.id, marker, { at: issue.updatedAt });
 }
 
 /** How long to wait for the edit history to show who checked a checkbox. */

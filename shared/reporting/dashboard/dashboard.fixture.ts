@@ -1,4 +1,11 @@
-import { commitOf, createHarness, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  planOf,
+  planPath,
+  repository,
+} from '../../../test/support/harness/harness.ts';
 import { parseCheckboxes } from '../../model/dashboard/marker.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { type IssueItem, issueItemOf } from '../../store/dashboard/issue-item.ts';
@@ -15,7 +22,10 @@ export const enableDashboard = (harness: Harness, staging = '{}'): void => setPo
 
 /** Sets the policy for the default branch and for later pushes. */
 export function setPolicy(harness: Harness, staging: string, dashboard = '{enabled: true}'): void {
-  policies.set(harness, `version: 1\nevents: {push: [staging]}\nenvironments: {staging: ${staging}}\ndashboard: ${dashboard}\n`);
+  policies.set(
+    harness,
+    `version: 1\nevents: {push: [staging]}\nenvironments: {staging: ${staging}}\ndashboard: ${dashboard}\n`,
+  );
   const tip = harness.code.tips.get('main') ?? commitOf('base');
   harness.code.tips.set('main', tip);
   harness.code.commit(tip, 'lockkeeper.yaml', policies.get(harness) ?? '');
@@ -39,9 +49,20 @@ export async function edited(harness: Harness, login: string, change: (body: str
   await sendIssueEvent(harness, login);
 }
 
-export async function sendIssueEvent(harness: Harness, login = 'mona', action: 'edited' | 'closed' | 'deleted' = 'edited'): Promise<void> {
+export async function sendIssueEvent(
+  harness: Harness,
+  login = 'mona',
+  action: 'edited' | 'closed' | 'deleted' = 'edited',
+): Promise<void> {
   const { number } = theIssue(harness);
-  await harness.happens({ format: 7, event: 'issues', action, repository, sender: { login, type: 'User' }, issue: { number } });
+  await harness.happens({
+    format: 7,
+    event: 'issues',
+    action,
+    repository,
+    sender: { login, type: 'User' },
+    issue: { number },
+  });
 }
 
 /** Selects the first checkbox of a kind. */
@@ -51,10 +72,13 @@ export const selecting =
     body.replace(new RegExp(`- \\[ \\] ([^\\r\\n]*<!-- lockkeeper:${box} )`), '- [x] $1');
 
 export const theIssue = (harness: Harness) =>
-  harness.code.issues.kept.find(({ ours, gone, open }) => ours && !gone && open) ?? harness.code.issues.kept[0] ?? { number: 0 };
+  harness.code.issues.kept.find(({ ours, gone, open }) => ours && !gone && open) ??
+  harness.code.issues.kept[0] ?? { number: 0 };
 export const bodyNow = (harness: Harness): string => harness.code.issues.body(theIssue(harness).number);
 export const boxesNow = (harness: Harness) => parseCheckboxes(bodyNow(harness));
-export const issueNow = (harness: Harness): IssueItem => issueItemOf(harness.memory.items().find(({ sk }) => sk === 'ISSUE')) as IssueItem;
-export const rowsNow = (harness: Harness): Row[] => harness.memory.items().filter(({ sk }) => sk.startsWith('ROW#')) as unknown as Row[];
+export const issueNow = (harness: Harness): IssueItem =>
+  issueItemOf(harness.memory.items().find(({ sk }) => sk === 'ISSUE')) as IssueItem;
+export const rowsNow = (harness: Harness): Row[] =>
+  harness.memory.items().filter(({ sk }) => sk.startsWith('ROW#')) as unknown as Row[];
 export const requestsNow = (harness: Harness): DashboardRequest[] =>
   harness.memory.items().filter(({ sk }) => sk.startsWith('TICK#')) as unknown as DashboardRequest[];

@@ -30,5 +30,7 @@ async function ensureOpen(issues: HostIssues, repository: Repository, issue: Iss
   return { ...issue, open: true };
 }
 
-export const createDashboardIssue = ({ issues, repository, policy: { title, label } }: IssueLookup, body: string): Promise<Issue> =>
-  issues.create(repository, { title, label, body, marker: rootPattern });
+export const createDashboardIssue = (
+  { issues, repository, policy: { title, label } }: IssueLookup,
+  body: string,
+): Promise<Issue> => issues.create(repository, { title, label, body, marker: rootPattern });

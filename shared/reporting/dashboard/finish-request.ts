@@ -23,10 +23,17 @@ export async function refuseDashboardRequest(
   problem: Problem,
 ): Promise<void> {
   ports.log.info('dashboard request refused', { repository: request.repository, box: request.box, code: problem.code });
-  await updateDashboardRequest(ports, request, { state: problem.code === 'EXPIRED' ? 'expired' : 'refused', say: requestResultText(ports, request, problem) });
+  await updateDashboardRequest(ports, request, {
+    state: problem.code === 'EXPIRED' ? 'expired' : 'refused',
+    say: requestResultText(ports, request, problem),
+  });
 }
 
-const checkboxLabels: Readonly<Record<DashboardRequest['box'], string>> = { apply: 'Apply', repair: 'Repair', rescan: 'Rescan all' };
+const checkboxLabels: Readonly<Record<DashboardRequest['box'], string>> = {
+  apply: 'Apply',
+  repair: 'Repair',
+  rescan: 'Rescan all',
+};
 
 /** Formats a problem for the requester as masked Markdown. */
 function requestResultText(
@@ -35,7 +42,10 @@ function requestResultText(
   problem: Problem,
   run?: Run,
 ): string {
-  const where = box === 'rescan' ? '' : ` of ${line === undefined ? '' : `stack **${prose(line)}** of `}**${prose(plan)}** in **${prose(environment)}**`;
+  const where =
+    box === 'rescan'
+      ? ''
+      : ` of ${line === undefined ? '' : `stack **${prose(line)}** of `}**${prose(plan)}** in **${prose(environment)}**`;
   const about = { ...(run && contextOfRun(run)), line, stack: ports.stackName };
   return `${checkboxLabels[box]}${where}: ${problemText(completeProblem(maskProblem(ports, problem), about, run?.options))}`;
 }
@@ -44,16 +54,29 @@ function requestResultText(
  * Finishes a request once its run awaits approval or ends. Stores a message for the requester if there was a problem, and rescans the row if
  * the run did not succeed.
  */
-export async function finishDashboardRequest(ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName'>, tick: DashboardRequest): Promise<void> {
+export async function finishDashboardRequest(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName'>,
+  tick: DashboardRequest,
+): Promise<void> {
   const run = tick.started === undefined ? undefined : await readRun(ports.table, tick.started);
   if (!run) return;
-  if (isAwaitingApproval(run) && tick.state === 'working') return void (await updateDashboardRequest(ports, tick, { state: 'done', started: run.id }));
+  if (isAwaitingApproval(run) && tick.state === 'working')
+    return void (await updateDashboardRequest(ports, tick, { state: 'done', started: run.id }));
   if (!hasEnded(run)) return;
   const problem = await problemOfRun(ports, run);
-  const state = run.outcome === 'complete' || run.outcome === 'partial' ? 'done' : run.outcome === 'expired' ? 'expired' : 'refused';
+  const state =
+    run.outcome === 'complete' || run.outcome === 'partial'
+      ? 'done'
+      : run.outcome === 'expired'
+        ? 'expired'
+        : 'refused';
   if (state !== 'done' && isDashboardRun(run)) await rescanRow(ports, run);
   if (tick.state === state && problem === undefined) return;
-  await updateDashboardRequest(ports, tick, { state, started: run.id, ...(problem ? { say: requestResultText(ports, tick, problem, run) } : {}) });
+  await updateDashboardRequest(ports, tick, {
+    state,
+    started: run.id,
+    ...(problem ? { say: requestResultText(ports, tick, problem, run) } : {}),
+  });
 }
 
 /** The problem to report: the run's own, or that of its first failed line. */
@@ -64,12 +87,20 @@ async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<
   if (problem) return problem;
   const more = `Run \`lockkeeper receipt ${id.slice(0, 12)}\` for details.`;
   const failed = outcome === 'failed' ? firstFailure(await readLinesOfRound(table, run)) : undefined;
-  if (failed) return { ...failed.problem, message: `Line ${failed.line}: ${failed.problem.message}`, details: { line: failed.line } };
+  if (failed)
+    return {
+      ...failed.problem,
+      message: `Line ${failed.line}: ${failed.problem.message}`,
+      details: { line: failed.line },
+    };
   return { code: 'INTERNAL', message: `Run ${id.slice(0, 12)} ended with status ${outcome ?? 'unknown'}.`, hint: more };
 }
 
 /** Queues every dashboard request that started or approved the run. Idempotent. */
-export async function wakeDashboardRequests(ports: Pick<Ports, 'table' | 'queues'>, run: Pick<Run, 'id' | 'repository' | 'options' | 'board'>): Promise<void> {
+export async function wakeDashboardRequests(
+  ports: Pick<Ports, 'table' | 'queues'>,
+  run: Pick<Run, 'id' | 'repository' | 'options' | 'board'>,
+): Promise<void> {
   if (!isDashboardRun(run) && !run.board) return;
   for (const { tick } of await readRequesters(ports.table, run))
     await ports.queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick, group: run.repository.id });

@@ -21,7 +21,8 @@ async function late(harness: Harness, call: string, scenario: () => Promise<void
   expect(bodyNow(harness)).toBe(written);
 }
 
-const open = (harness: Harness) => harness.code.issues.kept.filter(({ open, gone }) => open && !gone).map(({ number }) => number);
+const open = (harness: Harness) =>
+  harness.code.issues.kept.filter(({ open, gone }) => open && !gone).map(({ number }) => number);
 
 test.each(['table.list', 'issues.write'])('a writer stalled at %s does not leave an outdated body', async (call) => {
   const harness = harnessWithDashboard();

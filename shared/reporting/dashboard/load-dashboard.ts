@@ -7,7 +7,11 @@ import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
 import type { DashboardData } from '../../render/dashboard/dashboard-data.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { currentCheckboxNumbers, type DashboardRequest, isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
+import {
+  currentCheckboxNumbers,
+  type DashboardRequest,
+  isActiveRequest,
+} from '../../store/dashboard/dashboard-request.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import { readRows } from '../../store/dashboard/row-store.ts';
 import { readFreeze } from '../../store/freezes/freeze.ts';
@@ -25,17 +29,29 @@ export async function loadDashboard(
   requests: readonly DashboardRequest[],
 ): Promise<DashboardData> {
   const rows = await loadRows(ports, repository, policy);
-  const lastRescan = requests.filter(({ box, state }) => box === 'rescan' && state === 'done').reduce<DashboardRequest | undefined>(newer, undefined);
+  const lastRescan = requests
+    .filter(({ box, state }) => box === 'rescan' && state === 'done')
+    .reduce<DashboardRequest | undefined>(newer, undefined);
   return {
     rows,
-    ticked: new Map(requests.filter(isActiveRequest).map((request) => [formatCheckboxMarker(request), request.by ? { by: request.by.login } : {}])),
+    ticked: new Map(
+      requests
+        .filter(isActiveRequest)
+        .map((request) => [formatCheckboxMarker(request), request.by ? { by: request.by.login } : {}]),
+    ),
     answered: currentCheckboxNumbers(requests),
     previews: await openPreviews(ports, repository),
-    scanning: (await runningScans(ports, repository.id)).filter(({ board }) => board).map(({ plan, environment }) => ({ plan: plan.name, environment })),
+    scanning: (await runningScans(ports, repository.id))
+      .filter(({ board }) => board)
+      .map(({ plan, environment }) => ({ plan: plan.name, environment })),
     freezes: await freezesOf(ports, repository, rows),
     rescan: { run: rescanRun, digest: rescanDigest(repository.id) },
     ...(lastRescan ? { lastRescan: { at: lastRescan.at, ...(lastRescan.by ? { by: lastRescan.by.login } : {}) } } : {}),
-    at: { branch: repository.defaultBranch, plans: policy.plans, ...(ports.stackName === undefined ? {} : { stack: ports.stackName }) },
+    at: {
+      branch: repository.defaultBranch,
+      plans: policy.plans,
+      ...(ports.stackName === undefined ? {} : { stack: ports.stackName }),
+    },
     ...(policy.dashboard.pictures === undefined ? {} : { pictures: policy.dashboard.pictures }),
   };
 }
@@ -44,7 +60,9 @@ const newer = (a: DashboardRequest | undefined, b: DashboardRequest): DashboardR
 
 /** Returns the stored rows, plus empty rows for plans in policy that have not been scanned. Drops references to finished runs. */
 async function loadRows(ports: Pick<Ports, 'table' | 'ids'>, repository: Repository, policy: Policy): Promise<Row[]> {
-  const known = await Promise.all((await readRows(ports.table, repository.id)).map((row) => withoutFinishedRun(ports, row)));
+  const known = await Promise.all(
+    (await readRows(ports.table, repository.id)).map((row) => withoutFinishedRun(ports, row)),
+  );
   const names = new Set(known.map(nameOf));
   const { defaultBranch } = repository;
   const wanted = runsFor(policy, { kind: 'push', branch: defaultBranch, defaultBranch });
@@ -54,7 +72,8 @@ async function loadRows(ports: Pick<Ports, 'table' | 'ids'>, repository: Reposit
   return [...known, ...unseen];
 }
 
-const nameOf = ({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>): string => JSON.stringify([plan, environment, line]);
+const nameOf = ({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>): string =>
+  JSON.stringify([plan, environment, line]);
 
 async function withoutFinishedRun(ports: Pick<Ports, 'table' | 'ids'>, row: Row): Promise<Row> {
   if (!row.open) return row;
@@ -66,8 +85,16 @@ async function withoutFinishedRun(ports: Pick<Ports, 'table' | 'ids'>, row: Row)
 }
 
 /** A concurrent update to the row takes precedence. */
-async function clearOpenRun(ports: Pick<Ports, 'table' | 'ids'>, { repository, plan, environment, version: known }: Row): Promise<void> {
-  await write(ports, rowKey(repository, plan, environment), (version) => ({ set: { version }, remove: ['open'] }), equal('version', known));
+async function clearOpenRun(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  { repository, plan, environment, version: known }: Row,
+): Promise<void> {
+  await write(
+    ports,
+    rowKey(repository, plan, environment),
+    (version) => ({ set: { version }, remove: ['open'] }),
+    equal('version', known),
+  );
 }
 
 async function freezesOf(ports: Pick<Ports, 'table' | 'clock'>, { id }: Repository, rows: readonly Row[]) {

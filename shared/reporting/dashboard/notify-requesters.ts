@@ -24,11 +24,14 @@ export async function notifyRequesters(
   }
 }
 
-const commentKey = ({ by, at }: DashboardRequest): string => sha256(JSON.stringify([by?.login, Math.floor(Date.parse(at) / batchWindowMs)])).slice(0, 16);
+const commentKey = ({ by, at }: DashboardRequest): string =>
+  sha256(JSON.stringify([by?.login, Math.floor(Date.parse(at) / batchWindowMs)])).slice(0, 16);
 
 function linesOf(requests: readonly DashboardRequest[]): string {
   const oldest = requests.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at) || a.no - b.no);
   const [first, ...others] = oldest.slice(-maxResultsPerComment);
   const left = requests.length > maxResultsPerComment ? [`and ${requests.length - maxResultsPerComment} earlier`] : [];
-  return [`@${first?.by?.login}: ${first?.say}`, ...others.map(({ say }) => `${say}`), ...left].map((line) => `- ${line}`).join('\n');
+  return [`@${first?.by?.login}: ${first?.say}`, ...others.map(({ say }) => `${say}`), ...left]
+    .map((line) => `- ${line}`)
+    .join('\n');
 }

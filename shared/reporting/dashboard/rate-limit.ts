@@ -13,7 +13,10 @@ export function nextWriteAt({ wroteAt, hour, writes = 0 }: IssueItem, now: numbe
   return wroteAt + (slow ? slowSeconds : debounceSeconds) * 1000;
 }
 
-export function countIssueWrite({ hour, writes = 0 }: IssueItem, now: number): Pick<IssueItem, 'wroteAt' | 'hour' | 'writes'> {
+export function countIssueWrite(
+  { hour, writes = 0 }: IssueItem,
+  now: number,
+): Pick<IssueItem, 'wroteAt' | 'hour' | 'writes'> {
   return { wroteAt: now, hour: hourOf(now), writes: hour === hourOf(now) ? writes + 1 : 1 };
 }
 

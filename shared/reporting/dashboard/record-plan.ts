@@ -23,7 +23,8 @@ export async function recordPlanOnDashboard(
   if (isDashboardRun(run)) return recordOpenRun(ports, run, 'asking');
   const native = lines.filter(({ spec }) => spec.stack === undefined);
   await putPlanned(ports, run, rowAddressOf(run), native, source);
-  for (const line of lines) if (line.spec.stack) await putPlanned(ports, run, { ...rowAddressOf(run), line: line.spec.id }, [line], source);
+  for (const line of lines)
+    if (line.spec.stack) await putPlanned(ports, run, { ...rowAddressOf(run), line: line.spec.id }, [line], source);
 }
 
 async function putPlanned(
@@ -38,7 +39,8 @@ async function putPlanned(
   await updateRow(ports, at, (before) => {
     if (isNewerOpen(before.open, open)) return undefined;
     if (isOlder(source.asOf, before.seen?.asOf)) return { ...before, open };
-    const pending = digest === undefined ? undefined : { ...stableSource(before.pending, digest, source), digest, ...listOf(lines) };
+    const pending =
+      digest === undefined ? undefined : { ...stableSource(before.pending, digest, source), digest, ...listOf(lines) };
     const drift = at.line === undefined || !pending ? {} : { drift: withoutCheckbox(before.drift) };
     return withoutUndefined({ ...before, open, failed: undefined, pending, ...drift, seen: source });
   });
@@ -51,13 +53,16 @@ function withoutCheckbox(drift: Drift | undefined): Drift | undefined {
   return rest;
 }
 
-const effectsOf = (lines: readonly RunLine[]) => lines.map(({ spec, result }) => ({ id: spec.id, effects: result?.effects ?? [] }));
+const effectsOf = (lines: readonly RunLine[]) =>
+  lines.map(({ spec, result }) => ({ id: spec.id, effects: result?.effects ?? [] }));
 
 function listOf(lines: readonly RunLine[]): Pick<Pending, 'counts' | 'changes' | 'more'> {
   const changes = lines.flatMap(({ spec, result }) =>
     (result?.changes ?? []).filter(({ kind }) => kind !== 'unchanged').map((change) => ({ line: spec.id, change })),
   );
-  const effects = lines.flatMap(({ spec, result }) => counted(spec.stack !== undefined, (result?.effects ?? []).filter(isWrite)));
+  const effects = lines.flatMap(({ spec, result }) =>
+    counted(spec.stack !== undefined, (result?.effects ?? []).filter(isWrite)),
+  );
   const { listed, more } = truncateChanges(changes);
   return { counts: countByKind(effects.map(countedAs)), changes: listed, ...more };
 }

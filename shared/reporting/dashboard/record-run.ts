@@ -9,7 +9,15 @@ import { mainScope } from '../../plan/scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { DashboardPorts } from '../../store/dashboard/mark-dirty.ts';
 import { isOlder, type OpenRun, type Row } from '../../store/dashboard/row.ts';
-import { type RowAddress, type RowContent, type RowPatch, readStackRows, resetRow, updateRow, withoutUndefined } from '../../store/dashboard/row-store.ts';
+import {
+  type RowAddress,
+  type RowContent,
+  type RowPatch,
+  readStackRows,
+  resetRow,
+  updateRow,
+  withoutUndefined,
+} from '../../store/dashboard/row-store.ts';
 import { failedOnDrift, invalidatesRow, leftStateUnknown, wroteNothing } from '../../store/dashboard/run-outcome.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { issueKey } from '../../table/keys.ts';
@@ -18,7 +26,8 @@ import { type StackRowResult, stackResultPatch } from './stack-result.ts';
 export const rowAddressOf = ({ repository, plan, environment }: Run) => ({ repository, plan: plan.name, environment });
 
 /** Scans and plan runs change nothing, so they are not shown as in progress. */
-export const isShownOnDashboard = ({ board, kind }: Pick<Run, 'board' | 'kind'>): boolean => board === true && !isReadOnly(kind);
+export const isShownOnDashboard = ({ board, kind }: Pick<Run, 'board' | 'kind'>): boolean =>
+  board === true && !isReadOnly(kind);
 
 /** Shows the run as running or paused in its rows. Idempotent. */
 export async function recordOpenRun(ports: DashboardPorts, run: Run, rests?: OpenRun['rests']): Promise<void> {
@@ -44,22 +53,33 @@ async function rowsOf({ table }: Pick<DashboardPorts, 'table'>, run: Run): Promi
 export const isNewerOpen = (known: OpenRun | undefined, open: OpenRun): boolean =>
   known !== undefined && known.run !== open.run && known.startedAt > open.startedAt;
 
-export function toOpenRun({ id, kind = 'apply', commit, startedAt, triggeredBy, options }: Run, rests?: OpenRun['rests']): OpenRun {
+export function toOpenRun(
+  { id, kind = 'apply', commit, startedAt, triggeredBy, options }: Run,
+  rests?: OpenRun['rests'],
+): OpenRun {
   const by = options.ticked?.by ?? triggeredBy;
   const named = { ...(by === undefined ? {} : { by }), ...(options.ticked ? { box: options.ticked.box } : {}) };
   return { run: id, kind, commit, startedAt, ...named, ...(rests === undefined ? {} : { rests }) };
 }
 
-const sameOpen = (a: OpenRun | undefined, b: OpenRun): boolean => a !== undefined && a.run === b.run && a.rests === b.rests && a.kind === b.kind;
+const sameOpen = (a: OpenRun | undefined, b: OpenRun): boolean =>
+  a !== undefined && a.run === b.run && a.rests === b.rests && a.kind === b.kind;
 
 /** Records a finished run in its rows, unless they have newer data. Idempotent. */
-export async function recordRunEndOnDashboard(ports: DashboardPorts & Pick<Ports, 'registry'>, run: Run, report: RunReport): Promise<void> {
+export async function recordRunEndOnDashboard(
+  ports: DashboardPorts & Pick<Ports, 'registry'>,
+  run: Run,
+  report: RunReport,
+): Promise<void> {
   if (!(await affectsDashboard(ports, run, report))) return;
   const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
   const asOf = { fence, at: report.finishedAt };
   const stacks = stacksIn(ports, report);
   const known = await rowsOf(ports, run);
-  const unknown = isDashboardRun(run) || !appliesPlan(report.kind) ? [] : [...stacks.keys()].filter((line) => known.every((at) => at.line !== line));
+  const unknown =
+    isDashboardRun(run) || !appliesPlan(report.kind)
+      ? []
+      : [...stacks.keys()].filter((line) => known.every((at) => at.line !== line));
   for (const at of [...known, ...unknown.map((line) => ({ ...rowAddressOf(run), line }))]) {
     await updateRow(ports, at, (before) => {
       const { open, ...rest } = before;
@@ -74,7 +94,10 @@ export async function recordRunEndOnDashboard(ports: DashboardPorts & Pick<Ports
 }
 
 /** The report's stack lines by id, with whether the run refreshed their live state. */
-function stacksIn({ registry }: Pick<Ports, 'registry'>, { lines, ticked }: RunReport): ReadonlyMap<string, StackRowResult> {
+function stacksIn(
+  { registry }: Pick<Ports, 'registry'>,
+  { lines, ticked }: RunReport,
+): ReadonlyMap<string, StackRowResult> {
   return new Map(
     lines.flatMap((line): [string, StackRowResult][] => {
       const stack = registry.find(line.adapter, line.op)?.stack;
@@ -102,20 +125,28 @@ function applyRunResult(before: RowContent, run: Run, report: RunReport, asOf: A
 function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: AsOf): RowPatch {
   const { status, kind } = report;
   const source = { run: run.id, commit: run.commit, asOf };
-  if (status === 'complete' && appliesPlan(kind)) return { ...applied(before, run, report, source), lastFailed: undefined };
+  if (status === 'complete' && appliesPlan(kind))
+    return { ...applied(before, run, report, source), lastFailed: undefined };
   if (status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
   if (status === 'complete' && kind === 'prune') return { lastFailed: undefined, orphans: undefined };
   if (status === 'complete' || status === 'partial') return { lastFailed: undefined };
   // A failed dashboard request does not invalidate the pending changes.
-  if (status === 'failed' && wroteNothing(report) && !failedOnDrift(report) && !isDashboardRun(run)) return { failed: { ...source, ...failureOf(report) } };
-  const unsure = leftStateUnknown(report) || (failedOnDrift(report) && !isDashboardRun(run)) ? { unsure: true as const } : {};
+  if (status === 'failed' && wroteNothing(report) && !failedOnDrift(report) && !isDashboardRun(run))
+    return { failed: { ...source, ...failureOf(report) } };
+  const unsure =
+    leftStateUnknown(report) || (failedOnDrift(report) && !isDashboardRun(run)) ? { unsure: true as const } : {};
   if (status !== 'failed' && status !== 'fenced-out') return unsure;
   const { code } = failureOf(report);
   return { ...unsure, lastFailed: { run: run.id, status, code, at: report.finishedAt } };
 }
 
 /** Updates a row after a successful apply. A dashboard request only clears the part that its checkbox covered. A repair does not change the deployed commit. */
-function applied(before: RowContent, { id, commit, triggeredBy, options: { ticked } }: Run, report: RunReport, source: NonNullable<Row['seen']>): RowPatch {
+function applied(
+  before: RowContent,
+  { id, commit, triggeredBy, options: { ticked } }: Run,
+  report: RunReport,
+  source: NonNullable<Row['seen']>,
+): RowPatch {
   const { finishedAt, drift } = report;
   const by = ticked?.by ?? triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };

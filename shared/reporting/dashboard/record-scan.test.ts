@@ -23,11 +23,19 @@ const drifted = (label: string): LineFinding['resources'][number] => ({
     key: label,
     kind: 'update',
     label,
-    fields: [{ path: 'value', before: { state: 'literal', value: 'by hand' }, after: { state: 'literal', value: 'one' } }],
+    fields: [
+      { path: 'value', before: { state: 'literal', value: 'by hand' }, after: { state: 'literal', value: 'one' } },
+    ],
   },
   firstSeen: '2026-01-06T08:00:00.000Z',
 });
-const findings = (run: string, fence: number, at: string, lines: readonly LineFinding[], more: Partial<Findings> = {}): Findings => ({
+const findings = (
+  run: string,
+  fence: number,
+  at: string,
+  lines: readonly LineFinding[],
+  more: Partial<Findings> = {},
+): Findings => ({
   run,
   repository,
   plan: 'main',
@@ -55,33 +63,59 @@ describe('recording a scan', () => {
     expect(row.drift).toMatchObject({
       digest: 'a'.repeat(64),
       counts: { changed: 1 },
-      resources: [{ line: 'a', label: 'x', kind: 'changed', firstSeen: early, fields: [{ path: 'value', before: 'one', after: 'by hand' }] }],
+      resources: [
+        {
+          line: 'a',
+          label: 'x',
+          kind: 'changed',
+          firstSeen: early,
+          fields: [{ path: 'value', before: 'one', after: 'by hand' }],
+        },
+      ],
     });
   });
 
   it('never replaces newer findings, despite clock skew (I11)', async () => {
     const harness = createHarness();
     const newer = findings('s2', 2, early, [line('a', [])]);
-    expect((await found(harness, newer, findings('s1', 1, late, [line('a', [drifted('x')])], repair('a')))).drift).toBeUndefined();
-    expect((await found(harness, findings('s3', 2, late, [line('a', [drifted('x')])], repair('a')))).drift?.run).toBe('s3');
+    expect(
+      (await found(harness, newer, findings('s1', 1, late, [line('a', [drifted('x')])], repair('a')))).drift,
+    ).toBeUndefined();
+    expect((await found(harness, findings('s3', 2, late, [line('a', [drifted('x')])], repair('a')))).drift?.run).toBe(
+      's3',
+    );
   });
 
   it('keeps the run id of unchanged drift so that its checkbox stays valid', async () => {
     const harness = createHarness();
     const first = findings('s1', 1, early, [line('a', [drifted('x')])], repair('a'));
     expect((await found(harness, first, { ...first, run: 's2', asOf: { fence: 1, at: late } })).drift?.run).toBe('s1');
-    expect((await found(harness, { ...first, run: 's3', asOf: { fence: 1, at: late }, ...repair('b') })).drift?.run).toBe('s3');
+    expect(
+      (await found(harness, { ...first, run: 's3', asOf: { fence: 1, at: late }, ...repair('b') })).drift?.run,
+    ).toBe('s3');
   });
 
   it('keeps the row and counts the failure when a read fails (R2.9)', async () => {
     const harness = createHarness();
     const problem = { code: 'PROVIDER_TIMEOUT', message: 'nothing came' } as const;
-    const failed = line('a', [drifted('x')], { looked: 'failed', failed: { step: 'check', problem, times: 3, since: early } });
-    const row = await found(harness, findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')), findings('s2', 1, late, [failed], repair('a')));
+    const failed = line('a', [drifted('x')], {
+      looked: 'failed',
+      failed: { step: 'check', problem, times: 3, since: early },
+    });
+    const row = await found(
+      harness,
+      findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')),
+      findings('s2', 1, late, [failed], repair('a')),
+    );
     expect(row.drift?.digest).toBe('a'.repeat(64));
     expect(row.check).toMatchObject({ code: 'PROVIDER_TIMEOUT', times: 3, since: early });
-    const broken = findings('s3', 1, '2026-01-06T10:00:00.000Z', [], { problem: { code: 'PLAN_MISSING', message: 'There is no plan file.' } });
-    expect(await found(harness, broken)).toMatchObject({ failed: { code: 'PLAN_MISSING' }, drift: { digest: 'a'.repeat(64) } });
+    const broken = findings('s3', 1, '2026-01-06T10:00:00.000Z', [], {
+      problem: { code: 'PLAN_MISSING', message: 'There is no plan file.' },
+    });
+    expect(await found(harness, broken)).toMatchObject({
+      failed: { code: 'PLAN_MISSING' },
+      drift: { digest: 'a'.repeat(64) },
+    });
   });
 
   it('keeps pending changes of a busy line until every line is scanned (R2.9)', async () => {
@@ -89,7 +123,11 @@ describe('recording a scan', () => {
     const { drifted: _drifted, ...wanted } = drifted('x');
     const pending = line('a', [{ ...wanted, pending: true }]);
     const first = findings('s1', 1, early, [pending, line('b', [])], { apply: { digest: 'c'.repeat(64), lines: [] } });
-    const busy = await found(harness, first, findings('s2', 1, late, [line('a', [], { looked: 'busy' }), line('b', [])]));
+    const busy = await found(
+      harness,
+      first,
+      findings('s2', 1, late, [line('a', [], { looked: 'busy' }), line('b', [])]),
+    );
     expect(busy).toMatchObject({ pending: { run: 's1', digest: 'c'.repeat(64) }, seen: { run: 's1' } });
     const seen = await found(harness, findings('s3', 1, late, [line('a', []), line('b', [])]));
     expect(seen).toMatchObject({ seen: { run: 's3' } });
@@ -101,7 +139,10 @@ describe('recording a scan', () => {
     await found(harness, findings('s1', 1, early, [line('a', [drifted('x')]), line('b', [drifted('y')])], repair('a')));
     const partly = await found(harness, findings('s2', 1, late, [line('a', [])], { partial: true }));
     expect(partly.drift?.counts).toEqual({ changed: 2 });
-    const all = await found(harness, findings('s3', 1, late, [line('a', []), line('b', [drifted('y')])], { partial: true, ...repair('b') }));
+    const all = await found(
+      harness,
+      findings('s3', 1, late, [line('a', []), line('b', [drifted('y')])], { partial: true, ...repair('b') }),
+    );
     expect(all.drift).toMatchObject({ counts: { changed: 1 }, digest: 'b'.repeat(64) });
   });
 
@@ -110,7 +151,9 @@ describe('recording a scan', () => {
     const boxes = { ...repair('a'), apply: { digest: 'c'.repeat(64), lines: [] } };
     const row = await found(createHarness(), findings('s1', 1, early, [line('a', [both, drifted('y')])], boxes));
     expect(row.drift).toMatchObject({ counts: { changed: 1 }, resources: [{ label: 'y' }] });
-    expect(row.pending?.changes).toMatchObject([{ line: 'a', change: { label: 'x' }, drifted: 'changed', firstSeen: early }]);
+    expect(row.pending?.changes).toMatchObject([
+      { line: 'a', change: { label: 'x' }, drifted: 'changed', firstSeen: early },
+    ]);
   });
 
   it('of some lines merges drift into pending changes, or marks the row uncertain (R2.6, R2.18)', async () => {
@@ -132,7 +175,11 @@ describe('recording a scan', () => {
 
   it('stores nothing without a dashboard (R2.30)', async () => {
     const harness = createHarness();
-    await recordScanOnDashboard(harness.world(), {}, findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
+    await recordScanOnDashboard(
+      harness.world(),
+      {},
+      findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')),
+    );
     expect(harness.memory.items()).toEqual([]);
   });
 });

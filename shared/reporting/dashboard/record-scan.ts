@@ -2,8 +2,23 @@ import { isWrite } from '../../model/approval/effect.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { KnownResource } from '../../model/scan/scanned-line.ts';
 import type { DashboardPorts } from '../../store/dashboard/mark-dirty.ts';
-import { type Drift, type DriftedResource, isOlder, type Pending, type PendingChange, type Source } from '../../store/dashboard/row.ts';
-import { deleteRow, type RowAddress, type RowContent, type RowPatch, readStackRows, updateRow, withoutUndefined } from '../../store/dashboard/row-store.ts';
+import {
+  type Drift,
+  type DriftedResource,
+  isOlder,
+  type Pending,
+  type PendingChange,
+  type Source,
+} from '../../store/dashboard/row.ts';
+import {
+  deleteRow,
+  type RowAddress,
+  type RowContent,
+  type RowPatch,
+  readStackRows,
+  updateRow,
+  withoutUndefined,
+} from '../../store/dashboard/row-store.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { issueKey } from '../../table/keys.ts';
 import { countByKind, countedAs, stableSource, truncateChanges, truncateToFit } from './row-changes.ts';
@@ -12,7 +27,11 @@ import { countByKind, countedAs, stableSource, truncateChanges, truncateToFit } 
  * Updates dashboard rows from a scan. Older results never replace newer ones, and a failed scan keeps the existing data. A partial scan does
  * not update pending changes, and updates drift only if it covered all lines known to have drifted.
  */
-export async function recordScanOnDashboard(ports: DashboardPorts, { board }: Pick<Run, 'board'>, findings: Findings): Promise<void> {
+export async function recordScanOnDashboard(
+  ports: DashboardPorts,
+  { board }: Pick<Run, 'board'>,
+  findings: Findings,
+): Promise<void> {
   if (!board && !(findings.problem && (await ports.table.get(issueKey(findings.repository.id))))) return;
   const { repository, plan, environment, lines } = findings;
   const at = { repository, plan, environment };
@@ -24,19 +43,32 @@ export async function recordScanOnDashboard(ports: DashboardPorts, { board }: Pi
 }
 
 /** Deletes rows of stacks removed from the plan. Their remaining resources appear as orphans in the plan's row. */
-async function deleteRemovedStacks(ports: DashboardPorts, at: RowAddress, { repository, asOf, lines }: Findings): Promise<void> {
+async function deleteRemovedStacks(
+  ports: DashboardPorts,
+  at: RowAddress,
+  { repository, asOf, lines }: Findings,
+): Promise<void> {
   const here = new Set(lines.map(({ id }) => id));
   for (const row of await readStackRows(ports.table, at)) {
-    if (!here.has(row.line) && row.open === undefined && !isOlder(asOf, row.seen?.asOf)) await deleteRow(ports, repository, row);
+    if (!here.has(row.line) && row.open === undefined && !isOlder(asOf, row.seen?.asOf))
+      await deleteRow(ports, repository, row);
   }
 }
 
 /** Narrows the findings to one stack. A tool applies its whole plan, so the row gets one checkbox: apply if changes are pending, otherwise repair. */
-function findingsForStack({ apply: _apply, repair: _repair, partial: _partial, ...findings }: Findings, line: LineFinding): Findings {
+function findingsForStack(
+  { apply: _apply, repair: _repair, partial: _partial, ...findings }: Findings,
+  line: LineFinding,
+): Findings {
   const { stack, resources, ...rest } = line;
   const box = stack?.box;
   const isPending = resources.some(({ pending }) => pending === true);
-  return { ...findings, lines: [{ ...rest, resources }], beside: [], ...(box === undefined ? {} : isPending ? { apply: box } : { repair: box }) };
+  return {
+    ...findings,
+    lines: [{ ...rest, resources }],
+    beside: [],
+    ...(box === undefined ? {} : isPending ? { apply: box } : { repair: box }),
+  };
 }
 
 function after(before: RowContent, findings: Findings): RowContent {
@@ -56,7 +88,9 @@ type UnscannedLines = ReadonlySet<string>;
 
 /** Updates pending changes from a full scan. The row counts as scanned only if every line could be read. */
 function fullScanPatch(before: RowContent, findings: Findings, source: Source, unscanned: UnscannedLines): RowPatch {
-  const pending = involvesUnscannedLine(before.pending, unscanned) ? before.pending : pendingOf(before.pending, findings, source);
+  const pending = involvesUnscannedLine(before.pending, unscanned)
+    ? before.pending
+    : pendingOf(before.pending, findings, source);
   if (unscanned.size > 0) return { pending };
   const orphans = findings.beside.filter(({ kind }) => kind === 'orphan').length;
   return { pending, seen: source, unsure: undefined, orphans: orphans === 0 ? undefined : orphans };
@@ -69,10 +103,17 @@ function fullScanPatch(before: RowContent, findings: Findings, source: Source, u
 const involvesUnscannedLine = (pending: Pending | undefined, unscanned: UnscannedLines): boolean =>
   pending !== undefined &&
   unscanned.size > 0 &&
-  (pending.more === true || (pending.counts.todo ?? 0) + (pending.counts.run ?? 0) > 0 || pending.changes.some(({ line }) => unscanned.has(line)));
+  (pending.more === true ||
+    (pending.counts.todo ?? 0) + (pending.counts.run ?? 0) > 0 ||
+    pending.changes.some(({ line }) => unscanned.has(line)));
 
 /** Clears an earlier plan failure only if every line was scanned. */
-function previewOf(before: RowContent, { lines, partial }: Findings, source: Source, unscanned: UnscannedLines): RowPatch {
+function previewOf(
+  before: RowContent,
+  { lines, partial }: Findings,
+  source: Source,
+  unscanned: UnscannedLines,
+): RowPatch {
   const line = lines.find(({ looked, failed }) => looked === 'failed' && failed?.step === 'preview');
   const problem = line?.failed?.problem;
   if (problem) return { failed: { ...source, line: line.id, code: problem.code, message: problem.message } };
@@ -86,20 +127,29 @@ function driftAndCheckOf(before: RowContent, findings: Findings, source: Source,
   if (partial && !known.every(({ line }) => scannedIds.has(line))) return {};
   const check = checkOf(lines, source) ?? (unscanned.size > 0 ? before.check : undefined);
   // With scheduled scans off, the row is the only record of earlier drift.
-  const remembered = new Set(lines.filter(({ resources }) => resources.some(({ drifted }) => drifted !== undefined)).map(({ id }) => id));
+  const remembered = new Set(
+    lines.filter(({ resources }) => resources.some(({ drifted }) => drifted !== undefined)).map(({ id }) => id),
+  );
   if (known.some(({ line }) => unscanned.has(line) && !remembered.has(line))) return { check };
-  return { drift: driftOf(before.drift, findings, source), check, ...(partial ? mergePendingDrift(before, lines) : {}) };
+  return {
+    drift: driftOf(before.drift, findings, source),
+    check,
+    ...(partial ? mergePendingDrift(before, lines) : {}),
+  };
 }
 
 /** Adds drift from a partial scan to the matching pending changes. Marks the row as uncertain if such a change is not listed. */
 function mergePendingDrift({ pending }: RowContent, lines: readonly LineFinding[]): RowPatch {
   const both = new Map(
-    lines.flatMap(({ id, resources }) => resources.filter(isPendingAndDrifted).map((one) => [nameOf(id, one.label), driftedToo(one)] as const)),
+    lines.flatMap(({ id, resources }) =>
+      resources.filter(isPendingAndDrifted).map((one) => [nameOf(id, one.label), driftedToo(one)] as const),
+    ),
   );
   const scannedIds = new Set(lines.map(({ id }) => id));
   const listed = new Set((pending?.changes ?? []).map(({ line, change }) => nameOf(line, change.label)));
   const changes = (pending?.changes ?? []).map(({ drifted, firstSeen, ...one }): PendingChange => {
-    if (!scannedIds.has(one.line)) return { ...one, ...(drifted ? { drifted } : {}), ...(firstSeen ? { firstSeen } : {}) };
+    if (!scannedIds.has(one.line))
+      return { ...one, ...(drifted ? { drifted } : {}), ...(firstSeen ? { firstSeen } : {}) };
     return { ...one, ...both.get(nameOf(one.line, one.change.label)) };
   });
   const unlisted = pending?.more !== true && [...both.keys()].some((name) => !listed.has(name));
@@ -109,17 +159,32 @@ function mergePendingDrift({ pending }: RowContent, lines: readonly LineFinding[
 const nameOf = (line: string, label: string): string => JSON.stringify([line, label]);
 
 function pendingOf(before: Pending | undefined, { lines, apply }: Findings, source: Source): Pending | undefined {
-  const changes = lines.flatMap(({ id, resources }) => resources.filter(({ pending }) => pending).flatMap((one) => changeOf(id, one)));
-  const effects = lines.flatMap(({ resources, deeds }) => [...resources.flatMap((one) => (one.pending && one.effect ? [one.effect] : [])), ...deeds]);
+  const changes = lines.flatMap(({ id, resources }) =>
+    resources.filter(({ pending }) => pending).flatMap((one) => changeOf(id, one)),
+  );
+  const effects = lines.flatMap(({ resources, deeds }) => [
+    ...resources.flatMap((one) => (one.pending && one.effect ? [one.effect] : [])),
+    ...deeds,
+  ]);
   const counts = countByKind(effects.filter(isWrite).map(countedAs));
   if (changes.length === 0 && Object.keys(counts).length === 0) return undefined;
   const { listed, more } = truncateChanges(changes);
-  return { ...stableSource(before, apply?.digest, source), ...(apply ? { digest: apply.digest } : {}), counts, changes: listed, ...more };
+  return {
+    ...stableSource(before, apply?.digest, source),
+    ...(apply ? { digest: apply.digest } : {}),
+    counts,
+    changes: listed,
+    ...more,
+  };
 }
 
-const changeOf = (line: string, { change, ...one }: KnownResource): PendingChange[] => (change ? [{ line, change, ...driftedToo(one) }] : []);
+const changeOf = (line: string, { change, ...one }: KnownResource): PendingChange[] =>
+  change ? [{ line, change, ...driftedToo(one) }] : [];
 
-const driftedToo = ({ drifted, firstSeen }: Pick<KnownResource, 'drifted' | 'firstSeen'>): Pick<PendingChange, 'drifted' | 'firstSeen'> =>
+const driftedToo = ({
+  drifted,
+  firstSeen,
+}: Pick<KnownResource, 'drifted' | 'firstSeen'>): Pick<PendingChange, 'drifted' | 'firstSeen'> =>
   drifted ? { drifted: kindOf(drifted), ...(firstSeen === undefined ? {} : { firstSeen }) } : {};
 
 const isPendingAndDrifted = ({ drifted, pending }: KnownResource): boolean => drifted !== undefined && pending === true;
@@ -127,7 +192,9 @@ const isPendingAndDrifted = ({ drifted, pending }: KnownResource): boolean => dr
 /** The drift that the repair checkbox covers. Resources that also have pending changes belong to the apply checkbox. */
 function driftOf(before: Drift | undefined, { lines, repair }: Findings, source: Source): Drift | undefined {
   const resources = lines.flatMap((line) =>
-    line.resources.filter((one) => one.drifted !== undefined && !isPendingAndDrifted(one)).map((one) => driftedOf(line, one)),
+    line.resources
+      .filter((one) => one.drifted !== undefined && !isPendingAndDrifted(one))
+      .map((one) => driftedOf(line, one)),
   );
   if (resources.length === 0) return undefined;
   const { listed, more } = truncateToFit(resources);
@@ -141,7 +208,10 @@ function driftOf(before: Drift | undefined, { lines, repair }: Findings, source:
 }
 
 /** Swaps `before` and `after`: a plan goes from live to desired, but drift is shown from desired to live. */
-function driftedOf({ id, cleanAt, lastRun }: LineFinding, { label, drifted, change, firstSeen }: KnownResource): DriftedResource {
+function driftedOf(
+  { id, cleanAt, lastRun }: LineFinding,
+  { label, drifted, change, firstSeen }: KnownResource,
+): DriftedResource {
   const fields = (change?.fields ?? []).map(({ path, before, after }) => ({
     path,
     ...(after.state === 'literal' ? { before: String(after.value) } : {}),
@@ -158,10 +228,13 @@ function driftedOf({ id, cleanAt, lastRun }: LineFinding, { label, drifted, chan
   };
 }
 
-const kindOf = (drifted: NonNullable<KnownResource['drifted']>): DriftedResource['kind'] => (drifted === 'missing' ? 'gone' : drifted);
+const kindOf = (drifted: NonNullable<KnownResource['drifted']>): DriftedResource['kind'] =>
+  drifted === 'missing' ? 'gone' : drifted;
 
 /** Summarizes failed drift checks using the line with the most consecutive failures. */
 function checkOf(lines: readonly LineFinding[], source: Source): RowContent['check'] {
-  const [worst] = lines.flatMap(({ looked, failed }) => (looked === 'failed' && failed ? [failed] : [])).toSorted((a, b) => b.times - a.times);
+  const [worst] = lines
+    .flatMap(({ looked, failed }) => (looked === 'failed' && failed ? [failed] : []))
+    .toSorted((a, b) => b.times - a.times);
   return worst && { ...source, code: worst.problem.code, times: worst.times, since: worst.since };
 }

@@ -18,15 +18,24 @@ export interface DashboardRequester {
 }
 
 /** Keeps only each user's first request. */
-export async function recordRequester(ports: Pick<BasePorts, 'table' | 'ids' | 'clock'>, run: string, requester: DashboardRequester): Promise<void> {
+export async function recordRequester(
+  ports: Pick<BasePorts, 'table' | 'ids' | 'clock'>,
+  run: string,
+  requester: DashboardRequester,
+): Promise<void> {
   const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
   await write(ports, requesterKey(run, requester.login.toLowerCase()), { put: { ...requester, ttl } }, absent);
 }
 
 /** A run's requesters, oldest first. The initiator comes from the run item, because a crash may have prevented their own record. */
-export async function readRequesters(table: Table, { id, options: { ticked } }: Pick<Run, 'id' | 'options'>): Promise<DashboardRequester[]> {
+export async function readRequesters(
+  table: Table,
+  { id, options: { ticked } }: Pick<Run, 'id' | 'options'>,
+): Promise<DashboardRequester[]> {
   const items = await table.query(runPartition(id), requesterPrefix);
-  const noted = items.map(({ login, at, tick }): DashboardRequester => ({ login: String(login), at: String(at), tick: String(tick) }));
+  const noted = items.map(
+    ({ login, at, tick }): DashboardRequester => ({ login: String(login), at: String(at), tick: String(tick) }),
+  );
   const starter = ticked ? [{ login: ticked.by, at: ticked.at, tick: ticked.tick }] : [];
   const requesters = [...starter, ...noted.filter(({ login }) => login.toLowerCase() !== ticked?.by.toLowerCase())];
   return requesters.sort((a, b) => (a.at === b.at ? (a.login < b.login ? -1 : 1) : a.at < b.at ? -1 : 1));
@@ -42,5 +51,9 @@ export async function recordRequesterApprovals(
   request: Pick<ApprovalRequest, 'digest' | 'q'>,
 ): Promise<void> {
   for (const { login, at, tick } of await readRequesters(ports.table, run))
-    await recordDecision(ports, { ...request, run: run.id }, { verdict: 'approve', person: { name: login, through: 'tick' }, at, told: tick });
+    await recordDecision(
+      ports,
+      { ...request, run: run.id },
+      { verdict: 'approve', person: { name: login, through: 'tick' }, at, told: tick },
+    );
 }

@@ -11,17 +11,25 @@ import { affectsDashboard } from './record-run.ts';
  * Starts a scan if the run left the row's state unknown. Call after releasing the lease, or the scan's results are discarded. The scan id
  * derives from the run id, so this is idempotent.
  */
-export async function rescanAfterRun(ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>, run: Run, report: RunReport): Promise<void> {
+export async function rescanAfterRun(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
+  run: Run,
+  report: RunReport,
+): Promise<void> {
   const removed = report.status === 'complete' && invalidatesRow(report);
   if (!removed && !leftStateUnknown(report) && !isBlockedByDrift(run, report)) return;
   if (await affectsDashboard(ports, run, report)) await rescanRow(ports, run);
 }
 
 /** The scan costs no more than the blocked run would have. Dashboard requests start their own rescan. */
-const isBlockedByDrift = ({ options }: Run, report: RunReport): boolean => failedOnDrift(report) && options.ticked === undefined;
+const isBlockedByDrift = ({ options }: Run, report: RunReport): boolean =>
+  failedOnDrift(report) && options.ticked === undefined;
 
 /** Repeats {@link rescanAfterRun} from the stored report, in case a crash interrupted it. */
-export async function rescanFromStoredReport(ports: BasePorts & Pick<Ports, 'objects' | 'codeHost'>, run: Run): Promise<void> {
+export async function rescanFromStoredReport(
+  ports: BasePorts & Pick<Ports, 'objects' | 'codeHost'>,
+  run: Run,
+): Promise<void> {
   if (run.report === undefined || (!run.board && !isRemoval(run.kind) && run.kind !== 'recover')) return;
   const stored = await ports.objects.get(run.report);
   if (stored) await rescanAfterRun(ports, run, JSON.parse(stored.body) as RunReport);
@@ -34,7 +42,13 @@ export async function rescanRow(
 ): Promise<void> {
   const person = options.ticked?.by;
   const scan = { by: 'person', slot: id, ...(person === undefined ? {} : { person }) } as const;
-  await startScan(ports, { repository, plan: { name: plan.name, path: plan.path }, environment, commit: (await tipOf(ports, repository)) ?? commit, scan });
+  await startScan(ports, {
+    repository,
+    plan: { name: plan.name, path: plan.path },
+    environment,
+    commit: (await tipOf(ports, repository)) ?? commit,
+    scan,
+  });
 }
 
 async function tipOf(ports: Pick<Ports, 'codeHost'>, repository: Run['repository']): Promise<string | undefined> {

@@ -5,8 +5,14 @@ import { isDestructiveChange, type Pending, type PendingChange, type Source } fr
 const maxListLength = 60_000;
 
 /** Keeps the original run id while the digest is unchanged, so that checkboxes in open browser tabs stay valid. */
-export const stableSource = (before: (Source & { readonly digest?: string }) | undefined, digest: string | undefined, now: Source): Source =>
-  before !== undefined && digest !== undefined && before.digest === digest ? { run: before.run, commit: now.commit, asOf: now.asOf } : now;
+export const stableSource = (
+  before: (Source & { readonly digest?: string }) | undefined,
+  digest: string | undefined,
+  now: Source,
+): Source =>
+  before !== undefined && digest !== undefined && before.digest === digest
+    ? { run: before.run, commit: now.commit, asOf: now.asOf }
+    : now;
 
 export function countByKind<Kind extends string>(kinds: readonly Kind[]): Partial<Record<Kind, number>> {
   const counts: Partial<Record<Kind, number>> = {};
@@ -15,11 +21,16 @@ export function countByKind<Kind extends string>(kinds: readonly Kind[]): Partia
 }
 
 /** Puts destructive changes first so that they are truncated last. */
-export const truncateChanges = (changes: readonly PendingChange[]): { readonly listed: readonly PendingChange[]; readonly more: { readonly more?: true } } =>
+export const truncateChanges = (
+  changes: readonly PendingChange[],
+): { readonly listed: readonly PendingChange[]; readonly more: { readonly more?: true } } =>
   truncateToFit([...changes.filter(isDestructiveChange), ...changes.filter((one) => !isDestructiveChange(one))]);
 
 /** Keeps the leading items that fit in a row and sets `more` if any were dropped. */
-export function truncateToFit<T>(all: readonly T[]): { readonly listed: readonly T[]; readonly more: { readonly more?: true } } {
+export function truncateToFit<T>(all: readonly T[]): {
+  readonly listed: readonly T[];
+  readonly more: { readonly more?: true };
+} {
   let room = maxListLength;
   const end = all.findIndex((one) => {
     room -= JSON.stringify(one).length;

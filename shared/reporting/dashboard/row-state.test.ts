@@ -19,7 +19,13 @@ async function scanned(harness: Harness): Promise<void> {
   const commit = harness.code.tips.get('main') ?? '';
   slots += 1;
   const scan = { by: 'schedule', slot: `slot ${slots}` } as const;
-  await startScan(harness.world(), { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'staging', commit, scan });
+  await startScan(harness.world(), {
+    repository,
+    plan: { name: 'main', path: 'release.plan.yaml' },
+    environment: 'staging',
+    commit,
+    scan,
+  });
   await harness.quiet();
 }
 
@@ -53,7 +59,11 @@ describe('a row', () => {
       await scanned(harness);
       harness.provider.faults.clear();
       const [row] = rowsNow(harness);
-      expect(row).toMatchObject({ pending: before?.pending, seen: before?.seen, check: { code: 'PROVIDER_AUTH', times } });
+      expect(row).toMatchObject({
+        pending: before?.pending,
+        seen: before?.seen,
+        check: { code: 'PROVIDER_AUTH', times },
+      });
       expect(bodyNow(harness)).toContain('### Pending (1)');
       expect(bodyNow(harness)).toContain('with `PROVIDER_AUTH`. This row may be out of date.');
       expect(bodyNow(harness)).toContain(`digest="${before?.pending?.digest}"`);
@@ -66,7 +76,11 @@ describe('a row', () => {
   it('is not in sync if its first scan failed (R2.9)', async () => {
     const harness = benchWithScans();
     await pushed(harness, 'one', released);
-    await harness.memory.table.write({ pk: `DASH#${repository.id}`, sk: 'ROW#main#staging' }, { remove: ['seen', 'applied'] }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: `DASH#${repository.id}`, sk: 'ROW#main#staging' },
+      { remove: ['seen', 'applied'] },
+      { is: 'always' },
+    );
     harness.provider.faults.fail(() => true, refused, 500);
     await scanned(harness);
     expect(stateNow(harness)).toBe('unknown');
@@ -100,7 +114,13 @@ describe('a row', () => {
   it('is rescanned exactly once when a crash interrupts the end of a run (P1)', async () => {
     const harness = harnessWithDashboard();
     await pushed(harness, 'one', released);
-    const id = await harness.command({ intent: 'destroy', commit: 'one', environment: 'staging', scope: 'main', branch: 'main' });
+    const id = await harness.command({
+      intent: 'destroy',
+      commit: 'one',
+      environment: 'staging',
+      scope: 'main',
+      branch: 'main',
+    });
     await harness.quiet();
     const looks = () => harness.memory.items().filter(({ sk, kind }) => sk === 'META' && kind === 'drift');
     const [look, ...others] = looks();
@@ -184,7 +204,9 @@ describe('a row', () => {
     const harness = benchWithScans();
     await pushed(harness, 'one', released);
     await pushed(harness, 'two', released.slice(0, 1));
-    expect(bodyNow(harness)).toContain('🧹 1 resource is no longer in the plan. Run `lockkeeper prune --env staging --branch main` to list it.');
+    expect(bodyNow(harness)).toContain(
+      '🧹 1 resource is no longer in the plan. Run `lockkeeper prune --env staging --branch main` to list it.',
+    );
     await scanned(harness);
     expect(rowsNow(harness)[0]?.orphans).toBe(1);
     await pushed(harness, 'three', released);

@@ -11,7 +11,14 @@ const before = {
 };
 const run = (more: object = {}) => ({ id: 'r2', commit: 'c2', options: {}, ...more }) as unknown as Run;
 const report = (more: object = {}) =>
-  ({ kind: 'apply', status: 'complete', finishedAt: '2026-01-02T00:00:00Z', lines: [], drift: [], ...more }) as unknown as RunReport;
+  ({
+    kind: 'apply',
+    status: 'complete',
+    finishedAt: '2026-01-02T00:00:00Z',
+    lines: [],
+    drift: [],
+    ...more,
+  }) as unknown as RunReport;
 const end = (status: string, live = true, problem?: object) => ({
   line: { id: 'net', status, ...(problem ? { problem } : {}) } as unknown as LineReport,
   live,
@@ -20,7 +27,10 @@ const after = (...[one, of = run(), told = report()]: [ReturnType<typeof end> | 
   withoutUndefined({ ...before, ...stackResultPatch(before, of, told, source, one) });
 
 it('a refreshed stack is in sync after an apply', () => {
-  expect(after(end('applied'))).toEqual({ seen: source, applied: { run: 'r2', commit: 'c2', at: '2026-01-02T00:00:00Z' } });
+  expect(after(end('applied'))).toEqual({
+    seen: source,
+    applied: { run: 'r2', commit: 'c2', at: '2026-01-02T00:00:00Z' },
+  });
 });
 
 it('an unrefreshed stack keeps its drift but loses the checkbox (R2.10)', () => {
@@ -31,7 +41,11 @@ it('an unrefreshed stack keeps its drift but loses the checkbox (R2.10)', () => 
 });
 
 it('a failed apply marks the stack uncertain, regardless of other lines', () => {
-  expect(after(end('failed', true, { code: 'TOOL_FAILED', message: 'x' }))).toMatchObject({ ...before, unsure: true, lastFailed: { code: 'TOOL_FAILED' } });
+  expect(after(end('failed', true, { code: 'TOOL_FAILED', message: 'x' }))).toMatchObject({
+    ...before,
+    unsure: true,
+    lastFailed: { code: 'TOOL_FAILED' },
+  });
 });
 
 it('a plan failure is recorded, except for blocked dependencies and dashboard requests (R2.22)', () => {

@@ -15,7 +15,13 @@ export interface StackRowResult {
 }
 
 /** Updates a stack's row from its own line's result. A stack missing from the report keeps its data, unless the run invalidated all rows. */
-export function stackResultPatch(before: RowContent, run: Run, report: RunReport, source: Source, end: StackRowResult | undefined): RowPatch {
+export function stackResultPatch(
+  before: RowContent,
+  run: Run,
+  report: RunReport,
+  source: Source,
+  end: StackRowResult | undefined,
+): RowPatch {
   if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
   if (!end || !appliesPlan(report.kind)) return {};
   // What a scan found stays until the tool runs again.
@@ -25,7 +31,10 @@ export function stackResultPatch(before: RowContent, run: Run, report: RunReport
   switch (status) {
     case 'applied':
     case 'unchanged':
-      return { ...done(run, report, source), ...(end.live ? { drift: undefined, check: undefined } : keepDriftWithoutCheckbox(before)) };
+      return {
+        ...done(run, report, source),
+        ...(end.live ? { drift: undefined, check: undefined } : keepDriftWithoutCheckbox(before)),
+      };
     case 'failed':
     case 'rolled_back':
     case 'rollback_failed':
@@ -33,14 +42,20 @@ export function stackResultPatch(before: RowContent, run: Run, report: RunReport
     case 'error':
     case 'blocked':
       // A failed dashboard request does not invalidate the pending changes, and a failed dependency is reported in its own row.
-      return isDashboardRun(run) || code === 'DEPENDENCY_BLOCKED' ? {} : { failed: { ...source, code, message: problem?.message ?? 'The run failed.' } };
+      return isDashboardRun(run) || code === 'DEPENDENCY_BLOCKED'
+        ? {}
+        : { failed: { ...source, code, message: problem?.message ?? 'The run failed.' } };
     default:
       return {};
   }
 }
 
 /** A repair restores earlier values, so it does not change the deployed commit. */
-function done({ id, commit, triggeredBy, options: { ticked } }: Run, { finishedAt }: RunReport, source: Source): RowPatch {
+function done(
+  { id, commit, triggeredBy, options: { ticked } }: Run,
+  { finishedAt }: RunReport,
+  source: Source,
+): RowPatch {
   const by = ticked?.by ?? triggeredBy;
   const done = { run: id, at: finishedAt, ...(by === undefined ? {} : { by }) };
   return {

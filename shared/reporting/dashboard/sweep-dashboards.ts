@@ -2,11 +2,17 @@ import { controlFormat } from '../../../events/control-format.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 
 /** Requeues dashboard updates and requests that have been stalled since `before` (epoch ms). */
-export async function sweepDashboards({ table, queues }: Pick<BasePorts, 'table' | 'queues'>, before: number): Promise<{ readonly dashboards?: number }> {
-  const listStalled = async (status: string) => table.list({ index: 'due', partition: status, atMost: new Date(before).toISOString() });
+export async function sweepDashboards(
+  { table, queues }: Pick<BasePorts, 'table' | 'queues'>,
+  before: number,
+): Promise<{ readonly dashboards?: number }> {
+  const listStalled = async (status: string) =>
+    table.list({ index: 'due', partition: status, atMost: new Date(before).toISOString() });
   const [unshown, ticked] = [await listStalled('unshown'), await listStalled('ticked')];
-  for (const { id } of unshown) await queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: String(id) });
-  for (const { sk, repository } of ticked) await queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: sk, group: String(repository) });
+  for (const { id } of unshown)
+    await queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: String(id) });
+  for (const { sk, repository } of ticked)
+    await queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: sk, group: String(repository) });
   const dashboards = unshown.length + ticked.length;
   return dashboards === 0 ? {} : { dashboards };
 }

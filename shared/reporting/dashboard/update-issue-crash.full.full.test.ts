@@ -15,7 +15,11 @@ async function setUp(harness: Harness): Promise<void> {
 async function unauthorizedEdit(harness: Harness): Promise<void> {
   await edited(harness, 'eve', (body) => `${selecting('rescan')(body)}\r\nhello`);
   await harness.quiet();
-  for (let times = 0; times < 6 && (issueNow(harness).dirty !== undefined || requestsNow(harness).some(({ state }) => state === 'asked')); times += 1)
+  for (
+    let times = 0;
+    times < 6 && (issueNow(harness).dirty !== undefined || requestsNow(harness).some(({ state }) => state === 'asked'));
+    times += 1
+  )
     await harness.sweep();
   expect(requestsNow(harness)).toMatchObject([{ box: 'rescan', by: { login: 'eve' }, state: 'refused', told: true }]);
   expect(issueNow(harness).dirty).toBeUndefined();
@@ -25,4 +29,8 @@ async function unauthorizedEdit(harness: Harness): Promise<void> {
   expect(told).toHaveLength(1);
 }
 
-sweepFaults('taken in and the body rebuilt, wherever one fault falls (I10, I11)', { 'an edit of the dashboard': unauthorizedEdit }, { first: setUp });
+sweepFaults(
+  'taken in and the body rebuilt, wherever one fault falls (I10, I11)',
+  { 'an edit of the dashboard': unauthorizedEdit },
+  { first: setUp },
+);

@@ -71,7 +71,12 @@ describe('the dashboard issue', () => {
     const harness = harnessWithDashboard();
     await pushed(harness, 'one', changes);
     const body = bodyNow(harness);
-    for (const change of [() => '', (now: string) => now.slice(0, 60), (now: string) => `${now}\r\nhello`, (now: string) => now.replace('In sync', 'Broken')]) {
+    for (const change of [
+      () => '',
+      (now: string) => now.slice(0, 60),
+      (now: string) => `${now}\r\nhello`,
+      (now: string) => now.replace('In sync', 'Broken'),
+    ]) {
       await edited(harness, 'kim', change);
       await harness.quiet();
       expect(bodyNow(harness)).toBe(body);
@@ -94,7 +99,9 @@ describe('the dashboard issue', () => {
     const { number } = theIssue(harness);
     setPolicy(harness, '{}', '{enabled: false}');
     await pushed(harness, 'two', changes);
-    expect(bodyNow(harness)).toMatch(/\*\*This dashboard is disabled\*\* as of 2026-\d\d-\d\d \d\d:\d\d UTC and .* `lockkeeper.yaml` on `main`/);
+    expect(bodyNow(harness)).toMatch(
+      /\*\*This dashboard is disabled\*\* as of 2026-\d\d-\d\d \d\d:\d\d UTC and .* `lockkeeper.yaml` on `main`/,
+    );
     expect(boxesNow(harness)).toEqual([]);
     const { writes } = harness.code.issues;
     await pushed(harness, 'three', changes);
@@ -154,7 +161,13 @@ describe('the dashboard issue', () => {
     const harness = harnessWithDashboard();
     await pushed(harness, 'one', changes);
     const plan = { name: 'main', path: 'release.plan.yaml' };
-    const id = await startScan(harness.world(), { repository, plan, environment: 'staging', commit: commitOf('one'), scan: { by: 'person', slot: 's' } });
+    const id = await startScan(harness.world(), {
+      repository,
+      plan,
+      environment: 'staging',
+      commit: commitOf('one'),
+      scan: { by: 'person', slot: 's' },
+    });
     await harness.memory.table.write({ pk: `RUN#${id}`, sk: 'META' }, { set: { board: true } }, { is: 'always' });
     const begun = harness.queues.take() as Queued;
     await harness.memory.table.write(
@@ -203,7 +216,14 @@ describe('the dashboard issue', () => {
     const harness = harnessWithDashboard();
     await pushed(harness, 'one', changes);
     const other = harness.code.issues.open('mallory', 'lockkeeper', bodyNow(harness));
-    await harness.happens({ format: 7, event: 'issues', action: 'edited', repository, sender: { login: 'mallory', type: 'User' }, issue: { number: other } });
+    await harness.happens({
+      format: 7,
+      event: 'issues',
+      action: 'edited',
+      repository,
+      sender: { login: 'mallory', type: 'User' },
+      issue: { number: other },
+    });
     await harness.memory.table.write({ pk: 'DASH#7101', sk: 'ISSUE' }, { remove: ['number'] }, { is: 'always' });
     await markDashboardDirty(harness.world(), repository);
     await harness.quiet();
@@ -266,8 +286,17 @@ describe('the dashboard issue', () => {
     const harness = harnessWithDashboard();
     await pushed(harness, 'one', changes);
     const policy = policyFrom('version: 1\nenvironments: {staging: {}}\n');
-    const word = (start: string) => ({ by: { name: 'ada', through: 'github' as const }, start, at: new Date(harness.clock.now()).toISOString() });
-    await setFreeze(harness.world(), { policy, repository, environment: 'staging' }, { until: '2h', reason: 'the fair' }, word('freeze'));
+    const word = (start: string) => ({
+      by: { name: 'ada', through: 'github' as const },
+      start,
+      at: new Date(harness.clock.now()).toISOString(),
+    });
+    await setFreeze(
+      harness.world(),
+      { policy, repository, environment: 'staging' },
+      { until: '2h', reason: 'the fair' },
+      word('freeze'),
+    );
     await harness.quiet();
     expect(bodyNow(harness)).toMatch(/\n🧊 `staging` is frozen until [-0-9: ]+ UTC by `ada`: the fair\.\n/);
     await setFreeze(harness.world(), { policy, repository, environment: 'staging' }, 'thaw', word('thaw'));
@@ -297,7 +326,10 @@ describe('the dashboard issue', () => {
     harness.clock.advance(5000);
     await markDashboardDirty(harness.world(), repository);
     const { writes } = harness.code.issues;
-    const both = await Promise.allSettled([updateDashboardIssue(harness.world(), repository.id), updateDashboardIssue(harness.world(), repository.id)]);
+    const both = await Promise.allSettled([
+      updateDashboardIssue(harness.world(), repository.id),
+      updateDashboardIssue(harness.world(), repository.id),
+    ]);
     expect(both.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
     expect(both.find((one) => one.status === 'rejected')?.reason).toBeInstanceOf(RetryLater);
     await harness.quiet();
@@ -377,7 +409,10 @@ describe('a dashboard request', () => {
     await edited(harness, 'kim', selecting('rescan'));
     harness.code.issues.edit(theIssue(harness).number, 'lee', selecting('apply'));
     await harness.quiet();
-    expect(Object.fromEntries(requestsNow(harness).map(({ box, by }) => [box, by?.login]))).toEqual({ rescan: 'kim', apply: 'lee' });
+    expect(Object.fromEntries(requestsNow(harness).map(({ box, by }) => [box, by?.login]))).toEqual({
+      rescan: 'kim',
+      apply: 'lee',
+    });
   });
 
   it('is not lost between the read and write of the issue', async () => {
@@ -485,7 +520,8 @@ describe('a dashboard request', () => {
     await edited(
       harness,
       'kim',
-      (body) => `${body}\n${`- [x] all <!-- lockkeeper:apply plan="main" env="nowhere" run="r" digest="${'e'.repeat(64)}" no="0" -->`}`,
+      (body) =>
+        `${body}\n${`- [x] all <!-- lockkeeper:apply plan="main" env="nowhere" run="r" digest="${'e'.repeat(64)}" no="0" -->`}`,
     );
     await harness.quiet();
     expect(requestsNow(harness)).toEqual([]);

@@ -30,12 +30,16 @@ import { countIssueWrite, nextWriteAt } from './rate-limit.ts';
  * harmless, because an up-to-date body is not rewritten.
  * @throws RetryLater if another writer has the claim or the rate limit applies.
  */
-export async function updateDashboardIssue(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>, repositoryId: string): Promise<void> {
+export async function updateDashboardIssue(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  repositoryId: string,
+): Promise<void> {
   const item = issueItemOf(await ports.table.get(issueKey(repositoryId)));
   if (item?.dirty === undefined) return;
   const now = ports.clock.now();
   const due = Math.max(nextWriteAt(item, now), item.writing === undefined ? 0 : item.writing + 2 * ports.timing.skew);
-  if (due > now) throw new RetryLater('a dashboard update is in progress or has just finished', (due - now) / 1000, 'claimed');
+  if (due > now)
+    throw new RetryLater('a dashboard update is in progress or has just finished', (due - now) / 1000, 'claimed');
   const claimed = await claim(ports, item, now);
   try {
     const shown = await publish(ports, claimed);
@@ -48,7 +52,8 @@ export async function updateDashboardIssue(ports: BasePorts & Pick<Ports, 'codeH
 
 /** Stops a stalled writer from overwriting a newer body. @throws RetryLater if the claim could expire during the write. */
 function assertClaimValid({ clock, timing }: Pick<Ports, 'clock' | 'timing'>, { writing = 0 }: IssueItem): void {
-  if (clock.now() + timing.httpTimeout > writing) throw new RetryLater('the claim on the dashboard update is about to expire', 0);
+  if (clock.now() + timing.httpTimeout > writing)
+    throw new RetryLater('the claim on the dashboard update is about to expire', 0);
 }
 
 /** Delay before checking an unattributed or unfinished request again. */
@@ -56,7 +61,9 @@ const pollSeconds = 60;
 /** How long a dashboard that was turned off polls for the end of a request, ms. Then it stays marked for the sweep. */
 const maxRequestPollMs = 60 * 60_000;
 
-type UpdateResult = Partial<Pick<IssueItem, 'number' | 'looked' | 'problem' | 'wroteAt' | 'hour' | 'writes' | 'off'>> & {
+type UpdateResult = Partial<
+  Pick<IssueItem, 'number' | 'looked' | 'problem' | 'wroteAt' | 'hour' | 'writes' | 'off'>
+> & {
   readonly retry?: 'soon' | 'sweep';
 };
 
@@ -64,12 +71,20 @@ async function claim(ports: Pick<Ports, 'table' | 'ids' | 'timing'>, item: Issue
   const writing = now + ports.timing.functionTimeout + claimMargin;
   const unmoved = item.version === undefined ? present : equal('version', item.version);
   // mutation-point: dashboard.claim
-  const result = await write(ports, issueKey(item.repository.id), (version) => ({ set: { writing, version } }), all(has('dirty'), unmoved));
+  const result = await write(
+    ports,
+    issueKey(item.repository.id),
+    (version) => ({ set: { writing, version } }),
+    all(has('dirty'), unmoved),
+  );
   if (!result.won) throw new RetryLater('another worker claimed the dashboard update', 1, 'claimed');
   return { ...item, writing, version: result.writeId };
 }
 
-async function publish(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>, item: IssueItem): Promise<UpdateResult> {
+async function publish(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  item: IssueItem,
+): Promise<UpdateResult> {
   const { issues } = ports.codeHost;
   const repository = await ports.codeHost.repository(item.repository);
   if (!issues) return {};
@@ -84,7 +99,10 @@ async function publish(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' |
     const off = new Date(ports.clock.now()).toISOString();
     if (!isOn && !issue) return { off };
     if (issue && (await isNewer(issues, repository, issue))) {
-      ports.log.warn('skipping the dashboard update: a newer Lockkeeper version wrote the issue', { repository: repository.id, issue: issue.number });
+      ports.log.warn('skipping the dashboard update: a newer Lockkeeper version wrote the issue', {
+        repository: repository.id,
+        issue: issue.number,
+      });
       return { number: issue.number };
     }
     const { requests, looked } =
@@ -98,7 +116,9 @@ async function publish(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' |
       ? renderDisabledDashboard({ at: off, branch: repository.defaultBranch, stack: ports.stackName })
       : renderDashboard(await loadDashboard(ports, repository, policy, current));
     assertClaimValid(ports, item);
-    const savedIssue = issue ? await rewrite(issues, repository, issue, { body, title: policy.dashboard.title }) : await createDashboardIssue(finding, body);
+    const savedIssue = issue
+      ? await rewrite(issues, repository, issue, { body, title: policy.dashboard.title })
+      : await createDashboardIssue(finding, body);
     const number = issue?.number ?? (savedIssue as Issue).number;
     await notifyRequesters(ports, { repository, number }, current);
     await closeDashboardRequests(ports, current);
@@ -116,7 +136,10 @@ async function publish(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' |
 }
 
 /** Returns undefined if the policy is invalid. The run for the commit that fixes it marks the dashboard dirty again. */
-async function policyOrNone(ports: Pick<Ports, 'codeHost' | 'log' | 'timing'>, repository: Repository): Promise<Policy | undefined> {
+async function policyOrNone(
+  ports: Pick<Ports, 'codeHost' | 'log' | 'timing'>,
+  repository: Repository,
+): Promise<Policy | undefined> {
   try {
     const policy = await loadPolicy(ports, repository);
     return policy;
@@ -139,8 +162,16 @@ async function isNewer(issues: HostIssues, repository: Repository, { number, bod
 const isNewerBody = (body: string): boolean => (parseDashboardVersion(body) ?? 0) > markerVersion;
 
 /** Writes the body and title if they changed. If the issue was deleted, the retry creates a new one. */
-async function rewrite(issues: HostIssues, repository: Repository, issue: Issue, wanted: { readonly body: string; readonly title: string }): Promise<boolean> {
-  const change = { ...(issue.body === wanted.body ? {} : { body: wanted.body }), ...(issue.title === wanted.title ? {} : { title: wanted.title }) };
+async function rewrite(
+  issues: HostIssues,
+  repository: Repository,
+  issue: Issue,
+  wanted: { readonly body: string; readonly title: string },
+): Promise<boolean> {
+  const change = {
+    ...(issue.body === wanted.body ? {} : { body: wanted.body }),
+    ...(issue.title === wanted.title ? {} : { title: wanted.title }),
+  };
   if (Object.keys(change).length === 0) return false;
   if (await issues.write(repository, issue.number, change)) return true;
   throw new RetryLater(`issue #${issue.number} no longer exists`, debounceSeconds);
@@ -151,10 +182,18 @@ const whileAccessIsLost = ({ clock }: Pick<Ports, 'clock'>, { since }: IssueItem
   since !== undefined && clock.now() - Date.parse(since) <= republishForMs ? { retry: 'sweep' } : {};
 
 /** Records ISSUES_OFF instead of failing. If issues are turned off, only the next change tries again. */
-function handleIssuesDisabled(ports: Pick<Ports, 'redactor' | 'clock' | 'log'>, item: IssueItem, error: unknown): UpdateResult {
+function handleIssuesDisabled(
+  ports: Pick<Ports, 'redactor' | 'clock' | 'log'>,
+  item: IssueItem,
+  error: unknown,
+): UpdateResult {
   const { code, message, details } = problemOf(error);
   if (!(error instanceof LockkeeperError) || code !== 'ISSUES_OFF') throw error;
-  ports.log.warn('cannot write the dashboard issue', { repository: item.repository.id, code, why: ports.redactor.mask(message) });
+  ports.log.warn('cannot write the dashboard issue', {
+    repository: item.repository.id,
+    code,
+    why: ports.redactor.mask(message),
+  });
   const problem = { code, since: item.problem?.since ?? new Date(ports.clock.now()).toISOString() };
   return { problem, ...(details?.['status'] === 403 && whileAccessIsLost(ports, item)) };
 }
@@ -170,7 +209,10 @@ async function finish(
   { retry, ...shown }: UpdateResult,
 ): Promise<void> {
   const key = issueKey(claimed.repository.id);
-  const over = [...(shown.problem ? [] : ['problem']), ...(shown.off === undefined && shown.number !== undefined ? ['off'] : [])];
+  const over = [
+    ...(shown.problem ? [] : ['problem']),
+    ...(shown.off === undefined && shown.number !== undefined ? ['off'] : []),
+  ];
   const ours = equal('version', claimed.version as string);
   if (!retry) {
     const done = await write(
@@ -182,19 +224,38 @@ async function finish(
     );
     if (done.won) return;
   }
-  const freed = await write(ports, key, (version) => ({ set: { ...shown, version }, remove: ['writing', ...over] }), ours);
+  const freed = await write(
+    ports,
+    key,
+    (version) => ({ set: { ...shown, version }, remove: ['writing', ...over] }),
+    ours,
+  );
   if (!freed.won) return recoverFromLostClaim(ports, claimed);
   if (retry === 'sweep') return;
-  await ports.queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: claimed.repository.id }, retry ? pollSeconds : debounceSeconds);
+  await ports.queues.control(
+    { format: controlFormat.dashboard, look: 'dashboard', group: claimed.repository.id },
+    retry ? pollSeconds : debounceSeconds,
+  );
 }
 
-async function releaseClaim(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, claimed: IssueItem): Promise<void> {
-  const freed = await write(ports, issueKey(claimed.repository.id), { remove: ['writing'] }, equal('version', claimed.version as string));
+async function releaseClaim(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  claimed: IssueItem,
+): Promise<void> {
+  const freed = await write(
+    ports,
+    issueKey(claimed.repository.id),
+    { remove: ['writing'] },
+    equal('version', claimed.version as string),
+  );
   if (!freed.won) await recoverFromLostClaim(ports, claimed);
 }
 
 /** Forgets the issue number only if a duplicate may have been created. Otherwise the number is kept, since it works even if the label was removed. */
-async function recoverFromLostClaim(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, { repository, number }: IssueItem): Promise<void> {
+async function recoverFromLostClaim(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  { repository, number }: IssueItem,
+): Promise<void> {
   if (number === undefined) await write(ports, issueKey(repository.id), { remove: ['number'] }, present);
   await markDashboardDirty(ports, repository);
 }

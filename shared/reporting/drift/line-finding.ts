@@ -21,14 +21,24 @@ export function buildLineFinding({ run, line, known, ledger }: FindingInput): Li
   const { id, adapter, op } = line.spec;
   const lastRun = ledger?.lastRun ?? known?.lastRun;
   const base = { id, adapter, op, deeds: [], ...(lastRun === undefined ? {} : { lastRun }), ...stackOf(line) };
-  const previous = { resources: known?.drifted ?? [], ...(known?.cleanAt === undefined ? {} : { cleanAt: known.cleanAt }) };
+  const previous = {
+    resources: known?.drifted ?? [],
+    ...(known?.cleanAt === undefined ? {} : { cleanAt: known.cleanAt }),
+  };
   if (isOlder(run, known)) return { ...base, looked: 'busy', ...previous };
   const problem = isFailed(line) ? line.result?.problem : undefined;
   if (problem) return { ...base, looked: 'failed', ...previous, failed: countFailure(run, known, line, problem) };
   const scanned = line.result?.scanned;
   if (scanned?.looked === 'cannot')
-    return { ...base, looked: 'cannot', resources: [], deeds: scanned.deeds ?? [], ...(scanned.waits === undefined ? {} : { waits: scanned.waits }) };
-  if (!scanned || scanned.looked === 'busy') return { ...base, looked: 'busy', ...previous, ...(known?.failed ? { failed: known.failed } : {}) };
+    return {
+      ...base,
+      looked: 'cannot',
+      resources: [],
+      deeds: scanned.deeds ?? [],
+      ...(scanned.waits === undefined ? {} : { waits: scanned.waits }),
+    };
+  if (!scanned || scanned.looked === 'busy')
+    return { ...base, looked: 'busy', ...previous, ...(known?.failed ? { failed: known.failed } : {}) };
   return { ...base, looked: 'yes', ...mergeResources(run, known, scanned) };
 }
 
@@ -40,9 +50,11 @@ const stackOf = ({ spec, result }: FindingInput['line']): Pick<LineFinding, 'sta
 };
 
 /** Whether the stored state comes from a different run that started later. */
-const isOlder = (run: FindingInput['run'], known: DriftState | undefined): boolean => known !== undefined && known.run !== run.id && known.at > run.startedAt;
+const isOlder = (run: FindingInput['run'], known: DriftState | undefined): boolean =>
+  known !== undefined && known.run !== run.id && known.at > run.startedAt;
 
-const isFailed = ({ result }: FindingInput['line']): boolean => result?.status === 'error' || result?.status === 'blocked';
+const isFailed = ({ result }: FindingInput['line']): boolean =>
+  result?.status === 'error' || result?.status === 'blocked';
 
 function countFailure(
   run: FindingInput['run'],
@@ -64,9 +76,14 @@ function mergeResources(
 ): Pick<LineFinding, 'resources' | 'cleanAt' | 'news'> {
   const before = new Map((known?.drifted ?? []).map((one) => [one.key, one]));
   const told = new Set(known?.told ?? []);
-  const all = resources.map((one): KnownResource => (one.drifted ? { ...one, firstSeen: before.get(one.key)?.firstSeen ?? run.startedAt } : one));
+  const all = resources.map(
+    (one): KnownResource =>
+      one.drifted ? { ...one, firstSeen: before.get(one.key)?.firstSeen ?? run.startedAt } : one,
+  );
   const drifted = all.filter((one) => one.drifted !== undefined);
-  const news = drifted.flatMap(({ fingerprint }) => (fingerprint !== undefined && !told.has(fingerprint) ? [fingerprint] : []));
+  const news = drifted.flatMap(({ fingerprint }) =>
+    fingerprint !== undefined && !told.has(fingerprint) ? [fingerprint] : [],
+  );
   const cleanAt = drifted.length === 0 ? run.startedAt : known?.cleanAt;
   return { resources: all, ...(cleanAt === undefined ? {} : { cleanAt }), ...(news.length > 0 ? { news } : {}) };
 }

@@ -16,7 +16,12 @@ const purpose = 'drift';
  * the dashboard issue.
  * @returns whether delivery succeeded. If not, the next scan reports the drift again.
  */
-export async function notifyNewDrift(ports: Ports, run: Run, findings: Findings, newDrift: readonly LineFinding[]): Promise<boolean> {
+export async function notifyNewDrift(
+  ports: Ports,
+  run: Run,
+  findings: Findings,
+  newDrift: readonly LineFinding[],
+): Promise<boolean> {
   const published = await announce(ports, run, findings, newDrift);
   const notified = await notifyUsers(ports, run, findings, newDrift);
   return notified ?? published;
@@ -36,7 +41,16 @@ async function announce(
       .map(({ key, label, drifted, fingerprint }) => ({ key, label, drifted, fingerprint })),
   }));
   try {
-    await ports.bus.publish('drift.found', { id: run.id, run: run.id, repository: { id, owner, name }, plan, environment, scope, commit, lines });
+    await ports.bus.publish('drift.found', {
+      id: run.id,
+      run: run.id,
+      repository: { id, owner, name },
+      plan,
+      environment,
+      scope,
+      commit,
+      lines,
+    });
     return true;
   } catch (error) {
     ports.log.warn('could not publish the drift.found event', { run: run.id, code: problemOf(error).code });
@@ -45,14 +59,26 @@ async function announce(
 }
 
 /** Returns undefined if there is no Slack channel and no dashboard issue. */
-async function notifyUsers(ports: Ports, run: Run, findings: Findings, newDrift: readonly LineFinding[]): Promise<boolean | undefined> {
+async function notifyUsers(
+  ports: Ports,
+  run: Run,
+  findings: Findings,
+  newDrift: readonly LineFinding[],
+): Promise<boolean | undefined> {
   const { chat } = ports;
   const channel = run.slack?.channel;
   const at = { stack: ports.stackName, plan: run.plan.path };
   let sent = false;
   if (chat && channel !== undefined) {
     await tryPublish(ports, run, async () => {
-      await postOnce(ports, chat, run, purpose, channel, slackDriftNotice(blockIdOf(run, purpose), findings, newDrift, at));
+      await postOnce(
+        ports,
+        chat,
+        run,
+        purpose,
+        channel,
+        slackDriftNotice(blockIdOf(run, purpose), findings, newDrift, at),
+      );
       sent = true;
     });
     return sent;

@@ -17,26 +17,37 @@ import { scanDocument, scanDocumentKey } from './scan-document.ts';
 export async function publishFindings(ports: Ports, run: Run, findings: Findings): Promise<void> {
   await recordScanOnDashboard(ports, run, findings);
   if (!run.watched) return;
-  if (!findings.problem) await ports.objects.put(scanDocumentKey(findings), JSON.stringify(scanDocument(findings)), { ifAbsent: true });
+  if (!findings.problem)
+    await ports.objects.put(scanDocumentKey(findings), JSON.stringify(scanDocument(findings)), { ifAbsent: true });
   const scope = runScope(run);
   const known = await readDriftStates(ports.table, scope);
-  await inBatches(findings.lines, (line) => updateDriftState(ports, scope, line.id, known.get(line.id), (before) => nextDriftState(run, line, before)));
+  await inBatches(findings.lines, (line) =>
+    updateDriftState(ports, scope, line.id, known.get(line.id), (before) => nextDriftState(run, line, before)),
+  );
   if (!findings.partial && !findings.problem) await deleteRemovedLines(ports, scope, known, findings);
   const news = await findUnnotified(ports, scope, findings.lines);
   if (news.length > 0 && (run.silent || (await notifyNewDrift(ports, run, findings, news)))) {
     const now = await readDriftStates(ports.table, scope);
-    await inBatches(news, (line) => updateDriftState(ports, scope, line.id, now.get(line.id), (before) => markNotified(line, before)));
+    await inBatches(news, (line) =>
+      updateDriftState(ports, scope, line.id, now.get(line.id), (before) => markNotified(line, before)),
+    );
   }
   await recordScanEnd(ports, run, findings.endedAt);
 }
 
 /** Rereads the drift states, because a concurrent scan or run may have notified or resolved the drift. */
-async function findUnnotified(ports: Pick<Ports, 'table'>, scope: string, lines: readonly LineFinding[]): Promise<LineFinding[]> {
+async function findUnnotified(
+  ports: Pick<Ports, 'table'>,
+  scope: string,
+  lines: readonly LineFinding[],
+): Promise<LineFinding[]> {
   if (lines.every(({ news }) => news === undefined)) return [];
   const now = await readDriftStates(ports.table, scope);
   return lines.flatMap((line) => {
     const { drifted = [], told = [] } = now.get(line.id) ?? {};
-    const news = (line.news ?? []).filter((one) => !told.includes(one) && drifted.some(({ fingerprint }) => fingerprint === one));
+    const news = (line.news ?? []).filter(
+      (one) => !told.includes(one) && drifted.some(({ fingerprint }) => fingerprint === one),
+    );
     return news.length > 0 ? [{ ...line, news }] : [];
   });
 }
@@ -56,7 +67,10 @@ async function deleteRemovedLines(
 }
 
 /** Marks the fingerprints that are still present as notified, even if a newer scan wrote the state. */
-function markNotified({ news = [] }: LineFinding, before: DriftState | undefined): Omit<DriftState, 'line' | 'version'> | undefined {
+function markNotified(
+  { news = [] }: LineFinding,
+  before: DriftState | undefined,
+): Omit<DriftState, 'line' | 'version'> | undefined {
   const current = new Set((before?.drifted ?? []).map(({ fingerprint }) => fingerprint));
   const more = news.filter((one) => current.has(one) && !before?.told?.includes(one));
   if (!before || more.length === 0) return undefined;

@@ -8,4 +8,13 @@ export type RecordFields = Pick<DriftFields, 'status'> & Partial<DriftFields>;
 export const createRecordBuilder =
   (member: string, read: Read, observedAt: string) =>
   (address: string, resourceType: string, fields: RecordFields): DriftRecord =>
-    driftRecord({ member, engine: 'lockkeeper', address, resourceType, ...nodeOf({ member, address }, anyGraph), observedAt, read, ...fields });
+    driftRecord({
+      member,
+      engine: 'lockkeeper',
+      address,
+      resourceType,
+      ...nodeOf({ member, address }, anyGraph),
+      observedAt,
+      read,
+      ...fields,
+    });

@@ -22,11 +22,15 @@ export function recordsOfFindings({ plan, endedAt, lines, beside }: FindingsInpu
   return [
     ...lines.flatMap((line) => (line.stack ? stackRecords(line, endedAt) : [])),
     ...lines.flatMap((line) =>
-      (line.stack ? [] : lineRecords(line)).map(([address, recordFields]) => record(address, `${line.adapter}.${line.op}`, recordFields)),
+      (line.stack ? [] : lineRecords(line)).map(([address, recordFields]) =>
+        record(address, `${line.adapter}.${line.op}`, recordFields),
+      ),
     ),
     ...beside.flatMap((item) => {
       const address = item.line === undefined ? item.resource.key : resourceAddress(item.line, item.resource.key);
-      return item.kind === 'orphan' || item.kind === 'unmanaged' ? [record(address, `${item.adapter}.${item.op}`, undeclared(item))] : [];
+      return item.kind === 'orphan' || item.kind === 'unmanaged'
+        ? [record(address, `${item.adapter}.${item.op}`, undeclared(item))]
+        : [];
     }),
   ];
 }
@@ -34,21 +38,47 @@ export function recordsOfFindings({ plan, endedAt, lines, beside }: FindingsInpu
 /** Returns the tool's records, or one `not-observed` record if the stack could not be scanned. */
 function stackRecords(line: LineFinding, observedAt: string): DriftRecord[] {
   const { id: member, adapter, looked, failed, resources, stack } = line;
-  const { engine = adapter === 'pulumi' ? 'pulumi' : 'terraform', read = engine === 'pulumi' ? 'refresh' : 'plan', version, records = [] } = stack?.look ?? {};
+  const {
+    engine = adapter === 'pulumi' ? 'pulumi' : 'terraform',
+    read = engine === 'pulumi' ? 'refresh' : 'plan',
+    version,
+    records = [],
+  } = stack?.look ?? {};
   const graph = engine === 'pulumi' ? anyGraph : { ...anyGraph, root: member };
-  const of = { member, engine, read, observedAt, evidence: { tool: engine, ...(version === undefined ? {} : { version }) } } as const;
+  const of = {
+    member,
+    engine,
+    read,
+    observedAt,
+    evidence: { tool: engine, ...(version === undefined ? {} : { version }) },
+  } as const;
   const known = new Map(resources.map((one) => [one.label, one]));
   if (records.length > 0) {
     return records.map((toolRecord) => {
       const { drifted, fingerprint, firstSeen } = known.get(toolRecord.address) ?? {};
       const which = drifted && fingerprint !== undefined ? { fingerprint } : {};
       const since = drifted && firstSeen !== undefined ? { evidence: { ...of.evidence, firstSeen } } : {};
-      return driftRecord({ ...of, ...toolRecord, ...nodeOf({ member, address: toolRecord.address }, graph), ...which, ...since });
+      return driftRecord({
+        ...of,
+        ...toolRecord,
+        ...nodeOf({ member, address: toolRecord.address }, graph),
+        ...which,
+        ...since,
+      });
     });
   }
   if (looked === 'yes') return [];
   const evidence = failed ? { evidence: { ...of.evidence, engineCode: failed.problem.code } } : {};
-  return [driftRecord({ ...of, address: member, node: null, status: 'not-observed', unobserved: unobservedAs(looked, line), ...evidence })];
+  return [
+    driftRecord({
+      ...of,
+      address: member,
+      node: null,
+      status: 'not-observed',
+      unobserved: unobservedAs(looked, line),
+      ...evidence,
+    }),
+  ];
 }
 
 /** Lockkeeper still owns an orphan. The owner of an unmanaged resource is unknown. */
@@ -69,14 +99,20 @@ function lineRecords(line: LineFinding): [string, RecordFields][] {
   };
   const refused = failed && unclaimed(failed.problem);
   const conflicting = refused ? [[resourceAddress(id, refused.key), refused.said] as [string, RecordFields]] : [];
-  const others = known.filter(([address]) => address !== conflicting[0]?.[0]).map(([address]): [string, RecordFields] => [address, recordFields]);
+  const others = known
+    .filter(([address]) => address !== conflicting[0]?.[0])
+    .map(([address]): [string, RecordFields] => [address, recordFields]);
   return known.length === 0 && !refused ? [[id, recordFields]] : [...conflicting, ...others];
 }
 
-const reasons: Readonly<Record<Exclude<LineScanStatus, 'yes' | 'failed'>, UnobservedReason>> = { busy: 'in-motion', cannot: 'cannot-read' };
+const reasons: Readonly<Record<Exclude<LineScanStatus, 'yes' | 'failed'>, UnobservedReason>> = {
+  busy: 'in-motion',
+  cannot: 'cannot-read',
+};
 
 function unobservedAs(looked: Exclude<LineScanStatus, 'yes'>, { failed, waits }: LineFinding): Unobserved {
-  if (looked === 'cannot' && waits !== undefined) return { reason: 'preview-failed', detail: `It waits for ${waits}, which is not known yet.` };
+  if (looked === 'cannot' && waits !== undefined)
+    return { reason: 'preview-failed', detail: `It waits for ${waits}, which is not known yet.` };
   if (looked !== 'failed') return { reason: reasons[looked] };
   const reason = failed?.step === 'preview' ? 'preview-failed' : 'read-failed';
   return failed ? { reason, detail: failed.problem.message } : { reason };
@@ -100,11 +136,17 @@ function resourceFields(resource: KnownResource, line: LineFinding): RecordField
     ...(accepted ? [`accepted until ${formatUtc(accepted.until)}, ${accepted.reason}`] : []),
     ...ignored.map(({ path, reason }) => (path === undefined ? `ignored, ${reason}` : `${path} ignored, ${reason}`)),
   ];
-  const filtered = left.length === 0 ? {} : { attributesUnobserved: { reason: 'filtered', detail: left.join('; ') } as const };
+  const filtered =
+    left.length === 0 ? {} : { attributesUnobserved: { reason: 'filtered', detail: left.join('; ') } as const };
   // A deleted resource whose drift is ignored counts as neither in sync nor missing.
   if (gone) return { status: 'not-observed', unobserved: { reason: 'filtered', detail: left.join('; ') } };
-  if (drifted === undefined) return pending && change?.kind === 'create' ? { status: 'pending' } : { status: 'in-sync', ...filtered };
-  const known = { ...driftHistory(resource, line), ...(pending ? { pending } : {}), ...(drifted === 'replaced' ? { engineCode: 'replaced' } : {}) };
+  if (drifted === undefined)
+    return pending && change?.kind === 'create' ? { status: 'pending' } : { status: 'in-sync', ...filtered };
+  const known = {
+    ...driftHistory(resource, line),
+    ...(pending ? { pending } : {}),
+    ...(drifted === 'replaced' ? { engineCode: 'replaced' } : {}),
+  };
   const evidence = Object.keys(known).length === 0 ? {} : { evidence: known };
   // The keyed fingerprint distinguishes successive changes without revealing their values.
   const which = resource.fingerprint === undefined ? {} : { fingerprint: resource.fingerprint };
@@ -135,7 +177,8 @@ const isSecret = ({ state }: Field['before']): boolean => state === 'secret' || 
  * name, so it is checked for sensitivity.
  */
 function attributeOf(key: string, { path, before: live, after: wanted }: Field, isPending: boolean): Attribute {
-  if (isSensitivePath(key) || isSecret(wanted) || (isSecret(live) && wanted.state !== 'literal')) return { path, sensitive: true };
+  if (isSensitivePath(key) || isSecret(wanted) || (isSecret(live) && wanted.state !== 'literal'))
+    return { path, sensitive: true };
   // The desired value is a literal, so the attribute is not sensitive. The live value is hidden only because `drift.show` does not list it.
   if (isSecret(live)) return { path };
   return {

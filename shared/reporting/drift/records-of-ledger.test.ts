@@ -23,7 +23,14 @@ const read = (ledger: readonly { line: string; entries: readonly Entry[] }[], ..
     ledger,
     declared: declared.map((id) => ({ id, adapter: 'vercel', op: 'env' })),
     observedAt: '2026-11-30T10:00:00.000Z',
-  }).map(({ address, status, read: way, unobserved, ownership, evidence }) => ({ address, status, way, unobserved, ownership, evidence }));
+  }).map(({ address, status, read: way, unobserved, ownership, evidence }) => ({
+    address,
+    status,
+    way,
+    unobserved,
+    ownership,
+    evidence,
+  }));
 
 describe('the ledger as drift records (R3.9, R3.19)', () => {
   it('marks entries as recorded and lines without entries as pending', () => {
@@ -46,7 +53,9 @@ describe('the ledger as drift records (R3.9, R3.19)', () => {
   });
 
   it('identifies unfinished creates and orphans', () => {
-    expect(read([{ line: 'web', entries: [entry('a', { createdBy: 'intent' }), entry('b', { orphan: true })] }])).toMatchObject([
+    expect(
+      read([{ line: 'web', entries: [entry('a', { createdBy: 'intent' }), entry('b', { orphan: true })] }]),
+    ).toMatchObject([
       { address: 'web["a"]', status: 'not-observed', unobserved: { reason: 'in-motion' } },
       { address: 'web["b"]', status: 'recorded', evidence: { engineCode: 'orphan' } },
     ]);

@@ -18,14 +18,26 @@ export function recordsOfLedger({ plan, ledger, declared, observedAt }: LedgerRe
   const withEntries = new Set(ledger.flatMap(({ line, entries }) => (entries.length > 0 ? [line] : [])));
   return [
     ...ledger.flatMap(({ line, entries }) =>
-      entries.map((entry) => record(resourceAddress(line, entry.key), `${entry.adapter}.${entry.op}`, entryFields(entry))),
+      entries.map((entry) =>
+        record(resourceAddress(line, entry.key), `${entry.adapter}.${entry.op}`, entryFields(entry)),
+      ),
     ),
-    ...declared.filter(({ id }) => !withEntries.has(id)).map(({ id, adapter, op }) => record(id, `${adapter}.${op}`, { status: 'pending' })),
+    ...declared
+      .filter(({ id }) => !withEntries.has(id))
+      .map(({ id, adapter, op }) => record(id, `${adapter}.${op}`, { status: 'pending' })),
   ];
 }
 
 /** An unresolved intent means that the resource may or may not exist. */
 function entryFields(entry: Entry): Pick<DriftFields, 'status'> & Partial<DriftFields> {
-  if (isIntent(entry)) return { status: 'not-observed', unobserved: { reason: 'in-motion', detail: 'Creation started, but its result was not recorded.' } };
-  return { status: 'recorded', ownership: { verdict: 'owned', by: 'record' }, ...(isOrphan(entry) ? { evidence: { engineCode: 'orphan' } } : {}) };
+  if (isIntent(entry))
+    return {
+      status: 'not-observed',
+      unobserved: { reason: 'in-motion', detail: 'Creation started, but its result was not recorded.' },
+    };
+  return {
+    status: 'recorded',
+    ownership: { verdict: 'owned', by: 'record' },
+    ...(isOrphan(entry) ? { evidence: { engineCode: 'orphan' } } : {}),
+  };
 }

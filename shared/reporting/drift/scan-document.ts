@@ -4,7 +4,14 @@ import { scopePath } from '../../table/keys.ts';
 import { recordsOfFindings } from './records-of-findings.ts';
 
 /** S3 key of a scan's drift document. */
-export const scanDocumentKey = ({ run, repository, plan, environment, scope, startedAt }: Omit<Findings, 'lines' | 'beside'>): string =>
+export const scanDocumentKey = ({
+  run,
+  repository,
+  plan,
+  environment,
+  scope,
+  startedAt,
+}: Omit<Findings, 'lines' | 'beside'>): string =>
   `drift/${scopePath({ repository: repository.id, plan, environment, scope })}/${startedAt}-${run.slice(0, 12)}.json`;
 
 /** `findings` must already be masked. */

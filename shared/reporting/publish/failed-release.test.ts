@@ -4,7 +4,17 @@ import { type Harness, repository } from '../../../test/support/harness/harness.
 import { handleDeadStep } from '../../dispatch/dead-letter.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Run } from '../../model/run/run.ts';
-import { cardsOf, checkOn, commentsOn, harnessWith, merge, outage, policyOf, refuse, things } from './releases.fixture.ts';
+import {
+  cardsOf,
+  checkOn,
+  commentsOn,
+  harnessWith,
+  merge,
+  outage,
+  policyOf,
+  refuse,
+  things,
+} from './releases.fixture.ts';
 
 const unresolved = things({ secret: 'env://PAY_KEY' });
 const staging = policyOf({ events: { push: ['staging'] } });
@@ -19,7 +29,8 @@ async function merged(harness: Harness, ...given: [number, readonly object[], st
 
 /** Sweeps and duplicate messages add nothing. */
 async function expectReportedOnce(harness: Harness, number: number, text: string): Promise<void> {
-  for (const { id } of runsOf(harness)) await harness.queues.queues.control({ format: 1, run: id, group: repository.id });
+  for (const { id } of runsOf(harness))
+    await harness.queues.queues.control({ format: 1, run: id, group: repository.id });
   await harness.sweep();
   expect(commentsOn(harness, number)).toEqual([expect.stringContaining(text)]);
   expect(cardsOf(harness).filter((card) => card.includes(text))).toHaveLength(1);
@@ -49,7 +60,11 @@ describe('a failed release is reported once on the merged pull request and in Sl
     const id = await merge(harness, 1, things());
     await harness.deliver(harness.queues.take() as never);
     const run = await harness.run(id);
-    await harness.memory.table.write({ pk: `RUN#${id}`, sk: 'META' }, { set: { phase: 'settling', kind: 'apply' } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: `RUN#${id}`, sk: 'META' },
+      { set: { phase: 'settling', kind: 'apply' } },
+      { is: 'always' },
+    );
     await handleDeadStep(harness.world(), { format: 1, run: run.id, group: repository.id });
     await expectReportedOnce(harness, 1, 'INTERRUPTED');
     expect(checkOn(harness, 'merge 1', 'production')).toMatchObject({ conclusion: 'failure' });
@@ -68,24 +83,29 @@ describe('a failed release is reported once on the merged pull request and in Sl
     harness.secrets.set('KNOWN', 'canary-of-the-failed-release');
     await merged(harness, 1, [{ id: 'b', things: { b: { secret: 'env://KNOWN' } } }, ...unresolved], staging);
     await expectReportedOnce(harness, 1, 'SECRET_UNRESOLVED');
-    expect(JSON.stringify([harness.memory.items(), [...harness.code.comments], cardsOf(harness)])).not.toContain('canary-of');
+    expect(JSON.stringify([harness.memory.items(), [...harness.code.comments], cardsOf(harness)])).not.toContain(
+      'canary-of',
+    );
   });
 });
 
 describe('a retry that succeeds', () => {
-  test.each([true, false])('keeps its result on the check and the comment (the failure was published: %s)', async (isPublished) => {
-    const harness = harnessWith();
-    const recover = refuse(harness, outage, (call) => !isPublished && call === 'mergedPullRequest');
-    await merged(harness, 1, unresolved, staging);
-    recover();
-    harness.secrets.set('PAY_KEY', 'a-value-for-the-retry');
-    harness.clock.advance(1000);
-    await retryRun(harness.world(), runsOf(harness)[0] as Run);
-    await harness.quiet();
-    await harness.sweep();
-    expect(checkOn(harness, 'merge 1', 'staging')).toMatchObject({ conclusion: 'success' });
-    expect(commentsOn(harness, 1)).toEqual([expect.stringContaining('1 line applied')]);
-  });
+  test.each([true, false])(
+    'keeps its result on the check and the comment (the failure was published: %s)',
+    async (isPublished) => {
+      const harness = harnessWith();
+      const recover = refuse(harness, outage, (call) => !isPublished && call === 'mergedPullRequest');
+      await merged(harness, 1, unresolved, staging);
+      recover();
+      harness.secrets.set('PAY_KEY', 'a-value-for-the-retry');
+      harness.clock.advance(1000);
+      await retryRun(harness.world(), runsOf(harness)[0] as Run);
+      await harness.quiet();
+      await harness.sweep();
+      expect(checkOn(harness, 'merge 1', 'staging')).toMatchObject({ conclusion: 'success' });
+      expect(commentsOn(harness, 1)).toEqual([expect.stringContaining('1 line applied')]);
+    },
+  );
 });
 
 describe('while the Slack channel is archived, the check says so', () => {
@@ -109,7 +129,10 @@ describe('while the Slack channel is archived, the check says so', () => {
     const id = await merged(harness, 1, things());
     harness.slack.answer = archived;
     await answer(harness, await harness.run(id));
-    expect(checkOn(harness, 'merge 1', 'production')).toMatchObject({ conclusion: 'success', summary: expect.stringContaining('Slack was not updated') });
+    expect(checkOn(harness, 'merge 1', 'production')).toMatchObject({
+      conclusion: 'success',
+      summary: expect.stringContaining('Slack was not updated'),
+    });
     harness.slack.answer = undefined;
     await harness.sweep();
     expect(cardsOf(harness)).toEqual([expect.stringContaining('1 line applied')]);
@@ -132,6 +155,8 @@ test('a request that a later merge replaced links to the new one', async () => {
   const harness = harnessWith();
   await merged(harness, 1, things());
   await merged(harness, 2, things());
-  expect(commentsOn(harness, 1)).toEqual([expect.stringContaining('[pull request #2](https://github.example/acme/storefront/pull/2)')]);
+  expect(commentsOn(harness, 1)).toEqual([
+    expect.stringContaining('[pull request #2](https://github.example/acme/storefront/pull/2)'),
+  ]);
   expect(commentsOn(harness, 2)).toEqual([expect.stringContaining('Approval required')]);
 });

@@ -13,7 +13,10 @@ import { readPublishedIds } from './published.ts';
  * Reuses the Slack card of a superseded request that had the same effects, so approvers see one card. Call before ending the older run, so its
  * result is not shown there. Safe to repeat after a crash.
  */
-export async function inheritCard(ports: Pick<Ports, 'objects' | 'chat' | 'table' | 'clock' | 'ids'>, run: Run): Promise<void> {
+export async function inheritCard(
+  ports: Pick<Ports, 'objects' | 'chat' | 'table' | 'clock' | 'ids'>,
+  run: Run,
+): Promise<void> {
   if (!ports.chat || !run.slack || (await readPosted(ports, run, cardPurpose))) return;
   const older = (await readPublishedIds(ports, run)).card?.run;
   if (older === undefined || older === run.id) return;
@@ -21,15 +24,23 @@ export async function inheritCard(ports: Pick<Ports, 'objects' | 'chat' | 'table
   // A slow older run must not take a newer run's card, which would remove its buttons.
   if (!from || from.startedAt > run.startedAt) return;
   if (card?.ts === undefined || card.channel !== run.slack.channel || !(await sameEffects(ports, run, from))) return;
-  if (card.passedTo === undefined) await write(ports, chatKey(older, cardPurpose), { set: { passedTo: run.id } }, all(present, lacks('passedTo')));
+  if (card.passedTo === undefined)
+    await write(ports, chatKey(older, cardPurpose), { set: { passedTo: run.id } }, all(present, lacks('passedTo')));
   else if (card.passedTo !== run.id) return;
-  await write(ports, chatKey(run.id, cardPurpose), { put: { ...pendingPost(ports, run, card.channel), ts: card.ts } }, absent);
+  await write(
+    ports,
+    chatKey(run.id, cardPurpose),
+    { put: { ...pendingPost(ports, run, card.channel), ts: card.ts } },
+    absent,
+  );
 }
 
 /** Whether the older run still awaits approval for the same effects. */
 async function sameEffects(ports: Pick<Ports, 'objects'>, run: Run, older: Run): Promise<boolean> {
   if (!older.question || older.honoured?.q === older.question.q || !isAwaitingApproval(older)) return false;
-  const [now, before] = await Promise.all([approvalRequestOf(run), older.question].map(({ digest }) => findPlanDocument(ports.objects, digest)));
+  const [now, before] = await Promise.all(
+    [approvalRequestOf(run), older.question].map(({ digest }) => findPlanDocument(ports.objects, digest)),
+  );
   if (!now?.document || !before?.document || now.document.kind !== before.document.kind) return false;
   return effectsDigest(now.document) === effectsDigest(before.document);
 }

@@ -20,11 +20,18 @@ export interface PolicyItem extends OutboxItem {
 }
 
 /** Tells the merged pull request and Slack that a commit of the default branch was not released. Once per commit. */
-export async function reportInvalidPolicy(ports: PolicyPorts, repository: Repository, commit: string, problem: Problem): Promise<void> {
+export async function reportInvalidPolicy(
+  ports: PolicyPorts,
+  repository: Repository,
+  commit: string,
+  problem: Problem,
+): Promise<void> {
   if (!ports.codeHost.surfaces) return;
   const request = { type: 'policy' as const, repository, invalid: { commit, problem: maskProblem(ports, problem) } };
   const requestFor = async (known: PolicyItem | undefined) => (known ? undefined : request);
-  await submit<PolicyItem>(ports, policyOutboxKey(repository.id, commit), requestFor, (item) => sendInvalidPolicy(ports, item));
+  await submit<PolicyItem>(ports, policyOutboxKey(repository.id, commit), requestFor, (item) =>
+    sendInvalidPolicy(ports, item),
+  );
 }
 
 export async function sendInvalidPolicy(ports: PolicyPorts, item: PolicyItem): Promise<Partial<PolicyItem>> {
@@ -34,7 +41,8 @@ export async function sendInvalidPolicy(ports: PolicyPorts, item: PolicyItem): P
 
 async function comment(ports: PolicyPorts, { repository, invalid: { commit, problem } }: PolicyItem): Promise<void> {
   const pullRequest = await ports.codeHost.mergedPullRequest(repository, commit);
-  if (pullRequest !== undefined) await postComment(ports, repository, pullRequest, renderInvalidPolicyComment(commit, problem));
+  if (pullRequest !== undefined)
+    await postComment(ports, repository, pullRequest, renderInvalidPolicyComment(commit, problem));
 }
 
 async function post(ports: PolicyPorts, { repository, invalid: { commit, problem } }: PolicyItem): Promise<void> {
@@ -42,6 +50,11 @@ async function post(ports: PolicyPorts, { repository, invalid: { commit, problem
   const channel = chat && (await failureChannel(ports, repository, 'production'));
   if (!chat || channel === undefined) return;
   const owner = { id: `policy-${repository.id}-${commit}` };
-  const card = { id: blockIdOf(owner, cardPurpose), repositoryUrl: ports.codeHost.surfaces?.repositoryUrl(repository) ?? '' };
-  await unlessSlackIsOff(ports, owner, () => postOnce(ports, chat, owner, cardPurpose, channel, invalidPolicyCard(repository, commit, problem, card)));
+  const card = {
+    id: blockIdOf(owner, cardPurpose),
+    repositoryUrl: ports.codeHost.surfaces?.repositoryUrl(repository) ?? '',
+  };
+  await unlessSlackIsOff(ports, owner, () =>
+    postOnce(ports, chat, owner, cardPurpose, channel, invalidPolicyCard(repository, commit, problem, card)),
+  );
 }

@@ -7,7 +7,13 @@ import { newerOpenRun } from '../../store/runs/open-runs.ts';
 import { originOfReport } from './origin.ts';
 import type { OutboxPorts } from './outbox.ts';
 import { showSection } from './plans-comment.ts';
-import { logRefusal, type PublishedIds, readPublishedIds, savePublishedIds, withInstallationName } from './published.ts';
+import {
+  logRefusal,
+  type PublishedIds,
+  readPublishedIds,
+  savePublishedIds,
+  withInstallationName,
+} from './published.ts';
 import { hasFailed } from './slack-failure.ts';
 
 /**
@@ -30,18 +36,28 @@ export async function commentOnMergedPullRequest(ports: OutboxPorts, run: Run, r
     const mine = { commit: run.commit, run: run.id, startedAt: run.startedAt };
     const isLatest = !isOutdated && (told?.startedAt ?? '') <= run.startedAt;
     // Saved before GitHub is asked. A retry of this commit then reports too, so that a late comment on the failure cannot hide its result.
-    if (isLatest && told?.run !== run.id) await savePublishedIds(ports, run, { told: { ...mine, ...(cached !== undefined && { pullRequest: cached }) } });
+    if (isLatest && told?.run !== run.id)
+      await savePublishedIds(ports, run, { told: { ...mine, ...(cached !== undefined && { pullRequest: cached }) } });
     const pullRequest = cached ?? (await ports.codeHost.mergedPullRequest(run.repository, run.commit));
     if (pullRequest !== undefined) await comment(ports, run, report, pullRequest, told);
-    if (isLatest && pullRequest !== cached && pullRequest !== undefined) await savePublishedIds(ports, run, { told: { ...mine, pullRequest } });
+    if (isLatest && pullRequest !== cached && pullRequest !== undefined)
+      await savePublishedIds(ports, run, { told: { ...mine, pullRequest } });
   }
   if (orphans && String(orphans) !== String(known.orphans ?? [])) await savePublishedIds(ports, run, { orphans });
 }
 
-async function comment(ports: OutboxPorts, run: Run, report: RunReport, pullRequest: number, told: PublishedIds['told']): Promise<void> {
+async function comment(
+  ports: OutboxPorts,
+  run: Run,
+  report: RunReport,
+  pullRequest: number,
+  told: PublishedIds['told'],
+): Promise<void> {
   const successor = report.status === 'superseded' ? await newerOpenRun(ports, run) : undefined;
   const url = ports.codeHost.surfaces?.repositoryUrl(run.repository) ?? '';
-  const note = successor ? replacedNote(url, successor.commit, told?.commit === successor.commit ? told.pullRequest : undefined) : orphansNote(report);
+  const note = successor
+    ? replacedNote(url, successor.commit, told?.commit === successor.commit ? told.pullRequest : undefined)
+    : orphansNote(report);
   const section = renderPlanSection('merge', withInstallationName(ports, report), note);
   const place = { repository: run.repository, pullRequest, topic: 'merge', environment: run.environment } as const;
   await logRefusal(ports, run, await showSection(ports, place, section, originOfReport(run, report)));
@@ -57,4 +73,5 @@ const orphansOf = ({ drift }: RunReport): string[] =>
     .slice(0, maxRememberedOrphans);
 
 /** A first plan with no changes sets `question` without requesting approval. */
-const hasRequestedApproval = ({ question, honoured }: Run): boolean => question !== undefined && (question.q > 1 || honoured?.decisions.length !== 0);
+const hasRequestedApproval = ({ question, honoured }: Run): boolean =>
+  question !== undefined && (question.q > 1 || honoured?.decisions.length !== 0);

@@ -15,7 +15,9 @@ export interface CheckItem extends OutboxItem {
 }
 
 /** What to store with a check, given what is stored. Undefined leaves the check alone. */
-export type CheckUpdate = (known: CheckItem | undefined) => Promise<Pick<CheckItem, 'origin' | 'hostId' | 'unsure'> | undefined>;
+export type CheckUpdate = (
+  known: CheckItem | undefined,
+) => Promise<Pick<CheckItem, 'origin' | 'hostId' | 'unsure'> | undefined>;
 
 /** Publishes a check that belongs to no run. Unchanged content costs no request, and a refused write is repeated. */
 export async function postCheck(ports: OutboxPorts, repository: Repository, check: CheckRun): Promise<void> {
@@ -44,10 +46,16 @@ export async function submitCheck(
 }
 
 /** Makes the next write of these checks reach GitHub even if their content is unchanged, as a user who asks for a re-run expects. */
-export async function forgetSentChecks(ports: OutboxPorts, repository: Repository, commit: string, externalId: string): Promise<void> {
+export async function forgetSentChecks(
+  ports: OutboxPorts,
+  repository: Repository,
+  commit: string,
+  externalId: string,
+): Promise<void> {
   const { pk, prefix } = commitChecks(repository.id, commit);
   const items = (await ports.table.query(pk, prefix)) as unknown as CheckItem[];
-  for (const { sk } of items.filter(({ check }) => check.externalId === externalId)) await write(ports, { pk, sk }, { set: {}, remove: ['sent'] }, present);
+  for (const { sk } of items.filter(({ check }) => check.externalId === externalId))
+    await write(ports, { pk, sk }, { set: {}, remove: ['sent'] }, present);
 }
 
 /** Repeats a write. GitHub counts the check run that was created last, so none is created behind a later result of another owner. */
@@ -67,9 +75,13 @@ const reopens = ({ completed, check }: CheckItem): boolean => completed === true
 
 /** Whether another owner has since reported under the same name on this commit. */
 async function isHidden({ table }: OutboxPorts, { pk, check, changedAt }: CheckItem): Promise<boolean> {
-  return (await table.query(pk, checkOutboxPrefix(check.name))).some((other) => (other['changedAt'] as number) > changedAt);
+  return (await table.query(pk, checkOutboxPrefix(check.name))).some(
+    (other) => (other['changedAt'] as number) > changedAt,
+  );
 }
 
 /** The table does not keep the order of keys. */
 const hashOf = ({ externalId, status, conclusion, title, summary, text, actions = [] }: CheckRun): string =>
-  sha256(JSON.stringify([externalId, status, conclusion, title, summary, text, actions.map(({ identifier }) => identifier)]));
+  sha256(
+    JSON.stringify([externalId, status, conclusion, title, summary, text, actions.map(({ identifier }) => identifier)]),
+  );

@@ -10,14 +10,24 @@ export interface CommentItem extends OutboxItem {
 }
 
 /** Creates or updates the comment with this marker on a pull request or issue. A refused write is repeated. */
-export async function postComment(ports: OutboxPorts, repository: Repository, issue: number, { marker, body }: Comment): Promise<void> {
+export async function postComment(
+  ports: OutboxPorts,
+  repository: Repository,
+  issue: number,
+  { marker, body }: Comment,
+): Promise<void> {
   if (!ports.codeHost.surfaces) return;
   const request = { type: 'comment' as const, repository, issue, comment: { marker, body } };
   const requestFor = async (known: CommentItem | undefined) => (isShown(known, sha256(body)) ? undefined : request);
-  await submit<CommentItem>(ports, commentOutboxKey(repository.id, issue, marker), requestFor, (item) => sendComment(ports, item));
+  await submit<CommentItem>(ports, commentOutboxKey(repository.id, issue, marker), requestFor, (item) =>
+    sendComment(ports, item),
+  );
 }
 
-export async function sendComment({ codeHost }: OutboxPorts, { repository, issue, comment, hostId: known }: CommentItem): Promise<Partial<CommentItem>> {
+export async function sendComment(
+  { codeHost }: OutboxPorts,
+  { repository, issue, comment, hostId: known }: CommentItem,
+): Promise<Partial<CommentItem>> {
   const hostId = await codeHost.surfaces?.upsertComment(repository, issue, comment.marker, comment.body, known);
   return hostId === undefined ? {} : { hostId, sent: sha256(comment.body) };
 }

@@ -7,7 +7,10 @@ import { type CommentItem, sendComment } from './outbox-comment.ts';
 import { type PlansItem, sendPlansComment } from './plans-comment.ts';
 
 /** Handles a queue message about an outbox item. */
-export async function outboxStep(ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName' | 'chat'>, key: Key): Promise<void> {
+export async function outboxStep(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName' | 'chat'>,
+  key: Key,
+): Promise<void> {
   const item = (await ports.table.get(key)) as OutboxItem | undefined;
   switch (item?.type) {
     case 'check':

@@ -6,7 +6,17 @@ import type { CheckRun } from '../../ports/code-host.ts';
 import { bodyNow, harnessWithDashboard, pushed } from '../dashboard/dashboard.fixture.ts';
 import { postCheck } from './outbox-check.ts';
 import { postComment } from './outbox-comment.ts';
-import { cardsOf, checkOn, commentsOn, harnessWith, merge, outage, refuse, surfacesOf, things } from './releases.fixture.ts';
+import {
+  cardsOf,
+  checkOn,
+  commentsOn,
+  harnessWith,
+  merge,
+  outage,
+  refuse,
+  surfacesOf,
+  things,
+} from './releases.fixture.ts';
 
 const shown = ({ code }: Harness) => ({
   checks: [...code.checks].map(([key, { status, conclusion, title }]) => [key, status, conclusion, title]).sort(),
@@ -16,7 +26,8 @@ const shown = ({ code }: Harness) => ({
 const stories: Record<string, (harness: Harness) => Promise<unknown>> = {
   'a preview and its merge preview': (harness) => harness.release(7, 'one', things()),
   'a removed preview': (harness) => harness.release(7, 'one', things()).then(() => harness.close(7, 'one')),
-  'two pushes': (harness) => harness.release(7, 'one', things()).then(() => harness.release(7, 'two', things({ secret: 'env://ABSENT' }))),
+  'two pushes': (harness) =>
+    harness.release(7, 'one', things()).then(() => harness.release(7, 'two', things({ secret: 'env://ABSENT' }))),
   'a request and the one that replaces it': async (harness) => {
     for (const number of [1, 2]) await merge(harness, number, things(String(number))).then(() => harness.quiet());
   },
@@ -117,7 +128,9 @@ describe('the outbox', () => {
     recover();
     await harness.sweep();
     expect(commentsOn(harness, 7)).toEqual([]);
-    expect(harness.logged).toContainEqual(expect.objectContaining({ level: 'error', message: 'gave up publishing to GitHub or Slack' }));
+    expect(harness.logged).toContainEqual(
+      expect.objectContaining({ level: 'error', message: 'gave up publishing to GitHub or Slack' }),
+    );
   });
 });
 

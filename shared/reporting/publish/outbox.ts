@@ -55,7 +55,12 @@ const claimPollSeconds = 5;
 const maxQueueDelaySeconds = 900;
 
 /** Stores the content and claims the item in one write. Returns undefined if the item is not free, or has changed since it was read. */
-export async function claimWith<T extends OutboxItem>(ports: BasePorts, key: Key, known: T | undefined, request: OutboxRequest): Promise<T | undefined> {
+export async function claimWith<T extends OutboxItem>(
+  ports: BasePorts,
+  key: Key,
+  known: T | undefined,
+  request: OutboxRequest,
+): Promise<T | undefined> {
   return secondsUntilFree(ports, known) > 0 ? undefined : claim(ports, key, known, changeOf(ports, request));
 }
 
@@ -63,9 +68,20 @@ export async function claimWith<T extends OutboxItem>(ports: BasePorts, key: Key
  * Stores the content for a later writer and queues that writer.
  * @param unchanged write only if the item is still `known`.
  */
-export async function deferWith(ports: BasePorts, key: Key, known: OutboxItem | undefined, request: OutboxRequest, unchanged = false): Promise<boolean> {
+export async function deferWith(
+  ports: BasePorts,
+  key: Key,
+  known: OutboxItem | undefined,
+  request: OutboxRequest,
+  unchanged = false,
+): Promise<boolean> {
   const change = { ...changeOf(ports, request), since: iso(Math.max(ports.clock.now(), known?.notBefore ?? 0)) };
-  const { won } = await write(ports, key, (version) => ({ set: { ...change, version } }), unchanged ? stillIs(known) : always);
+  const { won } = await write(
+    ports,
+    key,
+    (version) => ({ set: { ...change, version } }),
+    unchanged ? stillIs(known) : always,
+  );
   if (won) await queueSend(ports, key, request.repository.id, secondsUntilFree(ports, known));
   return won;
 }
@@ -102,7 +118,11 @@ export async function sendPending<T extends OutboxItem>(ports: OutboxPorts, item
 }
 
 /** Sends the item and releases its claim. Returns why GitHub refused it. Table errors are thrown, so that the step is repeated. */
-export async function sendClaimed<T extends OutboxItem>(ports: OutboxPorts, item: T, send: Send<T>): Promise<Problem | undefined> {
+export async function sendClaimed<T extends OutboxItem>(
+  ports: OutboxPorts,
+  item: T,
+  send: Send<T>,
+): Promise<Problem | undefined> {
   let remembered: Partial<T>;
   try {
     remembered = await send(item);
@@ -116,7 +136,11 @@ export async function sendClaimed<T extends OutboxItem>(ports: OutboxPorts, item
   return undefined;
 }
 
-async function releaseRefused(ports: OutboxPorts, item: OutboxItem, { code, message, details }: Problem): Promise<void> {
+async function releaseRefused(
+  ports: OutboxPorts,
+  item: OutboxItem,
+  { code, message, details }: Problem,
+): Promise<void> {
   const now = ports.clock.now();
   const tries = (item.tries ?? 0) + 1;
   const limit = code === 'PROVIDER_AGAIN' && typeof details?.['at'] === 'number' ? details['at'] : undefined;
@@ -126,14 +150,24 @@ async function releaseRefused(ports: OutboxPorts, item: OutboxItem, { code, mess
   else ports.log.warn('could not publish to GitHub or Slack', fields);
   const retry = isAbandoned ? {} : { since: iso(limit ?? now), ...(limit !== undefined && { notBefore: limit }) };
   await release(ports, item, { tries, unsure: true, ...retry }, [], isAbandoned);
-  if (tries <= quickRetries) await queueSend(ports, item, item.repository.id, limit === undefined ? retrySeconds * tries : (limit - now) / 1000);
+  if (tries <= quickRetries)
+    await queueSend(ports, item, item.repository.id, limit === undefined ? retrySeconds * tries : (limit - now) / 1000);
 }
 
 /** A writer that changed the content meanwhile has queued its own message, so the item only has to stay listed. */
-async function release(ports: BasePorts, item: OutboxItem, set: object, over: readonly string[], isDone: boolean): Promise<void> {
+async function release(
+  ports: BasePorts,
+  item: OutboxItem,
+  set: object,
+  over: readonly string[],
+  isDone: boolean,
+): Promise<void> {
   const key = keyOf(item);
   const remove = ['claim', 'claimedUntil', ...over];
-  const change = (more: readonly string[]) => (version: string) => ({ set: { ...set, version }, remove: [...remove, ...more] });
+  const change = (more: readonly string[]) => (version: string) => ({
+    set: { ...set, version },
+    remove: [...remove, ...more],
+  });
   if (isDone && (await write(ports, key, change(['status', 'since']), equal('version', item.version))).won) return;
   if ((await write(ports, key, change([]), equal('claim', item.claim as string))).won) return;
   // This writer stalled past its claim, and may have overwritten its successor's content. Ending that claim too makes the doubt last.
@@ -142,12 +176,24 @@ async function release(ports: BasePorts, item: OutboxItem, set: object, over: re
   await queueSend(ports, key, item.repository.id, 0);
 }
 
-async function claim<T extends OutboxItem>(ports: BasePorts, key: Key, known: T | undefined, change: object): Promise<T | undefined> {
+async function claim<T extends OutboxItem>(
+  ports: BasePorts,
+  key: Key,
+  known: T | undefined,
+  change: object,
+): Promise<T | undefined> {
   const claimedUntil = ports.clock.now() + ports.timing.functionTimeout + claimMargin;
   // A claim that was never released belongs to a writer that crashed.
-  const set = { ...change, claimedUntil, since: iso(claimedUntil), ...(known?.claimedUntil !== undefined && { unsure: true }) };
+  const set = {
+    ...change,
+    claimedUntil,
+    since: iso(claimedUntil),
+    ...(known?.claimedUntil !== undefined && { unsure: true }),
+  };
   const result = await write(ports, key, (version) => ({ set: { ...set, version, claim: version } }), stillIs(known));
-  return result.won ? ({ ...known, ...key, ...set, version: result.writeId, claim: result.writeId } as unknown as T) : undefined;
+  return result.won
+    ? ({ ...known, ...key, ...set, version: result.writeId, claim: result.writeId } as unknown as T)
+    : undefined;
 }
 
 function changeOf({ clock }: BasePorts, request: OutboxRequest): object {
@@ -157,18 +203,28 @@ function changeOf({ clock }: BasePorts, request: OutboxRequest): object {
 
 /** A live claim is polled, because it usually ends long before it expires. */
 function secondsUntilFree({ clock, timing }: BasePorts, item: OutboxItem | undefined): number {
-  const left = (until: number | undefined, margin = 0): number => (until === undefined ? 0 : Math.max(0, until + margin - clock.now()) / 1000);
+  const left = (until: number | undefined, margin = 0): number =>
+    until === undefined ? 0 : Math.max(0, until + margin - clock.now()) / 1000;
   return Math.max(left(item?.notBefore), Math.min(claimPollSeconds, left(item?.claimedUntil, 2 * timing.skew)));
 }
 
 /** Longer waits are left to the sweep. */
-export async function queueSend({ queues }: Pick<BasePorts, 'queues'>, key: Key, group: string, seconds: number): Promise<void> {
+export async function queueSend(
+  { queues }: Pick<BasePorts, 'queues'>,
+  key: Key,
+  group: string,
+  seconds: number,
+): Promise<void> {
   if (seconds > maxQueueDelaySeconds) return;
-  await queues.control({ format: controlFormat.publish, look: 'publish', key: keyOf(key), group }, Math.max(0, Math.ceil(seconds)));
+  await queues.control(
+    { format: controlFormat.publish, look: 'publish', key: keyOf(key), group },
+    Math.max(0, Math.ceil(seconds)),
+  );
 }
 
 /** Whether GitHub is known to show the content with this hash, with nothing else to come. */
-export const isShown = (item: OutboxItem | undefined, hash: string): boolean => item?.sent === hash && item.status === undefined && !item.unsure;
+export const isShown = (item: OutboxItem | undefined, hash: string): boolean =>
+  item?.sent === hash && item.status === undefined && !item.unsure;
 
 const stillIs = (known: OutboxItem | undefined) => (known ? equal('version', known.version) : absent);
 const keyOf = ({ pk, sk }: Key): Key => ({ pk, sk });

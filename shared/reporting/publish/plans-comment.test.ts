@@ -7,7 +7,8 @@ import { showSection } from './plans-comment.ts';
 import { commentsOn, harnessWith, outage, policyOf, refuse, surfacesOf } from './releases.fixture.ts';
 
 const names = (n: number) => Array.from({ length: n }, (_, at) => `service-${at}`);
-const reportFor = (name: string, more: object = {}) => reportOf({ plan: { name, path: `${name}.yaml` }, lines: [lineOf('a')], ...more });
+const reportFor = (name: string, more: object = {}) =>
+  reportOf({ plan: { name, path: `${name}.yaml` }, lines: [lineOf('a')], ...more });
 const place = { repository, pullRequest: 7, topic: 'result', environment: 'preview' } as const;
 
 function show(harness: Harness, name: string, more: object = {}, at = harness.clock.now()) {
@@ -24,11 +25,13 @@ describe('the plans of an environment share one comment', () => {
   test('when a push runs them', async () => {
     const harness = harnessWith(policyOf({ plans: names(3).map((name) => ({ name, path: `${name}.yaml` })) }));
     harness.pull(7, 'one', []);
-    for (const name of names(3)) harness.code.commit(commitOf('one'), `${name}.yaml`, planOf([{ id: 'a', things: { [name]: '1' } }]));
+    for (const name of names(3))
+      harness.code.commit(commitOf('one'), `${name}.yaml`, planOf([{ id: 'a', things: { [name]: '1' } }]));
     await harness.event('opened', 7, 'one');
     await harness.quiet();
     expect(commentsOn(harness, 7)).toEqual([expect.stringContaining('### ✅ Lockkeeper, `preview`: 3 plans.')]);
-    for (const name of names(3)) expect(harness.code.checks.get(`${commitOf('one')} lockkeeper / ${name} / preview`)?.conclusion).toBe('success');
+    for (const name of names(3))
+      expect(harness.code.checks.get(`${commitOf('one')} lockkeeper / ${name} / preview`)?.conclusion).toBe('success');
   });
 
   test.each([0, 1, 10, 60])('in few writes, when thirty finish %d seconds apart', async (seconds) => {
@@ -58,7 +61,11 @@ describe('the plans of an environment share one comment', () => {
     ['web', 'api'],
   ])('which replaces the comments of older versions, and keeps their text (%s)', async (...plans) => {
     const harness = harnessWith();
-    for (const plan of plans) harness.code.comments.set(`7 ${commentMarker(plan, 'preview')}`, renderComment(reportFor(plan, { status: 'failed' })).body);
+    for (const plan of plans)
+      harness.code.comments.set(
+        `7 ${commentMarker(plan, 'preview')}`,
+        renderComment(reportFor(plan, { status: 'failed' })).body,
+      );
     const other = renderComment(reportFor('web', { environment: 'qa' }));
     harness.code.comments.set(`7 ${other.marker}`, other.body);
     let calls = 0;
@@ -78,7 +85,10 @@ test.each([2, 30, 1000])('a comment of %d long reports fits, and shows the failu
   const lines = names(1500).map((id) => lineOf(id));
   const long = renderPlanSection('result', reportFor('long', { lines }));
   const failed = renderPlanSection('result', reportFor('zebra', { status: 'failed', lines }));
-  const { body } = renderPlansComment('result', 'preview', [...names(n - 1).map((plan) => ({ ...long, plan })), failed]);
+  const { body } = renderPlansComment('result', 'preview', [
+    ...names(n - 1).map((plan) => ({ ...long, plan })),
+    failed,
+  ]);
   expect(body.length).toBeLessThanOrEqual(60_000);
   expect(body).toContain('|---|\n| ❌ | `zebra` |');
   expect(body).toContain('(plan `zebra`): Apply failed');

@@ -5,7 +5,13 @@ import { sha256 } from '../../json/sha256.ts';
 import type { HostChannels, Repository } from '../../ports/code-host.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import type { Item, Key } from '../../ports/table.ts';
-import { type CommentTopic, type PlanSection, renderPlansComment, sectionOfComment, sharedMarker } from '../../render/github/plans-comment.ts';
+import {
+  type CommentTopic,
+  type PlanSection,
+  renderPlansComment,
+  sectionOfComment,
+  sharedMarker,
+} from '../../render/github/plans-comment.ts';
 import { runLifetime } from '../../store/runs/run-log.ts';
 import { commentOutboxKey, sectionKey, sectionPrefix } from '../../table/outbox-keys.ts';
 import type { Read } from '../../table/read-ahead.ts';
@@ -37,13 +43,22 @@ interface SectionItem extends Key {
 
 const maxPauseSeconds = 120;
 
-const keyOf = (place: CommentPlace): Key => commentOutboxKey(place.repository.id, place.pullRequest, sharedMarker(place.topic, place.environment));
+const keyOf = (place: CommentPlace): Key =>
+  commentOutboxKey(place.repository.id, place.pullRequest, sharedMarker(place.topic, place.environment));
 
 /** The comment's item sorts before its sections, so no section can change unnoticed by a writer whose claim succeeds. */
-export const commentRead = (place: CommentPlace): Extract<Read, { prefix: string }> => ({ pk: keyOf(place).pk, prefix: '' });
+export const commentRead = (place: CommentPlace): Extract<Read, { prefix: string }> => ({
+  pk: keyOf(place).pk,
+  prefix: '',
+});
 
 /** Shows a plan's result, unless a later one is there. Returns why GitHub refused the write, which will be repeated. */
-export async function showSection(ports: OutboxPorts, at: CommentPlace, section: PlanSection, origin: Origin): Promise<Problem | undefined> {
+export async function showSection(
+  ports: OutboxPorts,
+  at: CommentPlace,
+  section: PlanSection,
+  origin: Origin,
+): Promise<Problem | undefined> {
   const { repository, ...place } = at;
   const key = keyOf(at);
   const items = await ports.table.query(key.pk, commentRead(at).prefix);
@@ -52,7 +67,10 @@ export async function showSection(ports: OutboxPorts, at: CommentPlace, section:
   const earlier = stored.find((one) => one.section.plan === section.plan);
   if (isOvertaken(origin, earlier?.origin)) return undefined;
   const request = { type: 'plans' as const, repository, place, latest: section.commit };
-  const [own, claimed] = await together([saveSection(ports, key, section, origin, earlier), claimWith(ports, key, known, request)]);
+  const [own, claimed] = await together([
+    saveSection(ports, key, section, origin, earlier),
+    claimWith(ports, key, known, request),
+  ]);
   if (!claimed) return void (await deferWith(ports, key, known, request));
   const sections = [own, ...stored.filter((one) => one !== earlier).map((one) => one.section)];
   return sendClaimed(ports, claimed, (item) => sendSections(ports, item, sections));
@@ -64,42 +82,81 @@ export async function sendPlansComment(ports: OutboxPorts, item: PlansItem): Pro
 }
 
 /** Returns the plan's current section. */
-async function saveSection(ports: OutboxPorts, comment: Key, section: PlanSection, origin: Origin | undefined, earlier?: SectionItem): Promise<PlanSection> {
-  const put = { format: 1, section, ...(origin && { origin }), ttl: Math.floor(ports.clock.now() / 1000) + runLifetime };
-  const result = await write(ports, sectionKey(comment, section.plan), { put }, earlier ? equal('writeId', earlier.writeId) : absent);
+async function saveSection(
+  ports: OutboxPorts,
+  comment: Key,
+  section: PlanSection,
+  origin: Origin | undefined,
+  earlier?: SectionItem,
+): Promise<PlanSection> {
+  const put = {
+    format: 1,
+    section,
+    ...(origin && { origin }),
+    ttl: Math.floor(ports.clock.now() / 1000) + runLifetime,
+  };
+  const result = await write(
+    ports,
+    sectionKey(comment, section.plan),
+    { put },
+    earlier ? equal('writeId', earlier.writeId) : absent,
+  );
   if (result.won) return section;
   const found = result.found as SectionItem | undefined;
-  return found && (!origin || isOvertaken(origin, found.origin)) ? found.section : saveSection(ports, comment, section, origin, found);
+  return found && (!origin || isOvertaken(origin, found.origin))
+    ? found.section
+    : saveSection(ports, comment, section, origin, found);
 }
 
-async function sendSections(ports: OutboxPorts, item: PlansItem, stored: readonly PlanSection[]): Promise<Partial<PlansItem>> {
+async function sendSections(
+  ports: OutboxPorts,
+  item: PlansItem,
+  stored: readonly PlanSection[],
+): Promise<Partial<PlansItem>> {
   const host = ports.codeHost.surfaces;
   if (!host) return {};
   const { repository, place, latest } = item;
-  const found = item.hostId === undefined ? await takeOverComments(ports, host, item, stored) : { sections: stored, id: item.hostId, obsolete: [] };
+  const found =
+    item.hostId === undefined
+      ? await takeOverComments(ports, host, item, stored)
+      : { sections: stored, id: item.hostId, obsolete: [] };
   const { marker, body } = renderPlansComment(place.topic, place.environment, found.sections);
   const sent = sha256(body);
   if (sent === item.sent && !item.unsure) return {};
-  const hostId = await host.upsertComment(repository, place.pullRequest, marker, body, found.id, { exact: item.hostId === undefined });
+  const hostId = await host.upsertComment(repository, place.pullRequest, marker, body, found.id, {
+    exact: item.hostId === undefined,
+  });
   for (const id of found.obsolete) await host.deleteComment(repository, id);
   if (found.sections.length === 1) return { hostId, sent };
   // The pause doubles, so the first results appear at once and thirty plans still take only a few writes.
   const writes = (item.burst?.commit === latest ? item.burst.writes : 0) + 1;
-  return { hostId, sent, burst: { commit: latest, writes }, notBefore: ports.clock.now() + Math.min(2 ** writes, maxPauseSeconds) * 1000 };
+  return {
+    hostId,
+    sent,
+    burst: { commit: latest, writes },
+    notBefore: ports.clock.now() + Math.min(2 ** writes, maxPauseSeconds) * 1000,
+  };
 }
 
 /** Finds the shared comment, and the comments that older versions wrote for single plans. Their text is stored before they are deleted. */
-async function takeOverComments(ports: OutboxPorts, host: HostChannels, item: PlansItem, stored: readonly PlanSection[]) {
+async function takeOverComments(
+  ports: OutboxPorts,
+  host: HostChannels,
+  item: PlansItem,
+  stored: readonly PlanSection[],
+) {
   const { topic, environment, pullRequest } = item.place;
   const comments = await host.ownComments(item.repository, pullRequest);
   const id = comments.find(({ body }) => body.startsWith(sharedMarker(topic, environment)))?.id;
   const [sections, obsolete]: [PlanSection[], number[]] = [[...stored], []];
   for (const comment of comments) {
     const section = sectionOfComment(topic, environment, comment.body);
-    if (section && !sections.some(({ plan }) => plan === section.plan)) sections.push(await saveSection(ports, item, section, undefined));
+    if (section && !sections.some(({ plan }) => plan === section.plan))
+      sections.push(await saveSection(ports, item, section, undefined));
     if (section && comment.id !== id) obsolete.push(comment.id);
   }
   return { sections, id, obsolete };
 }
 
-const sectionItems = (items: readonly Item[]): SectionItem[] => items.filter(({ sk }) => sk.startsWith(sectionPrefix)) as unknown as SectionItem[];
+const sectionItems = (items: readonly Item[]): SectionItem[] =>
+  items.filter(({ sk }) => sk.startsWith(sectionPrefix)) as unknown as SectionItem[];

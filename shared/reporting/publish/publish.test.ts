@@ -3,14 +3,18 @@ import { commitOf, createHarness, type Harness } from '../../../test/support/har
 
 const lines = [{ id: 'a', things: { a: '1' } }];
 const checkOf = (harness: Harness, commit: string) =>
-  [...harness.code.checks.values()].filter((check) => check.commit === commitOf(commit) && check.name === 'lockkeeper / preview');
+  [...harness.code.checks.values()].filter(
+    (check) => check.commit === commitOf(commit) && check.name === 'lockkeeper / preview',
+  );
 
 /** A run that made a change, then lost its messages and its lease. */
 async function deadRun(harness: Harness): Promise<string> {
   harness.pull(7, 'one', lines);
   const dead = await harness.event('opened', 7, 'one');
-  while (harness.provider.writes.length === 0) await harness.deliver(harness.queues.take() as NonNullable<ReturnType<typeof harness.queues.take>>);
-  while (harness.queues.nextAt() !== undefined) harness.queues.take() ?? harness.clock.set(harness.queues.nextAt() as number);
+  while (harness.provider.writes.length === 0)
+    await harness.deliver(harness.queues.take() as NonNullable<ReturnType<typeof harness.queues.take>>);
+  while (harness.queues.nextAt() !== undefined)
+    harness.queues.take() ?? harness.clock.set(harness.queues.nextAt() as number);
   harness.clock.advance(18_001);
   return dead;
 }

@@ -19,7 +19,14 @@ import { originOfProgress, originOfReport } from './origin.ts';
 import type { OutboxPorts } from './outbox.ts';
 import { commentRead, showSection } from './plans-comment.ts';
 import { logRefusal, tryPublish, withInstallationName } from './published.ts';
-import { hasOwnCheck, isPublished, noteOnFormerCheck, type ShownCheck, showOnCheck, showReportOnCheck } from './run-check.ts';
+import {
+  hasOwnCheck,
+  isPublished,
+  noteOnFormerCheck,
+  type ShownCheck,
+  showOnCheck,
+  showReportOnCheck,
+} from './run-check.ts';
 import { showResultOnCard } from './slack-card.ts';
 
 /**
@@ -46,24 +53,39 @@ export async function publishOnce(ports: Ports, run: Run, report: RunReport): Pr
 
 /** What {@link publish} reads before it can write the comment. */
 export const readsOfPublish = (ports: Pick<Ports, 'codeHost'>, run: Run): Read[] =>
-  run.pullRequest !== undefined && isPublished(ports, run) ? [commentRead(placeOf(run, run.pullRequest, 'result'))] : [];
+  run.pullRequest !== undefined && isPublished(ports, run)
+    ? [commentRead(placeOf(run, run.pullRequest, 'result'))]
+    : [];
 
 /** Such runs post no comment and only complete a check they already started. */
 const hasNothingToReport = (report: RunReport): boolean =>
-  report.status === 'superseded' || report.status === 'stale' || (report.status === 'complete' && report.kind === 'destroy' && report.lines.length === 0);
+  report.status === 'superseded' ||
+  report.status === 'stale' ||
+  (report.status === 'complete' && report.kind === 'destroy' && report.lines.length === 0);
 
 /** Whether this run, or the run it retries, started the check and no other run has taken it over. */
 const ownsCheck = (run: Run, writer: string | undefined): boolean =>
-  writer === undefined ? appliesPlan(run.kind) || run.retryOf !== undefined : writer === run.id || writer === run.retryOf;
+  writer === undefined
+    ? appliesPlan(run.kind) || run.retryOf !== undefined
+    : writer === run.id || writer === run.retryOf;
 
-const placeOf = ({ repository, environment }: Run, pullRequest: number, topic: CommentTopic) => ({ repository, pullRequest, topic, environment });
+const placeOf = ({ repository, environment }: Run, pullRequest: number, topic: CommentTopic) => ({
+  repository,
+  pullRequest,
+  topic,
+  environment,
+});
 
 /** Prunes have their own comment, so that they do not replace the result of the apply. */
 async function showComment(ports: Ports, run: Run, report: RunReport): Promise<boolean> {
   const show = async (pullRequest: number | undefined, topic: CommentTopic): Promise<void> => {
     if (pullRequest === undefined) return;
     const section = renderPlanSection(topic, withInstallationName(ports, report));
-    await logRefusal(ports, run, await showSection(ports, placeOf(run, pullRequest, topic), section, originOfReport(run, report)));
+    await logRefusal(
+      ports,
+      run,
+      await showSection(ports, placeOf(run, pullRequest, topic), section, originOfReport(run, report)),
+    );
   };
   return tryPublish(ports, run, async () => {
     if (report.kind === 'prune') return show(run.pullRequest ?? (await pullRequestOfPrune(ports, run)), 'prune');
@@ -74,7 +96,9 @@ async function showComment(ports: Ports, run: Run, report: RunReport): Promise<b
 
 /** A GitHub user's prune on the default branch is answered on the pull request that merged its commit. */
 const pullRequestOfPrune = async ({ codeHost }: Pick<Ports, 'codeHost'>, run: Run): Promise<number | undefined> =>
-  run.triggeredBy !== undefined && run.branch === run.repository.defaultBranch ? codeHost.mergedPullRequest(run.repository, run.commit) : undefined;
+  run.triggeredBy !== undefined && run.branch === run.repository.defaultBranch
+    ? codeHost.mergedPullRequest(run.repository, run.commit)
+    : undefined;
 
 /** Completes the check of a run that lost its lease, unless the new holder runs the same commit and so owns the check. */
 export async function publishFencedOut(ports: Ports, run: Run, report: RunReport, holder: string): Promise<void> {
@@ -85,7 +109,8 @@ export async function publishFencedOut(ports: Ports, run: Run, report: RunReport
 
 /** Marks the commit's check as in progress. */
 export async function publishStart(ports: OutboxPorts, run: Run): Promise<void> {
-  if (isPublished(ports, run) && !hasOwnCheck(run)) await showOnCheck(ports, run, inProgress(run), originOfProgress(run, ports.clock.now()));
+  if (isPublished(ports, run) && !hasOwnCheck(run))
+    await showOnCheck(ports, run, inProgress(run), originOfProgress(run, ports.clock.now()));
 }
 
 /** Names on the run's check who holds the locks that its lines wait for, and removes the note afterwards. */
@@ -95,9 +120,11 @@ export async function publishLockWaits(ports: OutboxPorts, run: Run, lines: read
     .slice(0, 20)
     .map((text) => `${prose(text)}\n`);
   const note = shorten([{ head: '', items, tail: '', left: String, rank: 0 }], MAX_CHECK_TEXT_BYTES).text;
-  const shown = note === '' ? inProgress(run) : { ...withNote(inProgress(run), note), title: 'Waiting for a state lock' };
+  const shown =
+    note === '' ? inProgress(run) : { ...withNote(inProgress(run), note), title: 'Waiting for a state lock' };
   // A destroy opens no check at its start. For any other run, another run's check means that a newer one has taken over.
-  const isOwn = (writer: string | undefined): boolean => writer === undefined || writer === run.id || run.kind === 'destroy';
+  const isOwn = (writer: string | undefined): boolean =>
+    writer === undefined || writer === run.id || run.kind === 'destroy';
   await showOnCheck(ports, run, shown, originOfProgress(run, ports.clock.now()), isOwn);
 }
 
@@ -105,15 +132,23 @@ export async function publishLockWaits(ports: OutboxPorts, run: Run, lines: read
 export async function publishNote(ports: Ports, run: Run, note: string, clicked: number): Promise<void> {
   if (!isPublished(ports, run)) return;
   await tryPublish(ports, run, async () => {
-    if (!isAwaitingApproval(run) && !isIdle(run)) return showOnCheck(ports, run, withNote(inProgress(run), note), originOfProgress(run, ports.clock.now()));
+    if (!isAwaitingApproval(run) && !isIdle(run))
+      return showOnCheck(ports, run, withNote(inProgress(run), note), originOfProgress(run, ports.clock.now()));
     const report = await readCurrentReport(ports, run);
-    if (!(await noteOnFormerCheck(ports, run, report, note, clicked))) await showReportOnCheck(ports, run, report, { note });
+    if (!(await noteOnFormerCheck(ports, run, report, note, clicked)))
+      await showReportOnCheck(ports, run, report, { note });
   });
 }
 
 const withNote = (shown: ShownCheck, note: string): ShownCheck => ({ ...shown, summary: `${note}\n${shown.summary}` });
 
 const inProgress = (run: Run): ShownCheck => ({
-  ...renderInProgress({ plan: run.plan.name, environment: run.environment, kind: run.kind ?? 'apply', run: run.id, commit: run.commit }),
+  ...renderInProgress({
+    plan: run.plan.name,
+    environment: run.environment,
+    kind: run.kind ?? 'apply',
+    run: run.id,
+    commit: run.commit,
+  }),
   status: 'in_progress',
 });

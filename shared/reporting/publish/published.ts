@@ -17,7 +17,12 @@ export interface PublishedIds {
   /** The run that owns the scope's latest Slack card. */
   readonly card?: { readonly run: string };
   /** The latest run that was reported on a merged pull request. Older versions stored neither its commit nor its start. */
-  readonly told?: { readonly pullRequest?: number; readonly run: string; readonly commit?: string; readonly startedAt?: string };
+  readonly told?: {
+    readonly pullRequest?: number;
+    readonly run: string;
+    readonly commit?: string;
+    readonly startedAt?: string;
+  };
   /** Hashes of the orphans that the latest complete release found. */
   readonly orphans?: readonly string[];
 }
@@ -26,7 +31,11 @@ export async function readPublishedIds(ports: Pick<Ports, 'table'>, run: Run): P
   return ((await ports.table.get(channelKey(runScope(run)))) ?? {}) as PublishedIds;
 }
 
-export async function savePublishedIds(ports: Pick<Ports, 'table' | 'ids'>, run: Run, shown: PublishedIds): Promise<void> {
+export async function savePublishedIds(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  shown: PublishedIds,
+): Promise<void> {
   await write(ports, channelKey(runScope(run)), { set: { ...shown } }, always);
 }
 
@@ -46,11 +55,18 @@ export async function tryPublish(ports: LogPorts, run: Run, show: () => Promise<
 }
 
 export async function logRefusal(ports: LogPorts, run: Run, refusal: Problem | undefined): Promise<void> {
-  if (refusal) await logEvent(ports, run, 'surface failed', { problem: maskProblem(ports, { code: 'SURFACE_FAILED', message: refusal.message }) });
+  if (refusal)
+    await logEvent(ports, run, 'surface failed', {
+      problem: maskProblem(ports, { code: 'SURFACE_FAILED', message: refusal.message }),
+    });
 }
 
 /** Missing Slack credentials are not an error, because several installations may share one policy. */
-export async function unlessSlackIsOff(ports: Pick<Ports, 'log'>, run: Pick<Run, 'id'>, show: () => Promise<unknown>): Promise<void> {
+export async function unlessSlackIsOff(
+  ports: Pick<Ports, 'log'>,
+  run: Pick<Run, 'id'>,
+  show: () => Promise<unknown>,
+): Promise<void> {
   try {
     await show();
   } catch (error) {

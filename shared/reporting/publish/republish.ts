@@ -43,5 +43,7 @@ async function currentReport(ports: Ports, run: Run, finishedAt: string): Promis
   if (!hasEnded(run) || !run.outcome || stored?.status === run.outcome) return stored ?? readCurrentReport(ports, run);
   if (stored && run.outcome !== 'failed') return { ...stored, status: run.outcome };
   const lines = await readLinesOfRound(ports.table, run);
-  return ports.redactor.maskJson(buildReport(run, { status: run.outcome, lines, managed: await countManagedResources(ports, run), finishedAt }));
+  return ports.redactor.maskJson(
+    buildReport(run, { status: run.outcome, lines, managed: await countManagedResources(ports, run), finishedAt }),
+  );
 }

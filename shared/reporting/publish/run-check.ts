@@ -18,7 +18,9 @@ export type ShownCheck = Omit<CheckRun, 'name' | 'commit' | 'externalId'>;
 
 /** Plans, recoveries, scans and runs of uncommitted plan files are not published to GitHub. */
 export const isPublished = (ports: Pick<Ports, 'codeHost'>, run: Run): boolean =>
-  ports.codeHost.surfaces !== undefined && kindTraits[initialKind(run.intent)].check !== 'none' && run.plan.object === undefined;
+  ports.codeHost.surfaces !== undefined &&
+  kindTraits[initialKind(run.intent)].check !== 'none' &&
+  run.plan.object === undefined;
 
 /** Prunes and dashboard requests report under another name, and leave the environment's check alone. */
 export const hasOwnCheck = (run: Run): boolean => hasSeparateCheck(initialKind(run.intent)) || isDashboardRun(run);
@@ -37,7 +39,12 @@ interface CheckOptions {
   readonly when?: (writer: string | undefined) => boolean;
 }
 
-export async function showReportOnCheck(ports: OutboxPorts, run: Run, report: RunReport, { note, when }: CheckOptions = {}): Promise<void> {
+export async function showReportOnCheck(
+  ports: OutboxPorts,
+  run: Run,
+  report: RunReport,
+  { note, when }: CheckOptions = {},
+): Promise<void> {
   if (!hasCheck(ports, run)) return;
   const slack = await readSlackFailure(ports, run, report);
   const notes = [note, slack && slackFailureNote(slack)].filter((text) => text !== undefined).join('\n\n');
@@ -47,7 +54,13 @@ export async function showReportOnCheck(ports: OutboxPorts, run: Run, report: Ru
 }
 
 /** Updates the run's check, unless it already shows something later. */
-export async function showOnCheck(ports: OutboxPorts, run: Run, shown: ShownCheck, origin: Origin, when?: CheckOptions['when']): Promise<void> {
+export async function showOnCheck(
+  ports: OutboxPorts,
+  run: Run,
+  shown: ShownCheck,
+  origin: Origin,
+  when?: CheckOptions['when'],
+): Promise<void> {
   const check = { ...shown, name: checkNameOf(run), commit: run.commit, externalId: run.id };
   const refusal = await submitCheck(ports, run.repository, check, ownerOf(run), async (known) => {
     const older = known ? undefined : await checkOfOlderVersion(ports, run);
@@ -62,16 +75,32 @@ export async function showOnCheck(ports: OutboxPorts, run: Run, shown: ShownChec
  * Adds a note to a check run that the run wrote before another run took its name over. Returns false if none did. GitHub counts only the newer
  * check run, so a refused write is not repeated.
  */
-export async function noteOnFormerCheck(ports: OutboxPorts, run: Run, report: RunReport, note: string, id: number): Promise<boolean> {
-  const item = (await ports.table.get(checkOutboxKey(run.repository.id, run.commit, checkNameOf(run), ownerOf(run)))) as CheckItem | undefined;
+export async function noteOnFormerCheck(
+  ports: OutboxPorts,
+  run: Run,
+  report: RunReport,
+  note: string,
+  id: number,
+): Promise<boolean> {
+  const item = (await ports.table.get(checkOutboxKey(run.repository.id, run.commit, checkNameOf(run), ownerOf(run)))) as
+    | CheckItem
+    | undefined;
   if (item?.origin === undefined || item.origin.run === run.id) return false;
-  const check = { ...checkOfReport(ports, run, report, note), name: checkNameOf(run), commit: run.commit, externalId: run.id };
-  if (id !== item.hostId && check.status === 'completed') await ports.codeHost.surfaces?.upsertCheck(run.repository, check, id, { exact: true });
+  const check = {
+    ...checkOfReport(ports, run, report, note),
+    name: checkNameOf(run),
+    commit: run.commit,
+    externalId: run.id,
+  };
+  if (id !== item.hostId && check.status === 'completed')
+    await ports.codeHost.surfaces?.upsertCheck(run.repository, check, id, { exact: true });
   return true;
 }
 
 export async function checkUrlOf(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run): Promise<string | undefined> {
-  const item = (await ports.table.get(checkOutboxKey(run.repository.id, run.commit, checkNameOf(run), ownerOf(run)))) as CheckItem | undefined;
+  const item = (await ports.table.get(checkOutboxKey(run.repository.id, run.commit, checkNameOf(run), ownerOf(run)))) as
+    | CheckItem
+    | undefined;
   const id = item ? item.hostId : (await checkOfOlderVersion(ports, run))?.id;
   return id === undefined ? undefined : ports.codeHost.surfaces?.checkUrl(run.repository, id);
 }
@@ -95,7 +124,8 @@ function checkNameOf({ plan, environment, intent, options }: Run): string {
 function checkOfReport(ports: Pick<Ports, 'stackName'>, run: Run, report: RunReport, note: string): ShownCheck {
   if (run.options.afterMerge) return { ...renderAfterMerge(withInstallationName(ports, report)), status: 'completed' };
   const { conclusion, ...shown } = renderCheck(withInstallationName(ports, report), note);
-  if (appliesPlan(report.kind) && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run)) return { ...shown, status: 'in_progress' };
+  if (appliesPlan(report.kind) && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run))
+    return { ...shown, status: 'in_progress' };
   // The commit can still be the pull request's head, or become it again.
   const abandoned = report.status === 'superseded' && run.pullRequest !== undefined && appliesPlan(run.kind);
   return { ...shown, status: 'completed', conclusion: abandoned ? 'cancelled' : conclusion };

@@ -2,9 +2,24 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import type { ControlMessage } from '../../../events/control-message.ts';
 import { textOf } from '../../../infra/simulator/slack/block-kit.ts';
 import { buttonsOf, pressed, signed } from '../../../infra/simulator/slack/press.ts';
-import { answer, putPolicy, runAwaitingApproval, throughAws, wake, writeDecision } from '../../../test/support/harness/approvals.ts';
+import {
+  answer,
+  putPolicy,
+  runAwaitingApproval,
+  throughAws,
+  wake,
+  writeDecision,
+} from '../../../test/support/harness/approvals.ts';
 import { commitOf, createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
-import { channel, enableSlackApprovals, lastEphemeral, press, presses, signingSecret, take } from '../../../test/support/harness/slack.ts';
+import {
+  channel,
+  enableSlackApprovals,
+  lastEphemeral,
+  press,
+  presses,
+  signingSecret,
+  take,
+} from '../../../test/support/harness/slack.ts';
 import { handleDeadStep } from '../../dispatch/dead-letter.ts';
 import type { Run } from '../../model/run/run.ts';
 import { freeze } from '../../store/freezes/freeze.ts';
@@ -19,12 +34,14 @@ beforeEach(() => {
   enableSlackApprovals(harness);
 });
 
-const asked = (commit = 'one', what: readonly object[] = changes, more: object = {}): Promise<Run> => runAwaitingApproval(harness, what, commit, more);
+const asked = (commit = 'one', what: readonly object[] = changes, more: object = {}): Promise<Run> =>
+  runAwaitingApproval(harness, what, commit, more);
 const textOfCard = (at = 0): string => textOf(harness.slack.cards()[at]?.blocks);
 const buttonsOfCard = (at = 0) => buttonsOf(harness.slack.cards()[at]?.blocks ?? []);
 const now = async (run: Run): Promise<Run> => harness.run(run.id);
 /** Logged warnings and errors. */
-const complaints = () => harness.logged.filter(({ level }) => level === 'warn' || level === 'error' || level === 'thrown');
+const complaints = () =>
+  harness.logged.filter(({ level }) => level === 'warn' || level === 'error' || level === 'thrown');
 const decisions = () => harness.memory.items().filter(({ sk }) => sk.startsWith('DECISION#'));
 
 describe('an approval request in Slack', () => {
@@ -37,7 +54,13 @@ describe('an approval request in Slack', () => {
   });
 
   test('is not posted without a channel', async () => {
-    putPolicy(harness, JSON.stringify({ version: 1, environments: { production: { approvers: [{ github: 'robin', slack: 'U0000ROBIN' }] } } }));
+    putPolicy(
+      harness,
+      JSON.stringify({
+        version: 1,
+        environments: { production: { approvers: [{ github: 'robin', slack: 'U0000ROBIN' }] } },
+      }),
+    );
     expect((await asked()).phase).toBe('awaiting');
     expect(harness.slack.calls).toEqual([]);
   });
@@ -92,7 +115,9 @@ describe('an approval request in Slack', () => {
   });
 
   test('can be approved through AWS while Slack is down', async () => {
-    enableSlackApprovals(harness, { approvers: [{ github: 'robin', slack: 'U0000ROBIN', aws: throughAws('robin').principal }] });
+    enableSlackApprovals(harness, {
+      approvers: [{ github: 'robin', slack: 'U0000ROBIN', aws: throughAws('robin').principal }],
+    });
     harness.slack.answer = () => 'hang';
     const run = await asked();
     await writeDecision(harness, run, 'approve', throughAws('robin'));
@@ -101,15 +126,22 @@ describe('an approval request in Slack', () => {
     expect((await now(run)).outcome).toBe('complete');
   });
 
-  test.each(['channel_not_found', 'not_in_channel', 'is_archived', 'invalid_auth', 'invalid_blocks'])('only logs the Slack error %s', async (error) => {
-    harness.slack.answer = () => ({ status: 200, body: { ok: false, error } });
-    const run = await asked();
-    expect((await now(run)).phase).toBe('awaiting');
-    expect(complaints()).toMatchObject([{ message: 'could not publish to GitHub or Slack' }]);
-  });
+  test.each(['channel_not_found', 'not_in_channel', 'is_archived', 'invalid_auth', 'invalid_blocks'])(
+    'only logs the Slack error %s',
+    async (error) => {
+      harness.slack.answer = () => ({ status: 200, body: { ok: false, error } });
+      const run = await asked();
+      expect((await now(run)).phase).toBe('awaiting');
+      expect(complaints()).toMatchObject([{ message: 'could not publish to GitHub or Slack' }]);
+    },
+  );
 
   test('respects the Slack retry delay', async () => {
-    harness.slack.answer = () => ({ status: 429, body: { ok: false, error: 'ratelimited' }, headers: { 'retry-after': '30' } });
+    harness.slack.answer = () => ({
+      status: 429,
+      body: { ok: false, error: 'ratelimited' },
+      headers: { 'retry-after': '30' },
+    });
     await asked();
     expect(harness.slack.calls).toEqual(['chat.postMessage']);
     harness.slack.answer = undefined;
@@ -124,7 +156,9 @@ describe('a click', () => {
     await presses(harness, 'U0000ROBIN');
     expect(await now(run)).toMatchObject({ phase: 'done', outcome: 'complete' });
     expect(harness.provider.names()).toEqual(['x=1']);
-    expect(decisions()).toMatchObject([{ verdict: 'approve', person: { name: 'robin', through: 'slack', principal: 'U0000ROBIN' } }]);
+    expect(decisions()).toMatchObject([
+      { verdict: 'approve', person: { name: 'robin', through: 'slack', principal: 'U0000ROBIN' } },
+    ]);
     expect(textOfCard()).toContain('robin approved plan');
     expect(buttonsOfCard()).toEqual([]);
     expect(lastEphemeral(harness, 'U0000ROBIN')).toContain('Your approval of plan');
@@ -174,7 +208,11 @@ describe('a click', () => {
 
   test('is idempotent when redelivered (I10)', async () => {
     const run = await asked();
-    const request = signed(pressed(harness.slack.state, { user: 'U0000ROBIN', button: 'Approve' }), signingSecret, harness.clock.now());
+    const request = signed(
+      pressed(harness.slack.state, { user: 'U0000ROBIN', button: 'Approve' }),
+      signingSecret,
+      harness.clock.now(),
+    );
     await take(harness, request);
     await harness.quiet();
     const before = JSON.stringify([harness.memory.items(), harness.slack.state]);
@@ -190,7 +228,9 @@ describe('a click', () => {
     await harness.quiet();
     expect((await now(run)).outcome).toBe('complete');
     expect(harness.provider.names()).toEqual(['x=1']);
-    expect([lastEphemeral(harness, 'U0000ROBIN'), lastEphemeral(harness, 'U0000ALEX')].every((text) => text !== undefined)).toBe(true);
+    expect(
+      [lastEphemeral(harness, 'U0000ROBIN'), lastEphemeral(harness, 'U0000ALEX')].every((text) => text !== undefined),
+    ).toBe(true);
   });
 
   test('whose message was lost is handled by the sweep', async () => {
@@ -235,7 +275,10 @@ describe('a refusal is sent only to the user who clicked', () => {
       harness,
       JSON.stringify({
         version: 1,
-        environments: { staging: { approvers: [{ github: 'kim', slack: 'U00000KIM' }] }, production: { approvers: [{ github: 'robin' }], slack: { channel } } },
+        environments: {
+          staging: { approvers: [{ github: 'kim', slack: 'U00000KIM' }] },
+          production: { approvers: [{ github: 'robin' }], slack: { channel } },
+        },
       }),
     );
     const run = await asked();
@@ -298,7 +341,8 @@ describe('a refusal is sent only to the user who clicked', () => {
 
   test('a decision counts even if its confirmation cannot be sent', async () => {
     const run = await asked();
-    harness.slack.answer = (method) => (method === 'chat.postEphemeral' ? { status: 200, body: { ok: false, error: 'user_not_in_channel' } } : undefined);
+    harness.slack.answer = (method) =>
+      method === 'chat.postEphemeral' ? { status: 200, body: { ok: false, error: 'user_not_in_channel' } } : undefined;
     await presses(harness, 'U0000ROBIN');
     expect((await now(run)).outcome).toBe('complete');
   });
@@ -328,7 +372,9 @@ describe('a new approval request after a stale plan', () => {
     expect(buttonsOfCard(1)).toHaveLength(2);
     const below = harness.slack.below(harness.slack.cards()[1]?.ts as string);
     expect(below.map(({ text }) => text)).toEqual([
-      expect.stringMatching(/^<@U0000ROBIN> Approved plan `[0-9a-f]{12}` is out of date: .* changed\. .* applied.*\. Please review the new plan/),
+      expect.stringMatching(
+        /^<@U0000ROBIN> Approved plan `[0-9a-f]{12}` is out of date: .* changed\. .* applied.*\. Please review the new plan/,
+      ),
     ]);
   });
 
@@ -382,16 +428,31 @@ describe('while a request is open', () => {
       counts.push(harness.slack.below(harness.slack.cards()[0]?.ts as string).length);
     }
     expect(counts).toEqual([0, 1, 1, 2, 2]);
-    expect(harness.slack.below(harness.slack.cards()[0]?.ts as string)[0]?.text).toContain('<!subteam^S0RELEASERS> Still waiting for approval');
+    expect(harness.slack.below(harness.slack.cards()[0]?.ts as string)[0]?.text).toContain(
+      '<!subteam^S0RELEASERS> Still waiting for approval',
+    );
   });
 
   test('an approved but frozen plan gets no reminder and applies after the freeze', async () => {
     const run = await asked();
-    const word = { by: { name: 'alex', through: 'github' }, start: 'a freeze', at: new Date(harness.clock.now()).toISOString() } as const;
-    await freeze({ table: harness.memory.table, ids: harness.world().ids }, repository.id, 'production', word, '23h', 'year end');
+    const word = {
+      by: { name: 'alex', through: 'github' },
+      start: 'a freeze',
+      at: new Date(harness.clock.now()).toISOString(),
+    } as const;
+    await freeze(
+      { table: harness.memory.table, ids: harness.world().ids },
+      repository.id,
+      'production',
+      word,
+      '23h',
+      'year end',
+    );
     await presses(harness, 'U0000ROBIN');
     expect((await now(run)).phase).toBe('awaiting');
-    expect(textOfCard()).toContain('🧊 production is frozen until 2026-01-01 23:00 UTC by alex: year end. Approved changes wait until the freeze ends.');
+    expect(textOfCard()).toContain(
+      '🧊 production is frozen until 2026-01-01 23:00 UTC by alex: year end. Approved changes wait until the freeze ends.',
+    );
     await harness.sweep(22 * 60);
     expect(harness.slack.below(harness.slack.cards()[0]?.ts as string)).toEqual([]);
     await harness.sweep(90);
@@ -433,7 +494,11 @@ describe('a newer commit', () => {
     const first = await asked();
     harness.clock.advance(60_000);
     const second = await asked('two');
-    await inheritCard(harness.world(), { ...first, slack: second.slack as NonNullable<Run['slack']>, id: 'an older run without a card' });
+    await inheritCard(harness.world(), {
+      ...first,
+      slack: second.slack as NonNullable<Run['slack']>,
+      id: 'an older run without a card',
+    });
     expect((await harness.memory.table.get(chatKey(second.id, 'card')))?.['passedTo']).toBeUndefined();
     expect(buttonsOfCard()).toHaveLength(2);
   });
@@ -441,7 +506,11 @@ describe('a newer commit', () => {
   test('leaves the card to the older run if it crashes before the takeover', async () => {
     const first = await asked();
     harness.clock.advance(60_000);
-    await harness.memory.table.write(chatKey(first.id, 'card'), { set: { passedTo: 'a run that never came' } }, { is: 'always' });
+    await harness.memory.table.write(
+      chatKey(first.id, 'card'),
+      { set: { passedTo: 'a run that never came' } },
+      { is: 'always' },
+    );
     expect((await answer(harness, first, 'reject', { name: 'robin', through: 'github' })).outcome).toBe('rejected');
     expect(buttonsOfCard()).toHaveLength(0);
   });
@@ -464,7 +533,14 @@ test('clicking a duplicate card removes its buttons', async () => {
   await presses(harness, 'U0000ROBIN');
   expect((await now(run)).outcome).toBe('complete');
   const stray = place?.messages.find(({ ts }) => ts === '1.000001');
-  await take(harness, signed(pressed(harness.slack.state, { user: 'U0000ALEX', button: 'Approve', ts: '1.000001' }), signingSecret, harness.clock.now()));
+  await take(
+    harness,
+    signed(
+      pressed(harness.slack.state, { user: 'U0000ALEX', button: 'Approve', ts: '1.000001' }),
+      signingSecret,
+      harness.clock.now(),
+    ),
+  );
   await harness.quiet();
   expect(textOf(stray?.blocks)).toContain('no longer updated');
 });
@@ -486,7 +562,8 @@ describe('a failed final card update', () => {
     const run = await asked();
     harness.slack.answer = (method) => (method === 'chat.update' ? { status: 503, body: {} } : undefined);
     await press(harness, { user: 'U0000ROBIN', button: 'Approve' });
-    for (let next = harness.queues.take(); next && next.at <= harness.clock.now(); next = harness.queues.take()) await harness.deliver(next);
+    for (let next = harness.queues.take(); next && next.at <= harness.clock.now(); next = harness.queues.take())
+      await harness.deliver(next);
     expect(buttonsOfCard()).toHaveLength(2);
     harness.slack.answer = undefined;
     await harness.sweep(1);
@@ -521,17 +598,26 @@ describe('a fault at any call of a Slack approval (I10, I11)', () => {
     return now(run);
   };
 
-  test.each(['before', 'after', 'lost', 'unsent'] as const)('%s: one card, one decision, one apply, and the end is shown', async (fate) => {
-    const untouched = createHarness('deployed');
-    await story(untouched);
-    const count = untouched.fates.calls.filter(({ name }) => speaks(name)).length;
-    expect(count).toBeGreaterThan(4);
-    for (let at = 0; at < count; at += 1) {
-      const faulty = createHarness('deployed');
-      faulty.fates.plan(at, fate, speaks);
-      expect([fate, at, (await story(faulty)).outcome]).toEqual([fate, at, 'complete']);
-      expect([fate, at, faulty.slack.cards().length, buttonsOfCard().length, decisions().length]).toEqual([fate, at, 1, 0, 1]);
-      expect(textOfCard()).toContain('1 line applied');
-    }
-  });
+  test.each(['before', 'after', 'lost', 'unsent'] as const)(
+    '%s: one card, one decision, one apply, and the end is shown',
+    async (fate) => {
+      const untouched = createHarness('deployed');
+      await story(untouched);
+      const count = untouched.fates.calls.filter(({ name }) => speaks(name)).length;
+      expect(count).toBeGreaterThan(4);
+      for (let at = 0; at < count; at += 1) {
+        const faulty = createHarness('deployed');
+        faulty.fates.plan(at, fate, speaks);
+        expect([fate, at, (await story(faulty)).outcome]).toEqual([fate, at, 'complete']);
+        expect([fate, at, faulty.slack.cards().length, buttonsOfCard().length, decisions().length]).toEqual([
+          fate,
+          at,
+          1,
+          0,
+          1,
+        ]);
+        expect(textOfCard()).toContain('1 line applied');
+      }
+    },
+  );
 });

@@ -12,7 +12,14 @@ import { type CardContext, openCard } from '../../render/slack/card.ts';
 import { approvedCard, duplicateCard, endedCard } from '../../render/slack/closed-card.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { blockIdOf, cardPurpose, type PostedMessage, postOnce, postWindow, readPosted } from '../../store/runs/post-once.ts';
+import {
+  blockIdOf,
+  cardPurpose,
+  type PostedMessage,
+  postOnce,
+  postWindow,
+  readPosted,
+} from '../../store/runs/post-once.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { markUnpublished } from '../../store/runs/unpublished.ts';
@@ -36,7 +43,11 @@ export async function showCard(ports: Ports, run: Run): Promise<void> {
     const { q, digest } = approvalRequestOf(run);
     const report = withInstallationName(ports, await readCurrentReport(ports, run));
     const buttonValue = { repository: run.repository.id, run: run.id, q, digest };
-    const facts = { ...(await loadCardFacts(ports, run)), asked: buttonValue, ...(slack.mention === undefined ? {} : { mention: slack.mention }) };
+    const facts = {
+      ...(await loadCardFacts(ports, run)),
+      asked: buttonValue,
+      ...(slack.mention === undefined ? {} : { mention: slack.mention }),
+    };
     const place = await upsertCard(ports, chat, run, slack.channel, openCard(report, facts));
     if (!place) return;
     await postPlanChangedReply(ports, chat, run, place, report);
@@ -48,12 +59,15 @@ export async function showCard(ports: Ports, run: Run): Promise<void> {
 /** Replaces the card's buttons with the approvers' names. */
 export async function showApproved(ports: Ports, run: Run, approvedBy: readonly string[]): Promise<void> {
   if (!run.slack) return;
-  await change(ports, run, async (facts) => approvedCard(withInstallationName(ports, await readCurrentReport(ports, run)), { ...facts, approvedBy }));
+  await change(ports, run, async (facts) =>
+    approvedCard(withInstallationName(ports, await readCurrentReport(ports, run)), { ...facts, approvedBy }),
+  );
 }
 
 /** Repeats {@link showApproved} for a run that is still at work, if Slack refused it. */
 export async function repairApprovedCard(ports: Ports, run: Run): Promise<void> {
-  if (run.slack && run.honoured && (await hasSlackFailure(ports, run))) await showApproved(ports, run, approverNames(run.honoured.decisions));
+  if (run.slack && run.honoured && (await hasSlackFailure(ports, run)))
+    await showApproved(ports, run, approverNames(run.honoured.decisions));
 }
 
 const approverNames = (decisions: readonly Decision[]): string[] => decisions.map(({ person }) => person.name);
@@ -64,19 +78,29 @@ export async function showResultOnCard(ports: Ports, run: Run, report: RunReport
   if (!chat || report.status === 'awaiting' || !mayHaveCard(run, report)) return true;
   const render = async (facts: CardContext) => endedCard(withInstallationName(ports, report), facts);
   const known = await readPosted(ports, run, cardPurpose);
-  if (!hasFailed(report) || known?.ts !== undefined || !(known || isRelease(ports, run))) return change(ports, run, render);
+  if (!hasFailed(report) || known?.ts !== undefined || !(known || isRelease(ports, run)))
+    return change(ports, run, render);
   let channel = known?.channel ?? run.slack?.channel;
   const isKnown = await tryPublish(ports, run, async () => {
     channel ??= await failureChannel(ports, run.repository, run.environment);
   });
   if (channel === undefined) return isKnown;
   const to = channel;
-  return (await tryCard(ports, run, async () => void (await upsertCard(ports, chat, run, to, await render(await loadCardFacts(ports, run)))))).isShown;
+  return (
+    await tryCard(
+      ports,
+      run,
+      async () => void (await upsertCard(ports, chat, run, to, await render(await loadCardFacts(ports, run)))),
+    )
+  ).isShown;
 }
 
 /** An apply of the default branch. */
 const isRelease = (ports: Pick<Ports, 'codeHost'>, run: Run): boolean =>
-  isPublished(ports, run) && run.pullRequest === undefined && run.branch === run.repository.defaultBranch && appliesPlan(kindOf(run));
+  isPublished(ports, run) &&
+  run.pullRequest === undefined &&
+  run.branch === run.repository.defaultBranch &&
+  appliesPlan(kindOf(run));
 
 /** Updates the card of a paused or finished run, in case its last edit was lost. */
 export async function repairCard(ports: Ports, run: Run): Promise<void> {
@@ -96,7 +120,9 @@ export async function refreshClickedCard(ports: Ports, run: Run, clicked: ChatMe
     if (known.passedTo !== undefined) await refreshNewOwnersCard(ports, known);
     return hasEnded(run) ? repairCard(ports, run) : undefined;
   }
-  await tryPublish(ports, run, () => unlessSlackIsOff(ports, run, () => chat.update(clicked, duplicateCard(blockIdOf(run, 'stray')))));
+  await tryPublish(ports, run, () =>
+    unlessSlackIsOff(ports, run, () => chat.update(clicked, duplicateCard(blockIdOf(run, 'stray')))),
+  );
 }
 
 /** Posts or updates the card. Returns its location, or undefined if a newer run now owns it. */
@@ -114,7 +140,8 @@ async function upsertCard(
   if (known?.shown === shown) return place;
   // A new post is already current; an existing one may not be.
   if (known) await chat.update(place, message);
-  if (known?.shown === undefined && isAwaitingApproval(run)) await savePublishedIds(ports, run, { card: { run: run.id } });
+  if (known?.shown === undefined && isAwaitingApproval(run))
+    await savePublishedIds(ports, run, { card: { run: run.id } });
   await recordCardContent(ports, run, { set: { shown } });
   return place;
 }
@@ -161,12 +188,16 @@ async function recordCardContent(
   // mutation-point: slack.card-owner
   const noted = await write(ports, key, change, all(present, lacks('passedTo')));
   if (noted.won || noted.found === undefined) return;
-  if (await findNewOwner(ports, noted.found as unknown as PostedMessage)) return refreshNewOwnersCard(ports, noted.found as unknown as PostedMessage);
+  if (await findNewOwner(ports, noted.found as unknown as PostedMessage))
+    return refreshNewOwnersCard(ports, noted.found as unknown as PostedMessage);
   await write(ports, key, change, present);
 }
 
 /** Clears the current owner's content hash and wakes that run, forcing it to render the card again. */
-async function refreshNewOwnersCard(ports: Pick<Ports, 'table' | 'queues' | 'ids'>, passed: PostedMessage): Promise<void> {
+async function refreshNewOwnersCard(
+  ports: Pick<Ports, 'table' | 'queues' | 'ids'>,
+  passed: PostedMessage,
+): Promise<void> {
   const by = await findNewOwner(ports, passed);
   if (!by) return;
   if (by.card.passedTo !== undefined) return refreshNewOwnersCard(ports, by.card);
@@ -199,7 +230,9 @@ const transientCodes: ReadonlySet<Code> = new Set(['PROVIDER_AGAIN', 'PROVIDER_T
 
 /** Searches the channel if the response to the original post was lost. */
 const locateCard = async (ports: Pick<Ports, 'timing'>, chat: Chat, run: Run, known: PostedMessage) =>
-  known.ts === undefined ? chat.find(known.channel, blockIdOf(run, cardPurpose), postWindow(ports, known)) : { channel: known.channel, ts: known.ts };
+  known.ts === undefined
+    ? chat.find(known.channel, blockIdOf(run, cardPurpose), postWindow(ports, known))
+    : { channel: known.channel, ts: known.ts };
 
 async function loadCardFacts(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run): Promise<CardContext> {
   const checkUrl = await checkUrlOf(ports, run);
@@ -213,7 +246,11 @@ async function loadCardFacts(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run)
 }
 
 /** Writes to Slack and records whether that worked. `isNews`: the check's note about Slack has changed. A deleted card needs no repair. */
-async function tryCard(ports: BasePorts & Pick<Ports, 'redactor'>, run: Run, show: () => Promise<void>): Promise<{ isShown: boolean; isNews: boolean }> {
+async function tryCard(
+  ports: BasePorts & Pick<Ports, 'redactor'>,
+  run: Run,
+  show: () => Promise<void>,
+): Promise<{ isShown: boolean; isNews: boolean }> {
   let why: string | undefined;
   await tryPublish(ports, run, () =>
     unlessSlackIsOff(ports, run, show).catch((error: unknown) => {

@@ -9,22 +9,33 @@ import { write } from '../../table/write.ts';
 
 const keyOf = (run: Run) => chatKey(run.id, 'failure');
 
-export const hasFailed = ({ status }: Pick<RunReport, 'status'>): boolean => status === 'failed' || status === 'fenced-out';
+export const hasFailed = ({ status }: Pick<RunReport, 'status'>): boolean =>
+  status === 'failed' || status === 'fenced-out';
 
 /** Saves other runs the read. A release that crashed can be resumed after its failure was posted. */
 export const mayHaveCard = (run: Run, report: RunReport): boolean =>
-  (run.slack !== undefined && run.question !== undefined) || (run.pullRequest === undefined && (hasFailed(report) || run.round > 1));
+  (run.slack !== undefined && run.question !== undefined) ||
+  (run.pullRequest === undefined && (hasFailed(report) || run.round > 1));
 
-export async function readSlackFailure({ table }: Pick<BasePorts, 'table'>, run: Run, report: RunReport): Promise<string | undefined> {
+export async function readSlackFailure(
+  { table }: Pick<BasePorts, 'table'>,
+  run: Run,
+  report: RunReport,
+): Promise<string | undefined> {
   return mayHaveCard(run, report) ? ((await table.get(keyOf(run)))?.['why'] as string | undefined) : undefined;
 }
 
 /** Records a masked reason, or that the card is up to date. Only the first reason is kept, because the check is rewritten for each change. */
-export async function recordSlackFailure(ports: BasePorts, run: Run, why: string | undefined): Promise<'changed' | 'same'> {
+export async function recordSlackFailure(
+  ports: BasePorts,
+  run: Run,
+  why: string | undefined,
+): Promise<'changed' | 'same'> {
   if (((await ports.table.get(keyOf(run))) === undefined) === (why === undefined)) return 'same';
   const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
   await write(ports, keyOf(run), why === undefined ? { delete: true } : { put: { format: 1, why, ttl } }, always);
   return 'changed';
 }
 
-export const hasSlackFailure = async ({ table }: Pick<BasePorts, 'table'>, run: Run): Promise<boolean> => (await table.get(keyOf(run))) !== undefined;
+export const hasSlackFailure = async ({ table }: Pick<BasePorts, 'table'>, run: Run): Promise<boolean> =>
+  (await table.get(keyOf(run))) !== undefined;

@@ -21,18 +21,35 @@ export async function postPlanChangedReply(
   const stop = (await readStaleRecords(ports, run.id)).findLast(({ replanned }) => replanned === digest);
   const purpose = `moved-${q}`;
   if (q === 1 || !stop || (await readPosted(ports, run, purpose))?.ts !== undefined) return;
-  const reply = stalePlanReply(blockIdOf(run, purpose), stop, report, await previousDeciders(ports, run, stop.approved, q - 1));
+  const reply = stalePlanReply(
+    blockIdOf(run, purpose),
+    stop,
+    report,
+    await previousDeciders(ports, run, stop.approved, q - 1),
+  );
   await postOnce(ports, chat, run, purpose, place.channel, reply, place.ts);
 }
 
 /** Returns Slack ids where policy maps them, otherwise GitHub logins. */
-async function previousDeciders(ports: Pick<Ports, 'codeHost' | 'table' | 'timing'>, run: Run, digest: string, q: number): Promise<string[]> {
+async function previousDeciders(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'timing'>,
+  run: Run,
+  digest: string,
+  q: number,
+): Promise<string[]> {
   const decisions = await readDecisions(ports.table, { digest, run: run.id, q });
   if (decisions.length === 0) return [];
   const policy = await loadPolicy(ports, run.repository);
   const known = Object.values(policy.environments).flatMap(({ approvers = [] }) => approvers);
-  const idOf = (login: string) => known.find(({ github, slack }) => slack !== undefined && github.toLowerCase() === login.toLowerCase())?.slack;
-  return [...new Set(decisions.map(({ person }) => (person.through === 'slack' ? person.principal : undefined) ?? idOf(person.name) ?? person.name))];
+  const idOf = (login: string) =>
+    known.find(({ github, slack }) => slack !== undefined && github.toLowerCase() === login.toLowerCase())?.slack;
+  return [
+    ...new Set(
+      decisions.map(
+        ({ person }) => (person.through === 'slack' ? person.principal : undefined) ?? idOf(person.name) ?? person.name,
+      ),
+    ),
+  ];
 }
 
 /** Fractions of the approval period at which to remind. If both have passed, only the later reminder is sent. */
@@ -41,7 +58,12 @@ const reminders = [
   { part: 0.5, purpose: 'half' },
 ] as const;
 
-export async function postReminder(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>, chat: Chat, run: Run, place: ChatMessageRef): Promise<void> {
+export async function postReminder(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
+  chat: Chat,
+  run: Run,
+  place: ChatMessageRef,
+): Promise<void> {
   const { q, digest, expiresAt } = approvalRequestOf(run);
   // No reminder is needed if the plan is approved and only a freeze blocks it.
   if (run.frozen?.q === q && (run.approvals?.by.length ?? 0) >= (run.required ?? 1)) return;
@@ -52,5 +74,13 @@ export async function postReminder(ports: Pick<Ports, 'table' | 'clock' | 'ids' 
   const due = reminders.find(({ part }) => passed >= part);
   if (!due) return;
   const purpose = `${due.purpose}-${q}`;
-  await postOnce(ports, chat, run, purpose, place.channel, reminder(blockIdOf(run, purpose), expiresAt, run.slack?.mention), place.ts);
+  await postOnce(
+    ports,
+    chat,
+    run,
+    purpose,
+    place.channel,
+    reminder(blockIdOf(run, purpose), expiresAt, run.slack?.mention),
+    place.ts,
+  );
 }

@@ -6,8 +6,15 @@ const sendsPerMinute = 40;
 const maxDelaySeconds = 600;
 
 /** Queues every outbox item that is due, oldest first and spread over time. */
-export async function sweepOutbox(ports: Pick<BasePorts, 'table' | 'queues' | 'clock'>): Promise<{ readonly unsent?: number }> {
-  const items = (await ports.table.list({ index: 'due', partition: unsent, atMost: new Date(ports.clock.now()).toISOString() })) as unknown as OutboxItem[];
-  for (const [at, item] of items.entries()) await queueSend(ports, item, item.repository.id, Math.min(Math.floor(at / sendsPerMinute) * 60, maxDelaySeconds));
+export async function sweepOutbox(
+  ports: Pick<BasePorts, 'table' | 'queues' | 'clock'>,
+): Promise<{ readonly unsent?: number }> {
+  const items = (await ports.table.list({
+    index: 'due',
+    partition: unsent,
+    atMost: new Date(ports.clock.now()).toISOString(),
+  })) as unknown as OutboxItem[];
+  for (const [at, item] of items.entries())
+    await queueSend(ports, item, item.repository.id, Math.min(Math.floor(at / sendsPerMinute) * 60, maxDelaySeconds));
   return items.length === 0 ? {} : { unsent: items.length };
 }

@@ -33,7 +33,14 @@ const effect = (key: string, action: Effect['action']): Effect => ({
   before: { key: 'k', mac: `${key}-is` },
   waitsFor: [],
 });
-const drift = (key: string, kind: DriftItem['kind']): DriftItem => ({ kind, adapter: 'x', op: 'things', line: 'a', resource: { key }, message: 'at ten' });
+const drift = (key: string, kind: DriftItem['kind']): DriftItem => ({
+  kind,
+  adapter: 'x',
+  op: 'things',
+  line: 'a',
+  resource: { key },
+  message: 'at ten',
+});
 
 const state = [
   { line: 'a', version: '1' },
@@ -60,21 +67,49 @@ function buildShuffled({ lines, inside, id, at, attempt }: Shuffle) {
       effects: of([effect('one', 'update'), effect('two', 'create'), effect('two', 'update')]),
       seen: of([effect('three', 'no-op'), effect('four', 'read'), effect('five', 'no-op')]),
       drift: of([drift('three', 'changed'), drift('six', 'unmanaged'), drift('three', 'unmanaged')]),
-      notes: Object.fromEntries(of(['rotated', 'adopts', 'accepted']).map((note) => [note, `${note} of ${id} at ${at}`])),
+      notes: Object.fromEntries(
+        of(['rotated', 'adopts', 'accepted']).map((note) => [note, `${note} of ${id} at ${at}`]),
+      ),
     };
-    const params = Object.fromEntries(of(['MODE', 'PLAN', 'KEY']).map((key) => [key, key === 'PLAN' ? 'literal' : { keep: true }]));
-    const spec = { id: name, order, adapter: 'x', op: 'things', params: { values: params }, provider: {}, needs: [], dependants: [] } as RunLine['spec'];
+    const params = Object.fromEntries(
+      of(['MODE', 'PLAN', 'KEY']).map((key) => [key, key === 'PLAN' ? 'literal' : { keep: true }]),
+    );
+    const spec = {
+      id: name,
+      order,
+      adapter: 'x',
+      op: 'things',
+      params: { values: params },
+      provider: {},
+      needs: [],
+      dependants: [],
+    } as RunLine['spec'];
     return { run: id, spec, round: attempt, phase: 'planning', attempt, until: attempt, result };
   };
   const shuffled = lines.map((place, order) => line('abc'[place] as string, order));
-  const mine: Run = { ...run, id, startedAt: at, version: id, round: attempt, warnings: of([...(run.warnings ?? []), ...(run.warnings ?? [])].slice(0, 3)) };
-  return canonicalJson(buildPlanDocument(mine, of(state), shuffled, ({ id }) => (id === 'b' ? 'production' : undefined)));
+  const mine: Run = {
+    ...run,
+    id,
+    startedAt: at,
+    version: id,
+    round: attempt,
+    warnings: of([...(run.warnings ?? []), ...(run.warnings ?? [])].slice(0, 3)),
+  };
+  return canonicalJson(
+    buildPlanDocument(mine, of(state), shuffled, ({ id }) => (id === 'b' ? 'production' : undefined)),
+  );
 }
 
 const places = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
 
 test('the document does not depend on ordering, time, attempts or ids [MUT-30]', () => {
-  const first = buildShuffled({ lines: [0, 1, 2], inside: [0, 1, 2], id: 'first', at: '2026-01-01T00:00:00.000Z', attempt: 1 });
+  const first = buildShuffled({
+    lines: [0, 1, 2],
+    inside: [0, 1, 2],
+    id: 'first',
+    at: '2026-01-01T00:00:00.000Z',
+    attempt: 1,
+  });
   expect(first).not.toContain('2026');
   expect(first).not.toContain('at ten');
   expect(JSON.parse(first)).toMatchObject({
@@ -86,9 +121,18 @@ test('the document does not depend on ordering, time, attempts or ids [MUT-30]',
     ],
   });
   fc.assert(
-    fc.property(fc.record({ lines: places, inside: places, id: fc.uuid(), at: fc.date().map(String), attempt: fc.integer({ min: 1 }) }), (shuffle) => {
-      expect(buildShuffled(shuffle)).toBe(first);
-    }),
+    fc.property(
+      fc.record({
+        lines: places,
+        inside: places,
+        id: fc.uuid(),
+        at: fc.date().map(String),
+        attempt: fc.integer({ min: 1 }),
+      }),
+      (shuffle) => {
+        expect(buildShuffled(shuffle)).toBe(first);
+      },
+    ),
     { seed: 4, numRuns: 200 },
   );
 });

@@ -1,6 +1,12 @@
 import { groupOf } from '../../engine/redeploy/with-redeploys.ts';
 import { isWrite, sortEffects } from '../../model/approval/effect.ts';
-import { type PlanDocument, type PlanDrift, type PlannedLine, planFormat, storePlan } from '../../model/approval/plan-document.ts';
+import {
+  type PlanDocument,
+  type PlanDrift,
+  type PlannedLine,
+  planFormat,
+  storePlan,
+} from '../../model/approval/plan-document.ts';
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -16,7 +22,9 @@ export async function buildAndStorePlan(
   run: Run,
   lines: readonly RunLine[],
 ): Promise<{ document: PlanDocument; digest: string }> {
-  const document = buildPlanDocument(run, await readPlanState(ports, run), lines, (spec) => (keepsResources(run) ? undefined : groupOf(ports, run, spec)));
+  const document = buildPlanDocument(run, await readPlanState(ports, run), lines, (spec) =>
+    keepsResources(run) ? undefined : groupOf(ports, run, spec),
+  );
   return { document, digest: await storePlan(ports.objects, document) };
 }
 
@@ -35,7 +43,12 @@ export function buildPlanDocument(
     format: planFormat,
     repository: run.repository.id,
     ...(isRemoval(run.kind) ? { kind: run.kind as 'destroy' | 'prune' } : {}),
-    plan: { name: run.plan.name, path: run.plan.path, hash: isRemoval(run.kind) ? '' : (run.plan.hash ?? ''), ...recipes },
+    plan: {
+      name: run.plan.name,
+      path: run.plan.path,
+      hash: isRemoval(run.kind) ? '' : (run.plan.hash ?? ''),
+      ...recipes,
+    },
     environment: run.environment,
     scope: run.scope,
     commit: run.commit,
@@ -62,11 +75,17 @@ function plannedLine({ spec, result }: RunLine, redeploys: string | undefined): 
   };
 }
 
-const unlessEmpty = <Name extends string, T>(name: Name, list: readonly T[]) => (list.length === 0 ? {} : ({ [name]: list } as Record<Name, readonly T[]>));
+const unlessEmpty = <Name extends string, T>(name: Name, list: readonly T[]) =>
+  list.length === 0 ? {} : ({ [name]: list } as Record<Name, readonly T[]>);
 
-const drifted = ({ kind, resource, replaced }: DriftItem): PlanDrift => ({ kind, resource: resource.key, ...(replaced ? { replaced } : {}) });
+const drifted = ({ kind, resource, replaced }: DriftItem): PlanDrift => ({
+  kind,
+  resource: resource.key,
+  ...(replaced ? { replaced } : {}),
+});
 
-const byResource = (a: PlanDrift, b: PlanDrift): number => (a.resource === b.resource ? (a.kind < b.kind ? -1 : 1) : a.resource < b.resource ? -1 : 1);
+const byResource = (a: PlanDrift, b: PlanDrift): number =>
+  a.resource === b.resource ? (a.kind < b.kind ? -1 : 1) : a.resource < b.resource ? -1 : 1;
 
 const distinct = <T extends string>(names: readonly T[]): T[] => [...new Set(names)].sort();
 
@@ -75,10 +94,17 @@ function keptPaths({ params }: Pick<LineSpec, 'params'>): string[] {
   const below = (value: PlanValue, path: string): string[] => {
     if (isKeep(value)) return [path];
     if (typeof value !== 'object') return [];
-    return Object.entries(value).flatMap(([name, inside]) => below(inside as PlanValue, path === '' ? name : `${path}.${name}`));
+    return Object.entries(value).flatMap(([name, inside]) =>
+      below(inside as PlanValue, path === '' ? name : `${path}.${name}`),
+    );
   };
   return below(params as PlanValue, '').sort();
 }
 
 /** These follow from the plan file and scope, which the digest binds already, or concern another plan. Listing them would void approvals that were requested before they existed. */
-const outsideDigest: ReadonlySet<string> = new Set(['VALUE_AMBIGUOUS', 'PASSWORD_IN_URL', 'HOST_NAME_INVALID', 'PLAN_LEFT_BEHIND']);
+const outsideDigest: ReadonlySet<string> = new Set([
+  'VALUE_AMBIGUOUS',
+  'PASSWORD_IN_URL',
+  'HOST_NAME_INVALID',
+  'PLAN_LEFT_BEHIND',
+]);

@@ -20,7 +20,8 @@ function mergedResult(line: RunLine): LineResult {
   if (!isRollingBack(line) || !before) return now;
   const notes = { ...before.notes, ...now.notes };
   const left = now.kept ? { kept: now.kept } : {};
-  if (now.status === 'rollback_failed') return { ...before, status: 'rollback_failed', notes, ...left, ...(now.problem ? { problem: now.problem } : {}) };
+  if (now.status === 'rollback_failed')
+    return { ...before, status: 'rollback_failed', notes, ...left, ...(now.problem ? { problem: now.problem } : {}) };
   const reverted = 'restored' in notes || 'undone' in notes;
   const untouched = 'unrestored' in notes && !reverted;
   // A line reads as unchanged when an earlier attempt or round made its changes.
@@ -52,30 +53,42 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
 }
 
 const withParamNames = ({ fieldParams = [] }: LineSpec, changes: LineReport['changes']): LineReport['changes'] =>
-  changes.map((change) => ({ ...change, fields: change.fields.map((field) => ({ ...field, ...fieldParams.find(({ path }) => path === field.path) })) }));
+  changes.map((change) => ({
+    ...change,
+    fields: change.fields.map((field) => ({ ...field, ...fieldParams.find(({ path }) => path === field.path) })),
+  }));
 
 function withoutFingerprint({ shown: _, ...todo }: NonNullable<LineResult['manual']>): ManualTodo {
   return todo;
 }
 
-const endedUnsuccessfully = (status: RunStatus): boolean => status !== 'partial' && status !== 'awaiting' && status !== 'complete';
+const endedUnsuccessfully = (status: RunStatus): boolean =>
+  status !== 'partial' && status !== 'awaiting' && status !== 'complete';
 
 /** Removes the confirm command from a manual step, since an ended run would refuse it. */
 function withoutConfirm({ manual, problem, ...line }: LineReport): LineReport {
   if (!manual) return { ...line, ...(problem ? { problem } : {}) };
   const { confirm: _none, ...todo } = manual;
-  const hint = 'This run has ended, so the step cannot be confirmed. Fix the failure, then confirm the step in the next run.';
-  return { ...line, manual: todo, ...(problem?.code === 'MANUAL_STEP_PENDING' ? { problem: { ...problem, hint } } : problem ? { problem } : {}) };
+  const hint =
+    'This run has ended, so the step cannot be confirmed. Fix the failure, then confirm the step in the next run.';
+  return {
+    ...line,
+    manual: todo,
+    ...(problem?.code === 'MANUAL_STEP_PENDING' ? { problem: { ...problem, hint } } : problem ? { problem } : {}),
+  };
 }
 
 const failing: ReadonlySet<LineStatus> = new Set(['failed', 'blocked', 'error', 'rollback_failed', 'destroy_failed']);
 
 const failuresWithoutRollback: ReadonlySet<Code> = new Set(['EXTERNAL_FAILED', 'REDEPLOY_FAILED', 'WAIT_TIMEOUT']);
 
-const hasFailed = ({ status, problem }: LineResult): boolean => failing.has(status) || (problem !== undefined && failuresWithoutRollback.has(problem.code));
+const hasFailed = ({ status, problem }: LineResult): boolean =>
+  failing.has(status) || (problem !== undefined && failuresWithoutRollback.has(problem.code));
 
 /** The first failed line that has an error. Ignores waiting lines and skipped dependants. */
-export function firstFailure(lines: readonly RunLine[]): { readonly line: string; readonly problem: Problem } | undefined {
+export function firstFailure(
+  lines: readonly RunLine[],
+): { readonly line: string; readonly problem: Problem } | undefined {
   for (const line of lines) {
     const result = mergedResult(line);
     if (result.problem && hasFailed(result)) return { line: line.spec.id, problem: result.problem };
@@ -88,7 +101,9 @@ export function roundStatus(run: Run, lines: readonly RunLine[]): RunStatus {
   if (hasCrashed(run)) return 'failed';
   if (run.stopping?.cause === 'superseded' || run.stopping?.cause === 'cancelled') return run.stopping.cause;
   const results = lines.map(mergedResult);
-  const failed = results.some((result) => hasFailed(result) || (isRemoval(run.kind) && result.status === 'skipped' && !result.moved));
+  const failed = results.some(
+    (result) => hasFailed(result) || (isRemoval(run.kind) && result.status === 'skipped' && !result.moved),
+  );
   if (failed) return 'failed';
   return results.some((result) => result.status === 'waiting') ? 'partial' : 'complete';
 }

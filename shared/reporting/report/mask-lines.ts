@@ -24,13 +24,22 @@ function maskScan(ports: Masking, { looked, resources, deeds, waits, stack }: Sc
 
 function maskStackScan({ redactor }: Masking, { records, head, ...look }: StackScan): StackScan {
   const safe = records.filter(({ address }) => !redactor.contains(address));
-  return { ...look, records: safe.map(({ status, ...record }) => ({ status, ...redactor.maskJson(record) })), ...(head ? { head } : {}) };
+  return {
+    ...look,
+    records: safe.map(({ status, ...record }) => ({ status, ...redactor.maskJson(record) })),
+    ...(head ? { head } : {}),
+  };
 }
 
 const hasSafeName = ({ redactor }: Masking, { key, address, id }: ScannedResource): boolean =>
-  !redactor.contains(key) && !redactor.contains(String((JSON.parse(address) as readonly unknown[])[2])) && (id === undefined || !redactor.contains(id));
+  !redactor.contains(key) &&
+  !redactor.contains(String((JSON.parse(address) as readonly unknown[])[2])) &&
+  (id === undefined || !redactor.contains(id));
 
-function maskResource({ redactor }: Masking, { key, address, id, effect, drifted, fingerprint, ...shown }: ScannedResource): ScannedResource {
+function maskResource(
+  { redactor }: Masking,
+  { key, address, id, effect, drifted, fingerprint, ...shown }: ScannedResource,
+): ScannedResource {
   return {
     key,
     address,
@@ -46,7 +55,10 @@ function maskResource({ redactor }: Masking, { key, address, id, effect, drifted
  * Masks stored line results again, since a line may have finished before another line revealed a secret. Decrypt all secrets first.
  * Idempotent; does not overwrite a line that changed meanwhile.
  */
-export async function maskLines(ports: Pick<Ports, 'redactor' | 'table' | 'ids'>, lines: readonly RunLine[]): Promise<RunLine[]> {
+export async function maskLines(
+  ports: Pick<Ports, 'redactor' | 'table' | 'ids'>,
+  lines: readonly RunLine[],
+): Promise<RunLine[]> {
   const shown: RunLine[] = [];
   for (const line of lines) shown.push(await maskLine(ports, line));
   return shown;
@@ -64,7 +76,10 @@ async function maskLine(ports: Pick<Ports, 'redactor' | 'table' | 'ids'>, line: 
 
 /** An output that contains a secret is stored as sensitive (null). */
 function masked(ports: Pick<Ports, 'redactor'>, result: LineResult): LineResult {
-  const shown = Object.entries(result.outputs).map(([name, value]) => [name, ports.redactor.contains(String(value)) ? null : value]);
+  const shown = Object.entries(result.outputs).map(([name, value]) => [
+    name,
+    ports.redactor.contains(String(value)) ? null : value,
+  ]);
   return { ...maskedResult(ports, result), outputs: Object.fromEntries(shown) };
 }
 
@@ -72,12 +87,20 @@ function masked(ports: Pick<Ports, 'redactor'>, result: LineResult): LineResult 
  * Masks a result except for its outputs, effects and object keys. Effects hold only names and fingerprints and are compared exactly, so a
  * secret that happens to be `create` must not alter them.
  */
-export function maskedResult(ports: Pick<Ports, 'redactor'>, { outputs, problem, effects, seen, scanned, stack, ...rest }: LineResult): LineResult {
+export function maskedResult(
+  ports: Pick<Ports, 'redactor'>,
+  { outputs, problem, effects, seen, scanned, stack, ...rest }: LineResult,
+): LineResult {
   const named = {
     ...(effects ? { effects } : {}),
     ...(seen ? { seen } : {}),
     ...(scanned ? { scanned: maskScan(ports, scanned) } : {}),
     ...(stack ? { stack } : {}),
   };
-  return { ...ports.redactor.maskJson(rest), outputs, ...named, ...(problem ? { problem: maskProblem(ports, problem) } : {}) };
+  return {
+    ...ports.redactor.maskJson(rest),
+    outputs,
+    ...named,
+    ...(problem ? { problem: maskProblem(ports, problem) } : {}),
+  };
 }

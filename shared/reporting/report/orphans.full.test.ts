@@ -18,7 +18,10 @@ describe('a resource removed from the plan', () => {
     await harness.release(7, 'one', two);
     const run = await harness.release(7, 'two', [{ id: 'a', things: { x: '1' } }]);
     expect(await entries(harness)).toEqual(['a x', 'a y orphan', 'b z orphan']);
-    expect((await harness.report(run.id)).drift.map(({ kind, resource }) => `${kind} ${resource.key}`)).toEqual(['orphan thing:y', 'orphan thing:z']);
+    expect((await harness.report(run.id)).drift.map(({ kind, resource }) => `${kind} ${resource.key}`)).toEqual([
+      'orphan thing:y',
+      'orphan thing:z',
+    ]);
     expect(harness.provider.names()).toHaveLength(3);
     expect(consistencyViolations(harness)).toEqual([]);
   });
@@ -85,7 +88,12 @@ describe('a renamed line takes over its resources (P4, R1.97)', () => {
         const met = harness.fates.met();
         if (met === undefined && harness.fates.calls.length > from) break;
         if (/provider/.test(met ?? '') && (fate === 'lost' || fate === 'unsent')) continue;
-        expect([step, met, (await harness.run(id)).outcome, await entries(harness)]).toEqual([step, met, 'complete', ['new x']]);
+        expect([step, met, (await harness.run(id)).outcome, await entries(harness)]).toEqual([
+          step,
+          met,
+          'complete',
+          ['new x'],
+        ]);
         expect(harness.provider.names()).toEqual([`x=${value}`]);
         expect(consistencyViolations(harness)).toEqual([]);
       }

@@ -22,7 +22,12 @@ const observed: ReadonlySet<string> = new Set(['applied', 'unchanged', 'create',
  * Finds ledger entries that the plan no longer declares. They become orphans and stay until explicitly removed. A line that did not run keeps
  * its entries, and those of a removed line that it may be the new name of. An entry that another line declares is no orphan. Pure.
  */
-export function findOrphans(ports: Pick<Ports, 'registry'>, run: Run, ledger: readonly LedgerLine[], lines: readonly RunLine[]): Orphans {
+export function findOrphans(
+  ports: Pick<Ports, 'registry'>,
+  run: Run,
+  ledger: readonly LedgerLine[],
+  lines: readonly RunLine[],
+): Orphans {
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   const entries = new Map<string, readonly Entry[]>();
   const drift: DriftItem[] = [];
@@ -42,14 +47,18 @@ export function findOrphans(ports: Pick<Ports, 'registry'>, run: Run, ledger: re
       return undeclared.has(identityHash(entry)) && !isAwaited(entry) ? orphaned(entry) : [entry];
     });
     const marked = new Set(line.entries.filter((entry) => entry.orphan).map(identityHash));
-    drift.push(...next.filter((entry) => entry.orphan).map((entry) => orphanDrift(line, entry, marked.has(identityHash(entry)))));
+    drift.push(
+      ...next.filter((entry) => entry.orphan).map((entry) => orphanDrift(line, entry, marked.has(identityHash(entry)))),
+    );
     if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
   }
   return { entries, drift };
 }
 
 function unfinishedLines(ports: Pick<Ports, 'registry'>, run: Run, lines: readonly RunLine[]): Declaration[] {
-  const unfinished = lines.filter(({ spec, applied, result }) => !spec.redeploy && !observed.has((applied ?? result)?.status ?? ''));
+  const unfinished = lines.filter(
+    ({ spec, applied, result }) => !spec.redeploy && !observed.has((applied ?? result)?.status ?? ''),
+  );
   return unfinished.map(({ spec }) => declarationOf(ports, contextOf(run), spec));
 }
 
@@ -64,7 +73,10 @@ function wantedBy({ spec, applied, result }: RunLine): string[] | undefined {
 }
 
 /** What lines declare but have no entry for. In a plan, or until the move is certain, the entry is still with the resource's former line. */
-function wantedWithoutEntry(lines: readonly RunLine[], recorded: ReadonlyMap<string, readonly Entry[]>): ReadonlySet<string> {
+function wantedWithoutEntry(
+  lines: readonly RunLine[],
+  recorded: ReadonlyMap<string, readonly Entry[]>,
+): ReadonlySet<string> {
   return new Set(
     lines.flatMap((line) => {
       const held = new Set(recorded.get(line.spec.id)?.map(identityHash));
@@ -84,9 +96,11 @@ function unwantedIn(line: LedgerLine, ran: RunLine | undefined): ReadonlySet<str
  * Unmodified adopted resources and irreversible actions need no removal, so they are dropped. An overwritten adopted resource is kept so its
  * original value can be restored.
  */
-export const orphaned = (entry: Entry): Entry[] => ((entry.createdBy === 'adopted' && !entry.original) || isFinal(entry) ? [] : [{ ...entry, orphan: true }]);
+export const orphaned = (entry: Entry): Entry[] =>
+  (entry.createdBy === 'adopted' && !entry.original) || isFinal(entry) ? [] : [{ ...entry, orphan: true }];
 
-const isFinal = (entry: Entry): boolean => isOneTimeEntry(entry) && entry.manual?.undo === undefined && entry.action?.undo === undefined;
+const isFinal = (entry: Entry): boolean =>
+  isOneTimeEntry(entry) && entry.manual?.undo === undefined && entry.action?.undo === undefined;
 
 /** @param isRecorded whether an apply has recorded the orphan. Until then, a prune refuses it. */
 export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry, isRecorded = true): DriftItem {

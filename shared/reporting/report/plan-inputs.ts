@@ -11,7 +11,10 @@ import type { Ports } from '../../runtime/ports.ts';
 export type Inputs = Readonly<Record<string, InputState>>;
 
 /** Describes the source and state of each line input. Sensitive outputs are stored as null and plan values are masked, so the result contains no secret. */
-export function planInputs(ports: Pick<Ports, 'redactor' | 'registry'>, lines: readonly RunLine[]): ReadonlyMap<string, Inputs> {
+export function planInputs(
+  ports: Pick<Ports, 'redactor' | 'registry'>,
+  lines: readonly RunLine[],
+): ReadonlyMap<string, Inputs> {
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   return new Map(lines.map(({ spec }) => [spec.id, ports.redactor.maskJson(inputsOf(ports, spec, byId))]));
 }
@@ -28,7 +31,9 @@ function inputsOf(ports: Pick<Ports, 'registry'>, spec: LineSpec, lines: Readonl
     else if (isFrom(value)) found[path] = outputState(ports, value.from, lines);
     else if (isSecret(value)) found[path] = { state: 'secret', value: null, ref: value.secret, sensitive: true };
     else if (isKeep(value)) found[path] = { state: 'kept', value: null };
-    else if (typeof value === 'object') for (const [name, inside] of Object.entries(value)) walk(inside as PlanValue, path === '' ? name : `${path}.${name}`);
+    else if (typeof value === 'object')
+      for (const [name, inside] of Object.entries(value))
+        walk(inside as PlanValue, path === '' ? name : `${path}.${name}`);
     else found[path] = { state: 'literal', value: hidden.includes(path) ? redacted : value };
   };
   walk(spec.params as PlanValue, '');
@@ -45,15 +50,22 @@ function outputState(ports: Pick<Ports, 'registry'>, ref: string, lines: Readonl
   const sensitive = spec?.sensitive === true || spec?.once === true || value === null;
   const where = { ref, dependsOn: [id], sensitive };
   if (value !== undefined) return { state: 'resolved', value: sensitive ? null : value, ...where };
-  const comes = line?.result?.status === 'pending' || line?.result?.changes.some(({ kind }) => kind === 'create') === true;
-  return spec?.once && line?.result && !comes ? { state: 'kept', value: null, ref } : { state: 'pending', value: null, ...where };
+  const comes =
+    line?.result?.status === 'pending' || line?.result?.changes.some(({ kind }) => kind === 'create') === true;
+  return spec?.once && line?.result && !comes
+    ? { state: 'kept', value: null, ref }
+    : { state: 'pending', value: null, ...where };
 }
 
 function textState(ref: string, parts: readonly (string | OutputState)[]): InputState {
   const outputs = parts.filter((part) => typeof part !== 'string');
   if (outputs.some(({ state }) => state === 'kept')) return { state: 'kept', value: null, ref };
   const all = outputs.flatMap((part) => (part.state === 'kept' ? [] : [part]));
-  const where = { ref, dependsOn: [...new Set(all.flatMap(({ dependsOn }) => dependsOn))].sort(), sensitive: all.some(({ sensitive }) => sensitive) };
+  const where = {
+    ref,
+    dependsOn: [...new Set(all.flatMap(({ dependsOn }) => dependsOn))].sort(),
+    sensitive: all.some(({ sensitive }) => sensitive),
+  };
   if (all.some(({ state }) => state === 'pending')) return { state: 'pending', value: null, ...where };
   const value: Scalar = parts.map((part) => (typeof part === 'string' ? part : String(part.value))).join('');
   return { state: 'resolved', value: where.sensitive ? null : value, ...where };

@@ -8,13 +8,21 @@ import type { NamedResource, RunLine } from '../../model/run/run-line.ts';
  */
 export function blockConflictingLines(lines: readonly RunLine[]): readonly RunLine[] {
   const refused = new Map<string, Problem>();
-  const declarations = lines.flatMap((line, position) => (line.result?.names ?? []).map(({ identity }) => ({ identity, line, position })));
+  const declarations = lines.flatMap((line, position) =>
+    (line.result?.names ?? []).map(({ identity }) => ({ identity, line, position })),
+  );
   const byIdentity = Map.groupBy(declarations, ({ identity }) => identity);
   for (const [at, later] of lines.entries()) {
-    const rivals = (later.result?.names ?? []).flatMap(({ identity }) => byIdentity.get(identity) ?? []).filter(({ position }) => position < at);
+    const rivals = (later.result?.names ?? [])
+      .flatMap(({ identity }) => byIdentity.get(identity) ?? [])
+      .filter(({ position }) => position < at);
     for (const earlier of new Set(rivals.sort((a, b) => a.position - b.position).map(({ line }) => line))) {
       const found = findConflict(earlier, later);
-      if (found) refused.set(found.loser.spec.id, refused.get(found.loser.spec.id) ?? conflictProblem(found.label, earlier, later));
+      if (found)
+        refused.set(
+          found.loser.spec.id,
+          refused.get(found.loser.spec.id) ?? conflictProblem(found.label, earlier, later),
+        );
     }
   }
   if (refused.size === 0) return lines;
@@ -32,7 +40,8 @@ function findConflict(earlier: RunLine, later: RunLine): { label: string; loser:
 }
 
 /** There is no conflict if neither line writes, or if one uses `keep`. */
-const clash = (one: NamedResource, other: NamedResource): boolean => (one.writes || other.writes) === true && !one.keeps && !other.keeps;
+const clash = (one: NamedResource, other: NamedResource): boolean =>
+  (one.writes || other.writes) === true && !one.keeps && !other.keeps;
 
 const conflictProblem = (label: string, earlier: RunLine, later: RunLine): Problem =>
   duplicateResourceProblem(later.spec.adapter, label, [earlier.spec.id, later.spec.id]);

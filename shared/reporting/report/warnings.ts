@@ -21,7 +21,12 @@ export function collectWarnings(run: Run, lines: readonly FinishedLine[]): Probl
 
 function bypassWarnings({ options: { beside } }: Run): Problem[] {
   if (beside === undefined) return [];
-  return [{ code: 'STACK_BYPASSED', message: `This run used --local, so its changes are missing from the ledger of installation ${beside}.` }];
+  return [
+    {
+      code: 'STACK_BYPASSED',
+      message: `This run used --local, so its changes are missing from the ledger of installation ${beside}.`,
+    },
+  ];
 }
 
 function unverifiedHeadWarnings({ honoured, commit }: Run): Problem[] {
@@ -33,7 +38,12 @@ function unverifiedHeadWarnings({ honoured, commit }: Run): Problem[] {
 function deletedDriftWarnings({ spec, result }: FinishedLine): Problem[] {
   const changed = result.notes?.['changedOutside'];
   if (changed === undefined) return [];
-  return [{ code: 'CHANGED_OUTSIDE', message: `Line ${spec.id}: ${changed} was deleted although it had been changed outside Lockkeeper.` }];
+  return [
+    {
+      code: 'CHANGED_OUTSIDE',
+      message: `Line ${spec.id}: ${changed} was deleted although it had been changed outside Lockkeeper.`,
+    },
+  ];
 }
 
 function toolDifferedWarnings({ run, spec, result }: FinishedLine): Problem[] {

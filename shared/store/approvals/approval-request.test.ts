@@ -10,7 +10,14 @@ import {
   storeToken,
 } from './approval-request.ts';
 
-const question: ApprovalRequest = { run: 'run', q: 1, digest: 'd'.repeat(64), state: 'open', askedAt: '2026-01-01T00:00:00.000Z', expiresAt: 1 };
+const question: ApprovalRequest = {
+  run: 'run',
+  q: 1,
+  digest: 'd'.repeat(64),
+  state: 'open',
+  askedAt: '2026-01-01T00:00:00.000Z',
+  expiresAt: 1,
+};
 
 async function opened() {
   const memory = memoryTable();

@@ -31,13 +31,22 @@ export interface ApprovalTarget {
 }
 
 /** Creates the request if absent and indexes it by repository and digest. The digest must already be in the run item (P2). */
-export async function openApprovalRequest(writer: Writer, request: Omit<ApprovalRequest, 'state'>, target: ApprovalTarget): Promise<void> {
+export async function openApprovalRequest(
+  writer: Writer,
+  request: Omit<ApprovalRequest, 'state'>,
+  target: ApprovalTarget,
+): Promise<void> {
   const listed = { repo: target.repository, order: orderOf(request) };
   const put = { ...request, ...listed, format: 1, state: 'open', environment: target.environment, scope: target.scope };
   await write(writer, approvalRequestKey(request.digest, request.run, request.q), { put }, absent);
 }
 
-export async function readApprovalRequest(table: Table, digest: string, run: string, q: number): Promise<ApprovalRequest | undefined> {
+export async function readApprovalRequest(
+  table: Table,
+  digest: string,
+  run: string,
+  q: number,
+): Promise<ApprovalRequest | undefined> {
   const item = await table.get(approvalRequestKey(digest, run, q));
   return item as ApprovalRequest | undefined;
 }
@@ -49,7 +58,12 @@ export async function listRequestsForPlan(table: Table, digest: string): Promise
 }
 
 /** Stores a task token unless a newer one is stored: retries issue new tokens and messages can arrive out of order (P7). Returns the current request. */
-export async function storeToken(writer: Writer, request: ApprovalRequest, token: string, entered: string): Promise<ApprovalRequest | undefined> {
+export async function storeToken(
+  writer: Writer,
+  request: ApprovalRequest,
+  token: string,
+  entered: string,
+): Promise<ApprovalRequest | undefined> {
   const key = approvalRequestKey(request.digest, request.run, request.q);
   const older = any(lacks('entered'), below('entered', entered));
   // mutation-point: request.token-order
@@ -58,7 +72,10 @@ export async function storeToken(writer: Writer, request: ApprovalRequest, token
 }
 
 /** Closes the request when its run starts applying or ends, so that its approvals cannot be reused. */
-export async function closeApprovalRequest(writer: Writer, request: Pick<ApprovalRequest, 'digest' | 'run' | 'q'>): Promise<void> {
+export async function closeApprovalRequest(
+  writer: Writer,
+  request: Pick<ApprovalRequest, 'digest' | 'run' | 'q'>,
+): Promise<void> {
   await write(
     writer,
     approvalRequestKey(request.digest, request.run, request.q),
@@ -82,9 +99,14 @@ export async function reopenApprovalRequest(
   );
 }
 
-const orderOf = ({ digest, run, q }: Pick<ApprovalRequest, 'digest' | 'run' | 'q'>): string => `question#${digest}#${run}#${q}`;
+const orderOf = ({ digest, run, q }: Pick<ApprovalRequest, 'digest' | 'run' | 'q'>): string =>
+  `question#${digest}#${run}#${q}`;
 
 /** Finds open requests by digest prefix. The index can lag, so read the item before acting on it. */
-export async function findOpenApprovalRequests(table: Table, repository: string, digestPrefix: string): Promise<Item[]> {
+export async function findOpenApprovalRequests(
+  table: Table,
+  repository: string,
+  digestPrefix: string,
+): Promise<Item[]> {
   return table.list({ index: 'repo', partition: repository, prefix: `question#${digestPrefix}` });
 }

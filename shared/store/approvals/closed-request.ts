@@ -10,7 +10,11 @@ type Reads = Pick<BasePorts, 'table'>;
 const short = (id: string): string => id.slice(0, 12);
 
 /** Explains why a recent approval request is closed and what to do next. Returns undefined if no recent run made it. */
-export async function explainClosedRequest(store: Reads, repository: string, prefix: string): Promise<{ message: string; hint?: string } | undefined> {
+export async function explainClosedRequest(
+  store: Reads,
+  repository: string,
+  prefix: string,
+): Promise<{ message: string; hint?: string } | undefined> {
   for (const run of await latestRuns(store, repository)) {
     const message = await explainClosedRequestInRun(store, run, prefix);
     if (message === undefined) continue;
@@ -27,9 +31,13 @@ export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: 
       ? `Plan ${name} is no longer waiting for approval: run ${short(run.id)} has ended as ${run.outcome}.${supersededReason(run)}`
       : `Plan ${name} has already been decided: run ${short(run.id)} is ${phaseLabels[run.phase]}.`;
   }
-  const stop = run.round > 1 ? (await readStaleRecords(store, run.id)).find(({ approved }) => approved.startsWith(prefix)) : undefined;
+  const stop =
+    run.round > 1
+      ? (await readStaleRecords(store, run.id)).find(({ approved }) => approved.startsWith(prefix))
+      : undefined;
   if (!stop) return undefined;
-  const next = stop.replanned === null ? 'and is being planned again' : `and was planned again as ${short(stop.replanned)}`;
+  const next =
+    stop.replanned === null ? 'and is being planned again' : `and was planned again as ${short(stop.replanned)}`;
   return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? phaseLabels[run.phase]}.`;
 }
 
@@ -47,7 +55,9 @@ export function nextStepHint(run: Pick<Run, 'id' | 'phase' | 'outcome' | 'option
     case 'expired':
     case 'cancelled':
     case 'failed':
-      return isDashboardRun(run) ? 'Select the checkbox on the dashboard again.' : `Run \`lockkeeper retry ${id}\` to plan again and request a new approval.`;
+      return isDashboardRun(run)
+        ? 'Select the checkbox on the dashboard again.'
+        : `Run \`lockkeeper retry ${id}\` to plan again and request a new approval.`;
     case 'superseded':
     case 'stale':
       return 'Run `lockkeeper runs` to list pending approvals.';

@@ -3,11 +3,22 @@ import { countingIds } from '../../../test/support/ports/counting-ids.ts';
 import { memoryTable } from '../../../test/support/ports/memory-table.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { decisionKey } from '../../table/keys.ts';
-import { consumeDecisions, markDecisionIgnored, readDecisions, recordDecision, releaseDecisions, withdrawDecision } from './decision.ts';
+import {
+  consumeDecisions,
+  markDecisionIgnored,
+  readDecisions,
+  recordDecision,
+  releaseDecisions,
+  withdrawDecision,
+} from './decision.ts';
 
 const question = { digest: 'd'.repeat(64), run: 'run', q: 1 };
 const at = (second: number) => `2026-01-01T00:00:0${second}.000Z`;
-const by = (name: string, verdict: Decision['verdict'], second = 0): Decision => ({ verdict, person: { name, through: 'machine' }, at: at(second) });
+const by = (name: string, verdict: Decision['verdict'], second = 0): Decision => ({
+  verdict,
+  person: { name, through: 'machine' },
+  at: at(second),
+});
 
 function opened() {
   const memory = memoryTable();
@@ -20,9 +31,15 @@ const said = async (table: ReturnType<typeof opened>['memory']['table']) =>
 test('a repeated decision changes nothing, and a rejection is final', async () => {
   const { memory, writer } = opened();
   await recordDecision(writer, question, by('kim', 'approve', 1));
-  expect(await recordDecision(writer, question, by('kim', 'approve', 2))).toMatchObject({ verdict: 'approve', at: at(1) });
+  expect(await recordDecision(writer, question, by('kim', 'approve', 2))).toMatchObject({
+    verdict: 'approve',
+    at: at(1),
+  });
   await recordDecision(writer, question, by('mona', 'reject', 1));
-  expect(await recordDecision(writer, question, by('mona', 'approve', 2))).toMatchObject({ verdict: 'reject', at: at(1) });
+  expect(await recordDecision(writer, question, by('mona', 'approve', 2))).toMatchObject({
+    verdict: 'reject',
+    at: at(1),
+  });
   expect(await said(memory.table)).toEqual([
     ['kim', 'approve', at(1)],
     ['mona', 'reject', at(1)],
@@ -38,10 +55,16 @@ test('a user has one decision across channels: the newer wins unless the older i
   });
   await recordDecision(writer, question, through('aws', 'approve', 1));
   await markDecisionIgnored(writer, question, through('aws', 'approve', 1), 'mapped to nobody');
-  expect(await recordDecision(writer, question, through('github', 'approve', 2, 'Kim'))).toMatchObject({ person: { through: 'github' }, at: at(2) });
+  expect(await recordDecision(writer, question, through('github', 'approve', 2, 'Kim'))).toMatchObject({
+    person: { through: 'github' },
+    at: at(2),
+  });
   expect(await readDecisions(memory.table, question)).toEqual([through('github', 'approve', 2, 'Kim')]);
   await recordDecision(writer, question, through('aws', 'reject', 3));
-  expect(await recordDecision(writer, question, through('github', 'approve', 4))).toMatchObject({ verdict: 'reject', at: at(3) });
+  expect(await recordDecision(writer, question, through('github', 'approve', 4))).toMatchObject({
+    verdict: 'reject',
+    at: at(3),
+  });
   expect(await said(memory.table)).toEqual([['kim', 'reject', at(3)]]);
 });
 
@@ -58,19 +81,24 @@ test('an approval from an unmapped principal does not block the real user', asyn
   expect(await readDecisions(memory.table, question)).toEqual([under('kim', 2)]);
 });
 
-test.each(['approve', 'reject'] as const)('an ignored rejection from an unmapped principal does not block the real user (%s)', async (verdict) => {
-  const { memory, writer } = opened();
-  const under = (user: string, says: Decision['verdict'], second: number): Decision => ({
-    verdict: says,
-    person: { name: 'kim', through: 'aws', principal: `arn:aws:iam::111122223333:user/${user}` },
-    at: at(second),
-  });
-  await recordDecision(writer, question, under('stranger', 'reject', 1));
-  expect(await recordDecision(writer, question, under('kim', verdict, 2))).toMatchObject(under('stranger', 'reject', 1));
-  await markDecisionIgnored(writer, question, under('stranger', 'reject', 1), 'mapped to nobody');
-  expect(await recordDecision(writer, question, under('kim', verdict, 3))).toEqual(under('kim', verdict, 3));
-  expect(await readDecisions(memory.table, question)).toEqual([under('kim', verdict, 3)]);
-});
+test.each(['approve', 'reject'] as const)(
+  'an ignored rejection from an unmapped principal does not block the real user (%s)',
+  async (verdict) => {
+    const { memory, writer } = opened();
+    const under = (user: string, says: Decision['verdict'], second: number): Decision => ({
+      verdict: says,
+      person: { name: 'kim', through: 'aws', principal: `arn:aws:iam::111122223333:user/${user}` },
+      at: at(second),
+    });
+    await recordDecision(writer, question, under('stranger', 'reject', 1));
+    expect(await recordDecision(writer, question, under('kim', verdict, 2))).toMatchObject(
+      under('stranger', 'reject', 1),
+    );
+    await markDecisionIgnored(writer, question, under('stranger', 'reject', 1), 'mapped to nobody');
+    expect(await recordDecision(writer, question, under('kim', verdict, 3))).toEqual(under('kim', verdict, 3));
+    expect(await readDecisions(memory.table, question)).toEqual([under('kim', verdict, 3)]);
+  },
+);
 
 test.each([
   ['approve', 1, 'withdrawn'],
@@ -78,13 +106,18 @@ test.each([
   ['approve', 3, 'later'],
   ['reject', 3, 'withdrawn'],
   ['reject', 4, 'later'],
-] as const)('%s at second %i: a delayed withdrawal affects only earlier decisions (%s)', async (verdict, second, became) => {
-  const { memory, writer } = opened();
-  const given = by('kim', verdict, second);
-  await recordDecision(writer, question, given);
-  expect(await withdrawDecision(writer, question, given.person, at(9), { approve: at(2), reject: at(4) })).toBe(became);
-  expect(await readDecisions(memory.table, question)).toEqual(became === 'later' ? [given] : []);
-});
+] as const)(
+  '%s at second %i: a delayed withdrawal affects only earlier decisions (%s)',
+  async (verdict, second, became) => {
+    const { memory, writer } = opened();
+    const given = by('kim', verdict, second);
+    await recordDecision(writer, question, given);
+    expect(await withdrawDecision(writer, question, given.person, at(9), { approve: at(2), reject: at(4) })).toBe(
+      became,
+    );
+    expect(await readDecisions(memory.table, question)).toEqual(became === 'later' ? [given] : []);
+  },
+);
 
 test('an approval can be withdrawn (P7)', async () => {
   const { memory, writer } = opened();
@@ -98,7 +131,10 @@ test.each(['done', 'never'] as const)('a decision is written once despite a lost
   memory.faults.loseResponse((call) => call.op === 'write', effect);
   expect(await recordDecision(writer, question, by('kim', 'approve', 1))).toMatchObject({ verdict: 'approve' });
   memory.faults.loseResponse((call) => call.op === 'write' && 'set' in (call.change ?? {}), effect);
-  expect(await recordDecision(writer, question, by('kim', 'reject', 2))).toMatchObject({ verdict: 'reject', at: at(2) });
+  expect(await recordDecision(writer, question, by('kim', 'reject', 2))).toMatchObject({
+    verdict: 'reject',
+    at: at(2),
+  });
   expect(await said(memory.table)).toEqual([['kim', 'reject', at(2)]]);
 });
 

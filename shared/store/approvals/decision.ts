@@ -18,10 +18,12 @@ const formatOf = ({ through }: Person): number => (through === 'machine' || thro
 type RequestKey = Pick<ApprovalRequest, 'digest' | 'run' | 'q'>;
 
 /** Identifies a user across channels. Everyone except the local user is keyed by GitHub login. */
-export const accountOf = ({ name, through }: Person): string => (through === 'machine' ? `machine:${name}` : `github:${name.toLowerCase()}`);
+export const accountOf = ({ name, through }: Person): string =>
+  through === 'machine' ? `machine:${name}` : `github:${name.toLowerCase()}`;
 
 // mutation-point: decision.query
-const itemsOf = (table: Table, request: RequestKey) => table.query(planPartition(request.digest), decisionPrefix(request.run, request.q));
+const itemsOf = (table: Table, request: RequestKey) =>
+  table.query(planPartition(request.digest), decisionPrefix(request.run, request.q));
 
 const keyOf = (request: RequestKey, by: Person) => decisionKey(request.digest, request.run, request.q, accountOf(by));
 
@@ -39,7 +41,12 @@ export async function recordDecision(writer: Writer, request: RequestKey, incomi
   const found = first.found as unknown as Decision;
   if (found.withdrawn !== undefined) {
     if (isStaleDelivery(incoming, found)) return found;
-    const rewritten = await write(writer, key, { put: { ...incoming, format: formatOf(incoming.person) } }, all(present, equal('withdrawn', found.withdrawn)));
+    const rewritten = await write(
+      writer,
+      key,
+      { put: { ...incoming, format: formatOf(incoming.person) } },
+      all(present, equal('withdrawn', found.withdrawn)),
+    );
     return rewritten.won ? incoming : recordDecision(writer, request, incoming);
   }
   if (incoming.verdict === found.verdict && isSameChannel(incoming.person, found.person)) return found;
@@ -51,8 +58,18 @@ export async function recordDecision(writer: Writer, request: RequestKey, incomi
     ...(incoming.told !== undefined && { told: incoming.told }),
     ...(incoming.reason !== undefined && { reason: incoming.reason }),
   };
-  const replaceable = all(present, any(equal('verdict', 'approve'), has('ignored')), lacks('honoured'), lacks('withdrawn'));
-  const changed = await write(writer, key, { set, remove: incoming.reason === undefined ? ['ignored', 'reason'] : ['ignored'] }, replaceable);
+  const replaceable = all(
+    present,
+    any(equal('verdict', 'approve'), has('ignored')),
+    lacks('honoured'),
+    lacks('withdrawn'),
+  );
+  const changed = await write(
+    writer,
+    key,
+    { set, remove: incoming.reason === undefined ? ['ignored', 'reason'] : ['ignored'] },
+    replaceable,
+  );
   return changed.won ? incoming : (changed.found as unknown as Decision);
 }
 
@@ -72,7 +89,10 @@ export async function readDecisions(table: Table, request: RequestKey): Promise<
   const items = await itemsOf(table, request);
   const newer = items.find((item) => Number(item['format']) > format);
   if (newer)
-    throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `A decision has format ${String(newer['format'])}; this version reads format ${format}.` });
+    throw new LockkeeperError({
+      code: 'RECEIPT_VERSION',
+      message: `A decision has format ${String(newer['format'])}; this version reads format ${format}.`,
+    });
   const decisions = items.flatMap((item) => decision.safeParse(item).data ?? []);
   return decisions.filter(({ withdrawn }) => withdrawn === undefined);
 }
@@ -94,7 +114,9 @@ export async function withdrawDecision(
 ): Promise<'withdrawn' | 'honoured' | 'none' | 'later'> {
   // mutation-point: decision.withdraw-condition
   const free = all(present, lacks('honoured'), lacks('withdrawn'));
-  const meant = given ? all(free, any(...verdicts.map((verdict) => all(equal('verdict', verdict), below('at', given[verdict]))))) : free;
+  const meant = given
+    ? all(free, any(...verdicts.map((verdict) => all(equal('verdict', verdict), below('at', given[verdict])))))
+    : free;
   const taken = await write(writer, keyOf(request, by), { set: { withdrawn: at, format } }, meant);
   if (taken.won || taken.found?.['withdrawn'] !== undefined) return 'withdrawn';
   if (taken.found === undefined) return 'none';
@@ -105,7 +127,12 @@ export async function withdrawDecision(
  * Locks the evaluated decisions against withdrawal by storing the step's attempt number in `honoured`. Idempotent.
  * @returns false if one was withdrawn or changed meanwhile, so all must be evaluated again.
  */
-export async function consumeDecisions(writer: Writer, request: RequestKey, evaluated: readonly Decision[], attempt: number): Promise<boolean> {
+export async function consumeDecisions(
+  writer: Writer,
+  request: RequestKey,
+  evaluated: readonly Decision[],
+  attempt: number,
+): Promise<boolean> {
   for (const one of evaluated) {
     // mutation-point: decision.consume-condition
     const unchanged = all(present, equal('verdict', one.verdict), lacks('withdrawn'));
@@ -118,14 +145,25 @@ export async function consumeDecisions(writer: Writer, request: RequestKey, eval
 export async function releaseDecisions(writer: Writer, request: RequestKey, attempt: number): Promise<void> {
   const items = await itemsOf(writer.table, request);
   for (const { pk, sk, honoured } of items) {
-    if (honoured !== undefined) await write(writer, { pk, sk }, { set: {}, remove: ['honoured'] }, all(present, below('honoured', attempt)));
+    if (honoured !== undefined)
+      await write(writer, { pk, sk }, { set: {}, remove: ['honoured'] }, all(present, below('honoured', attempt)));
   }
 }
 
 /** Records why a decision does not count, unless the decision has since changed. Returns whether a new reason was stored. */
-export async function markDecisionIgnored(writer: Writer, request: RequestKey, incoming: Decision, why: string): Promise<boolean> {
+export async function markDecisionIgnored(
+  writer: Writer,
+  request: RequestKey,
+  incoming: Decision,
+  why: string,
+): Promise<boolean> {
   if (incoming.ignored === why) return false;
   return (
-    await write(writer, keyOf(request, incoming.person), { set: { ignored: why } }, all(present, equal('verdict', incoming.verdict), equal('at', incoming.at)))
+    await write(
+      writer,
+      keyOf(request, incoming.person),
+      { set: { ignored: why } },
+      all(present, equal('verdict', incoming.verdict), equal('at', incoming.at)),
+    )
   ).won;
 }

@@ -24,8 +24,14 @@ it('finds a plan, its run and its values by digest or 12-digit prefix', async ()
   const { id, question } = await asking(harness);
   for (const wanted of [question.digest, question.digest.slice(0, 12).toUpperCase()]) {
     const found = await findPlan(harness.world(), repository.id, wanted);
-    expect(found).toMatchObject({ digest: question.digest, document: { scope: 'main' }, questions: [{ run: id, q: 1, state: 'open' }] });
-    expect(found.shown?.lines).toMatchObject([{ id: 'a', changes: [{ fields: [{ path: 'value', after: { state: 'literal', value: '1' } }] }] }]);
+    expect(found).toMatchObject({
+      digest: question.digest,
+      document: { scope: 'main' },
+      questions: [{ run: id, q: 1, state: 'open' }],
+    });
+    expect(found.shown?.lines).toMatchObject([
+      { id: 'a', changes: [{ fields: [{ path: 'value', after: { state: 'literal', value: '1' } }] }] },
+    ]);
   }
 });
 
@@ -40,7 +46,11 @@ it('finds the plan of a closed request through its run', async () => {
 it('a plan from an earlier version has no values to show', async () => {
   const harness = createHarness();
   const { id, question } = await asking(harness);
-  await harness.memory.table.write(approvalRequestKey(question.digest, id, 1), { set: {}, remove: ['report'] }, { is: 'always' });
+  await harness.memory.table.write(
+    approvalRequestKey(question.digest, id, 1),
+    { set: {}, remove: ['report'] },
+    { is: 'always' },
+  );
   expect(await findPlan(harness.world(), repository.id, question.digest)).not.toHaveProperty('shown');
 });
 
@@ -50,8 +60,16 @@ it('an ambiguous prefix gives USAGE', async () => {
   const other = await asking(harness, 'two', 'branch-y');
   const digest = `${first.question.digest.slice(0, 12)}${'0'.repeat(52)}`;
   const address = { repository: repository.id, environment: 'production', scope: 'branch-y' };
-  await harness.memory.table.write(runKey(other.id), { set: { question: { ...other.question, digest } } }, { is: 'always' });
-  await openApprovalRequest(harness.world(), { run: other.id, q: 1, digest, askedAt: '2026-01-01T00:00:00.000Z', expiresAt: 0 }, address);
+  await harness.memory.table.write(
+    runKey(other.id),
+    { set: { question: { ...other.question, digest } } },
+    { is: 'always' },
+  );
+  await openApprovalRequest(
+    harness.world(),
+    { run: other.id, q: 1, digest, askedAt: '2026-01-01T00:00:00.000Z', expiresAt: 0 },
+    address,
+  );
   await expect(findPlan(harness.world(), repository.id, digest.slice(0, 12))).rejects.toMatchObject(code('USAGE'));
 });
 
@@ -70,7 +88,9 @@ it('a newer, missing or altered plan is not shown', async () => {
   const found = await findPlan(harness.world(), repository.id, question.digest);
   const newer = { ...found.document, format: 9 } as unknown as PlanDocument;
   await harness.world().objects.put(planKey(planDigest(newer)), canonicalJson(newer), { ifAbsent: true });
-  await expect(findPlan(harness.world(), repository.id, planDigest(newer))).rejects.toMatchObject(code('RECEIPT_VERSION'));
+  await expect(findPlan(harness.world(), repository.id, planDigest(newer))).rejects.toMatchObject(
+    code('RECEIPT_VERSION'),
+  );
 
   const gone = 'e'.repeat(64);
   await harness.memory.table.write(runKey(id), { set: { question: { ...question, digest: gone } } }, { is: 'always' });

@@ -34,7 +34,8 @@ export async function findPlan(reads: Reads, repository: string, wanted: string)
   }
   const found = await findPlanDocument(reads.objects, digest);
   const questions = await listRequestsForPlan(reads.table, digest);
-  if (!found.document) throw prefix.length === 64 && questions.length === 0 ? notFound(prefix) : new LockkeeperError(found.problem);
+  if (!found.document)
+    throw prefix.length === 64 && questions.length === 0 ? notFound(prefix) : new LockkeeperError(found.problem);
   if (found.document.repository !== repository) throw notFound(prefix);
   const shown = await readRequestReport(reads, questions.at(-1));
   return { digest, document: found.document, questions, ...(shown ? { shown } : {}) };
@@ -60,7 +61,10 @@ async function digestsWith(reads: Reads, repository: string, prefix: string): Pr
   return [...new Set([...open, ...runDigests.flat()].filter((digest) => digest?.startsWith(prefix)))] as string[];
 }
 
-async function readRequestReport({ objects }: Reads, question: ApprovalRequest | undefined): Promise<RunReport | undefined> {
+async function readRequestReport(
+  { objects }: Reads,
+  question: ApprovalRequest | undefined,
+): Promise<RunReport | undefined> {
   const stored = question?.report === undefined ? undefined : await objects.get(question.report);
   return stored && (JSON.parse(stored.body) as RunReport);
 }

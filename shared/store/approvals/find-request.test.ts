@@ -12,26 +12,41 @@ import { findPendingApproval, findPreviousDecision, listPendingApprovals } from 
 const kim = { name: 'kim', through: 'github' as const };
 
 /** A production run waiting for approval. */
-async function asking(harness: Harness, commit = 'one', scope = 'main'): Promise<Run & { question: NonNullable<Run['question']> }> {
+async function asking(
+  harness: Harness,
+  commit = 'one',
+  scope = 'main',
+): Promise<Run & { question: NonNullable<Run['question']> }> {
   harness.pull(7, commit, [{ id: 'a', things: { [`x-${commit}`]: '1' } }]);
   const id = await harness.command({ commit, environment: 'production', scope });
   await harness.quiet();
   return (await harness.run(id)) as Run & { question: NonNullable<Run['question']> };
 }
 
-const problem = (code: string, ...parts: string[]) => ({ problem: { code, message: expect.stringMatching(new RegExp(parts.join('[\\s\\S]*'))) } });
+const problem = (code: string, ...parts: string[]) => ({
+  problem: { code, message: expect.stringMatching(new RegExp(parts.join('[\\s\\S]*'))) },
+});
 
 it('is found by its digest, or by twelve digits or more of it, in either case', async () => {
   const harness = createHarness();
   const { id, question } = await asking(harness);
   for (const wanted of [question.digest, question.digest.slice(0, 12), question.digest.slice(0, 20).toUpperCase()]) {
-    expect(await findPendingApproval(harness.world(), repository.id, wanted)).toMatchObject({ digest: question.digest, q: 1, run: { id } });
+    expect(await findPendingApproval(harness.world(), repository.id, wanted)).toMatchObject({
+      digest: question.digest,
+      q: 1,
+      run: { id },
+    });
   }
 });
 
-it.each(['', 'abc', 'a'.repeat(11), `${'a'.repeat(64)}b`, 'not hexadecimal!', '../../../etc/passwd'])('%j is not a digest: USAGE', async (wanted) => {
-  await expect(findPendingApproval(createHarness().world(), repository.id, wanted)).rejects.toMatchObject(problem('USAGE', 'at least the first 12'));
-});
+it.each(['', 'abc', 'a'.repeat(11), `${'a'.repeat(64)}b`, 'not hexadecimal!', '../../../etc/passwd'])(
+  '%j is not a digest: USAGE',
+  async (wanted) => {
+    await expect(findPendingApproval(createHarness().world(), repository.id, wanted)).rejects.toMatchObject(
+      problem('USAGE', 'at least the first 12'),
+    );
+  },
+);
 
 it('an ambiguous prefix lists the runs: USAGE', async () => {
   const harness = createHarness();
@@ -39,15 +54,25 @@ it('an ambiguous prefix lists the runs: USAGE', async () => {
   const other = await asking(harness, 'two', 'branch-y');
   const digest = `${first.question.digest.slice(0, 12)}${'0'.repeat(52)}`;
   const address = { repository: repository.id, environment: 'production', scope: 'branch-y' };
-  await harness.memory.table.write(runKey(other.id), { set: { question: { ...other.question, digest } } }, { is: 'always' });
+  await harness.memory.table.write(
+    runKey(other.id),
+    { set: { question: { ...other.question, digest } } },
+    { is: 'always' },
+  );
   await openApprovalRequest(
     harness.world(),
     { run: other.id, q: 1, digest, askedAt: '2026-01-01T00:00:00.000Z', expiresAt: other.question.expiresAt },
     address,
   );
-  const both = problem('USAGE', '2 plans waiting for approval begin with', `(?=.*${first.id.slice(0, 12)})(?=.*${other.id.slice(0, 12)})`);
+  const both = problem(
+    'USAGE',
+    '2 plans waiting for approval begin with',
+    `(?=.*${first.id.slice(0, 12)})(?=.*${other.id.slice(0, 12)})`,
+  );
   await expect(findPendingApproval(harness.world(), repository.id, digest.slice(0, 12))).rejects.toMatchObject(both);
-  expect(await findPendingApproval(harness.world(), repository.id, first.question.digest.slice(0, 20))).toMatchObject({ run: { id: first.id } });
+  expect(await findPendingApproval(harness.world(), repository.id, first.question.digest.slice(0, 20))).toMatchObject({
+    run: { id: first.id },
+  });
 });
 
 it('an unknown digest lists the open requests', async () => {
@@ -70,8 +95,12 @@ it('explains a mix-up of run id and digest', async () => {
   await expect(findPendingApproval(harness.world(), repository.id, id.slice(0, 12))).rejects.toMatchObject(
     problem('QUESTION_UNKNOWN', 'is a run id, not a plan digest', short),
   );
-  await expect(findRun(harness.world(), repository.id, short)).rejects.toMatchObject(problem('NOT_FOUND', 'That is the plan digest of run', id.slice(0, 12)));
-  await expect(findRun(harness.world(), repository.id, 'f'.repeat(12))).rejects.toMatchObject(problem('NOT_FOUND', 'was not found'));
+  await expect(findRun(harness.world(), repository.id, short)).rejects.toMatchObject(
+    problem('NOT_FOUND', 'That is the plan digest of run', id.slice(0, 12)),
+  );
+  await expect(findRun(harness.world(), repository.id, 'f'.repeat(12))).rejects.toMatchObject(
+    problem('NOT_FOUND', 'was not found'),
+  );
 });
 
 it('a closed request reports whether it was rejected, expired or replaced', async () => {
@@ -102,7 +131,9 @@ it('finds an earlier decision by the same user', async () => {
     run: { id: run.id, outcome: 'complete' },
     decision: approval,
   });
-  expect(await findPreviousDecision(harness.world(), repository.id, prefix, { person: { ...kim, name: 'lou' } })).toBeUndefined();
+  expect(
+    await findPreviousDecision(harness.world(), repository.id, prefix, { person: { ...kim, name: 'lou' } }),
+  ).toBeUndefined();
 });
 
 it('the rejection of an older run does not affect a newer approval of the same plan', async () => {
@@ -118,19 +149,28 @@ it('the rejection of an older run does not affect a newer approval of the same p
   const prefix = first.question.digest.slice(0, 12);
   await submitDecision(harness.world(), again, again.question, { verdict: 'approve', person: kim });
   await harness.quiet();
-  expect(await findPreviousDecision(harness.world(), repository.id, prefix, { person: kim })).toMatchObject({ run: { id }, decision: { verdict: 'approve' } });
-  expect(await findPreviousDecision(harness.world(), repository.id, prefix, { person: { ...kim, name: 'lou' } })).toBeUndefined();
+  expect(await findPreviousDecision(harness.world(), repository.id, prefix, { person: kim })).toMatchObject({
+    run: { id },
+    decision: { verdict: 'approve' },
+  });
+  expect(
+    await findPreviousDecision(harness.world(), repository.id, prefix, { person: { ...kim, name: 'lou' } }),
+  ).toBeUndefined();
 });
 
-it.each(['rejected', 'expired'] as const)('deciding a request that was %s explains how to request again', async (end) => {
-  const harness = createHarness();
-  const run = await asking(harness);
-  if (end === 'rejected') await submitDecision(harness.world(), run, run.question, { verdict: 'reject', person: kim });
-  await (end === 'rejected' ? harness.quiet() : harness.sweep(25 * 60));
-  await expect(findPendingApproval(harness.world(), repository.id, run.question.digest)).rejects.toMatchObject({
-    problem: { hint: expect.stringContaining(`lockkeeper retry ${run.id.slice(0, 12)}`) },
-  });
-});
+it.each(['rejected', 'expired'] as const)(
+  'deciding a request that was %s explains how to request again',
+  async (end) => {
+    const harness = createHarness();
+    const run = await asking(harness);
+    if (end === 'rejected')
+      await submitDecision(harness.world(), run, run.question, { verdict: 'reject', person: kim });
+    await (end === 'rejected' ? harness.quiet() : harness.sweep(25 * 60));
+    await expect(findPendingApproval(harness.world(), repository.id, run.question.digest)).rejects.toMatchObject({
+      problem: { hint: expect.stringContaining(`lockkeeper retry ${run.id.slice(0, 12)}`) },
+    });
+  },
+);
 
 it('deciding a superseded request names the newer run', async () => {
   const harness = createHarness();
@@ -140,5 +180,7 @@ it('deciding a superseded request names the newer run', async () => {
   expect(other.question.digest).toBe(first.question.digest);
   await submitDecision(harness.world(), other, other.question, { verdict: 'approve', person: kim });
   await harness.quiet();
-  expect(await explainClosedRequestInRun(harness.world(), await harness.run(first.id), first.question.digest)).toContain(other.id);
+  expect(
+    await explainClosedRequestInRun(harness.world(), await harness.run(first.id), first.question.digest),
+  ).toContain(other.id);
 });

@@ -36,7 +36,9 @@ async function listOpenRequests({ table }: Reads, repository: string, prefix = '
     listed.map(async (item): Promise<PendingApproval | undefined> => {
       const run = await readRun(table, item['run'] as string);
       const question = run && (await openRequestOf({ table }, run));
-      return question && question.digest === item['digest'] && question.q === item['q'] ? { ...question, run } : undefined;
+      return question && question.digest === item['digest'] && question.q === item['q']
+        ? { ...question, run }
+        : undefined;
     }),
   );
   return found.filter((one) => one !== undefined);
@@ -67,19 +69,28 @@ export async function findPendingApproval(store: Reads, repository: string, want
   const [question, another] = found;
   if (question && !another) return question;
   if (!question) throw await requestNotFound(store, repository, prefix);
-  const runs = found.map(({ run, digest }) => `${digest.slice(0, prefix.length + 4)} of run ${run.id.slice(0, 12)} (${run.environment}, ${run.scope})`);
+  const runs = found.map(
+    ({ run, digest }) =>
+      `${digest.slice(0, prefix.length + 4)} of run ${run.id.slice(0, 12)} (${run.environment}, ${run.scope})`,
+  );
   const message = `${found.length} plans waiting for approval begin with ${prefix}: ${runs.join('; ')}.`;
   throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
 }
 
 /** Like {@link findPendingApproval}, but also finds the closed request of an unfinished run. */
-export async function findWithdrawableRequest(store: Reads, repository: string, wanted: string): Promise<Pick<PendingApproval, 'digest' | 'q' | 'run'>> {
+export async function findWithdrawableRequest(
+  store: Reads,
+  repository: string,
+  wanted: string,
+): Promise<Pick<PendingApproval, 'digest' | 'q' | 'run'>> {
   try {
     return await findPendingApproval(store, repository, wanted);
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code !== 'QUESTION_UNKNOWN') throw error;
     const runs = await latestRuns(store, repository);
-    const matchingRun = runs.find(({ phase, question }) => phase !== 'done' && question?.digest.startsWith(wanted.toLowerCase()));
+    const matchingRun = runs.find(
+      ({ phase, question }) => phase !== 'done' && question?.digest.startsWith(wanted.toLowerCase()),
+    );
     if (!matchingRun?.question) throw error;
     return { digest: matchingRun.question.digest, q: matchingRun.question.q, run: matchingRun };
   }
@@ -123,7 +134,13 @@ async function requestNotFound(store: Reads, repository: string, prefix: string)
     return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, hint: 'Review the plan, then use its digest.' });
   }
   const open = await listPendingApprovals(store, repository);
-  const names = open.map(({ digest, run }) => `${digest.slice(0, minPrefixLength)} (${run.environment}, ${run.scope})`).join(', ');
+  const names = open
+    .map(({ digest, run }) => `${digest.slice(0, minPrefixLength)} (${run.environment}, ${run.scope})`)
+    .join(', ');
   const message = `No pending approval in this repository matches ${prefix}. ${names === '' ? 'No plans are waiting for approval.' : `Waiting for approval: ${names}.`}`;
-  return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(names === '' ? {} : { hint: 'Use one of these digests.' }) });
+  return new LockkeeperError({
+    code: 'QUESTION_UNKNOWN',
+    message,
+    ...(names === '' ? {} : { hint: 'Use one of these digests.' }),
+  });
 }

@@ -3,13 +3,21 @@ import type { Table } from '../../ports/table.ts';
 import { readApprovalRequest } from './approval-request.ts';
 
 /** Age of the oldest open approval request in whole seconds, or 0 if there is none. */
-export async function oldestApprovalRequestSeconds({ table, clock }: { readonly table: Table; readonly clock: Pick<Clock, 'now'> }): Promise<number> {
+export async function oldestApprovalRequestSeconds({
+  table,
+  clock,
+}: {
+  readonly table: Table;
+  readonly clock: Pick<Clock, 'now'>;
+}): Promise<number> {
   const parked = await table.list({ index: 'due', partition: 'awaiting' });
   const requests = await Promise.all(
     parked.map((item) => {
       // An unexpected item in the index must not break the scheduled job.
       const request = item['question'] as { digest: string; q: number } | undefined;
-      return request === undefined ? undefined : readApprovalRequest(table, request.digest, item['id'] as string, request.q);
+      return request === undefined
+        ? undefined
+        : readApprovalRequest(table, request.digest, item['id'] as string, request.q);
     }),
   );
   const requestTimes = requests.flatMap((request) => (request?.state === 'open' ? [Date.parse(request.askedAt)] : []));

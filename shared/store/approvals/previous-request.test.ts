@@ -21,8 +21,12 @@ describe('literal values of consecutive plans', () => {
 
   it('are shown with a placeholder when only one is literal', () => {
     const secret: Side = { state: 'secret', ref: 'env://KEY' };
-    expect(changedLiterals([line('a', literal('one'))], [line('a', secret)])).toMatchObject([{ before: literal('one'), after: secret }]);
-    expect(changedLiterals([line('a', secret)], [line('a', literal('one'))])).toMatchObject([{ before: secret, after: literal('one') }]);
+    expect(changedLiterals([line('a', literal('one'))], [line('a', secret)])).toMatchObject([
+      { before: literal('one'), after: secret },
+    ]);
+    expect(changedLiterals([line('a', secret)], [line('a', literal('one'))])).toMatchObject([
+      { before: secret, after: literal('one') },
+    ]);
   });
 
   it.each<[string, LineReport]>([
@@ -30,9 +34,13 @@ describe('literal values of consecutive plans', () => {
     ['stand in another line', line('b', literal('two'))],
     ['are of another resource', line('a', literal('two'), 'value', 'thing:y')],
     ['are another attribute', line('a', literal('two'), 'other')],
-  ])('are omitted when they %s', (_what, now) => expect(changedLiterals([line('a', literal('one'))], [now])).toEqual([]));
+  ])('are omitted when they %s', (_what, now) =>
+    expect(changedLiterals([line('a', literal('one'))], [now])).toEqual([]),
+  );
 
   it('are omitted when both are sensitive', () => {
-    expect(changedLiterals([line('a', { state: 'sensitive' })], [line('a', { state: 'sensitive', ref: 'b.url' })])).toEqual([]);
+    expect(
+      changedLiterals([line('a', { state: 'sensitive' })], [line('a', { state: 'sensitive', ref: 'b.url' })]),
+    ).toEqual([]);
   });
 });

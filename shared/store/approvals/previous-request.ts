@@ -22,7 +22,10 @@ export async function diffWithPreviousRequest(
   return literals.length > 0 ? { digest, literals: literals.slice(0, maxListedLiterals) } : undefined;
 }
 
-async function findPreviousRequestReport(ports: Pick<Ports, 'objects' | 'table'>, run: Run): Promise<RunReport | undefined> {
+async function findPreviousRequestReport(
+  ports: Pick<Ports, 'objects' | 'table'>,
+  run: Run,
+): Promise<RunReport | undefined> {
   const own = run.question === undefined ? undefined : await readRequestReport(ports, run);
   if (own) return own;
   const older = await olderAwaitingRun(ports, run);
@@ -30,7 +33,10 @@ async function findPreviousRequestReport(ports: Pick<Ports, 'objects' | 'table'>
 }
 
 /** Returns undefined unless the run's latest report is its approval request. */
-async function readRequestReport({ objects }: Pick<Ports, 'objects'>, { report, question }: Run): Promise<RunReport | undefined> {
+async function readRequestReport(
+  { objects }: Pick<Ports, 'objects'>,
+  { report, question }: Run,
+): Promise<RunReport | undefined> {
   const stored = report === undefined ? undefined : await objects.get(report);
   const found = stored && (JSON.parse(stored.body) as RunReport);
   return found?.status === 'awaiting' && found.question?.digest === question?.digest ? found : undefined;
@@ -38,13 +44,22 @@ async function readRequestReport({ objects }: Pick<Ports, 'objects'>, { report, 
 
 /** Lists attributes whose planned value differs between the two plans and is plain text in at least one. */
 export function changedLiterals(earlier: readonly LineReport[], now: readonly LineReport[]): ChangedLiteral[] {
-  const fields = new Map(earlier.flatMap(({ id, changes }) => changes.flatMap(({ key, fields }) => fields.map((field) => [fieldKey(id, key, field), field]))));
+  const fields = new Map(
+    earlier.flatMap(({ id, changes }) =>
+      changes.flatMap(({ key, fields }) => fields.map((field) => [fieldKey(id, key, field), field])),
+    ),
+  );
   return now.flatMap(({ id, changes }) =>
     changes.flatMap(({ key, label, fields: wanted }) =>
       wanted.flatMap((field): ChangedLiteral[] => {
         const before = fields.get(fieldKey(id, key, field))?.after;
         const { path, after } = field;
-        if (!before || (before.state !== 'literal' && after.state !== 'literal') || JSON.stringify(before) === JSON.stringify(after)) return [];
+        if (
+          !before ||
+          (before.state !== 'literal' && after.state !== 'literal') ||
+          JSON.stringify(before) === JSON.stringify(after)
+        )
+          return [];
         return [{ line: id, label, path, before, after }];
       }),
     ),

@@ -1,5 +1,10 @@
 import { problemOf } from '../../errors/error.ts';
-import { type ChangedValues, findChangedValues, findPlanDifferences, type PlanDifference } from '../../model/approval/differences.ts';
+import {
+  type ChangedValues,
+  findChangedValues,
+  findPlanDifferences,
+  type PlanDifference,
+} from '../../model/approval/differences.ts';
 import type { PlanDocument } from '../../model/approval/plan-document.ts';
 import type { PlanStale } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -35,8 +40,11 @@ export async function recordStale(
 }
 
 /** Ends the round because a pending stack can be planned now. */
-export const recordWaitEnded = (ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run, line: string): Promise<boolean> =>
-  recordStale(ports, run, line, 'drift', { ...notReplanned, waited: true });
+export const recordWaitEnded = (
+  ports: Pick<Ports, 'table' | 'clock' | 'ids'>,
+  run: Run,
+  line: string,
+): Promise<boolean> => recordStale(ports, run, line, 'drift', { ...notReplanned, waited: true });
 
 /** Ends the round because a recipe changed after the plan was made. */
 export const recordRecipeChanged = (ports: BasePorts, run: Run): Promise<boolean> =>
@@ -78,9 +86,23 @@ export async function announceStalePlans(ports: Pick<Ports, 'bus' | 'table' | 'i
     const { round, step, cause, approved, replanned, differs } = item as unknown as PlanStale;
     if (replanned === null || item['announced'] === true) continue;
     const { repository, environment, scope, commit } = run;
-    const about = { run: run.id, repository: { id: repository.id, owner: repository.owner, name: repository.name }, environment, scope, commit };
+    const about = {
+      run: run.id,
+      repository: { id: repository.id, owner: repository.owner, name: repository.name },
+      environment,
+      scope,
+      commit,
+    };
     try {
-      await ports.bus.publish('plan.stale', { id: `${run.id}/${round}`, ...about, step, cause, approved, replanned, differs });
+      await ports.bus.publish('plan.stale', {
+        id: `${run.id}/${round}`,
+        ...about,
+        step,
+        cause,
+        approved,
+        replanned,
+        differs,
+      });
     } catch (error) {
       ports.log.warn('could not publish the plan.stale event', { run: run.id, code: problemOf(error).code });
       continue;
@@ -93,7 +115,8 @@ export async function announceStalePlans(ports: Pick<Ports, 'bus' | 'table' | 'i
 export async function readStaleRecords(ports: Pick<BasePorts, 'table'>, run: string): Promise<PlanStale[]> {
   const items = await ports.table.query(runPartition(run), stalePrefix);
   const stops = items.map(
-    ({ pk: _pk, sk: _sk, writeId: _writeId, ttl: _ttl, format: _format, announced: _announced, ...stop }) => stop as unknown as PlanStale,
+    ({ pk: _pk, sk: _sk, writeId: _writeId, ttl: _ttl, format: _format, announced: _announced, ...stop }) =>
+      stop as unknown as PlanStale,
   );
   return stops.sort((a, b) => a.round - b.round);
 }

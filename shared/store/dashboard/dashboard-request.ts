@@ -35,7 +35,8 @@ export interface DashboardRequest extends CheckboxMarker {
 }
 
 /** Whether the request is unfinished, so that its checkbox stays checked. */
-export const isActiveRequest = ({ state }: Pick<DashboardRequest, 'state'>): boolean => state === 'asked' || state === 'nameless' || state === 'working';
+export const isActiveRequest = ({ state }: Pick<DashboardRequest, 'state'>): boolean =>
+  state === 'asked' || state === 'nameless' || state === 'working';
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
 export function parseDashboardRequest(item: Item): DashboardRequest {
@@ -43,7 +44,8 @@ export function parseDashboardRequest(item: Item): DashboardRequest {
     item,
     `Item ${item.pk} ${item.sk}`,
     1,
-    ({ box, digest, state, version }) => isText(box) && isText(digest) && isText(state) && isText(version) && isRecord(item),
+    ({ box, digest, state, version }) =>
+      isText(box) && isText(digest) && isText(state) && isText(version) && isRecord(item),
   );
   return item as unknown as DashboardRequest;
 }

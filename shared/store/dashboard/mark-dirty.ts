@@ -19,16 +19,23 @@ const resendAfterMs = 15_000;
  * issue still dirty, since a writer may have just finished. After a crash between the write and the message, a later call or the sweep sends
  * it.
  */
-export async function markDashboardDirty(ports: DashboardPorts, repository: Repository | Pick<Repository, 'id'>): Promise<void> {
+export async function markDashboardDirty(
+  ports: DashboardPorts,
+  repository: Repository | Pick<Repository, 'id'>,
+): Promise<void> {
   const key = issueKey(repository.id);
   const now = ports.clock.now();
   const before = issueItemOf(await ports.table.get(key));
   const since = before?.dirty === undefined ? undefined : before.since;
   const named = { format: 1, ...('owner' in repository ? { repository } : {}), id: repository.id, status: 'unshown' };
-  const mark = (since: string, when: Condition) => write(ports, key, (dirty) => ({ set: { ...named, dirty, since } }), when);
+  const mark = (since: string, when: Condition) =>
+    write(ports, key, (dirty) => ({ set: { ...named, dirty, since } }), when);
   if (since !== undefined && now - Date.parse(since) < resendAfterMs && (await mark(since, has('dirty'))).won) return;
   await mark(since ?? new Date(now).toISOString(), always);
-  await ports.queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: repository.id }, debounceSeconds);
+  await ports.queues.control(
+    { format: controlFormat.dashboard, look: 'dashboard', group: repository.id },
+    debounceSeconds,
+  );
 }
 
 /** Queues a final update saying that the dashboard is disabled, if an issue exists. */

@@ -26,7 +26,17 @@ export async function recordDashboardRequest(
   const put = (more: Pick<DashboardRequest, 'again' | 'late'>) => {
     const since = new Date(ports.clock.now()).toISOString();
     const state = request.by ? 'asked' : 'nameless';
-    const item = { format: 1, repository, ...marker, ...request, ...more, state, status: 'ticked', since, group: repository };
+    const item = {
+      format: 1,
+      repository,
+      ...marker,
+      ...request,
+      ...more,
+      state,
+      status: 'ticked',
+      since,
+      group: repository,
+    };
     return (version: string) => ({ put: { ...item, version } });
   };
   // GitHub's times are whole seconds. A check in the second of a withdrawal came after it: `findCheckboxEdits` drops those that came before.
@@ -53,17 +63,38 @@ export async function recordDashboardRequest(
 
 /** Leaves `version` unchanged to avoid conflicting with the step that processes the request. */
 const recordRepeat = async (ports: DashboardPorts, request: DashboardRequest, last: string): Promise<boolean> =>
-  (await write(ports, dashboardRequestKey(request.repository, checkboxId(request)), { set: { last } }, equal('version', request.version))).won;
+  (
+    await write(
+      ports,
+      dashboardRequestKey(request.repository, checkboxId(request)),
+      { set: { last } },
+      equal('version', request.version),
+    )
+  ).won;
 
 /** Withdraws a checkbox's requests that have not been processed yet. */
-export async function withdrawDashboardRequest(ports: DashboardPorts, repository: string, marker: CheckboxMarker, at: string): Promise<void> {
+export async function withdrawDashboardRequest(
+  ports: DashboardPorts,
+  repository: string,
+  marker: CheckboxMarker,
+  at: string,
+): Promise<void> {
   const unprocessed = all(any(equal('state', 'asked'), equal('state', 'nameless')), below('at', at));
-  const requests = await ports.table.query(dashboardPartition(repository), `${dashboardRequestPrefix}${checkboxId(marker)}`);
+  const requests = await ports.table.query(
+    dashboardPartition(repository),
+    `${dashboardRequestPrefix}${checkboxId(marker)}`,
+  );
   for (const { pk, sk } of requests.filter(({ no }) => no === marker.no))
-    await write(ports, { pk, sk }, (version) => ({ set: { state: 'withdrawn', at, version }, remove: ['status', 'since'] }), unprocessed);
+    await write(
+      ports,
+      { pk, sk },
+      (version) => ({ set: { state: 'withdrawn', at, version }, remove: ['status', 'since'] }),
+      unprocessed,
+    );
 }
 
-export type DashboardRequestChange = Pick<DashboardRequest, 'state'> & Partial<Pick<DashboardRequest, 'started' | 'say'>>;
+export type DashboardRequestChange = Pick<DashboardRequest, 'state'> &
+  Partial<Pick<DashboardRequest, 'started' | 'say'>>;
 
 /**
  * Updates a request by compare-and-swap, then marks the dashboard dirty. The sweep recovers from a crash between the two.
@@ -88,7 +119,10 @@ export async function updateDashboardRequest(
 }
 
 /** Removes finished requests from the sweep and sets their TTL. Call after updating the issue and notifying the requesters. */
-export async function closeDashboardRequests(ports: Pick<DashboardPorts, 'table' | 'ids' | 'clock'>, requests: readonly DashboardRequest[]): Promise<void> {
+export async function closeDashboardRequests(
+  ports: Pick<DashboardPorts, 'table' | 'ids' | 'clock'>,
+  requests: readonly DashboardRequest[],
+): Promise<void> {
   const ttl = Math.floor(ports.clock.now() / 1000) + retentionSeconds;
   for (const request of requests.filter((one) => !isActiveRequest(one) && one.status !== undefined)) {
     const notified = request.say === undefined ? {} : { told: true };

@@ -22,14 +22,23 @@ export type RowContent = Omit<Row, 'repository' | 'plan' | 'environment' | 'line
  * Updates a row by compare-and-swap, then marks the dashboard dirty. If a crash separates the two, the retried step marks it.
  * @param next computes the new content, or undefined for no change. Called again after each conflict.
  */
-export async function updateRow(ports: DashboardPorts, at: RowAddress, next: (before: RowContent) => RowContent | undefined): Promise<void> {
+export async function updateRow(
+  ports: DashboardPorts,
+  at: RowAddress,
+  next: (before: RowContent) => RowContent | undefined,
+): Promise<void> {
   const key = rowKey(at.repository.id, at.plan, at.environment, at.line);
   let found = await ports.table.get(key);
   for (;;) {
     const before = found && parseRow(found);
     const content = next(before ?? {});
     if (content === undefined) return;
-    const names = { repository: at.repository.id, plan: at.plan, environment: at.environment, ...(at.line === undefined ? {} : { line: at.line }) };
+    const names = {
+      repository: at.repository.id,
+      plan: at.plan,
+      environment: at.environment,
+      ...(at.line === undefined ? {} : { line: at.line }),
+    };
     const when = before ? equal('version', before.version) : absent;
     const result = await write(ports, key, (version) => ({ put: { format: 1, ...names, ...content, version } }), when);
     if (result.won) return markDashboardDirty(ports, at.repository);
@@ -38,13 +47,25 @@ export async function updateRow(ports: DashboardPorts, at: RowAddress, next: (be
 }
 
 /** Deletes the row of a stack that was removed from the plan. */
-export async function deleteRow(ports: DashboardPorts, repository: Repository, { plan, environment, line, version }: Row): Promise<void> {
-  const gone = await write(ports, rowKey(repository.id, plan, environment, line), { delete: true }, equal('version', version));
+export async function deleteRow(
+  ports: DashboardPorts,
+  repository: Repository,
+  { plan, environment, line, version }: Row,
+): Promise<void> {
+  const gone = await write(
+    ports,
+    rowKey(repository.id, plan, environment, line),
+    { delete: true },
+    equal('version', version),
+  );
   if (gone.won) await markDashboardDirty(ports, repository);
 }
 
 /** The rows of a plan's stacks in one environment. */
-export async function readStackRows(table: Table, { repository, plan, environment }: RowAddress): Promise<(Row & { readonly line: string })[]> {
+export async function readStackRows(
+  table: Table,
+  { repository, plan, environment }: RowAddress,
+): Promise<(Row & { readonly line: string })[]> {
   const rows = (await table.query(dashboardPartition(repository.id), stackRowPrefix(plan, environment))).map(parseRow);
   return rows.flatMap((row) => (row.line === undefined ? [] : [{ ...row, line: row.line }]));
 }

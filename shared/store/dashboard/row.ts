@@ -39,7 +39,8 @@ export interface PendingChange {
   readonly firstSeen?: string;
 }
 
-export const isDestructiveChange = ({ change }: PendingChange): boolean => change.kind === 'delete' || change.replaces === true;
+export const isDestructiveChange = ({ change }: PendingChange): boolean =>
+  change.kind === 'delete' || change.replaces === true;
 
 /** A resource that differs from the ledger, with sensitive values masked. */
 export interface DriftedResource {
@@ -67,7 +68,9 @@ interface Difference extends Source {
 export interface Pending extends Difference {
   readonly changes: readonly PendingChange[];
   /** Totals by action, including truncated changes, manual steps and one-time requests. */
-  readonly counts: Partial<Readonly<Record<'create' | 'update' | 'replace' | 'delete' | 'adopt' | 'todo' | 'run', number>>>;
+  readonly counts: Partial<
+    Readonly<Record<'create' | 'update' | 'replace' | 'delete' | 'adopt' | 'todo' | 'run', number>>
+  >;
 }
 
 export interface Drift extends Difference {
@@ -142,7 +145,8 @@ export function rowState(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' 
 
 /** Whether observation `a` predates `b`. See {@link AsOf}. */
 // mutation-point: dashboard.row-order
-export const isOlder = (a: AsOf, b: AsOf | undefined): boolean => b !== undefined && (a.fence < b.fence || (a.fence === b.fence && a.at < b.at));
+export const isOlder = (a: AsOf, b: AsOf | undefined): boolean =>
+  b !== undefined && (a.fence < b.fence || (a.fence === b.fence && a.at < b.at));
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
 export function parseRow(item: Item): Row {

@@ -11,7 +11,10 @@ export interface FreezeTarget {
 }
 
 /** Returns the longest-lasting active freeze among the environments that a run changes. */
-export async function findActiveFreeze(ports: FreezePorts, { repository, environment, protects = [] }: FreezeTarget): Promise<Freeze | undefined> {
+export async function findActiveFreeze(
+  ports: FreezePorts,
+  { repository, environment, protects = [] }: FreezeTarget,
+): Promise<Freeze | undefined> {
   const found: Freeze[] = [];
   for (const one of new Set([environment, ...protects])) {
     const freeze = await readFreeze(ports, repository.id, one);

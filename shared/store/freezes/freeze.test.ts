@@ -38,7 +38,12 @@ describe('a freeze', () => {
     const harness = createHarness();
     const { id } = repository;
     const { until } = await freezes(harness, 'production', '2h');
-    expect(await readFreeze(harness.world(), id, 'production')).toEqual({ environment: 'production', reason: 'year end', until, by: 'ada' });
+    expect(await readFreeze(harness.world(), id, 'production')).toEqual({
+      environment: 'production',
+      reason: 'year end',
+      until,
+      by: 'ada',
+    });
     expect(await readFreeze(harness.world(), id, 'staging')).toBeUndefined();
     expect(await readFreeze(harness.world(), 'another', 'production')).toBeUndefined();
     harness.clock.advance(2 * 3_600_000 - 1);
@@ -103,12 +108,19 @@ describe('a freeze', () => {
   test('stays in force while its record is unreadable', async () => {
     const harness = createHarness();
     const { id } = repository;
-    const damages = [{ set: { until: 'soon' } }, { set: { format: 2 } }, { set: {}, remove: ['reason', 'writeId', 'start', 'until'] }];
+    const damages = [
+      { set: { until: 'soon' } },
+      { set: { format: 2 } },
+      { set: {}, remove: ['reason', 'writeId', 'start', 'until'] },
+    ];
     for (const damage of damages) {
       await freezes(harness, 'preview');
       await harness.memory.table.write(freezeKey(id, 'preview'), damage, present);
       harness.clock.advance(30 * 24 * 3_600_000);
-      expect(await readFreeze(harness.world(), id, 'preview')).toMatchObject({ environment: 'preview', unreadable: true });
+      expect(await readFreeze(harness.world(), id, 'preview')).toMatchObject({
+        environment: 'preview',
+        unreadable: true,
+      });
       await thaws(harness, 'preview');
       expect(await readFreeze(harness.world(), id, 'preview')).toBeUndefined();
     }
@@ -149,7 +161,9 @@ describe('while an environment is frozen', () => {
     await freezes(harness, 'production');
     const run = await answer(harness, await runAwaitingApproval(harness, changes));
     expect(run).toMatchObject({ phase: 'awaiting', frozen: { environment: 'production', reason: 'year end' } });
-    expect([...harness.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ')).toContain('is frozen until');
+    expect([...harness.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ')).toContain(
+      'is frozen until',
+    );
     for (let times = 0; times < 3; times += 1) await harness.sweep();
     expect(harness.provider.writes).toEqual([]);
     harness.clock.advance(2 * 3_600_000);
@@ -174,7 +188,8 @@ describe('while an environment is frozen', () => {
     await freezes(harness, 'production');
     await harness.sweep();
     expect(await harness.run(run.id)).toMatchObject({ frozen: { q: 1, reason: 'year end' } });
-    const check = () => [...harness.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ');
+    const check = () =>
+      [...harness.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ');
     expect(check()).toContain('is frozen until');
     harness.code.checks.clear();
     await harness.sweep();
@@ -194,7 +209,9 @@ describe('while an environment is frozen', () => {
     for (let times = 0; times < 3; times += 1) await harness.sweep();
     expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', frozen: { unreadable: true } });
     expect(harness.provider.writes).toEqual([]);
-    expect(JSON.stringify([...harness.code.checks.values()])).toContain('production is frozen because its freeze record cannot be read (it is corrupt)');
+    expect(JSON.stringify([...harness.code.checks.values()])).toContain(
+      'production is frozen because its freeze record cannot be read (it is corrupt)',
+    );
     await thaws(harness, 'production');
     await harness.sweep();
     expect((await harness.run(run.id)).outcome).toBe('complete');
@@ -207,7 +224,11 @@ describe('while an environment is frozen', () => {
     harness.code.onAsk = (question) => {
       if (question !== 'file' || said) return; // The approval check is reading the plan.
       said = true;
-      void harness.memory.table.write(freezeKey(repository.id, 'production'), { put: { until: 'soon' } }, { is: 'always' });
+      void harness.memory.table.write(
+        freezeKey(repository.id, 'production'),
+        { put: { until: 'soon' } },
+        { is: 'always' },
+      );
     };
     const parked = await answer(harness, run);
     harness.code.onAsk = undefined;

@@ -35,7 +35,13 @@ const stored = z.object({
 const noEnd = '9999-12-31T23:59:59.000Z';
 
 /** Treats an unreadable item as an active freeze. Throwing instead would end waiting runs and discard their approvals. */
-const unreadable = (environment: string, reason: string): Freeze => ({ environment, reason, until: noEnd, by: 'somebody', unreadable: true });
+const unreadable = (environment: string, reason: string): Freeze => ({
+  environment,
+  reason,
+  until: noEnd,
+  by: 'somebody',
+  unreadable: true,
+});
 
 /** Who issued a freeze or unfreeze command, and when. */
 export interface FreezeOrigin {
@@ -60,19 +66,38 @@ export async function freeze(
   reason: string,
 ): Promise<Freeze> {
   const why = reason.trim();
-  if (why === '') throw new LockkeeperError({ code: 'USAGE', message: `A reason is required to freeze ${environment}.`, hint: 'Give a reason with --reason.' });
+  if (why === '')
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `A reason is required to freeze ${environment}.`,
+      hint: 'Give a reason with --reason.',
+    });
   const end = parseUntil(until, Date.parse(at), maxFreezeDays);
   await writeFreeze(writer, repository, environment, { by, start, at }, () => ({ reason: why, until: end }));
   return { environment, reason: why, until: end, by: by.name };
 }
 
 /** Ends the freeze, regardless of who set it. Does nothing if there is none. */
-export async function unfreeze(writer: Writer, repository: string, environment: string, origin: FreezeOrigin): Promise<void> {
-  await writeFreeze(writer, repository, environment, origin, (before) => before && before['lifted'] !== true && { ...endOf(before), lifted: true });
+export async function unfreeze(
+  writer: Writer,
+  repository: string,
+  environment: string,
+  origin: FreezeOrigin,
+): Promise<void> {
+  await writeFreeze(
+    writer,
+    repository,
+    environment,
+    origin,
+    (before) => before && before['lifted'] !== true && { ...endOf(before), lifted: true },
+  );
 }
 
 /** The fields that are kept when a freeze ends. */
-const endOf = ({ reason, until }: Item) => ({ ...(typeof reason === 'string' && { reason }), ...(typeof until === 'string' && { until }) });
+const endOf = ({ reason, until }: Item) => ({
+  ...(typeof reason === 'string' && { reason }),
+  ...(typeof until === 'string' && { until }),
+});
 
 /**
  * Replaces the freeze item by compare-and-swap, so clock skew cannot reorder commands. A retried command is ignored, even if one other command
@@ -92,7 +117,15 @@ async function writeFreeze(
     if (before && [before['start'], before['previous']].includes(start)) return;
     const fields = content(before);
     if (!fields) return;
-    const put = { environment, ...fields, by, at, start, ...(typeof before?.['start'] === 'string' && { previous: before['start'] }), format };
+    const put = {
+      environment,
+      ...fields,
+      by,
+      at,
+      start,
+      ...(typeof before?.['start'] === 'string' && { previous: before['start'] }),
+      format,
+    };
     const result = await write(writer, key, { put }, unchangedSince(before));
     if (result.won) return;
   }
@@ -105,10 +138,15 @@ function unchangedSince(before: Item | undefined): Condition {
 }
 
 /** Reads the active freeze with a consistent read. A corrupt or newer-format item counts as active. */
-export async function readFreeze({ table, clock }: FreezePorts, repository: string, environment: string): Promise<Freeze | undefined> {
+export async function readFreeze(
+  { table, clock }: FreezePorts,
+  repository: string,
+  environment: string,
+): Promise<Freeze | undefined> {
   const item = await table.get(freezeKey(repository, environment));
   if (!item) return undefined;
-  if (Number(item['format']) > format) return unreadable(environment, `it has format ${Number(item['format'])}, and this version reads ${format}`);
+  if (Number(item['format']) > format)
+    return unreadable(environment, `it has format ${Number(item['format'])}, and this version reads ${format}`);
   if (item['lifted'] === true) return undefined;
   const found = stored.safeParse(item).data;
   if (!found) return unreadable(environment, 'it is corrupt');

@@ -15,9 +15,17 @@ export type KeyIds = Readonly<Record<KeyUse, readonly string[]>>;
 /** The item that names the keys of the latest run. Older versions wrote none. */
 export const keyRecordKey: Key = { pk: 'KEYS', sk: 'KEYS' };
 
-export async function readKeyRecord(table: Table): Promise<(Readonly<Record<KeyUse, string>> & { readonly writeId: string }) | undefined> {
+export async function readKeyRecord(
+  table: Table,
+): Promise<(Readonly<Record<KeyUse, string>> & { readonly writeId: string }) | undefined> {
   const item = await table.get(keyRecordKey);
-  return item && { fingerprint: String(item['fingerprint']), sealing: String(item['sealing']), writeId: String(item['writeId']) };
+  return (
+    item && {
+      fingerprint: String(item['fingerprint']),
+      sealing: String(item['sealing']),
+      writeId: String(item['writeId']),
+    }
+  );
 }
 
 /** The keys without which these lines would lose a value, or could not detect drift. */
@@ -26,12 +34,25 @@ export function keysNeededBy(ledger: readonly Pick<LedgerLine, 'entries'>[]): Ke
   const fingerprints = entries.flatMap(fingerprintsOf);
   return {
     fingerprint: [...new Set(fingerprints.flatMap((one) => one?.key ?? []))],
-    sealing: [...new Set(entries.flatMap(ciphertextsOf).flatMap((sealed) => (sealed === undefined ? [] : (encryptionKeyIdOf(sealed) ?? []))))],
+    sealing: [
+      ...new Set(
+        entries
+          .flatMap(ciphertextsOf)
+          .flatMap((sealed) => (sealed === undefined ? [] : (encryptionKeyIdOf(sealed) ?? []))),
+      ),
+    ],
   };
 }
 
 /** Leaves out those of a written value that the plan may no longer supply, since no apply could renew them. */
-function fingerprintsOf({ fingerprint, foretells, wrote, copy, onceInputs, nowKept }: Entry): (Fingerprint | undefined)[] {
+function fingerprintsOf({
+  fingerprint,
+  foretells,
+  wrote,
+  copy,
+  onceInputs,
+  nowKept,
+}: Entry): (Fingerprint | undefined)[] {
   if (nowKept) return [];
   return [fingerprint, foretells, copy?.of, ...(onceInputs ? Object.values(onceInputs) : [wrote])];
 }

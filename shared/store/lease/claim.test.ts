@@ -43,7 +43,9 @@ function harness() {
   }
   async function record(scope: string, tenure: Tenure): Promise<void> {
     await createLedgerLine(world, scope, tenure, 'one', { line: 'a', adapter: 'example', op: 'things', needs: [] });
-    await saveLedgerLine(world, scope, tenure, 'one', (await readLedgerLine(memory.table, scope, 'a')) as LedgerLine, { entries: [entry] });
+    await saveLedgerLine(world, scope, tenure, 'one', (await readLedgerLine(memory.table, scope, 'a')) as LedgerLine, {
+      entries: [entry],
+    });
   }
   return { memory, clock, world, claim, owner, take, hold, record };
 }
@@ -55,9 +57,12 @@ describe('an identity (R1.74, R1.97)', () => {
     expect(identityHash(one)).toBe(identityHash(other));
   });
 
-  test.each<Partial<Identity>>([{ adapter: 'other' }, { account: { place: 'there' } }, { key: 'thing:y' }])('differs with %o', (change) => {
-    expect(identityHash({ ...thing, ...change })).not.toBe(identityHash(thing));
-  });
+  test.each<Partial<Identity>>([{ adapter: 'other' }, { account: { place: 'there' } }, { key: 'thing:y' }])(
+    'differs with %o',
+    (change) => {
+      expect(identityHash({ ...thing, ...change })).not.toBe(identityHash(thing));
+    },
+  );
 });
 
 describe('taking a claim (P4)', () => {

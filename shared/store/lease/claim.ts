@@ -31,7 +31,8 @@ export type ClaimResult =
 
 export const isSameHolder = (a: Holder | undefined, b: Holder): boolean => a?.scope === b.scope && a.line === b.line;
 
-export const isUser = (claim: Claim | undefined, holder: Holder): boolean => claim?.users?.some((user) => isSameHolder(user, holder)) === true;
+export const isUser = (claim: Claim | undefined, holder: Holder): boolean =>
+  claim?.users?.some((user) => isSameHolder(user, holder)) === true;
 
 // mutation-point: claim.read
 export async function readClaim(ports: Pick<LeasePorts, 'table'>, identity: Identity): Promise<Claim | undefined> {
@@ -57,7 +58,8 @@ export async function takeClaim(
   const owner = { scope, line, ...(writing && { writing }) };
   for (;;) {
     const claim = await readClaim(ports, identity);
-    const mayTake = claim === undefined || isSameHolder(claim, owner) || (await isReclaimable(ports, claim, identity, scope, isIdle));
+    const mayTake =
+      claim === undefined || isSameHolder(claim, owner) || (await isReclaimable(ports, claim, identity, scope, isIdle));
     // mutation-point: claim.refuse-other-owner
     if (!mayTake) return { ours: false, owner: claim };
     const kept = claim && (isSameHolder(claim, owner) ? withoutMark(claim) : { users: claim.users ?? [] });
@@ -67,7 +69,13 @@ export async function takeClaim(
 }
 
 /** Within our own scope, the lease's fence stops late workers from adding an entry. */
-async function isReclaimable(ports: LeasePorts, claim: Claim, identity: Identity, scope: string, isIdle: (line: string) => Promise<boolean>): Promise<boolean> {
+async function isReclaimable(
+  ports: LeasePorts,
+  claim: Claim,
+  identity: Identity,
+  scope: string,
+  isIdle: (line: string) => Promise<boolean>,
+): Promise<boolean> {
   if (claim.scope !== scope) return isAbandoned(ports, claim, identity);
   return (await isIdle(claim.line)) && !(await hasEntry(ports, claim, identity));
 }
@@ -95,14 +103,32 @@ async function hasEntry(ports: LeasePorts, claim: Claim, identity: Identity): Pr
  * has format 2, which they refuse.
  * @returns the new claim, or undefined if another write came first.
  */
-export async function saveClaim(ports: Writer, identity: Identity, seen: Claim | undefined, next: Omit<Claim, 'writeId'>): Promise<Claim | undefined> {
+export async function saveClaim(
+  ports: Writer,
+  identity: Identity,
+  seen: Claim | undefined,
+  next: Omit<Claim, 'writeId'>,
+): Promise<Claim | undefined> {
   const { scope, line, handed, writing } = next;
-  const others = (next.users ?? []).filter((user, at, all) => !isSameHolder(user, next) && all.findIndex((one) => isSameHolder(one, user)) === at);
+  const others = (next.users ?? []).filter(
+    (user, at, all) => !isSameHolder(user, next) && all.findIndex((one) => isSameHolder(one, user)) === at,
+  );
   const users = others.map((user): Holder => ({ scope: user.scope, line: user.line }));
-  const content = { scope, line, ...(users.length > 0 && { users }), ...(handed && { handed }), ...(writing && { writing }) };
+  const content = {
+    scope,
+    line,
+    ...(users.length > 0 && { users }),
+    ...(handed && { handed }),
+    ...(writing && { writing }),
+  };
   const { adapter, account, key } = identity;
   const put = { ...content, identity: { adapter, account, key }, ...((content.users || handed) && { format: 2 }) };
-  const result = await write(ports, claimKey(identityHash(identity)), { put }, seen ? equal('writeId', seen.writeId) : absent);
+  const result = await write(
+    ports,
+    claimKey(identityHash(identity)),
+    { put },
+    seen ? equal('writeId', seen.writeId) : absent,
+  );
   return result.won ? { ...content, writeId: result.writeId } : undefined;
 }
 
@@ -130,5 +156,11 @@ const isHolder = (value: unknown): boolean => isRecord(value) && isText(value['s
 
 function isClaim(item: Item): boolean {
   const { writeId, users = [], handed } = item;
-  return isHolder(item) && isText(writeId) && Array.isArray(users) && users.every(isHolder) && (handed === undefined || isEntry(handed));
+  return (
+    isHolder(item) &&
+    isText(writeId) &&
+    Array.isArray(users) &&
+    users.every(isHolder) &&
+    (handed === undefined || isEntry(handed))
+  );
 }

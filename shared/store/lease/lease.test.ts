@@ -20,7 +20,14 @@ function harness() {
   const clock = manualClock();
   const world = { table: memory.table, ids: countingIds(), clock, timing: { leaseTtl: ttl, skew } };
   const lease = async () => (await readLease(world, scope)) as Lease;
-  return { memory, clock, world, lease, grant: (run: string) => grantLease(world, scope, run), enter: (run: string) => enterLease(world, scope, run) };
+  return {
+    memory,
+    clock,
+    world,
+    lease,
+    grant: (run: string) => grantLease(world, scope, run),
+    enter: (run: string) => enterLease(world, scope, run),
+  };
 }
 
 describe('a grant (P3)', () => {
@@ -157,7 +164,9 @@ describe('fencing (P3)', () => {
     b.clock.advance(ttl + 1);
     await b.grant('two');
     expect(await readLedgerLine(b.memory.table, scope, 'a')).toEqual({ ...before, fence: 2 });
-    await expect(saveLedgerLine(b.world, scope, late, 'one', before, { entries: [] })).rejects.toBeInstanceOf(LedgerConflict);
+    await expect(saveLedgerLine(b.world, scope, late, 'one', before, { entries: [] })).rejects.toBeInstanceOf(
+      LedgerConflict,
+    );
   });
 
   test('finishes and is marked before the grant returns', async () => {
@@ -166,7 +175,9 @@ describe('fencing (P3)', () => {
     b.clock.advance(ttl + 1);
     const from = b.memory.writes.length;
     await b.grant('two');
-    const order = b.memory.writes.slice(from).map((one) => `${one.key.sk}${'set' in one.change && one.change.set?.['sealedAt'] ? ' sealed' : ''}`);
+    const order = b.memory.writes
+      .slice(from)
+      .map((one) => `${one.key.sk}${'set' in one.change && one.change.set?.['sealedAt'] ? ' sealed' : ''}`);
     expect(order).toEqual(['LEASE', 'LEDGER#a', 'LEASE sealed']);
   });
 
@@ -187,7 +198,9 @@ describe('fencing (P3)', () => {
     const b = harness();
     await withLine(b);
     b.clock.advance(ttl + 1);
-    b.memory.faults.before(written(pk, 'LEDGER#'), () => b.memory.table.write(ledgerKey(scope, 'a'), { delete: true }, { is: 'always' }));
+    b.memory.faults.before(written(pk, 'LEDGER#'), () =>
+      b.memory.table.write(ledgerKey(scope, 'a'), { delete: true }, { is: 'always' }),
+    );
     await b.grant('two');
     expect(b.memory.peek(pk, 'LEDGER#a')).toBeUndefined();
     expect(b.memory.peek(pk, headKey(scope).sk)).toBeUndefined();
@@ -270,7 +283,10 @@ describe.each<Effect>(['done', 'never'])('every lease write survives a lost resp
     expect(await enter('two')).toMatchObject({ ours: true, tenure: { fence: 3 } });
     clock.advance(ttl / 2);
     memory.faults.loseResponse(isLease, effect);
-    expect(await enter('two')).toMatchObject({ ours: true, tenure: { fence: 3, deadline: clock.now() + ttl - 2 * skew } });
+    expect(await enter('two')).toMatchObject({
+      ours: true,
+      tenure: { fence: 3, deadline: clock.now() + ttl - 2 * skew },
+    });
     expect((await lease()).expiresAt).toBe(clock.now() + ttl);
   });
 
@@ -306,9 +322,15 @@ describe('a lease TTL from policy (P3)', () => {
     expect(granted).toMatchObject({ granted: true, tenure: { deadline: clock.now() + own - 2 * skew } });
     expect(await lease()).toMatchObject({ ttl: own, expiresAt: clock.now() + own });
     clock.advance(own / 2);
-    expect(await enter('one')).toMatchObject({ ours: true, tenure: { fence: 1, deadline: clock.now() + own - 2 * skew } });
+    expect(await enter('one')).toMatchObject({
+      ours: true,
+      tenure: { fence: 1, deadline: clock.now() + own - 2 * skew },
+    });
     clock.advance(own + 1);
-    expect(await enter('one')).toMatchObject({ ours: true, tenure: { fence: 2, deadline: clock.now() + own - 2 * skew } });
+    expect(await enter('one')).toMatchObject({
+      ours: true,
+      tenure: { fence: 2, deadline: clock.now() + own - 2 * skew },
+    });
     expect(await lease()).toMatchObject({ expiresAt: clock.now() + own });
   });
 
@@ -323,7 +345,14 @@ describe('a lease TTL from policy (P3)', () => {
 
   test('is not stored in the table’s expiry attribute, but is read from there in an older item', async () => {
     const { world, clock, lease } = harness();
-    const older = { holder: 'one', fence: 1, sealedAt: 1, grantedAt: clock.now(), expiresAt: clock.now() + own, ttl: own };
+    const older = {
+      holder: 'one',
+      fence: 1,
+      sealedAt: 1,
+      grantedAt: clock.now(),
+      expiresAt: clock.now() + own,
+      ttl: own,
+    };
     await write(world, leaseKey(scope), { put: older }, absent);
     expect(await lease()).toMatchObject({ ttl: own });
     clock.advance(own + 1);

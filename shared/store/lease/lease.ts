@@ -38,23 +38,35 @@ export interface GrantOptions {
 }
 
 export type Grant =
-  | { readonly granted: true; readonly tenure: Tenure /** The previous holder, if its lease expired. */; readonly tookOver?: string }
+  | {
+      readonly granted: true;
+      readonly tenure: Tenure /** The previous holder, if its lease expired. */;
+      readonly tookOver?: string;
+    }
   | { readonly granted: false; readonly lease: Lease };
 
-export type LeaseEntry = { readonly ours: true; readonly tenure: Tenure } | { readonly ours: false; readonly lease: Lease | undefined };
+export type LeaseEntry =
+  | { readonly ours: true; readonly tenure: Tenure }
+  | { readonly ours: false; readonly lease: Lease | undefined };
 
 export async function readLease(ports: LeasePorts, scope: string): Promise<Lease | undefined> {
   return parseLease(await ports.table.get(leaseKey(scope)));
 }
 
-export const isLive = (lease: Lease | undefined, now: number): boolean => lease !== undefined && !lease.released && now <= lease.expiresAt;
+export const isLive = (lease: Lease | undefined, now: number): boolean =>
+  lease !== undefined && !lease.released && now <= lease.expiresAt;
 
 /**
  * Acquires the lease and fences the scope. Only the prepare step and the approval check may call this, and they must revalidate earlier reads
  * (P3). A free or expired lease gets the next fence. The run's own live lease keeps its fence, so a duplicate message cannot fence the run
  * out.
  */
-export async function grantLease(ports: LeasePorts, scope: string, run: string, options: GrantOptions = {}): Promise<Grant> {
+export async function grantLease(
+  ports: LeasePorts,
+  scope: string,
+  run: string,
+  options: GrantOptions = {},
+): Promise<Grant> {
   const sent = ports.clock.now();
   const lease = await readLease(ports, scope);
   if (lease && isLive(lease, sent)) {
@@ -63,15 +75,27 @@ export async function grantLease(ports: LeasePorts, scope: string, run: string, 
     return refreshLease(ports, scope, run, lease, sent);
   }
   const fence = Math.max(lease?.fence ?? 0, options.floor ?? 0) + 1;
-  const next = { holder: run, fence, grantedAt: sent, expiresAt: sent + ttlOf(ports, options), ...(options.ttl !== undefined && { durationMs: options.ttl }) };
+  const next = {
+    holder: run,
+    fence,
+    grantedAt: sent,
+    expiresAt: sent + ttlOf(ports, options),
+    ...(options.ttl !== undefined && { durationMs: options.ttl }),
+  };
   // mutation-point: lease.grant-condition
   const free = lease ? all(equal('fence', lease.fence), any(has('released'), atMost('expiresAt', sent))) : absent;
-  const change = lease ? { set: next, remove: ['released', 'ttl', ...(options.ttl === undefined ? ['durationMs'] : [])] } : { put: { ...next, sealedAt: 0 } };
+  const change = lease
+    ? { set: next, remove: ['released', 'ttl', ...(options.ttl === undefined ? ['durationMs'] : [])] }
+    : { put: { ...next, sealedAt: 0 } };
   const result = await write(ports, leaseKey(scope), change, free);
   if (!result.won) return grantLease(ports, scope, run, options);
   await applyFence(ports, scope, run, fence);
   const tookOver = lease && !lease.released && lease.holder !== run ? { tookOver: lease.holder } : {};
-  return { granted: true, tenure: tenureOf(ports, { fence, expiresAt: next.expiresAt, ...options }, sent), ...tookOver };
+  return {
+    granted: true,
+    tenure: tenureOf(ports, { fence, expiresAt: next.expiresAt, ...options }, sent),
+    ...tookOver,
+  };
 }
 
 /**
@@ -96,7 +120,13 @@ export async function enterLease(ports: LeasePorts, scope: string, run: string):
 }
 
 /** Completes fencing that a crash interrupted, and renews the lease when less than two thirds of it remain. */
-async function refreshLease(ports: LeasePorts, scope: string, run: string, lease: Lease, sent: number): Promise<{ granted: true; tenure: Tenure }> {
+async function refreshLease(
+  ports: LeasePorts,
+  scope: string,
+  run: string,
+  lease: Lease,
+  sent: number,
+): Promise<{ granted: true; tenure: Tenure }> {
   // mutation-point: lease.fence-after-crash
   if (lease.sealedAt !== lease.fence) await applyFence(ports, scope, run, lease.fence);
   const left = lease.expiresAt - sent;
@@ -114,9 +144,16 @@ async function applyFence(ports: LeasePorts, scope: string, run: string, fence: 
 }
 
 /** Subtracts twice the clock skew, so the holder stops before another run can start. */
-function tenureOf(ports: LeasePorts, lease: { fence: number; expiresAt: number; ttl?: number | undefined }, sent: number): Tenure {
+function tenureOf(
+  ports: LeasePorts,
+  lease: { fence: number; expiresAt: number; ttl?: number | undefined },
+  sent: number,
+): Tenure {
   // mutation-point: lease.clock-skew
-  return { fence: lease.fence, deadline: Math.min(sent + ttlOf(ports, lease), lease.expiresAt) - 2 * ports.timing.skew };
+  return {
+    fence: lease.fence,
+    deadline: Math.min(sent + ttlOf(ports, lease), lease.expiresAt) - 2 * ports.timing.skew,
+  };
 }
 
 /** Never shorter than the minimum that the installation's job timeouts require (P3). */
@@ -124,7 +161,12 @@ const ttlOf = ({ timing }: LeasePorts, { ttl }: { ttl?: number | undefined }): n
   ttl === undefined ? timing.leaseTtl : Math.max(ttl, timing.leastLeaseTtl ?? 0);
 
 /** Registers the run as a waiter if the lease is still held under the observed fence. The condition prevents a lost wake-up. On `free`, retry the grant. */
-export async function waitForLease(ports: LeasePorts, scope: string, run: string, seen: Lease): Promise<'waiting' | 'free'> {
+export async function waitForLease(
+  ports: LeasePorts,
+  scope: string,
+  run: string,
+  seen: Lease,
+): Promise<'waiting' | 'free'> {
   // mutation-point: lease.wait-condition
   const held = all(equal('fence', seen.fence), { is: 'attributeAbsent', attribute: 'released' });
   const result = await write(ports, leaseKey(scope), { add: { waiters: [run] } }, held);

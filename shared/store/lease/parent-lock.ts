@@ -40,21 +40,41 @@ export const lockHolder = (run: string, line: string, attempt: number): string =
  * @param until when the holder's job claim ends; the lock lasts until then plus clock skew.
  * @throws ParentBusy
  */
-export async function takeParentLock(ports: LockPorts, hash: string, holder: string, until: number): Promise<ParentLock> {
+export async function takeParentLock(
+  ports: LockPorts,
+  hash: string,
+  holder: string,
+  until: number,
+): Promise<ParentLock> {
   const now = ports.clock.now();
   const found = await ports.table.get(parentLockKey(hash));
   if (found && isHeld(found, now) && found['holder'] !== holder) throw new ParentBusy(String(found['holder']));
   const fence = (typeof found?.['fence'] === 'number' ? found['fence'] : 0) + 1;
   const next = { holder, fence, grantedAt: now, expiresAt: until + 2 * ports.timing.skew };
-  const free = found ? all(equal('fence', found['fence'] as number), any(has('released'), atMost('expiresAt', now), equal('holder', holder))) : absent;
-  const result = await write(ports, parentLockKey(hash), found ? { set: next, remove: ['released'] } : { put: next }, free);
+  const free = found
+    ? all(
+        equal('fence', found['fence'] as number),
+        any(has('released'), atMost('expiresAt', now), equal('holder', holder)),
+      )
+    : absent;
+  const result = await write(
+    ports,
+    parentLockKey(hash),
+    found ? { set: next, remove: ['released'] } : { put: next },
+    free,
+  );
   if (result.won) return { holder, fence };
   throw new ParentBusy(String(result.found?.['holder'] ?? 'another line'));
 }
 
 /** If the release fails, the lock expires on its own. */
 export async function releaseParentLock(ports: LockPorts, hash: string, { holder, fence }: ParentLock): Promise<void> {
-  await write(ports, parentLockKey(hash), { set: { released: true } }, all(equal('holder', holder), equal('fence', fence)));
+  await write(
+    ports,
+    parentLockKey(hash),
+    { set: { released: true } },
+    all(equal('holder', holder), equal('fence', fence)),
+  );
 }
 
 const isHeld = (item: Item, now: number): boolean => item['released'] !== true && now <= (item['expiresAt'] as number);

@@ -14,7 +14,13 @@ async function fencedScope() {
   const clock = manualClock();
   await table.write(lease, { put: { holder: 'run', fence: 2, sealedAt: 2, expiresAt: clock.now() + 60_000 } }, always);
   for (const key of [head, line]) await table.write(key, { put: { fence: 2 } }, always);
-  return { table, calls, faults, clock, read: () => readWithLease({ table, clock }, scope, 'run', [head, { pk: line.pk, prefix: ledgerPrefix }]) };
+  return {
+    table,
+    calls,
+    faults,
+    clock,
+    read: () => readWithLease({ table, clock }, scope, 'run', [head, { pk: line.pk, prefix: ledgerPrefix }]),
+  };
 }
 
 test('answers only the first read of each item without a request', async () => {
@@ -47,7 +53,10 @@ test.each([
 test('a job sees its own writes', async () => {
   const ahead = await (await fencedScope()).read();
   for (const key of [head, line]) await ahead.write(key, { set: { version: 'own' } }, always);
-  expect([await ahead.get(head), ...(await ahead.query(line.pk, ledgerPrefix))]).toMatchObject([{ version: 'own' }, { version: 'own' }]);
+  expect([await ahead.get(head), ...(await ahead.query(line.pk, ledgerPrefix))]).toMatchObject([
+    { version: 'own' },
+    { version: 'own' },
+  ]);
 });
 
 test('a job that stalls reads again', async () => {

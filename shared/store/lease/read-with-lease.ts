@@ -8,12 +8,20 @@ import type { LeasePorts } from './lease.ts';
  * the lease's fence proves that it was. If one does not, or the lease is lost, about to expire or not fully fenced, all results are discarded,
  * and the caller's own reads happen in order.
  */
-export function readWithLease(ports: Pick<LeasePorts, 'table' | 'clock'>, scope: string, run: string, reads: readonly Read[]): Promise<Table> {
+export function readWithLease(
+  ports: Pick<LeasePorts, 'table' | 'clock'>,
+  scope: string,
+  run: string,
+  reads: readonly Read[],
+): Promise<Table> {
   const key = leaseKey(scope);
   const needsFence = ({ sk }: Item): boolean => sk === headKey(scope).sk || sk.startsWith(ledgerPrefix);
   return readAhead(ports, [key, ...reads], (items) => {
     const lease = items.find(({ sk }) => sk === key.sk);
     if (lease?.['holder'] !== run || lease['released'] || lease['sealedAt'] !== lease['fence']) return false;
-    return Number(lease['expiresAt']) > ports.clock.now() + readAheadMs && items.filter(needsFence).every((item) => item['fence'] === lease['fence']);
+    return (
+      Number(lease['expiresAt']) > ports.clock.now() + readAheadMs &&
+      items.filter(needsFence).every((item) => item['fence'] === lease['fence'])
+    );
   });
 }

@@ -49,13 +49,30 @@ interface Listing {
 async function readListing({ table }: Writer, key: Key): Promise<Listing> {
   const item = await table.get(key);
   if (!item) return { stacks: [] };
-  assertReadableItem(item, `The state index ${item.pk}`, 1, ({ stacks }) => Array.isArray(stacks) && stacks.every(isRecord));
+  assertReadableItem(
+    item,
+    `The state index ${item.pk}`,
+    1,
+    ({ stacks }) => Array.isArray(stacks) && stacks.every(isRecord),
+  );
   return item as unknown as Listing;
 }
 
-async function saveListing(ports: Writer, key: Key, { writeId }: Listing, stacks: readonly Identity[]): Promise<boolean> {
+async function saveListing(
+  ports: Writer,
+  key: Key,
+  { writeId }: Listing,
+  stacks: readonly Identity[],
+): Promise<boolean> {
   const put = { stacks: stacks.map(({ adapter, account, key: name }) => ({ adapter, account, key: name })) };
-  return (await write(ports, key, stacks.length === 0 ? { delete: true } : { put }, writeId === undefined ? absent : equal('writeId', writeId))).won;
+  return (
+    await write(
+      ports,
+      key,
+      stacks.length === 0 ? { delete: true } : { put },
+      writeId === undefined ? absent : equal('writeId', writeId),
+    )
+  ).won;
 }
 
 export async function readHolder(ports: LeasePorts, identity: Identity): Promise<StateHolder | undefined> {
@@ -67,7 +84,9 @@ export async function readHolder(ports: LeasePorts, identity: Identity): Promise
 async function holdersExcept(ports: LeasePorts, stacks: readonly Identity[], own: Identity): Promise<StateHolder[]> {
   const others = new Map(stacks.map((one) => [identityHash(one), one]));
   others.delete(identityHash(own));
-  return (await inBatches([...others.values()], (one) => readHolder(ports, one))).filter((holder) => holder !== undefined);
+  return (await inBatches([...others.values()], (one) => readHolder(ports, one))).filter(
+    (holder) => holder !== undefined,
+  );
 }
 
 /** The other stacks that are listed under any of the keys. */

@@ -46,11 +46,19 @@ type PolicyOfRun = Pick<Run, 'repository' | 'protectedEnvironments'>;
 export function rankOf(scope: string, line: LedgerLine | undefined, run?: PolicyOfRun): Rank {
   const address = scopeAddress(scope);
   const names = [alwaysProtected, ...((run?.repository.id === address.repository && run.protectedEnvironments) || [])];
-  return rankIn(address.scope, line?.protected === true || environmentsOf(address, line ?? {}).some((name) => names.includes(name)));
+  return rankIn(
+    address.scope,
+    line?.protected === true || environmentsOf(address, line ?? {}).some((name) => names.includes(name)),
+  );
 }
 
 /** The claim's users, highest rank first. A user whose ledger no longer has the resource is gone, and is left out. */
-export async function readUsers(table: Table, run: PolicyOfRun, identity: Identity, { users = [] }: Pick<Claim, 'users'>): Promise<Peer[]> {
+export async function readUsers(
+  table: Table,
+  run: PolicyOfRun,
+  identity: Identity,
+  { users = [] }: Pick<Claim, 'users'>,
+): Promise<Peer[]> {
   const found = await inBatches(users, async ({ scope, line }): Promise<Peer[]> => {
     const ledger = await readLedgerLine(table, scope, line);
     const entry = entryOf(ledger, identity);
@@ -92,7 +100,8 @@ export function ownedEntry<E extends Entry | undefined>(own: E, { handed }: Clai
   const { provider, sequence, orphan, recipe, recall, fingerprint } = own;
   const { recipe: _recipe, ...inherited } = handed;
   // The fingerprint covers the fields that `recall` names, so the two stay together.
-  const settings = recall && canonicalJson(recall) !== canonicalJson(handed.recall ?? null) && { recall, ...(fingerprint && { fingerprint }) };
+  const settings = recall &&
+    canonicalJson(recall) !== canonicalJson(handed.recall ?? null) && { recall, ...(fingerprint && { fingerprint }) };
   return { ...inherited, provider, sequence, ...(orphan && { orphan }), ...(recipe && { recipe }), ...settings } as E;
 }
 

@@ -3,7 +3,17 @@ import type { Effect } from '../../../test/support/faults/store-faults.ts';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
 import { memoryTable, written } from '../../../test/support/ports/memory-table.ts';
 import { scopeKey } from '../../table/keys.ts';
-import { addOpenRun, dropNotes, dropOpenRuns, ensureHead, type Head, noteEvent, readHead, saveHead, withCommit } from './head.ts';
+import {
+  addOpenRun,
+  dropNotes,
+  dropOpenRuns,
+  ensureHead,
+  type Head,
+  noteEvent,
+  readHead,
+  saveHead,
+  withCommit,
+} from './head.ts';
 import { LedgerConflict } from './ledger-line.ts';
 
 const address = { repository: '71', plan: 'main', environment: 'preview', scope: 'pr-7' };

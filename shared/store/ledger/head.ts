@@ -22,7 +22,13 @@ export interface Head {
   /** The last finalized run other than `settled`. A run with several rounds must not roll back what that run reported. */
   readonly settledBefore?: FinalizedRun;
   /** The scope taking over this one's resources, and the run round that last moved some (P4). `told`: a receipt records the transfer. */
-  readonly supersededBy?: { readonly scope: string; readonly run: string; readonly round: number; readonly at: string; readonly told?: true };
+  readonly supersededBy?: {
+    readonly scope: string;
+    readonly run: string;
+    readonly round: number;
+    readonly at: string;
+    readonly told?: true;
+  };
   /** Key of the latest receipt. Only a hint; the chain in the bucket is authoritative. */
   readonly receipt?: string;
   readonly version: string;
@@ -54,13 +60,18 @@ export async function readHead(table: Table, scope: string): Promise<Head | unde
 type Shelf = 'scope' | 'archived';
 const orderOf = (shelf: Shelf, at: ScopeAddress): string => `${shelf}#${at.scope}#${at.plan}#${at.environment}`;
 const listShelf = (table: Table, shelf: Shelf, repository: string, scope: string | undefined): Promise<Item[]> =>
-  table.list({ index: 'repo', partition: repository, prefix: scope === undefined ? `${shelf}#` : `${shelf}#${scope}#` });
+  table.list({
+    index: 'repo',
+    partition: repository,
+    prefix: scope === undefined ? `${shelf}#` : `${shelf}#${scope}#`,
+  });
 
 /**
  * Lists a repository's heads from its index, which may lag. With `scope`, such as `pr-7`, only that scope's, in every plan and environment.
  * Leaves out archived heads, whose scopes have no resources.
  */
-export const listHeads = (table: Table, repository: string, scope?: string): Promise<Item[]> => listShelf(table, 'scope', repository, scope);
+export const listHeads = (table: Table, repository: string, scope?: string): Promise<Item[]> =>
+  listShelf(table, 'scope', repository, scope);
 
 /** Like {@link listHeads}, with the archived ones. */
 export const listEveryHead = async (table: Table, repository: string, scope?: string): Promise<Item[]> =>
@@ -78,7 +89,12 @@ export async function livePreviews(table: Table, repository: string): Promise<Sc
  */
 export async function archiveHead(writer: Writer, at: ScopeAddress, { tombstone, version }: Head): Promise<void> {
   if (!tombstone || at.scope === mainScope) return;
-  await write(writer, headKey(scopeKey(at)), { set: { order: orderOf('archived', at) } }, all(equal('version', version), lacks('openRuns')));
+  await write(
+    writer,
+    headKey(scopeKey(at)),
+    { set: { order: orderOf('archived', at) } },
+    all(equal('version', version), lacks('openRuns')),
+  );
 }
 
 /** Reads only the head's receipt key, so that receipts can be inspected even if the head is damaged. */
@@ -93,7 +109,12 @@ export async function ensureHead(writer: Writer, at: ScopeAddress, tenure: Tenur
   const found = await readHead(writer.table, scope);
   if (found) return found;
   const listed = { repo: at.repository, order: orderOf('scope', at), address: { ...at } };
-  await write(writer, headKey(scope), (writeId) => ({ put: { ...listed, format: 1, history: [], version: writeId, fence: tenure.fence } }), absent);
+  await write(
+    writer,
+    headKey(scope),
+    (writeId) => ({ put: { ...listed, format: 1, history: [], version: writeId, fence: tenure.fence } }),
+    absent,
+  );
   return (await readHead(writer.table, scope)) as Head;
 }
 
@@ -110,7 +131,12 @@ export async function saveHead(
   // mutation-point: head.write-condition
   const unchanged = all(equal('version', before.version), atMost('fence', tenure.fence));
   // mutation-point: head.write
-  const result = await write(writer, headKey(scope), (writeId) => ({ set: { ...set, fence: tenure.fence, version: writeId }, remove }), unchanged);
+  const result = await write(
+    writer,
+    headKey(scope),
+    (writeId) => ({ set: { ...set, fence: tenure.fence, version: writeId }, remove }),
+    unchanged,
+  );
   if (!result.won) throw new LedgerConflict('the scope head was changed concurrently');
   return { ...before, ...next, fence: tenure.fence, version: result.writeId };
 }
@@ -147,8 +173,23 @@ export function headOf(item: Item): Head {
     1,
     ({ version, fence, history }) => isText(version) && isNumber(fence) && Array.isArray(history),
   );
-  const { pk: _pk, sk: _sk, writeId: _writeId, format: _format, repo: _repo, order: _order, address: _address, notes, openRuns, ...head } = item;
-  return { ...(head as unknown as Omit<Head, 'notes' | 'openRuns'>), notes: members(notes), openRuns: members(openRuns) };
+  const {
+    pk: _pk,
+    sk: _sk,
+    writeId: _writeId,
+    format: _format,
+    repo: _repo,
+    order: _order,
+    address: _address,
+    notes,
+    openRuns,
+    ...head
+  } = item;
+  return {
+    ...(head as unknown as Omit<Head, 'notes' | 'openRuns'>),
+    notes: members(notes),
+    openRuns: members(openRuns),
+  };
 }
 
 const members = (set: unknown): string[] => [...((set as Set<string> | undefined) ?? [])].sort();

@@ -6,7 +6,14 @@ import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { present } from '../../ports/condition.ts';
 import { ledgerKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { createLedgerLine, LedgerConflict, readLedger, readLedgerLine, removeLedgerLine, saveLedgerLine } from './ledger-line.ts';
+import {
+  createLedgerLine,
+  LedgerConflict,
+  readLedger,
+  readLedgerLine,
+  removeLedgerLine,
+  saveLedgerLine,
+} from './ledger-line.ts';
 
 const scope = 'repo#main#preview#pr-7';
 const tenure = (fence: number) => ({ fence, deadline: Number.MAX_SAFE_INTEGER });
@@ -27,7 +34,8 @@ const entryOf = (key: string, label = key): Entry => ({
 async function harness() {
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds() };
-  const make = (run = 'one', fence = 1) => createLedgerLine(writer, scope, tenure(fence), run, { line: 'a', adapter: 'example', op: 'things', needs: [] });
+  const make = (run = 'one', fence = 1) =>
+    createLedgerLine(writer, scope, tenure(fence), run, { line: 'a', adapter: 'example', op: 'things', needs: [] });
   const read = async () => (await readLedgerLine(memory.table, scope, 'a')) as LedgerLine;
   await make();
   return { memory, writer, make, read };
@@ -55,7 +63,9 @@ test('a save with a stale version is refused (P4)', async () => {
   const { writer, read } = await harness();
   const stale = await read();
   await saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [entryOf('k')] });
-  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [] })).rejects.toBeInstanceOf(LedgerConflict);
+  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [] })).rejects.toBeInstanceOf(
+    LedgerConflict,
+  );
   expect((await read()).entries).toHaveLength(1);
 });
 
@@ -63,7 +73,9 @@ test('a save with an older fence is refused (I9, R1.88)', async () => {
   const { memory, writer, read } = await harness();
   const before = await read();
   await memory.table.write(ledgerKey(scope, 'a'), { set: { fence: 2 } }, present);
-  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).rejects.toBeInstanceOf(LedgerConflict);
+  await expect(
+    saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] }),
+  ).rejects.toBeInstanceOf(LedgerConflict);
   expect(await read()).toMatchObject({ entries: [], fence: 2 });
 });
 
@@ -72,7 +84,9 @@ test('a recreated line has a new version', async () => {
   const before = await read();
   await removeLedgerLine(writer, scope, tenure(1), before);
   await make();
-  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).rejects.toBeInstanceOf(LedgerConflict);
+  await expect(
+    saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] }),
+  ).rejects.toBeInstanceOf(LedgerConflict);
 });
 
 test('a line is removed only as it was read', async () => {
@@ -113,7 +127,9 @@ describe.each<Effect>(['done', 'never'])('with a lost response (%s)', (effect) =
       (call) => call.op === 'get',
       () => write(writer, ledgerKey(scope, 'a'), { set: { fence: effect === 'done' ? 2 : 1 } }, present),
     );
-    expect(await saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).toMatchObject({ entries: [{ key: 'k' }] });
+    expect(await saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).toMatchObject({
+      entries: [{ key: 'k' }],
+    });
     expect((await read()).entries).toHaveLength(1);
   });
 });

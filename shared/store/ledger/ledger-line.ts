@@ -33,7 +33,9 @@ export async function createLedgerLine(
   run: string,
   line: Omit<LedgerLine, 'version' | 'fence' | 'lastRun' | 'entries'>,
 ): Promise<void> {
-  const put = (writeId: string) => ({ put: { ...line, entries: [], format: 1, born: writeId, version: writeId, fence: tenure.fence, lastRun: run } });
+  const put = (writeId: string) => ({
+    put: { ...line, entries: [], format: 1, born: writeId, version: writeId, fence: tenure.fence, lastRun: run },
+  });
   await write(writer, ledgerKey(scope, line.line), put, absent);
 }
 
@@ -44,7 +46,9 @@ export async function saveLedgerLine(
   tenure: Tenure,
   run: string,
   before: LedgerLine,
-  next: Partial<Pick<LedgerLine, 'entries' | 'needs' | 'adapter' | 'op' | 'writes' | 'wrote' | 'protected' | 'told' | 'external'>> & {
+  next: Partial<
+    Pick<LedgerLine, 'entries' | 'needs' | 'adapter' | 'op' | 'writes' | 'wrote' | 'protected' | 'told' | 'external'>
+  > & {
     /** null removes the attribute. */ readonly left?: LedgerLine['left'] | null;
   },
 ): Promise<LedgerLine> {
@@ -55,16 +59,26 @@ export async function saveLedgerLine(
   const { told } = before;
   const isOutcomeStale = told !== undefined && told.run !== run && next.told === undefined;
   const remove = [...(isOutcomeStale ? ['told'] : []), ...(left === null ? ['left'] : [])];
-  const change = (version: string) => ({ set: { ...content, fence: tenure.fence, version }, ...(remove.length > 0 ? { remove } : {}) });
+  const change = (version: string) => ({
+    set: { ...content, fence: tenure.fence, version },
+    ...(remove.length > 0 ? { remove } : {}),
+  });
   const result = await write(writer, ledgerKey(scope, before.line), change, unchanged);
   if (!result.won) throw new LedgerConflict(`ledger line ${before.line} was changed concurrently`);
-  const kept = Object.fromEntries(Object.entries(before).filter(([name]) => !remove.includes(name))) as unknown as LedgerLine;
+  const kept = Object.fromEntries(
+    Object.entries(before).filter(([name]) => !remove.includes(name)),
+  ) as unknown as LedgerLine;
   return { ...kept, ...content, fence: tenure.fence, version: result.writeId };
 }
 
 /** Deletes an empty line's item, unless it has been written since it was read. */
 export async function removeLedgerLine(writer: Writer, scope: string, tenure: Tenure, line: LedgerLine): Promise<void> {
-  await write(writer, ledgerKey(scope, line.line), { delete: true }, all(equal('version', line.version), atMost('fence', tenure.fence)));
+  await write(
+    writer,
+    ledgerKey(scope, line.line),
+    { delete: true },
+    all(equal('version', line.version), atMost('fence', tenure.fence)),
+  );
 }
 
 /** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
@@ -75,8 +89,24 @@ export function ledgerLineOf(item: Item): LedgerLine {
 }
 
 /** Checks the required fields of a line from the table or a receipt. */
-export const isValidLedgerLine = ({ line, version, fence, needs, entries }: Readonly<Record<string, unknown>>): boolean =>
-  isText(line) && isText(version) && isNumber(fence) && Array.isArray(needs) && Array.isArray(entries) && entries.every(isEntry);
+export const isValidLedgerLine = ({
+  line,
+  version,
+  fence,
+  needs,
+  entries,
+}: Readonly<Record<string, unknown>>): boolean =>
+  isText(line) &&
+  isText(version) &&
+  isNumber(fence) &&
+  Array.isArray(needs) &&
+  Array.isArray(entries) &&
+  entries.every(isEntry);
 
 export const isEntry = (entry: unknown): boolean =>
-  isRecord(entry) && isText(entry['adapter']) && isText(entry['op']) && isText(entry['key']) && isText(entry['createdBy']) && isRecord(entry['account']);
+  isRecord(entry) &&
+  isText(entry['adapter']) &&
+  isText(entry['op']) &&
+  isText(entry['key']) &&
+  isText(entry['createdBy']) &&
+  isRecord(entry['account']);

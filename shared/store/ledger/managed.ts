@@ -6,5 +6,9 @@ import { ledgerPrefix, scopePartition } from '../../table/keys.ts';
 /** An unreadable ledger line counts as one resource, so the scope never looks empty. */
 export async function countManagedResources({ table }: { readonly table: Table }, run: Run): Promise<number> {
   const items = await table.query(scopePartition(runScope(run)), ledgerPrefix);
-  return items.reduce((count, { entries }) => count + (Array.isArray(entries) ? entries.filter((entry) => entry?.use !== true).length : 1), 0);
+  return items.reduce(
+    (count, { entries }) =>
+      count + (Array.isArray(entries) ? entries.filter((entry) => entry?.use !== true).length : 1),
+    0,
+  );
 }

@@ -1,7 +1,8 @@
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 
 /** Whether the run created the resource or was the last to update it. */
-const isWrittenBy = (run: string, entry: Entry): boolean => (entry.run === run && entry.createdBy === 'lockkeeper') || entry.updatedBy === run;
+const isWrittenBy = (run: string, entry: Entry): boolean =>
+  (entry.run === run && entry.createdBy === 'lockkeeper') || entry.updatedBy === run;
 
 /** Labels of the resources that a run created or was the last to update. */
 export function writtenBy(run: string, ledger: readonly LedgerLine[]): string[] {
@@ -10,6 +11,9 @@ export function writtenBy(run: string, ledger: readonly LedgerLine[]): string[] 
 
 /** Like {@link writtenBy}, grouped by line. Omits lines with no such resources. */
 export function writtenByLine(run: string, ledger: readonly LedgerLine[]): ReadonlyMap<string, readonly string[]> {
-  const lines = ledger.map(({ line, entries }): [string, string[]] => [line, entries.filter((entry) => isWrittenBy(run, entry)).map(({ label }) => label)]);
+  const lines = ledger.map(({ line, entries }): [string, string[]] => [
+    line,
+    entries.filter((entry) => isWrittenBy(run, entry)).map(({ label }) => label),
+  ]);
   return new Map(lines.filter(([, labels]) => labels.length > 0));
 }

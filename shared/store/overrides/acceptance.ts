@@ -15,7 +15,8 @@ interface AcceptingRun {
 export type DriftedResource = ObservedResources[number];
 
 /** Whether the run was started by `accept` for this line. */
-export const isAcceptRun = ({ options }: Pick<AcceptingRun, 'options'>, line: string): boolean => options.accept === line;
+export const isAcceptRun = ({ options }: Pick<AcceptingRun, 'options'>, line: string): boolean =>
+  options.accept === line;
 
 /**
  * Whether the resource is still in the state that the user accepted. If no state had been reported, the run started by `accept` accepts what
@@ -28,11 +29,18 @@ export function acceptanceCovers(
 ): boolean {
   if (usedBy !== undefined) return false;
   if (!found) return run === id && round === 1;
-  return found.some((one) => one.identity === identity && one.id === providerId && compareFingerprints(one.held, held) === 'same');
+  return found.some(
+    (one) => one.identity === identity && one.id === providerId && compareFingerprints(one.held, held) === 'same',
+  );
 }
 
 /** Restricts an acceptance to these resource states. Does not overwrite an existing binding or a newer acceptance. */
-export async function bindAcceptance(writer: Writer, scope: string, override: Override, found: ObservedResources): Promise<void> {
+export async function bindAcceptance(
+  writer: Writer,
+  scope: string,
+  override: Override,
+  found: ObservedResources,
+): Promise<void> {
   if (override.found) return;
   const unbound = all(equal('said', override.said), lacks('found'));
   await write(writer, overrideKey(scope, 'accept', override.line), { set: { found: [...found] } }, unbound);

@@ -10,14 +10,25 @@ import { type NewOverride, type Override, readOverride, timestampAfter, writeOve
  * @param start id of the event or command.
  * @param run id of the run to be created.
  */
-export async function recordOverrideForRun(writer: Writer, scope: string, start: string, run: string, override: NewOverride): Promise<void> {
+export async function recordOverrideForRun(
+  writer: Writer,
+  scope: string,
+  start: string,
+  run: string,
+  override: NewOverride,
+): Promise<void> {
   const { kind, line } = override;
   if (kind === 'confirm') return writeOverride(writer, scope, start, override);
   // If the run exists, this is a retry and must not overwrite a newer override.
   if (await readRun(writer.table, run)) return;
   const before = await readOverride(writer.table, scope, kind, line);
   const found = await readObserved(writer.table, scope, kind, line);
-  await writeOverride(writer, scope, start, { ...override, at: timestampAfter(before, override.at), for: run, ...(found ? { found: [...found] } : {}) });
+  await writeOverride(writer, scope, start, {
+    ...override,
+    at: timestampAfter(before, override.at),
+    for: run,
+    ...(found ? { found: [...found] } : {}),
+  });
 }
 
 interface AdoptingRun {
@@ -33,9 +44,16 @@ export const isAdoptRun = ({ options }: Pick<AdoptingRun, 'options'>, line: stri
  * Whether the run may adopt the resource: it must still be in the reported state. If no state was reported, only the first round may adopt,
  * because later rounds can be days later.
  */
-export function adoptionCovers({ for: run, found }: Override, { id, round }: AdoptingRun, identity: string, held: Fingerprint | undefined): boolean {
+export function adoptionCovers(
+  { for: run, found }: Override,
+  { id, round }: AdoptingRun,
+  identity: string,
+  held: Fingerprint | undefined,
+): boolean {
   if (run !== id) return false;
   if (!found) return round === 1;
   // mutation-point: override.adoption-scope
-  return found.some((one) => one.identity === identity && held !== undefined && compareFingerprints(one.held, held) === 'same');
+  return found.some(
+    (one) => one.identity === identity && held !== undefined && compareFingerprints(one.held, held) === 'same',
+  );
 }

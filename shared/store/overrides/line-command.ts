@@ -12,10 +12,15 @@ const adoptionTtlMs = 24 * 3_600_000;
  * @param at when the command was given (ISO 8601).
  * @throws LockkeeperError USAGE if an acceptance lacks a reason or a future end time.
  */
-export function overrideForLineCommand({ verb, line, until, reason }: LineCommandRequest, by: Actor, at: string): NewOverride | undefined {
+export function overrideForLineCommand(
+  { verb, line, until, reason }: LineCommandRequest,
+  by: Actor,
+  at: string,
+): NewOverride | undefined {
   // `confirmStep` builds confirmations, because they are bound to the instructions that the run showed.
   if (verb === 'reconcile' || verb === 'recreate' || verb === 'confirm') return undefined;
-  if (verb === 'adopt') return { kind: 'lift', line, by, at, until: new Date(Date.parse(at) + adoptionTtlMs).toISOString() };
+  if (verb === 'adopt')
+    return { kind: 'lift', line, by, at, until: new Date(Date.parse(at) + adoptionTtlMs).toISOString() };
   const why = reason?.trim() ?? '';
   if (until === undefined) throw usage(`Accepting drift on line ${line} requires an end date.`);
   if (why === '') throw usage(`Accepting drift on line ${line} requires a reason.`);
@@ -30,9 +35,18 @@ export function assertLineExists(line: string, lines: readonly string[]): void {
 
 export function unknownLine(line: string, lines: readonly string[]): Problem | undefined {
   if (lines.includes(line)) return undefined;
-  const available = lines.length === 0 ? 'The plan has no lines in this environment' : `Available lines: ${listed(lines)}`;
-  return { code: 'USAGE', message: `There is no line ${quoted(line)}. ${available}.`, hint: 'Use the line’s `id` from the plan file.' };
+  const available =
+    lines.length === 0 ? 'The plan has no lines in this environment' : `Available lines: ${listed(lines)}`;
+  return {
+    code: 'USAGE',
+    message: `There is no line ${quoted(line)}. ${available}.`,
+    hint: 'Use the line’s `id` from the plan file.',
+  };
 }
 
 const usage = (message: string): LockkeeperError =>
-  new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper accept <line> --until <date or duration> --reason <text>`.' });
+  new LockkeeperError({
+    code: 'USAGE',
+    message,
+    hint: 'Run `lockkeeper accept <line> --until <date or duration> --reason <text>`.',
+  });

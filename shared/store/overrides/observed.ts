@@ -38,7 +38,12 @@ export async function storeObserved(
 }
 
 /** Returns the last reported resource states, or undefined if there are none or they expired. @throws LockkeeperError RECEIPT_VERSION for a newer format. */
-export async function readObserved(table: Table, scope: string, kind: 'accept' | 'lift', line: string): Promise<ObservedResources | undefined> {
+export async function readObserved(
+  table: Table,
+  scope: string,
+  kind: 'accept' | 'lift',
+  line: string,
+): Promise<ObservedResources | undefined> {
   const item = await table.get(shownStateKey(scope, kind, line));
   if (!item) return undefined;
   if (Number(item['format']) > format)

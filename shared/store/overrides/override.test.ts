@@ -5,7 +5,15 @@ import { policyOf } from '../../policy/policy.ts';
 import { overrideKey } from '../../table/keys.ts';
 import { adoptionCovers, recordOverrideForRun } from './adoption.ts';
 import { assertLineExists, overrideForLineCommand } from './line-command.ts';
-import { consumeOverride, isOverrideActive, isUnused, type NewOverride, type Override, readOverride, writeOverride } from './override.ts';
+import {
+  consumeOverride,
+  isOverrideActive,
+  isUnused,
+  type NewOverride,
+  type Override,
+  readOverride,
+  writeOverride,
+} from './override.ts';
 import { parseUntil } from './until.ts';
 
 const scope = scopeOf(7);
@@ -51,7 +59,9 @@ describe('an override', () => {
   test('in a newer format is refused', async () => {
     const harness = createHarness();
     await harness.memory.table.write(overrideKey(scope, 'accept', 'a'), { put: { format: 2 } }, { is: 'absent' });
-    await expect(readOverride(harness.memory.table, scope, 'accept', 'a')).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
+    await expect(readOverride(harness.memory.table, scope, 'accept', 'a')).rejects.toMatchObject({
+      code: 'RECEIPT_VERSION',
+    });
   });
 
   test('expires conservatively under clock skew [MUT-23]', () => {
@@ -121,8 +131,16 @@ describe('a line command', () => {
 
   test('an acceptance has an end and a reason', () => {
     const accept = { verb: 'accept', line: 'a', until: '7d', reason: 'the vendor asked for it' } as const;
-    expect(overrideForLineCommand(accept, kim, at)).toMatchObject({ kind: 'accept', until: '2026-01-08T00:00:00.000Z', reason: 'the vendor asked for it' });
-    for (const said of [{ ...accept, reason: ' ' }, { verb: 'accept', line: 'a', until: '7d' } as const, { verb: 'accept', line: 'a', reason: 'x' } as const])
+    expect(overrideForLineCommand(accept, kim, at)).toMatchObject({
+      kind: 'accept',
+      until: '2026-01-08T00:00:00.000Z',
+      reason: 'the vendor asked for it',
+    });
+    for (const said of [
+      { ...accept, reason: ' ' },
+      { verb: 'accept', line: 'a', until: '7d' } as const,
+      { verb: 'accept', line: 'a', reason: 'x' } as const,
+    ])
       expect(() => overrideForLineCommand(said, kim, at)).toThrow(expect.objectContaining({ code: 'USAGE' }));
   });
 
@@ -136,9 +154,16 @@ describe('permission to override', () => {
   const principal = 'arn:aws:sts::111122223333:assumed-role/operators/ada';
   const policy = policyOf({
     version: 1,
-    environments: { production: { approvers: [{ github: 'ada', aws: principal }, { github: 'robot' }] }, live: { protected: true } },
+    environments: {
+      production: { approvers: [{ github: 'ada', aws: principal }, { github: 'robot' }] },
+      live: { protected: true },
+    },
   });
-  const judged = (by: Parameters<typeof authorizeActor>[1], environments: readonly string[], stack: 'embedded' | 'deployed' = 'deployed') => {
+  const judged = (
+    by: Parameters<typeof authorizeActor>[1],
+    environments: readonly string[],
+    stack: 'embedded' | 'deployed' = 'deployed',
+  ) => {
     const harness = createHarness(stack);
     for (const [login, permission] of [
       ['ada', 'read'],
@@ -171,7 +196,12 @@ describe('permission to override', () => {
     ['APPROVER_NOT_A_PERSON', 'whose account is an app’s, whatever it may do', through('robot'), ['preview']],
     ['APPROVER_NOT_A_PERSON', 'whose account is an app’s, where policy names it', through('robot'), ['production']],
     ['NOT_AN_APPROVER', 'unknown to GitHub', through('zoe'), ['preview']],
-    ['APPROVER_NOT_A_PERSON', 'with somebody else’s principal', { name: 'bob', through: 'aws', principal }, ['preview']],
+    [
+      'APPROVER_NOT_A_PERSON',
+      'with somebody else’s principal',
+      { name: 'bob', through: 'aws', principal },
+      ['preview'],
+    ],
   ] as const)('%s for a user %s [SEC-29]', async (code, _, by, environments) => {
     await expect(judged(by, environments)).rejects.toMatchObject({ code });
   });

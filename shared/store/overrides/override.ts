@@ -55,7 +55,12 @@ const format = 1;
  * consumed override (I10).
  * @param start id of the event or command.
  */
-export async function writeOverride(writer: Writer, scope: string, start: string, override: NewOverride): Promise<void> {
+export async function writeOverride(
+  writer: Writer,
+  scope: string,
+  start: string,
+  override: NewOverride,
+): Promise<void> {
   const said = `${override.at}#${start}`;
   const put = { ...override, said, format };
   await write(writer, overrideKey(scope, override.kind, override.line), { put }, any(absent, below('said', said)));
@@ -66,7 +71,12 @@ export const timestampAfter = (before: Pick<Override, 'at'> | undefined, at: str
   before === undefined || before.at < at ? at : new Date(Date.parse(before.at) + 1).toISOString();
 
 /** Uses a strongly consistent read. @throws LockkeeperError RECEIPT_VERSION for a newer format. */
-export async function readOverride(table: Table, scope: string, kind: OverrideKind, line: string): Promise<Override | undefined> {
+export async function readOverride(
+  table: Table,
+  scope: string,
+  kind: OverrideKind,
+  line: string,
+): Promise<Override | undefined> {
   return parseOverride(await table.get(overrideKey(scope, kind, line)));
 }
 
@@ -81,7 +91,12 @@ export async function readOverrides(table: Table, scope: string, line: string): 
 /** Copies an override to another scope, unless that scope has a newer one or the same one, consumed or not. */
 export async function copyOverride(writer: Writer, override: Override, scope: string): Promise<void> {
   const put = { ...override, format };
-  await write(writer, overrideKey(scope, override.kind, override.line), { put }, any(absent, below('said', override.said)));
+  await write(
+    writer,
+    overrideKey(scope, override.kind, override.line),
+    { put },
+    any(absent, below('said', override.said)),
+  );
 }
 
 /** Marks an override as consumed by `run`, unless it was already consumed or replaced. */
@@ -96,8 +111,10 @@ export const isUnused = ({ usedBy }: Override, run: string): boolean => usedBy =
 
 /** Whether the override has not expired. Allows for clock skew by expiring early. */
 // mutation-point: override.expiry
-export const isOverrideActive = ({ until }: Override, { clock, timing }: { clock: { now(): number }; timing: { skew: number } }): boolean =>
-  until === undefined || clock.now() + timing.skew < Date.parse(until);
+export const isOverrideActive = (
+  { until }: Override,
+  { clock, timing }: { clock: { now(): number }; timing: { skew: number } },
+): boolean => until === undefined || clock.now() + timing.skew < Date.parse(until);
 
 function parseOverride(item: Item | undefined): Override | undefined {
   if (!item) return undefined;

@@ -10,15 +10,27 @@ import type { Receipt } from './receipt.ts';
 
 const at = { path: '71/main/preview/pr-7', scope: '71#main#preview#pr-7' };
 const latest = latestKey(at.path);
-const receiptOf = (run: string, round = 1): Receipt => ({ ...reportOf({ run, round }), fence: 1, ledger: [], history: [] });
+const receiptOf = (run: string, round = 1): Receipt => ({
+  ...reportOf({ run, round }),
+  fence: 1,
+  ledger: [],
+  history: [],
+});
 
 function harness() {
   const memory = memoryTable();
   const bucket = memoryObjects();
   const clock = manualClock();
-  const world = { table: memory.table, ids: countingIds(), clock, timing: { leaseTtl: 900_000, skew: 0 }, objects: bucket.objects };
+  const world = {
+    table: memory.table,
+    ids: countingIds(),
+    clock,
+    timing: { leaseTtl: 900_000, skew: 0 },
+    objects: bucket.objects,
+  };
   const store = (run: string, round = 1) => storeReceipt(world, at, receiptOf(run, round));
-  const links = () => bucket.bodies(latest).map((body) => ({ run: parseReceipt(body).run, previous: parseReceipt(body).previous }));
+  const links = () =>
+    bucket.bodies(latest).map((body) => ({ run: parseReceipt(body).run, previous: parseReceipt(body).previous }));
   return { memory, bucket, clock, world, store, links, hold: (run: string) => grantLease(world, at.scope, run) };
 }
 
@@ -109,8 +121,16 @@ describe('a stored receipt that cannot be read is an error, never "nothing manag
   test.each([
     ['no JSON', 'RECEIPT_CORRUPT', '{'],
     ['JSON that is no receipt', 'RECEIPT_CORRUPT', '{"format":1}'],
-    ['a ledger line without its entries', 'RECEIPT_CORRUPT', JSON.stringify({ ...receiptOf('one'), previous: null, ledger: [{ line: 'a' }] })],
-    ['a fence that no lease gets to', 'RECEIPT_CORRUPT', JSON.stringify({ ...receiptOf('one'), previous: null, fence: 2 ** 53 - 1 })],
+    [
+      'a ledger line without its entries',
+      'RECEIPT_CORRUPT',
+      JSON.stringify({ ...receiptOf('one'), previous: null, ledger: [{ line: 'a' }] }),
+    ],
+    [
+      'a fence that no lease gets to',
+      'RECEIPT_CORRUPT',
+      JSON.stringify({ ...receiptOf('one'), previous: null, fence: 2 ** 53 - 1 }),
+    ],
     ['a link to what is no digest', 'RECEIPT_CORRUPT', JSON.stringify({ ...receiptOf('one'), previous: 1 })],
     ['a newer format', 'RECEIPT_VERSION', JSON.stringify({ ...receiptOf('one'), format: 2 })],
   ] as const)('%s', async (_what, code, body) => {

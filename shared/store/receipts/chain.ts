@@ -24,7 +24,8 @@ export async function* receiptsOf(objects: Objects, path: string): AsyncGenerato
   const first = tryParseReceipt(newest.body);
   if (first) yield first;
   for (const { version } of await objects.versions(key)) {
-    const receipt = version === newest.version ? undefined : tryParseReceipt((await objects.get(key, version))?.body ?? '');
+    const receipt =
+      version === newest.version ? undefined : tryParseReceipt((await objects.get(key, version))?.body ?? '');
     if (receipt) yield receipt;
   }
 }
@@ -48,7 +49,10 @@ export async function storeReceipt(
   const { objects } = ports;
   const readTop = (): ReturnType<Objects['get']> => objects.get(latestKey(at.path));
   // Only the link has to follow the receipt. If the top changes after this read, the link's condition fails.
-  const [own, first] = await together([storeOnce(objects, receiptKey(at.path, receipt.run, receipt.round), receipt), readTop()]);
+  const [own, first] = await together([
+    storeOnce(objects, receiptKey(at.path, receipt.run, receipt.round), receipt),
+    readTop(),
+  ]);
   for (let top = first; ; top = await readTop()) {
     const newest = top && (at.overDamaged ? tryParseReceipt(top.body) : parseReceipt(top.body));
     if (newest && isRound(newest, own)) return 'stored';
@@ -57,7 +61,11 @@ export async function storeReceipt(
     if (newest && newest.fence > own.fence) return 'lost';
     // mutation-point: receipt.link-previous
     const link: LatestReceipt = { ...own, previous: top ? digestOf(top.body) : null };
-    const put = await objects.put(latestKey(at.path), JSON.stringify(link), top ? { ifMatch: top.etag } : { ifAbsent: true });
+    const put = await objects.put(
+      latestKey(at.path),
+      JSON.stringify(link),
+      top ? { ifMatch: top.etag } : { ifAbsent: true },
+    );
     if (put.stored) return 'stored';
     const lease = await readLease(ports, at.scope);
     // mutation-point: receipt.lease-lost
@@ -72,7 +80,8 @@ async function storeOnce(objects: Objects, key: string, receipt: Receipt): Promi
   return existing ? (JSON.parse(existing.body) as Receipt) : receipt;
 }
 
-const isRound = (top: LatestReceipt, receipt: Receipt): boolean => top.run === receipt.run && top.round === receipt.round;
+const isRound = (top: LatestReceipt, receipt: Receipt): boolean =>
+  top.run === receipt.run && top.round === receipt.round;
 
 /** Returns undefined if the receipt is damaged or has a newer format. */
 export function tryParseReceipt(body: string): LatestReceipt | undefined {
@@ -94,7 +103,10 @@ export function parseReceipt(body: string): LatestReceipt {
   }
   const receipt = parsed as Partial<LatestReceipt> | null;
   if (typeof receipt?.format === 'number' && receipt.format > 1)
-    throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `A stored receipt has format ${String(receipt.format)}; this version reads format 1.` });
+    throw new LockkeeperError({
+      code: 'RECEIPT_VERSION',
+      message: `A stored receipt has format ${String(receipt.format)}; this version reads format 1.`,
+    });
   if (receipt?.format !== 1 || !hasRequiredFields(receipt)) {
     throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is missing required fields.' });
   }
@@ -117,4 +129,5 @@ function hasRequiredFields({ run, fence, ledger, history, previous }: Partial<La
   );
 }
 
-const isFence = (fence: unknown): boolean => Number.isSafeInteger(fence) && Number(fence) >= 0 && Number(fence) < maxFence;
+const isFence = (fence: unknown): boolean =>
+  Number.isSafeInteger(fence) && Number(fence) >= 0 && Number(fence) < maxFence;

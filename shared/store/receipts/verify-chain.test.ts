@@ -4,7 +4,8 @@ import { digestOf, latestKey, receiptKey } from './chain.ts';
 import { verifyChain } from './verify-chain.ts';
 
 const path = 'repo/main/preview/pr-1';
-const receipt = (run: string, previous?: string | null) => JSON.stringify({ format: 1, run, round: 1, fence: 1, ledger: [], history: [], previous });
+const receipt = (run: string, previous?: string | null) =>
+  JSON.stringify({ format: 1, run, round: 1, fence: 1, ledger: [], history: [], previous });
 
 /** A bucket with these versions of the newest receipt, oldest first. */
 function bucket(...bodies: readonly string[]): MemoryObjects {
@@ -34,7 +35,8 @@ test('a removed version is detected [SEC-115]', async () => {
 });
 
 test('a newest version that was edited, added or removed is detected [SEC-190]', async () => {
-  const faultOf = async (...bodies: string[]) => (await verifyChain(bucket(...bodies).objects, path, receiptKey(path, 'b', 1)))?.broken;
+  const faultOf = async (...bodies: string[]) =>
+    (await verifyChain(bucket(...bodies).objects, path, receiptKey(path, 'b', 1)))?.broken;
   expect(await faultOf(first, second.replace('"fence":1', '"fence":2'))).toContain('no matching copy');
   expect(await faultOf(first, second, receipt('added', digestOf(second)))).toContain('no matching copy');
   expect(await faultOf(first)).toContain('does not include the latest recorded receipt');
@@ -45,7 +47,9 @@ test('a head that lags behind the chain is no fault', async () => {
 });
 
 test('a missing first receipt is detected', async () => {
-  expect((await verifyChain(bucket(second).objects, path))?.broken).toBe('the receipt of run b links to a missing receipt');
+  expect((await verifyChain(bucket(second).objects, path))?.broken).toBe(
+    'the receipt of run b links to a missing receipt',
+  );
 });
 
 test('an old version that does not parse breaks the chain, and the newest is shown all the same', async () => {

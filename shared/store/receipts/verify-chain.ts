@@ -55,16 +55,24 @@ export function findChainFault(bodies: readonly (string | undefined)[]): string 
  * No successor holds the digest of the newest version, so it is compared with its run's write-once receipt.
  * @param recorded the receipt key in the scope's head, which reveals a chain that was cut short. Read it before the chain: it is written after it.
  */
-export async function findEndFault(objects: Objects, path: string, bodies: readonly (string | undefined)[], recorded?: string): Promise<string | undefined> {
+export async function findEndFault(
+  objects: Objects,
+  path: string,
+  bodies: readonly (string | undefined)[],
+  recorded?: string,
+): Promise<string | undefined> {
   const keyOf = ({ run, round }: LatestReceipt): string => receiptKey(path, run, round);
   const mayBeRecorded = (body = ''): boolean => {
     const receipt = tryParseReceipt(body);
     return receipt === undefined || keyOf(receipt) === recorded;
   };
-  if (recorded !== undefined && !bodies.some(mayBeRecorded)) return `it does not include the latest recorded receipt, ${recorded}`;
+  if (recorded !== undefined && !bodies.some(mayBeRecorded))
+    return `it does not include the latest recorded receipt, ${recorded}`;
   const newest = parseReceipt(bodies[0] ?? '');
   const key = keyOf(newest);
-  return isCopy(newest, (await objects.get(key))?.body ?? '') ? undefined : `the newest receipt has no matching copy at ${key}`;
+  return isCopy(newest, (await objects.get(key))?.body ?? '')
+    ? undefined
+    : `the newest receipt has no matching copy at ${key}`;
 }
 
 function isCopy({ previous: _previous, ...receipt }: LatestReceipt, body: string): boolean {

@@ -26,18 +26,28 @@ export const branchState = ({ defaultBranch }: Repository, commit: string): stri
 export const closedState = 'closed';
 
 /** Includes whether the pull request targets the default branch, which decides whether it has a merge preview. */
-export const pullRequestState = ({ defaultBranch }: Repository, { open, head, base = defaultBranch }: PullRequest): string =>
-  open ? `${head.sha} ${base === defaultBranch ? 'default' : 'other'}` : closedState;
+export const pullRequestState = (
+  { defaultBranch }: Repository,
+  { open, head, base = defaultBranch }: PullRequest,
+): string => (open ? `${head.sha} ${base === defaultBranch ? 'default' : 'other'}` : closedState);
 
 const prefix = 'REF#';
-const refKey = (repository: string, scope: string): Key => ({ pk: repositoryPartition(repository), sk: `${prefix}${scope}` });
+const refKey = (repository: string, scope: string): Key => ({
+  pk: repositoryPartition(repository),
+  sk: `${prefix}${scope}`,
+});
 
 export const readHandledRef = async (table: Table, repository: string, scope: string): Promise<HandledRef> =>
   ((await table.get(refKey(repository, scope))) as HandledRef | undefined) ?? {};
 
 /** By scope name. */
 export async function readHandledRefs(table: Table, repository: string): Promise<ReadonlyMap<string, HandledRef>> {
-  return new Map((await table.query(repositoryPartition(repository), prefix)).map((item) => [item.sk.slice(prefix.length), item as HandledRef]));
+  return new Map(
+    (await table.query(repositoryPartition(repository), prefix)).map((item) => [
+      item.sk.slice(prefix.length),
+      item as HandledRef,
+    ]),
+  );
 }
 
 export async function updateHandledRef(

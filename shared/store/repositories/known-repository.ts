@@ -19,7 +19,12 @@ export async function recordRepository(writer: Writer, repository: Repository): 
     await write(writer, repositoryNameKey(owner, `${name}#${known.id}`), { put: displaced }, always);
   }
   const listed = { repo: repositoriesPartition, order: `repository#${id}` };
-  await write(writer, repositoryNameKey(owner, name), { put: { format: 1, id, owner, name, defaultBranch, listedById: true, ...listed } }, always);
+  await write(
+    writer,
+    repositoryNameKey(owner, name),
+    { put: { format: 1, id, owner, name, defaultBranch, listedById: true, ...listed } },
+    always,
+  );
 }
 
 /** Cannot collide with a repository id in the `repo` index. */
@@ -27,7 +32,9 @@ const repositoriesPartition = 'repositories';
 
 /** Lists every repository that has sent an event. A renamed repository appears once per name. */
 export async function knownRepositories(table: Table): Promise<Repository[]> {
-  return (await table.list({ index: 'repo', partition: repositoriesPartition, prefix: 'repository#' })).map(parseRepository);
+  return (await table.list({ index: 'repo', partition: repositoriesPartition, prefix: 'repository#' })).map(
+    parseRepository,
+  );
 }
 
 /** A repository under each name that it has had and no other served repository has taken. */

@@ -20,16 +20,24 @@ type PolicyPorts = Pick<Ports, 'codeHost'> & Partial<Pick<Ports, 'timing'>>;
 
 /** @throws LockkeeperError POLICY_INVALID. */
 export const parsePolicyText = ({ timing }: Pick<PolicyPorts, 'timing'>, text: string | undefined): Policy =>
-  policyFrom(text, timing ? { leastLeaseMs: timing.leastLeaseTtl ?? Math.min(defaultMinLeaseMs, timing.leaseTtl) } : {});
+  policyFrom(
+    text,
+    timing ? { leastLeaseMs: timing.leastLeaseTtl ?? Math.min(defaultMinLeaseMs, timing.leaseTtl) } : {},
+  );
 
 /** Returns undefined if the default branch has no policy file. */
 export async function fetchPolicyText({ codeHost }: PolicyPorts, repository: Repository): Promise<string | undefined> {
   const tip = await codeHost.defaultTip(repository);
   if (tip === undefined) return undefined;
   const file = await codeHost.file(repository, policyPath, tip);
-  if (file === 'not-a-file') throw invalid(`${policyPath} on ${repository.defaultBranch} must be a regular file, not a folder, link or submodule`);
+  if (file === 'not-a-file')
+    throw invalid(
+      `${policyPath} on ${repository.defaultBranch} must be a regular file, not a folder, link or submodule`,
+    );
   if (file === undefined && (await codeHost.file(repository, misspelledPolicyPath, tip)) !== undefined) {
-    throw invalid(`The policy file on ${repository.defaultBranch} is named ${misspelledPolicyPath}. Rename it to ${policyPath}`);
+    throw invalid(
+      `The policy file on ${repository.defaultBranch} is named ${misspelledPolicyPath}. Rename it to ${policyPath}`,
+    );
   }
   if (file === undefined) return undefined;
   // Checked as bytes, because decoding would replace the invalid ones.
@@ -38,4 +46,5 @@ export async function fetchPolicyText({ codeHost }: PolicyPorts, repository: Rep
   return Buffer.from(file).toString('utf8');
 }
 
-const invalid = (message: string): LockkeeperError => new LockkeeperError({ code: 'POLICY_INVALID', message: `${message}.` });
+const invalid = (message: string): LockkeeperError =>
+  new LockkeeperError({ code: 'POLICY_INVALID', message: `${message}.` });

@@ -8,7 +8,10 @@ import { write } from '../../table/write.ts';
 import { queueStep } from './phase.ts';
 import { runLifetime } from './run-log.ts';
 
-export type NewRun = Pick<Run, 'intent' | 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'options'> & {
+export type NewRun = Pick<
+  Run,
+  'intent' | 'repository' | 'plan' | 'environment' | 'scope' | 'commit' | 'branch' | 'options'
+> & {
   readonly pullRequest?: number;
   readonly triggeredBy?: string;
   readonly retryOf?: string;
@@ -16,14 +19,20 @@ export type NewRun = Pick<Run, 'intent' | 'repository' | 'plan' | 'environment' 
 };
 
 /** Derives the run id from its trigger, so a duplicate event cannot start a second run (P6). */
-export const runIdOf = (start: string, { plan, environment }: { readonly plan: { readonly name: string }; readonly environment: string }): string =>
-  sha256(JSON.stringify([start, plan.name, environment])).slice(0, 32);
+export const runIdOf = (
+  start: string,
+  { plan, environment }: { readonly plan: { readonly name: string }; readonly environment: string },
+): string => sha256(JSON.stringify([start, plan.name, environment])).slice(0, 32);
 
 /**
  * Creates a run if it does not exist and queues its next step. Safe to repeat.
  * @param start the inbound event's id, or a fresh id for a user's command.
  */
-export async function createRun(ports: Pick<BasePorts, 'table' | 'ids' | 'queues' | 'clock'>, start: string, run: NewRun): Promise<string> {
+export async function createRun(
+  ports: Pick<BasePorts, 'table' | 'ids' | 'queues' | 'clock'>,
+  start: string,
+  run: NewRun,
+): Promise<string> {
   const id = runIdOf(start, run);
   const now = ports.clock.now();
   const startedAt = new Date(now).toISOString();
@@ -31,7 +40,16 @@ export async function createRun(ports: Pick<BasePorts, 'table' | 'ids' | 'queues
   // Scans are frequent, so they are indexed separately from other runs.
   const listed = { repo: run.repository.id, order: `${isScan(run.intent) ? 'scan' : 'run'}#${startedAt}` };
   const format = formatOf(run);
-  const fixed = { ...run, item: 'run', format, id, phase: 'preparing', round: 1, startedAt, ttl: Math.floor(now / 1000) + runLifetime };
+  const fixed = {
+    ...run,
+    item: 'run',
+    format,
+    id,
+    phase: 'preparing',
+    round: 1,
+    startedAt,
+    ttl: Math.floor(now / 1000) + runLifetime,
+  };
   await write(ports, runKey(id), (writeId) => ({ put: { ...fixed, ...due, ...listed, version: writeId } }), absent);
   await queueStep(ports, { id, repository: run.repository });
   return id;

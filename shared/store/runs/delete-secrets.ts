@@ -13,12 +13,21 @@ import { readRunLines } from './run-store.ts';
  * the salt and deletes the other outputs instead. Writes are conditional, so a slow step cannot delete the secrets of a later round or phase.
  * @param after `plan`: the run is requesting approval. `wait`: the run will have another round.
  */
-export async function deleteRunSecrets(ports: Pick<Ports, 'table' | 'ids'>, run: Run, after: 'plan' | 'wait' | 'end' = 'end'): Promise<void> {
+export async function deleteRunSecrets(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  after: 'plan' | 'wait' | 'end' = 'end',
+): Promise<void> {
   const key = runSecretsKey(run.id);
   const ofThisRound = all(equal('round', run.round), after === 'plan' ? equal('sealedIn', 'preparing') : present);
   const notNewer = any(lacks('round'), below('round', run.round), ofThisRound);
   // At a run's end, the read below would only check for a salt. The condition does that too.
-  if (after === 'end' && run.phase === 'settling' && (await write(ports, key, { delete: true }, all(has('salt'), notNewer))).won) return;
+  if (
+    after === 'end' &&
+    run.phase === 'settling' &&
+    (await write(ports, key, { delete: true }, all(has('salt'), notNewer))).won
+  )
+    return;
   const item = await ports.table.get(key);
   if (!item) return;
   const hasOwnKey = item['salt'] !== undefined;
@@ -37,10 +46,21 @@ export async function deleteRunSecrets(ports: Pick<Ports, 'table' | 'ids'>, run:
 }
 
 /** Skips lines that have advanced to a later round or phase. */
-async function deleteEncryptedOutputs(ports: Pick<Ports, 'table' | 'ids'>, run: Run, after: 'plan' | 'wait' | 'end', lines: readonly RunLine[]): Promise<void> {
-  const isPast = ({ round, phase }: RunLine) => round < run.round || (round === run.round && (after !== 'plan' || phase === 'planning'));
+async function deleteEncryptedOutputs(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  after: 'plan' | 'wait' | 'end',
+  lines: readonly RunLine[],
+): Promise<void> {
+  const isPast = ({ round, phase }: RunLine) =>
+    round < run.round || (round === run.round && (after !== 'plan' || phase === 'planning'));
   await inBatches(lines.filter(isPast), ({ spec, round, phase }) =>
-    write(ports, lineKey(run.id, spec.id), { remove: ['sealed'] }, all(present, equal('round', round), equal('phase', phase))),
+    write(
+      ports,
+      lineKey(run.id, spec.id),
+      { remove: ['sealed'] },
+      all(present, equal('round', round), equal('phase', phase)),
+    ),
   );
 }
 
@@ -48,5 +68,6 @@ async function deleteEncryptedOutputs(ports: Pick<Ports, 'table' | 'ids'>, run: 
 const isNeededByWaitingLine = ({ spec, result }: RunLine, lines: readonly RunLine[]): boolean =>
   lines.some(
     (other) =>
-      other.result?.status === 'waiting' && outputsIn(other.spec.params).some(({ line, output }) => line === spec.id && result?.once?.[output] !== undefined),
+      other.result?.status === 'waiting' &&
+      outputsIn(other.spec.params).some(({ line, output }) => line === spec.id && result?.once?.[output] !== undefined),
   );

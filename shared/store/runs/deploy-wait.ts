@@ -33,7 +33,8 @@ export function limitDeployWait(run: Run, result: LineResult, now: number): Line
   const line = awaitedLine(result);
   if (line === undefined || !awaitedFor(run, longestDeployWait, now).includes(waitKey(run, line))) return result;
   const message = `No deployment of ${run.commit.slice(0, 7)} gave the outputs of line ${line} within ${HOURS} hours. Applied changes stay in place.`;
-  const hint = 'Check that the provider builds this commit and that the token can read its deployments, then run `lockkeeper retry`.';
+  const hint =
+    'Check that the provider builds this commit and that the token can read its deployments, then run `lockkeeper retry`.';
   return { status: 'skipped', changes: [], outputs: {}, problem: { code: 'WAIT_TIMEOUT', message, hint } };
 }
 
@@ -42,5 +43,6 @@ export async function addDeadlineToStoredWait(ports: Pick<Ports, 'table' | 'cloc
   if (run.deployWaits !== undefined) return;
   const now = ports.clock.now();
   const deployWaits = deployWaitsOf(run, await readLinesOfRound(ports.table, run), now);
-  if (Object.keys(deployWaits).length > 0) await saveRun(ports, run, { deployWaits, since: new Date(now).toISOString() });
+  if (Object.keys(deployWaits).length > 0)
+    await saveRun(ports, run, { deployWaits, since: new Date(now).toISOString() });
 }

@@ -5,8 +5,10 @@ import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import type { TableCall, WriteCall } from '../../../test/support/ports/memory-table.ts';
 import { enterPhase } from './enter-phase.ts';
 
-const many = (count: number) => Array.from({ length: count }, (_, at) => ({ id: `l${at}`, things: at % 100 === 0 ? { [`t${at}`]: '1' } : {} }));
-const putting = (call: TableCall | WriteCall) => call.op === 'write' && call.key.sk.startsWith('LINE#') && 'put' in call.change;
+const many = (count: number) =>
+  Array.from({ length: count }, (_, at) => ({ id: `l${at}`, things: at % 100 === 0 ? { [`t${at}`]: '1' } : {} }));
+const putting = (call: TableCall | WriteCall) =>
+  call.op === 'write' && call.key.sk.startsWith('LINE#') && 'put' in call.change;
 
 /** Slows item writes so that one step cannot finish them. */
 function slow(harness: Harness, times: number): void {
@@ -22,7 +24,9 @@ test('a thousand-line plan is prepared across several steps', async () => {
   const run = await harness.run(id);
   expect(run.outcome).toBe('complete');
   expect(run).not.toHaveProperty('cursor');
-  const cursors = harness.memory.writes.filter((one) => one.key.sk === 'META' && 'set' in one.change && one.change.set?.['cursor'] !== undefined);
+  const cursors = harness.memory.writes.filter(
+    (one) => one.key.sk === 'META' && 'set' in one.change && one.change.set?.['cursor'] !== undefined,
+  );
   expect(cursors.length).toBeGreaterThan(5);
   expect(harness.memory.writes.filter((one) => putting(one) && one.applied)).toHaveLength(1_000);
   expect(harness.provider.names()).toHaveLength(10);
@@ -57,7 +61,10 @@ test('a pull request that closes between two steps of a long prepare is destroye
 
 test('opened again between two steps of a long destroy, the same run applies', async () => {
   const harness = createHarness();
-  const lines = Array.from({ length: 140 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: at === 0 ? '1' : { from: 'l0.id' } } }));
+  const lines = Array.from({ length: 140 }, (_, at) => ({
+    id: `l${at}`,
+    things: { [`t${at}`]: at === 0 ? '1' : { from: 'l0.id' } },
+  }));
   await harness.release(7, 'one', lines);
   harness.memory.faults.before(
     (call) => call.op === 'write' && call.key.sk.startsWith('LINE#'),
@@ -87,7 +94,23 @@ test('a step writes no items if its claim could expire first (P1.2)', async () =
   const id = await harness.event('opened', 7, 'one');
   await harness.deliver(harness.queues.takeAt(0) as Queued);
   const run = { ...(await harness.run(id)), step: { attempt: 1, until: harness.clock.now() + 100 } };
-  const lines = [{ spec: { id: 'l0', order: 0, adapter: 'example', op: 'things', params: {}, provider: {}, needs: [], dependants: [] }, after: [] }];
-  await expect(enterPhase(harness.world(), run, { phase: 'planning', lines, change: {}, fence: 0 })).rejects.toThrow(/about to expire/);
+  const lines = [
+    {
+      spec: {
+        id: 'l0',
+        order: 0,
+        adapter: 'example',
+        op: 'things',
+        params: {},
+        provider: {},
+        needs: [],
+        dependants: [],
+      },
+      after: [],
+    },
+  ];
+  await expect(enterPhase(harness.world(), run, { phase: 'planning', lines, change: {}, fence: 0 })).rejects.toThrow(
+    /about to expire/,
+  );
   expect(Object.keys(await harness.lines(id))).toEqual([]);
 });

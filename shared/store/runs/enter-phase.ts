@@ -30,7 +30,11 @@ export interface PhaseEntry {
  * another step and returns undefined.
  * @throws RetryLater if the run changed meanwhile.
  */
-export async function enterPhase(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>, run: Run, entry: PhaseEntry): Promise<Run | undefined> {
+export async function enterPhase(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>,
+  run: Run,
+  entry: PhaseEntry,
+): Promise<Run | undefined> {
   const { phase, fence, change } = entry;
   const start = run.cursor?.phase === phase && run.cursor.fence === fence ? run.cursor.at : 0;
   // mutation-point: phase.put-items
@@ -65,7 +69,9 @@ async function putItems(
     if (at > start && ports.clock.now() >= halfTime) return at;
     // mutation-point: phase.items-deadline
     assertClaimCoversWrite(ports, run);
-    const batch = lines.slice(at, at + bulkWrites).map((line) => ({ ...line, spec: { ...line.spec, dependants: dependants.get(line.spec.id) ?? [] } }));
+    const batch = lines
+      .slice(at, at + bulkWrites)
+      .map((line) => ({ ...line, spec: { ...line.spec, dependants: dependants.get(line.spec.id) ?? [] } }));
     // Line items come first, because open work without its line could never finish. The other items only have to precede the swap.
     await together(batch.map(({ spec }) => putLine(ports, run, spec, phase, known.get(spec.id), ttl)));
     const others = [
@@ -83,7 +89,8 @@ async function putItems(
 
 /** Stops a slow step from overwriting the items of a later phase (P1.2). @throws RetryLater if its claim could expire during the write. */
 function assertClaimCoversWrite({ clock, timing }: Pick<Ports, 'clock' | 'timing'>, { id, step }: Run): void {
-  if (step && clock.now() + timing.storeTimeout > step.until) throw new RetryLater(`the step claim of run ${id} is about to expire`, 0);
+  if (step && clock.now() + timing.storeTimeout > step.until)
+    throw new RetryLater(`the step claim of run ${id} is about to expire`, 0);
 }
 
 function dependantsOf(lines: readonly PhaseLine[]): ReadonlyMap<string, readonly string[]> {
@@ -104,12 +111,20 @@ async function putLine(
   const { round } = run;
   const scope = phase === 'applying' && appliesPlan(run.kind) && !run.gated ? { scope: runScope(run) } : {};
   if (!known) {
-    await write(ports, key, { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl, ...scope } }, absent);
+    await write(
+      ports,
+      key,
+      { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl, ...scope } },
+      absent,
+    );
     return;
   }
   // mutation-point: phase.line-exists
   if (known.round === round && known.phase === phase) return;
-  const applied = phase === 'rolling-back' && known.result && known.round === round ? { applied: withAccount(known, known.result) } : {};
+  const applied =
+    phase === 'rolling-back' && known.result && known.round === round
+      ? { applied: withAccount(known, known.result) }
+      : {};
   const remove = [
     'result',
     'pollingSince',
@@ -132,7 +147,18 @@ function withAccount({ spec }: RunLine, result: LineResult): LineResult {
   return account ? { ...result, account } : result;
 }
 
-async function putOpen(ports: Pick<Ports, 'table' | 'ids'>, run: Run, line: PhaseLine, phase: LinePhase, ttl: number): Promise<void> {
+async function putOpen(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  line: PhaseLine,
+  phase: LinePhase,
+  ttl: number,
+): Promise<void> {
   const after = line.after.length > 0 ? { after: new Set(line.after) } : {};
-  await write(ports, openKey(run.id, run.round, phase, line.spec.id), { put: { line: line.spec.id, ttl, ...after } }, absent);
+  await write(
+    ports,
+    openKey(run.id, run.round, phase, line.spec.id),
+    { put: { line: line.spec.id, ttl, ...after } },
+    absent,
+  );
 }

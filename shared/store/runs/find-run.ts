@@ -20,7 +20,8 @@ export async function findRun(store: Pick<BasePorts, 'table'>, repository: strin
 /** Plan digests look like run ids, so the error names the right run if the user gave a digest. */
 function runNotFound(wanted: string, runs: readonly Run[]): LockkeeperError {
   const message = `Run ${JSON.stringify(wanted)} was not found.`;
-  const owner = wanted.length >= 12 ? runs.find(({ question }) => question?.digest.startsWith(wanted.toLowerCase())) : undefined;
+  const owner =
+    wanted.length >= 12 ? runs.find(({ question }) => question?.digest.startsWith(wanted.toLowerCase())) : undefined;
   if (!owner) return new LockkeeperError({ code: 'NOT_FOUND', message });
   return new LockkeeperError({
     code: 'NOT_FOUND',

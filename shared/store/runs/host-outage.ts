@@ -48,7 +48,8 @@ export function watchCodeHost(ports: Ports): WatchedHost {
       },
       async file(repository, path, commit) {
         const found = await file(repository, path, commit);
-        if (path === policyPath && commit === tip) policy = found === undefined || found === 'not-a-file' ? {} : { text: Buffer.from(found).toString('utf8') };
+        if (path === policyPath && commit === tip)
+          policy = found === undefined || found === 'not-a-file' ? {} : { text: Buffer.from(found).toString('utf8') };
         return found;
       },
     };
@@ -56,7 +57,8 @@ export function watchCodeHost(ports: Ports): WatchedHost {
   const wrapped = (part: object): object =>
     Object.fromEntries(
       Object.entries(part).map(([name, one]) => {
-        if (typeof one === 'function') return [name, (...asked: unknown[]) => watch(() => (one as (...args: unknown[]) => unknown)(...asked))];
+        if (typeof one === 'function')
+          return [name, (...asked: unknown[]) => watch(() => (one as (...args: unknown[]) => unknown)(...asked))];
         return [name, name === 'surfaces' ? wrapped(one as object) : one];
       }),
     );
@@ -75,12 +77,14 @@ export function extendOutage({ away }: Run, now: number): NonNullable<Run['away'
   return away && now - away.last <= maxProbeGapMs ? { since: away.since, last: now } : { since: now, last: now };
 }
 
-export const allowsBreakGlass = ({ since, last }: NonNullable<Run['away']>): boolean => last - since >= breakGlassAfterMs;
+export const allowsBreakGlass = ({ since, last }: NonNullable<Run['away']>): boolean =>
+  last - since >= breakGlassAfterMs;
 
 export const outageProbeSeconds = 60;
 
 /** Stops duplicate messages from each scheduling their own probe. */
-export const isProbeDue = ({ away }: Run, now: number): boolean => away === undefined || now - away.last >= (outageProbeSeconds * 1000) / 2;
+export const isProbeDue = ({ away }: Run, now: number): boolean =>
+  away === undefined || now - away.last >= (outageProbeSeconds * 1000) / 2;
 
 /** Resets the outage timer after a response. Leaves the run's version unchanged so concurrent steps can still save. A race can only delay break-glass. */
 export async function clearOutage(ports: Pick<Ports, 'table' | 'ids'>, { id, away }: Run): Promise<void> {

@@ -46,7 +46,10 @@ export async function updateSnapshotPolicy(
   const before = await readHostSnapshot(ports, run);
   if (!before) return run;
   const { policy: _older, ...rest } = before;
-  const body = JSON.stringify({ ...rest, ...(read.text === undefined ? {} : { policy: read.text }) } satisfies HostSnapshot);
+  const body = JSON.stringify({
+    ...rest,
+    ...(read.text === undefined ? {} : { policy: read.text }),
+  } satisfies HostSnapshot);
   const hash = sha256(body);
   const object = `runs/${run.id}/seen-${hash.slice(0, 32)}.json`;
   await ports.objects.put(object, body, { ifAbsent: true });
@@ -55,7 +58,10 @@ export async function updateSnapshotPolicy(
 }
 
 /** The stored copy. Undefined if there is none or its hash does not match. */
-export async function readHostSnapshot({ objects }: Pick<Ports, 'objects'>, { seen: known }: Run): Promise<HostSnapshot | undefined> {
+export async function readHostSnapshot(
+  { objects }: Pick<Ports, 'objects'>,
+  { seen: known }: Run,
+): Promise<HostSnapshot | undefined> {
   const stored = known && (await objects.get(known.object));
   return stored && sha256(stored.body) === known.hash ? seen.parse(JSON.parse(stored.body)) : undefined;
 }
@@ -66,7 +72,11 @@ const policyHash = (text: string | undefined): string => (text === undefined ? '
  * A code host that responds from the snapshot. It knows no roles or teams, so only approvers listed by name and mapped to an AWS principal
  * count. Other calls throw `outageError`. Returns undefined if the snapshot is missing or altered.
  */
-export async function snapshotCodeHost(ports: Pick<Ports, 'objects'>, run: Run, outageError: unknown): Promise<CodeHost | undefined> {
+export async function snapshotCodeHost(
+  ports: Pick<Ports, 'objects'>,
+  run: Run,
+  outageError: unknown,
+): Promise<CodeHost | undefined> {
   const stored = await readHostSnapshot(ports, run);
   if (!stored) return undefined;
   const { plan, policy, authors } = stored;
@@ -88,7 +98,9 @@ export async function snapshotCodeHost(ports: Pick<Ports, 'objects'>, run: Run, 
     },
     archive: fails,
     pullRequest: async (_repository, number) =>
-      number === run.pullRequest ? { number, open: !removes, head: { sha: run.commit, branch: run.branch, fork: false } } : fails(),
+      number === run.pullRequest
+        ? { number, open: !removes, head: { sha: run.commit, branch: run.branch, fork: false } }
+        : fails(),
     pullRequestsAt: fails,
     mergedPullRequest: fails,
     // The snapshot cannot show policy changes in the pull request, so that warning is suppressed.

@@ -8,27 +8,50 @@ import { readRun } from './run-store.ts';
 const maxListedRuns = 50;
 
 /** Newest first, excluding scans. */
-export const latestRuns = (store: Pick<BasePorts, 'table'>, repository: string): Promise<Run[]> => listedRuns(store, repository, 'run#');
+export const latestRuns = (store: Pick<BasePorts, 'table'>, repository: string): Promise<Run[]> =>
+  listedRuns(store, repository, 'run#');
 
 /** Newest first. */
-export const latestScans = (store: Pick<BasePorts, 'table'>, repository: string): Promise<Run[]> => listedRuns(store, repository, 'scan#');
+export const latestScans = (store: Pick<BasePorts, 'table'>, repository: string): Promise<Run[]> =>
+  listedRuns(store, repository, 'scan#');
 
 const maxRunsSearched = 500;
 
 /** A repository's latest runs, newest first, from an index that may lag. */
 export const recentRuns = async (table: Table, repository: string): Promise<Run[]> =>
-  (await table.list({ index: 'repo', partition: repository, prefix: 'run#', newestFirst: true, limit: maxRunsSearched })) as unknown as Run[];
+  (await table.list({
+    index: 'repo',
+    partition: repository,
+    prefix: 'run#',
+    newestFirst: true,
+    limit: maxRunsSearched,
+  })) as unknown as Run[];
 
 const maxCheckedScans = 20;
 
 /** Eventually consistent; use for display only. */
-export async function runningScans({ table }: Pick<BasePorts, 'table'>, repository: string): Promise<readonly Pick<Run, 'plan' | 'environment' | 'board'>[]> {
-  const listed = await table.list({ index: 'repo', partition: repository, prefix: 'scan#', newestFirst: true, limit: maxCheckedScans });
+export async function runningScans(
+  { table }: Pick<BasePorts, 'table'>,
+  repository: string,
+): Promise<readonly Pick<Run, 'plan' | 'environment' | 'board'>[]> {
+  const listed = await table.list({
+    index: 'repo',
+    partition: repository,
+    prefix: 'scan#',
+    newestFirst: true,
+    limit: maxCheckedScans,
+  });
   return (listed as unknown as readonly Run[]).filter((run) => !hasEnded(run));
 }
 
 async function listedRuns({ table }: Pick<BasePorts, 'table'>, repository: string, prefix: string): Promise<Run[]> {
-  const listed = await table.list({ index: 'repo', partition: repository, prefix, newestFirst: true, limit: maxListedRuns });
+  const listed = await table.list({
+    index: 'repo',
+    partition: repository,
+    prefix,
+    newestFirst: true,
+    limit: maxListedRuns,
+  });
   const runs = await Promise.all(listed.map((item) => readRun(table, item['id'] as string)));
   return runs.filter((run) => run !== undefined);
 }

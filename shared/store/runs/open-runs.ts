@@ -8,7 +8,8 @@ import { readHead } from '../ledger/head.ts';
 import { readRun } from './run-store.ts';
 
 /** Orders runs by immutable fields, so every step gets the same result. */
-export const isNewer = (one: Run, other: Run): boolean => (one.startedAt === other.startedAt ? one.id > other.id : one.startedAt > other.startedAt);
+export const isNewer = (one: Run, other: Run): boolean =>
+  one.startedAt === other.startedAt ? one.id > other.id : one.startedAt > other.startedAt;
 
 /**
  * A dashboard request covers only part of a release, so it supersedes only a run of the same checkbox. A manual removal may still be rejected,
@@ -21,7 +22,11 @@ export function canSupersede(newer: Run, older: Run): boolean {
   return !isRemoval(newer.kind) || followsBranch(newer) || newer.kind === older.kind;
 }
 
-export async function otherOpenRuns(ports: Pick<Ports, 'table'>, run: Run, openRuns: readonly string[]): Promise<Run[]> {
+export async function otherOpenRuns(
+  ports: Pick<Ports, 'table'>,
+  run: Run,
+  openRuns: readonly string[],
+): Promise<Run[]> {
   const others = await Promise.all(openRuns.filter((id) => id !== run.id).map((id) => readRun(ports.table, id)));
   return others.flatMap((other) => (other && !hasEnded(other) ? [other] : []));
 }
@@ -29,7 +34,9 @@ export async function otherOpenRuns(ports: Pick<Ports, 'table'>, run: Run, openR
 /** A newer open run that supersedes this run. */
 export async function newerOpenRun(ports: Pick<Ports, 'table'>, run: Run): Promise<Run | undefined> {
   const head = await readHead(ports.table, runScope(run));
-  return (await otherOpenRuns(ports, run, head?.openRuns ?? [])).find((other) => isNewer(other, run) && canSupersede(other, run));
+  return (await otherOpenRuns(ports, run, head?.openRuns ?? [])).find(
+    (other) => isNewer(other, run) && canSupersede(other, run),
+  );
 }
 
 /** The newest run awaiting approval that this run will supersede. */
@@ -38,5 +45,8 @@ export async function olderAwaitingRun(ports: Pick<Ports, 'table'>, run: Run): P
   const awaiting = (await otherOpenRuns(ports, run, head?.openRuns ?? [])).filter(
     (other) => isAwaitingApproval(other) && isNewer(run, other) && canSupersede(run, other),
   );
-  return awaiting.reduce<Run | undefined>((newest, other) => (newest && isNewer(newest, other) ? newest : other), undefined);
+  return awaiting.reduce<Run | undefined>(
+    (newest, other) => (newest && isNewer(newest, other) ? newest : other),
+    undefined,
+  );
 }

@@ -41,12 +41,23 @@ interface OpenWork {
   readonly after: readonly string[];
 }
 
-export async function readOpenWork(ports: Pick<Ports, 'table'>, run: Pick<Run, 'id' | 'round' | 'phase'>): Promise<OpenWork[]> {
+export async function readOpenWork(
+  ports: Pick<Ports, 'table'>,
+  run: Pick<Run, 'id' | 'round' | 'phase'>,
+): Promise<OpenWork[]> {
   const items = await ports.table.query(runPartition(run.id), openPrefix(run.round, run.phase));
-  return items.map((item) => ({ line: item['line'] as string, after: [...((item['after'] as Set<string> | undefined) ?? [])] }));
+  return items.map((item) => ({
+    line: item['line'] as string,
+    after: [...((item['after'] as Set<string> | undefined) ?? [])],
+  }));
 }
 
-export async function queueLines(ports: Pick<Ports, 'queues'>, run: Run, lines: readonly string[], delaySeconds = 0): Promise<void> {
+export async function queueLines(
+  ports: Pick<Ports, 'queues'>,
+  run: Run,
+  lines: readonly string[],
+  delaySeconds = 0,
+): Promise<void> {
   // mutation-point: line.queue
   if (lines.length > 0)
     await ports.queues.lines(
@@ -59,7 +70,11 @@ export function lineMessageOf(run: Run, line: string): LineMessage {
   return { format: 1, run: run.id, round: run.round, phase: run.phase as LinePhase, line, group: run.repository.id };
 }
 
-export async function queueStep(ports: Pick<BasePorts, 'queues'>, run: Pick<Run, 'id' | 'repository'>, delaySeconds = 0): Promise<void> {
+export async function queueStep(
+  ports: Pick<BasePorts, 'queues'>,
+  run: Pick<Run, 'id' | 'repository'>,
+  delaySeconds = 0,
+): Promise<void> {
   // mutation-point: step.queue
   await ports.queues.control({ format: controlFormat.wake, run: run.id, group: run.repository.id }, delaySeconds);
 }
@@ -68,8 +83,14 @@ export async function queueStep(ports: Pick<BasePorts, 'queues'>, run: Pick<Run,
  * Unblocks and queues a finished line's dependants, deletes its open-work item, and wakes the controller if it was the last. Idempotent: a
  * redelivered job repeats it (P1.5).
  */
-export async function completeLine(ports: Pick<Ports, 'table' | 'queues' | 'ids'>, run: Run, line: RunLine): Promise<void> {
-  const freed = await inBatches(line.spec.dependants, (dependant) => freeDependant(ports, run, line.spec.id, dependant));
+export async function completeLine(
+  ports: Pick<Ports, 'table' | 'queues' | 'ids'>,
+  run: Run,
+  line: RunLine,
+): Promise<void> {
+  const freed = await inBatches(line.spec.dependants, (dependant) =>
+    freeDependant(ports, run, line.spec.id, dependant),
+  );
   await queueLines(
     ports,
     run,
@@ -82,7 +103,12 @@ export async function completeLine(ports: Pick<Ports, 'table' | 'queues' | 'ids'
 }
 
 /** Returns the dependant's id if it is now ready. A missing item means it has finished and must not be recreated. */
-async function freeDependant(ports: Pick<Ports, 'table' | 'ids'>, run: Run, line: string, dependant: string): Promise<string | undefined> {
+async function freeDependant(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  line: string,
+  dependant: string,
+): Promise<string | undefined> {
   const key = openKey(run.id, run.round, run.phase, dependant);
   // mutation-point: line.unblock-dependent
   const result = await write(ports, key, { drop: { after: [line] } }, present);

@@ -8,7 +8,11 @@ import { write } from '../../table/write.ts';
 import { runLifetime } from './run-log.ts';
 
 /** Stores the diffs of a plan's stacks under its digest. The lines' own results are replaced by the apply, and by any later plan of the run. */
-export async function recordPlanDiffs(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, digest: string, lines: readonly RunLine[]): Promise<void> {
+export async function recordPlanDiffs(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids'>,
+  digest: string,
+  lines: readonly RunLine[],
+): Promise<void> {
   const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
   for (const { spec, result } of lines) {
     const diff = result?.stack?.diff;
@@ -17,5 +21,9 @@ export async function recordPlanDiffs(ports: Pick<Ports, 'table' | 'clock' | 'id
 }
 
 /** Undefined if it has expired, or the plan was made by a version that kept no diffs. */
-export const readPlanDiff = async (table: Table, digest: string, line: string): Promise<EncryptedObjectRef | undefined> =>
+export const readPlanDiff = async (
+  table: Table,
+  digest: string,
+  line: string,
+): Promise<EncryptedObjectRef | undefined> =>
   (await table.get(planDiffKey(digest, line)))?.['diff'] as EncryptedObjectRef | undefined;

@@ -24,7 +24,11 @@ export interface PostedMessage {
 /** The block id used to find a message after a lost response. */
 export const blockIdOf = (run: Pick<Run, 'id'>, purpose: string): string => `lockkeeper:${run.id}:${purpose}`;
 
-export async function readPosted(ports: Pick<Ports, 'table'>, run: Pick<Run, 'id'>, purpose: string): Promise<PostedMessage | undefined> {
+export async function readPosted(
+  ports: Pick<Ports, 'table'>,
+  run: Pick<Run, 'id'>,
+  purpose: string,
+): Promise<PostedMessage | undefined> {
   return postedOf(await ports.table.get(chatKey(run.id, purpose)));
 }
 

@@ -15,15 +15,25 @@ export async function storeReport(ports: Pick<Ports, 'objects'>, report: RunRepo
 /** Reads the run's latest masked report, with its approval progress. @throws LockkeeperError RECEIPT_CORRUPT if it is missing. */
 export async function readCurrentReport({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<RunReport> {
   const stored = run.report === undefined ? undefined : await objects.get(run.report);
-  if (!stored) throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run.id} is missing from the bucket.` });
+  if (!stored)
+    throw new LockkeeperError({
+      code: 'RECEIPT_CORRUPT',
+      message: `The report of run ${run.id} is missing from the bucket.`,
+    });
   return withApprovalProgress(JSON.parse(stored.body) as RunReport, run);
 }
 
 /** Adds partial approvals and any blocking freeze to an approval request's report. */
-export function withApprovalProgress(report: RunReport, run: Pick<Run, 'approvals' | 'question' | 'frozen'>): RunReport {
+export function withApprovalProgress(
+  report: RunReport,
+  run: Pick<Run, 'approvals' | 'question' | 'frozen'>,
+): RunReport {
   const { approvals, question } = run;
   if (report.status !== 'awaiting' || !report.question) return report;
-  const approved = approvals && approvals.q === question?.q && approvals.by.length > 0 ? { required: approvals.required, approvedBy: approvals.by } : {};
+  const approved =
+    approvals && approvals.q === question?.q && approvals.by.length > 0
+      ? { required: approvals.required, approvedBy: approvals.by }
+      : {};
   return { ...report, question: { ...report.question, ...approved }, ...frozenOf(run) };
 }
 

@@ -47,7 +47,12 @@ export async function logEvent(
 ): Promise<void> {
   const now = ports.clock.now();
   const entry = { at: new Date(now).toISOString(), event, round: run.round, ...more };
-  await write(ports, logKey(run.id, ports.ids.fresh()), { put: { ...entry, ttl: Math.floor(now / 1000) + runLifetime } }, absent);
+  await write(
+    ports,
+    logKey(run.id, ports.ids.fresh()),
+    { put: { ...entry, ttl: Math.floor(now / 1000) + runLifetime } },
+    absent,
+  );
 }
 
 /** A run's log, oldest first. */

@@ -36,7 +36,12 @@ export async function readLinesOfRound(table: Table, run: Run): Promise<RunLine[
 export type RunChange = Partial<Omit<Run, 'id' | 'version'>> & { readonly status?: string; readonly since?: string };
 
 /** Updates a run by compare-and-swap. Returns undefined if another writer changed it first (P2). */
-export async function saveRun(writer: Writer, run: Run, change: RunChange, remove: readonly (keyof Run | 'since')[] = []): Promise<Run | undefined> {
+export async function saveRun(
+  writer: Writer,
+  run: Run,
+  change: RunChange,
+  remove: readonly (keyof Run | 'since')[] = [],
+): Promise<Run | undefined> {
   const result = await write(
     writer,
     runKey(run.id),
@@ -50,7 +55,12 @@ export async function saveRun(writer: Writer, run: Run, change: RunChange, remov
 }
 
 /** Like {@link saveRun}, but throws RetryLater on conflict. */
-export async function saveRunOrRetry(writer: Writer, run: Run, change: RunChange, remove: readonly (keyof Run | 'since')[] = []): Promise<Run> {
+export async function saveRunOrRetry(
+  writer: Writer,
+  run: Run,
+  change: RunChange,
+  remove: readonly (keyof Run | 'since')[] = [],
+): Promise<Run> {
   const saved = await saveRun(writer, run, change, remove);
   if (!saved) throw new RetryLater(`run ${run.id} was changed by another step`, 0);
   return saved;
@@ -64,11 +74,16 @@ export const freedStep = (run: Run): NonNullable<Run['step']> => ({ attempt: run
  * @param remove fields to delete in the same write.
  * @throws RetryLater while another claim is live.
  */
-export async function claimStep(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>, run: Run, remove: readonly (keyof Run)[] = []): Promise<Run> {
+export async function claimStep(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
+  run: Run,
+  remove: readonly (keyof Run)[] = [],
+): Promise<Run> {
   const now = ports.clock.now();
   const free = (run.step?.until ?? 0) + 2 * ports.timing.skew;
   // mutation-point: step.claim
-  if (run.step && now <= free) throw new RetryLater(`another step of run ${run.id} is running`, (free - now) / 1000, 'claimed');
+  if (run.step && now <= free)
+    throw new RetryLater(`another step of run ${run.id} is running`, (free - now) / 1000, 'claimed');
   const step = { attempt: (run.step?.attempt ?? 0) + 1, until: now + ports.timing.functionTimeout + claimMargin };
   return saveRunOrRetry(ports, run, { step }, remove);
 }
@@ -90,10 +105,20 @@ export async function claimLine(
   const now = ports.clock.now();
   const attempt = line.attempt + 1;
   const until = now + ports.timing.functionTimeout + claimMargin;
-  const sameWork = all(equal('round', line.round), equal('phase', line.phase), lacks('result'), equal('attempt', line.attempt));
+  const sameWork = all(
+    equal('round', line.round),
+    equal('phase', line.phase),
+    lacks('result'),
+    equal('attempt', line.attempt),
+  );
   // mutation-point: line.claim-condition
   const unclaimed = any(lacks('until'), below('until', now - 2 * ports.timing.skew));
-  const result = await write(ports, lineKey(line.run, line.spec.id), { set: { attempt, until } }, all(sameWork, unclaimed));
+  const result = await write(
+    ports,
+    lineKey(line.run, line.spec.id),
+    { set: { attempt, until } },
+    all(sameWork, unclaimed),
+  );
   if (result.won) return { claimed: { ...line, attempt, until } };
   const found = result.found && parseRunLine(result.found);
   if (!found || found.result || found.round !== line.round || found.phase !== line.phase) return 'moved';
@@ -104,7 +129,9 @@ export async function claimLine(
 export async function saveLine(
   writer: Writer,
   line: RunLine,
-  change: Partial<Pick<RunLine, 'result' | 'applied' | 'sealed' | 'pollingSince' | 'deferredSince' | 'notBefore' | 'until'>>,
+  change: Partial<
+    Pick<RunLine, 'result' | 'applied' | 'sealed' | 'pollingSince' | 'deferredSince' | 'notBefore' | 'until'>
+  >,
 ): Promise<boolean> {
   // mutation-point: line.result-condition
   const mine = all(equal('attempt', line.attempt), equal('round', line.round), equal('phase', line.phase));
@@ -126,9 +153,19 @@ export async function savePlannedLine(
  * because items of both kinds would block each other.
  * @throws RetryLater if the run changed meanwhile.
  */
-export async function setRunKind(ports: Pick<Ports, 'table' | 'ids'>, run: Run, kind: RunKind, tookOver: string | undefined): Promise<Run> {
+export async function setRunKind(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  kind: RunKind,
+  tookOver: string | undefined,
+): Promise<Run> {
   const taken = tookOver === undefined ? {} : { tookOver };
   if (run.kind === kind && tookOver === undefined) return run;
   const kindChanged = run.kind !== undefined && run.kind !== kind;
-  return saveRunOrRetry(ports, run, { kind, ...taken, ...(kindChanged ? { round: run.round + 1 } : {}) }, kindChanged ? ['cursor'] : []);
+  return saveRunOrRetry(
+    ports,
+    run,
+    { kind, ...taken, ...(kindChanged ? { round: run.round + 1 } : {}) },
+    kindChanged ? ['cursor'] : [],
+  );
 }

@@ -30,8 +30,22 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
   }
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const { name, path } = plan;
-  const options = { busy, confirmed: true, undo: run.id, ...(restore && { restore }), ...(localUser && { localUser }) } as const;
-  const where = { repository, plan: { name, path }, environment, scope, commit, branch, ...(pullRequest === undefined ? {} : { pullRequest }) };
+  const options = {
+    busy,
+    confirmed: true,
+    undo: run.id,
+    ...(restore && { restore }),
+    ...(localUser && { localUser }),
+  } as const;
+  const where = {
+    repository,
+    plan: { name, path },
+    environment,
+    scope,
+    commit,
+    branch,
+    ...(pullRequest === undefined ? {} : { pullRequest }),
+  };
   return { intent: 'prune', ...where, options };
 }
 
@@ -39,9 +53,16 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: Un
 export async function undoRun(
   ports: Pick<BasePorts, 'table' | 'ids' | 'queues' | 'clock'>,
   run: Run,
-  { start = ports.ids.fresh(), triggeredBy, ...options }: UndoOptions & { readonly start?: string; readonly triggeredBy?: string | undefined } = {},
+  {
+    start = ports.ids.fresh(),
+    triggeredBy,
+    ...options
+  }: UndoOptions & { readonly start?: string; readonly triggeredBy?: string | undefined } = {},
 ): Promise<string> {
-  return createRun(ports, start, { ...buildUndoRun(run, options), ...(triggeredBy === undefined ? {} : { triggeredBy }) });
+  return createRun(ports, start, {
+    ...buildUndoRun(run, options),
+    ...(triggeredBy === undefined ? {} : { triggeredBy }),
+  });
 }
 
 /** Selects orphans, everything for `forget` and `move` or, for an undo, the entries that the run created. Replacements from `--recreate` are kept, since the resource existed before that run. */
@@ -49,5 +70,6 @@ export function pruneFilter({ options }: Pick<Run, 'options'>): (entry: Entry) =
   const { undo } = options;
   if (keepsResources({ options }) && !options.orphans) return () => true;
   if (undo === undefined) return isOrphan;
-  return (entry) => entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isOneTimeEntry(entry);
+  return (entry) =>
+    entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isOneTimeEntry(entry);
 }

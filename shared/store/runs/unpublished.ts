@@ -16,13 +16,22 @@ interface Unpublished extends Key {
 const keyOf = (run: string): Key => ({ pk: runPartition(run), sk: 'UNPUBLISHED' });
 
 /** Makes every sweep wake the run. */
-export async function markUnpublished(ports: Writer & Pick<BasePorts, 'clock'>, { id, repository }: Run): Promise<void> {
+export async function markUnpublished(
+  ports: Writer & Pick<BasePorts, 'clock'>,
+  { id, repository }: Run,
+): Promise<void> {
   const now = ports.clock.now();
   const listed = { status: 'untold', since: new Date(now).toISOString() };
-  await write(ports, keyOf(id), { put: { format: 1, id, repository, ...listed, ttl: Math.floor(now / 1000) + runLifetime } }, always);
+  await write(
+    ports,
+    keyOf(id),
+    { put: { format: 1, id, repository, ...listed, ttl: Math.floor(now / 1000) + runLifetime } },
+    always,
+  );
 }
 
-export const readUnpublished = async (table: Table, run: string): Promise<Unpublished | undefined> => (await table.get(keyOf(run))) as Unpublished | undefined;
+export const readUnpublished = async (table: Table, run: string): Promise<Unpublished | undefined> =>
+  (await table.get(keyOf(run))) as Unpublished | undefined;
 
 /** A mark that was renewed meanwhile stays. */
 export async function clearUnpublished(ports: Writer, { pk, sk, writeId }: Unpublished): Promise<void> {

@@ -22,8 +22,14 @@ export async function clearAppliedDrift(
 ): Promise<void> {
   if (!run.watched || !appliesPlan(report.kind)) return;
   const scope = runScope(run);
-  const clean = new Set(report.lines.filter((line) => isDone(line) && !isSkippedStack(line) && hasReadLiveState(ports, run, line)).map(({ id }) => id));
-  const known = [...(await readDriftStates(ports.table, scope)).values()].filter((one) => clean.has(one.line) && hasFindings(one));
+  const clean = new Set(
+    report.lines
+      .filter((line) => isDone(line) && !isSkippedStack(line) && hasReadLiveState(ports, run, line))
+      .map(({ id }) => id),
+  );
+  const known = [...(await readDriftStates(ports.table, scope)).values()].filter(
+    (one) => clean.has(one.line) && hasFindings(one),
+  );
   if (known.length === 0) return;
   const wrote = new Map(ledger.map((line) => [line.line, line.lastRun]));
   const approved = await approvedAddresses(ports, run);
@@ -37,7 +43,11 @@ export async function clearAppliedDrift(
 const isDone = ({ status }: LineReport): boolean => status === 'applied' || status === 'unchanged';
 
 /** A tool that plans from its state file reads live state only for a dashboard request. */
-function hasReadLiveState({ registry }: Pick<Ports, 'registry'>, { options }: Run, { adapter, op }: LineReport): boolean {
+function hasReadLiveState(
+  { registry }: Pick<Ports, 'registry'>,
+  { options }: Run,
+  { adapter, op }: LineReport,
+): boolean {
   const stack = registry.find(adapter, op)?.stack;
   return stack === undefined || stack.readsLive || options.ticked !== undefined;
 }
@@ -67,4 +77,5 @@ function stateAfterApply(
   return { ...own, ...(cleanAt === undefined ? {} : { cleanAt }), drifted: left, ...(told.length > 0 ? { told } : {}) };
 }
 
-const hasFindings = ({ drifted, failed, told }: DriftState): boolean => drifted !== undefined || failed !== undefined || told !== undefined;
+const hasFindings = ({ drifted, failed, told }: DriftState): boolean =>
+  drifted !== undefined || failed !== undefined || told !== undefined;

@@ -29,7 +29,12 @@ export interface DriftState {
 }
 
 function parseDriftState(item: Item): DriftState {
-  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, 1, ({ line, run, at, version }) => isText(line) && isText(run) && isText(at) && isText(version));
+  assertReadableItem(
+    item,
+    `Item ${item.pk} ${item.sk}`,
+    1,
+    ({ line, run, at, version }) => isText(line) && isText(run) && isText(at) && isText(version),
+  );
   const { pk: _pk, sk: _sk, format: _format, writeId: _writeId, ...found } = item;
   return found as unknown as DriftState;
 }
@@ -44,11 +49,22 @@ export async function readDriftStates(table: Table, scope: string): Promise<Read
 type DriftUpdate = (before: DriftState | undefined) => Omit<DriftState, 'line' | 'version'> | undefined;
 
 /** Updates a line's drift state by compare-and-swap. After a conflict, calls `next` again with the current state. */
-export async function updateDriftState(writer: Writer, scope: string, line: string, known: DriftState | undefined, next: DriftUpdate): Promise<void> {
+export async function updateDriftState(
+  writer: Writer,
+  scope: string,
+  line: string,
+  known: DriftState | undefined,
+  next: DriftUpdate,
+): Promise<void> {
   const content = next(known);
   if (content === undefined) return;
   const when = known ? equal('version', known.version) : absent;
-  const result = await write(writer, driftFoundKey(scope, line), (version) => ({ put: { format: 1, line, ...content, version } }), when);
+  const result = await write(
+    writer,
+    driftFoundKey(scope, line),
+    (version) => ({ put: { format: 1, line, ...content, version } }),
+    when,
+  );
   if (!result.won) await updateDriftState(writer, scope, line, result.found && parseDriftState(result.found), next);
 }
 

@@ -17,13 +17,19 @@ export interface ScanCounts {
  * enabled.
  * @param scheduledAt epoch ms. Duplicate events have the same time and so produce the same run ids.
  */
-export async function queueDueScans(ports: Pick<BasePorts, 'table' | 'queues' | 'clock' | 'log'>, scheduledAt: number): Promise<ScanCounts | undefined> {
+export async function queueDueScans(
+  ports: Pick<BasePorts, 'table' | 'queues' | 'clock' | 'log'>,
+  scheduledAt: number,
+): Promise<ScanCounts | undefined> {
   const now = ports.clock.now();
   const items = (await ports.table.list({ index: 'due', partition: scanStatus })).map(parseScanSchedule);
   if (items.length === 0) return undefined;
   const due = items.filter(({ next }) => Date.parse(next) <= scheduledAt);
   const late = now - scheduledAt > scheduleIntervalMs;
-  if (late) ports.log.warn('skipped scans: the schedule event arrived too late', { scheduledAt: new Date(scheduledAt).toISOString() });
+  if (late)
+    ports.log.warn('skipped scans: the schedule event arrived too late', {
+      scheduledAt: new Date(scheduledAt).toISOString(),
+    });
   else
     for (const item of due)
       await ports.queues.control({

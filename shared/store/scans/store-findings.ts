@@ -5,7 +5,10 @@ import type { Findings } from './findings.ts';
 const findingsKey = (run: string): string => `runs/${run}/findings.json`;
 
 /** Returns undefined until the scan is being finalized. */
-export async function readFindings({ objects }: Pick<Ports, 'objects'>, run: Pick<Run, 'id'>): Promise<Findings | undefined> {
+export async function readFindings(
+  { objects }: Pick<Ports, 'objects'>,
+  run: Pick<Run, 'id'>,
+): Promise<Findings | undefined> {
   const stored = await objects.get(findingsKey(run.id));
   return stored && (JSON.parse(stored.body) as Findings);
 }

@@ -7,7 +7,11 @@ import { scanKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { parseScanSchedule, type ScanSchedule, scanStatus } from './schedule.ts';
 
-export async function readScanSchedule(writer: Pick<Writer, 'table'>, repository: string, environment: string): Promise<ScanSchedule | undefined> {
+export async function readScanSchedule(
+  writer: Pick<Writer, 'table'>,
+  repository: string,
+  environment: string,
+): Promise<ScanSchedule | undefined> {
   const item = await writer.table.get(scanKey(repository, environment));
   return item && parseScanSchedule(item);
 }
@@ -16,7 +20,11 @@ export async function readScanSchedule(writer: Pick<Writer, 'table'>, repository
  * Creates or updates scan schedules from the policy. A new schedule is due immediately, and a shorter interval counts from now. A disabled
  * schedule is deleted when it is next due. Local runs have no scheduled scans.
  */
-export async function syncScanSchedules(ports: Pick<Ports, 'table' | 'ids' | 'clock' | 'codeHost'>, repository: Repository, policy: Policy): Promise<void> {
+export async function syncScanSchedules(
+  ports: Pick<Ports, 'table' | 'ids' | 'clock' | 'codeHost'>,
+  repository: Repository,
+  policy: Policy,
+): Promise<void> {
   if (!ports.codeHost.deliveries) return;
   for (const environment of Object.keys(policy.environments)) {
     const { drift } = environmentPolicy(policy, environment);
@@ -24,7 +32,12 @@ export async function syncScanSchedules(ports: Pick<Ports, 'table' | 'ids' | 'cl
   }
 }
 
-async function syncSchedule(ports: Parameters<typeof syncScanSchedules>[0], repository: Repository, environment: string, scheduleMs: number): Promise<void> {
+async function syncSchedule(
+  ports: Parameters<typeof syncScanSchedules>[0],
+  repository: Repository,
+  environment: string,
+  scheduleMs: number,
+): Promise<void> {
   const now = ports.clock.now();
   const known = await readScanSchedule(ports, repository.id, environment);
   if (!known) return createSchedule(ports, repository, environment, scheduleMs, startOfSecond(now));
@@ -39,9 +52,17 @@ async function syncSchedule(ports: Parameters<typeof syncScanSchedules>[0], repo
 /** Schedule times have one-second precision, so round down to be due in the current second. */
 const startOfSecond = (at: number): string => new Date(Math.floor(at / 1000) * 1000).toISOString();
 
-async function createSchedule(writer: Writer, repository: Repository, environment: string, scheduleMs: number, at: string): Promise<void> {
+async function createSchedule(
+  writer: Writer,
+  repository: Repository,
+  environment: string,
+  scheduleMs: number,
+  at: string,
+): Promise<void> {
   const times = { scheduleMs, next: at, began: at, status: scanStatus, since: at };
-  const put = (version: string) => ({ put: { format: 1, repository: { ...repository }, environment, ...times, plans: [], version } });
+  const put = (version: string) => ({
+    put: { format: 1, repository: { ...repository }, environment, ...times, plans: [], version },
+  });
   await write(writer, scanKey(repository.id, environment), put, absent);
 }
 
@@ -58,6 +79,9 @@ export const advanceScanSchedule = (
   set: Partial<Pick<ScanSchedule, 'plans' | 'scheduleMs'>> = {},
 ): Promise<boolean> => updateSchedule(writer, known, { ...set, next, since: next });
 
-export async function deleteScanSchedule(writer: Writer, { repository, environment, version }: ScanSchedule): Promise<void> {
+export async function deleteScanSchedule(
+  writer: Writer,
+  { repository, environment, version }: ScanSchedule,
+): Promise<void> {
   await write(writer, scanKey(repository.id, environment), { delete: true }, equal('version', version));
 }

@@ -3,7 +3,11 @@ import { createdAddresses, hasImports } from '../../iac/values/compare-changes.t
 import { type AbandonedJob, type ToolRecord, truncateAddresses } from '../../model/iac/tool-record.ts';
 
 /** Summarizes a job whose run never collected its result. Returns undefined for plan jobs and jobs that never ran the tool. */
-export function summarizeAbandonedJob({ run, token, purpose }: ToolRecord, ended: ToolJobResult, at: number): AbandonedJob | undefined {
+export function summarizeAbandonedJob(
+  { run, token, purpose }: ToolRecord,
+  ended: ToolJobResult,
+  at: number,
+): AbandonedJob | undefined {
   if (purpose === 'plan' || ('lost' in ended && ended.lost === 'not-begun')) return undefined;
   const left = { run, token, at };
   if ('lost' in ended) return { ...left, did: ended.lost as AbandonedJob['did'] };

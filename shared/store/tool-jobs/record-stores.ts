@@ -35,11 +35,20 @@ export function ledgerRecordStore(ports: RecordStorePorts & ObjectStorePorts, le
   const { scope, line, tenure, guard, ledger, stack } = leased;
   async function put(change: Parameters<typeof saveLedgerLine>[5]): Promise<ToolRecordStore> {
     await guard.beforeWrite(ports.timing.storeTimeout);
-    return ledgerRecordStore(ports, { ...leased, ledger: await saveLedgerLine(ports, scope, tenure, line.run, ledger, change) });
+    return ledgerRecordStore(ports, {
+      ...leased,
+      ledger: await saveLedgerLine(ports, scope, tenure, line.run, ledger, change),
+    });
   }
   return {
     found: ledger.external,
-    of: { run: line.run, round: line.round, phase: line.phase, fence: tenure.fence, ...(stack === undefined ? {} : { stack }) },
+    of: {
+      run: line.run,
+      round: line.round,
+      phase: line.phase,
+      fence: tenure.fence,
+      ...(stack === undefined ? {} : { stack }),
+    },
     order: line.spec.order,
     save: (external) => put({ external }),
     async saveAbandoned(record, ended) {

@@ -25,7 +25,12 @@ export interface StopJobsPorts extends Writer {
  * Stops the unfinished tool jobs recorded on these ledger lines and saves their results under the given fence (P9).
  * @throws RetryLater while a job is still running; LedgerConflict.
  */
-export async function stopRecordedJobs(ports: StopJobsPorts, scope: string, fence: number, lines: readonly LedgerLine[]): Promise<void> {
+export async function stopRecordedJobs(
+  ports: StopJobsPorts,
+  scope: string,
+  fence: number,
+  lines: readonly LedgerLine[],
+): Promise<void> {
   const waits = await inBatches(lines, (line) => stopOne(ports, scope, fence, line));
   const longest = Math.max(0, ...waits);
   // mutation-point: tool-job.wait-for-end
@@ -46,6 +51,9 @@ async function stopOne(ports: StopJobsPorts, scope: string, fence: number, line:
   if ('atWork' in ended) return Math.min(120, Math.max(5, Math.ceil(ended.forMs / 1000)));
   await storeUnsavedState({ ...ports, objects, keys }, line.line, record, ended);
   const left = summarizeAbandonedJob(record, ended, now);
-  await saveLedgerLine(ports, scope, { fence, deadline: now }, record.run, line, { external: { ...record, ended: now }, ...(left ? { left } : {}) });
+  await saveLedgerLine(ports, scope, { fence, deadline: now }, record.run, line, {
+    external: { ...record, ended: now },
+    ...(left ? { left } : {}),
+  });
   return 0;
 }

@@ -26,13 +26,29 @@ export async function storeUnsavedState(
   const packed = 'outcome' in ended && ended.outcome.did === 'failed' ? ended.outcome.unsavedState : undefined;
   const key = unsavedStateKey(run, line, token);
   if (packed === undefined || (await ports.table.get(key))) return;
-  const sealed = await storeUserReadableObject(ports, `unsaved-state/${run}/${line}/`, ports.ids.fresh(), Buffer.from(packed, 'base64'));
+  const sealed = await storeUserReadableObject(
+    ports,
+    `unsaved-state/${run}/${line}/`,
+    ports.ids.fresh(),
+    Buffer.from(packed, 'base64'),
+  );
   await logEvent(ports, { id: run, round }, 'state not saved', { detail: unsavedStateAdvice(run, line) });
-  await write(ports, key, { put: { format: 1, sealed, started, ttl: Math.floor(ports.clock.now() / 1000) + runLifetime } }, absent);
+  await write(
+    ports,
+    key,
+    { put: { format: 1, sealed, started, ttl: Math.floor(ports.clock.now() / 1000) + runLifetime } },
+    absent,
+  );
 }
 
 /** Returns a reference to the newest unsaved state of a line in a run. The content is gzipped. */
-export async function findUnsavedState(table: Table, run: string, line: string): Promise<EncryptedObjectRef | undefined> {
+export async function findUnsavedState(
+  table: Table,
+  run: string,
+  line: string,
+): Promise<EncryptedObjectRef | undefined> {
   const items = await table.query(runPartition(run), unsavedStatePrefix(line));
-  return items.toSorted((one, other) => Number(other['started']) - Number(one['started']))[0]?.['sealed'] as EncryptedObjectRef | undefined;
+  return items.toSorted((one, other) => Number(other['started']) - Number(one['started']))[0]?.['sealed'] as
+    | EncryptedObjectRef
+    | undefined;
 }

@@ -48,14 +48,18 @@ async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork |
     protects: protectedEnvironments(ports, run, loaded),
     hash: loaded.hash,
     recipes: loaded.recipes,
-    plan: (again, protects) => planForApproval(ports, again, loaded, protects, requestedPlan && effectsByLine(requestedPlan.effects)),
+    plan: (again, protects) =>
+      planForApproval(ports, again, loaded, protects, requestedPlan && effectsByLine(requestedPlan.effects)),
     async takeScope({ tenure, head, decided }) {
       // A manual run with no changes supersedes nothing. An event-driven run always defines the scope's desired state.
       if (decided || followsBranch(run)) await supersedeOlderRuns(ports, run);
       if (head.tombstone) await saveHead(ports, runScope(run), tenure, head, {}, ['tombstone']);
     },
     prepare(saved, tenure, approved) {
-      const warnings = [...loaded.warnings, ...(saved.warnings ?? []).filter(({ code }) => code === 'DRIFT_GONE' || code === 'PLAN_LEFT_BEHIND')];
+      const warnings = [
+        ...loaded.warnings,
+        ...(saved.warnings ?? []).filter(({ code }) => code === 'DRIFT_GONE' || code === 'PLAN_LEFT_BEHIND'),
+      ];
       return prepareLines(ports, saved, loaded, { kind: 'apply', warnings, gated: true, approved }, tenure);
     },
   };
@@ -68,7 +72,13 @@ async function loadApprovedRemoval(ports: Ports, run: Run): Promise<ApprovedWork
   const gate = await removalGate(ports, run, selectForRemoval(run, ledger));
   if (gate.is !== 'asked') {
     // Approvals cannot be validated without the policy, and a run that requested approval may not continue without one.
-    await closeEarly(ports, run, 'failed', 'The policy file cannot be read.', gate.is === 'refused' ? gate.problem : undefined);
+    await closeEarly(
+      ports,
+      run,
+      'failed',
+      'The policy file cannot be read.',
+      gate.is === 'refused' ? gate.problem : undefined,
+    );
     return undefined;
   }
   return {
@@ -78,7 +88,9 @@ async function loadApprovedRemoval(ports: Ports, run: Run): Promise<ApprovedWork
     async takeScope({ tenure, head }) {
       if (run.kind !== 'destroy') return;
       await supersedeOpenRuns(ports, run, head.openRuns);
-      await saveHead(ports, runScope(run), tenure, head, { tombstone: { run: run.id, at: new Date(ports.clock.now()).toISOString() } });
+      await saveHead(ports, runScope(run), tenure, head, {
+        tombstone: { run: run.id, at: new Date(ports.clock.now()).toISOString() },
+      });
     },
     prepare: (saved, tenure, approved) => startRemoval(ports, saved, ledger, tenure, approved),
   };

@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { answer, configureApprovers, runAwaitingApproval, throughAws, wake, writeDecision } from '../../../test/support/harness/approvals.ts';
+import {
+  answer,
+  configureApprovers,
+  runAwaitingApproval,
+  throughAws,
+  wake,
+  writeDecision,
+} from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Person } from '../../model/approval/decision.ts';
@@ -18,7 +25,11 @@ async function asked(required = 1): Promise<{ harness: Harness; run: Run }> {
 }
 
 /** Makes GitHub fail for a while. The outage must end, or the queues would never drain. */
-function startOutage(harness: Harness, minutes: number, code: 'PROVIDER_TRANSIENT' | 'PROVIDER_AUTH' = 'PROVIDER_TRANSIENT'): void {
+function startOutage(
+  harness: Harness,
+  minutes: number,
+  code: 'PROVIDER_TRANSIENT' | 'PROVIDER_AUTH' = 'PROVIDER_TRANSIENT',
+): void {
   const until = harness.clock.now() + minutes * minute;
   harness.code.onAsk = () => {
     if (harness.clock.now() < until) throw new LockkeeperError({ code, message: 'GitHub does not respond' });
@@ -42,11 +53,16 @@ describe('while GitHub is unavailable', () => {
     const since = harness.clock.now();
     startOutage(harness, 60);
     const over = await answered(harness, run);
-    expect(over).toMatchObject({ outcome: 'complete', honoured: { head: 'unverified', decisions: [{ person: { name: 'ada' } }] } });
+    expect(over).toMatchObject({
+      outcome: 'complete',
+      honoured: { head: 'unverified', decisions: [{ person: { name: 'ada' } }] },
+    });
     expect(harness.provider.names()).toEqual(['x=1']);
     expect(harness.clock.now() - since).toBeGreaterThanOrEqual(breakGlassAfterMs);
     expect(await harness.report(run.id)).toMatchObject({ head: 'unverified', warnings: [{ code: 'HEAD_UNVERIFIED' }] });
-    expect(breakGlassLogs(harness)).toMatchObject([{ level: 'error', fields: { run: run.id, environment: 'production' } }]);
+    expect(breakGlassLogs(harness)).toMatchObject([
+      { level: 'error', fields: { run: run.id, environment: 'production' } },
+    ]);
   });
 
   test('the alarm is logged before the run proceeds', async () => {
@@ -189,7 +205,9 @@ describe('while GitHub is unavailable', () => {
     const { harness, run } = await asked();
     startOutage(harness, 60);
     await answered(harness, run, person);
-    expect(harness.provider.names().length === 0 || (await harness.run(run.id)).honoured?.head === undefined).toBe(true);
+    expect(harness.provider.names().length === 0 || (await harness.run(run.id)).honoured?.head === undefined).toBe(
+      true,
+    );
     expect(breakGlassLogs(harness)).toEqual([]);
   });
 
@@ -217,7 +235,9 @@ describe('while GitHub is unavailable', () => {
     const object = run.seen?.object as string;
     const found = await harness.bucket.objects.get(object);
     const stored = JSON.parse(found?.body ?? '');
-    await harness.bucket.objects.put(object, JSON.stringify({ ...stored, authors: [], policy: `${stored.policy} ` }), { ifMatch: found?.etag ?? '' });
+    await harness.bucket.objects.put(object, JSON.stringify({ ...stored, authors: [], policy: `${stored.policy} ` }), {
+      ifMatch: found?.etag ?? '',
+    });
     startOutage(harness, 60);
     const over = await answered(harness, run);
     expect(breakGlassLogs(harness)).toEqual([]);
@@ -231,7 +251,9 @@ describe('while GitHub is unavailable', () => {
     await answered(harness, run);
     expect(harness.provider.find('x')?.value).toBe('theirs');
     expect(await harness.run(run.id)).toMatchObject({ phase: 'done', outcome: 'failed', question: { q: 1 } });
-    expect(stopsOf(harness)).toMatchObject([{ cause: 'drift', approved: run.question?.digest, replanned: null, differs: null }]);
+    expect(stopsOf(harness)).toMatchObject([
+      { cause: 'drift', approved: run.question?.digest, replanned: null, differs: null },
+    ]);
     expect(requestsOf(harness)).toMatchObject([{ q: 1, state: 'closed' }]);
   });
 });

@@ -2,7 +2,13 @@ import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { limitHostWait, longestHostOutage } from '../../runtime/wait-limits.ts';
-import { allowsBreakGlass, clearOutage, extendOutage, outageProbeSeconds, watchCodeHost } from '../../store/runs/host-outage.ts';
+import {
+  allowsBreakGlass,
+  clearOutage,
+  extendOutage,
+  outageProbeSeconds,
+  watchCodeHost,
+} from '../../store/runs/host-outage.ts';
 import { snapshotCodeHost, updateSnapshotPolicy } from '../../store/runs/host-snapshot.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { freedStep, readRun, saveRunOrRetry } from '../../store/runs/run-store.ts';
@@ -20,7 +26,8 @@ export async function checkApprovalOrBreakGlass(ports: Ports, run: Run): Promise
   try {
     await checkApproval(watched.ports, run);
   } catch (error) {
-    if (watched.isOutage(error)) return handleOutage(ports, await updateSnapshotPolicy(ports, run, watched.policy()), error);
+    if (watched.isOutage(error))
+      return handleOutage(ports, await updateSnapshotPolicy(ports, run, watched.policy()), error);
     if (watched.hasResponded()) await clearOutage(ports, run);
     throw error;
   }
@@ -35,13 +42,23 @@ async function handleOutage(ports: Ports, run: Run, error: unknown): Promise<voi
   // Another step changed the run and will continue it.
   if (now?.phase !== 'guarding' || now.version !== run.version) return;
   limitHostWait(run.id, away.since + longestHostOutage, ports.clock.now());
-  const waiting = await saveRunOrRetry(ports, now, { away, step: freedStep(now), status: 'open', since: new Date(ports.clock.now()).toISOString() });
+  const waiting = await saveRunOrRetry(ports, now, {
+    away,
+    step: freedStep(now),
+    status: 'open',
+    since: new Date(ports.clock.now()).toISOString(),
+  });
   await releaseAndWake(ports, waiting);
   await queueStep(ports, waiting, outageProbeSeconds);
 }
 
 /** Returns false if the snapshot lacks something the check needs; the run then waits for GitHub. */
-async function checkAgainstSnapshot(ports: Ports, run: Run, codeHost: Ports['codeHost'], away: unknown): Promise<boolean> {
+async function checkAgainstSnapshot(
+  ports: Ports,
+  run: Run,
+  codeHost: Ports['codeHost'],
+  away: unknown,
+): Promise<boolean> {
   try {
     await checkApproval({ ...ports, codeHost }, run);
   } catch (error) {

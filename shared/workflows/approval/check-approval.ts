@@ -25,7 +25,8 @@ import { replan } from './replan.ts';
  * state. A stale plan is planned again and needs a new approval.
  */
 export async function checkApproval(ports: Ports, run: Run): Promise<void> {
-  if (run.stopping?.cause === 'superseded') return closeEarly(ports, run, 'superseded', 'A newer run superseded this run.', run.stopping.problem);
+  if (run.stopping?.cause === 'superseded')
+    return closeEarly(ports, run, 'superseded', 'A newer run superseded this run.', run.stopping.problem);
   const held = await takeLease(ports, run);
   if (!held) return;
   // mutation-point: approval.stale-check
@@ -50,7 +51,8 @@ export async function checkApproval(ports: Ports, run: Run): Promise<void> {
     // mutation-point: approval.replan
     return replan(ports, run);
   }
-  if (needsRecheck(run, approvedWork, consumed, held.tenure)) return beginRecheck(ports, run, consumed, held.tenure, approvedWork);
+  if (needsRecheck(run, approvedWork, consumed, held.tenure))
+    return beginRecheck(ports, run, consumed, held.tenure, approvedWork);
   await startApprovedLines(ports, run, { ...held, head, going: approvedWork }, consumed, plan.document);
 }
 
@@ -74,7 +76,10 @@ async function startApprovedLines(
   await closeApprovalRequest(ports, { ...consumed, run: run.id });
   await publishStart(ports, run);
   await logBreakGlass(ports, run, consumed);
-  const saved = await saveRunOrRetry(ports, run, { honoured: consumed, ...(tookOver === undefined ? {} : { tookOver }) });
+  const saved = await saveRunOrRetry(ports, run, {
+    honoured: consumed,
+    ...(tookOver === undefined ? {} : { tookOver }),
+  });
   if (await endIfRejectedMeanwhile(ports, saved, run.honoured, approvedWork.policy)) return;
   await showApproved(
     ports,

@@ -43,7 +43,8 @@ export async function consumeApproval(
     if (protects.length === 0 && !(await recheckDashboardRequest(ports, run, policy))) return undefined;
   }
   // mutation-point: approval.expiry
-  const stillValid = consumed && (consumed.round === run.round || consumed.decisions.length === 0 || consumed.expiresAt > now);
+  const stillValid =
+    consumed && (consumed.round === run.round || consumed.decisions.length === 0 || consumed.expiresAt > now);
   if (stillValid) return { ...consumed, fence: tenure.fence, round: run.round, ...(begun && { begun }) };
   // A consumed approval cannot be withdrawn, but it can expire.
   if (consumed) return end(ports, run, 'expired', consumed.decisions, approvalExpiredProblem(run));
@@ -51,15 +52,32 @@ export async function consumeApproval(
   // mutation-point: approval.rejected
   if (verdict === 'reject') return end(ports, run, 'rejected', await lockCountedDecisions(ports, run, counted));
   if (question.expiresAt <= now)
-    return end(ports, run, 'expired', counted, verdict && approvalExpiredProblem(run, await findActiveFreeze(ports, { ...run, protects })));
+    return end(
+      ports,
+      run,
+      'expired',
+      counted,
+      verdict && approvalExpiredProblem(run, await findActiveFreeze(ports, { ...run, protects })),
+    );
   // mutation-point: approval.approved-and-unfrozen
-  if (verdict === undefined || (await findActiveFreeze(ports, { ...run, protects }))) return returnToAwaiting(ports, run, protects);
+  if (verdict === undefined || (await findActiveFreeze(ports, { ...run, protects })))
+    return returnToAwaiting(ports, run, protects);
   const head = ports.codeHost.unverified ? ({ head: 'unverified' } as const) : {};
-  return { ...question, decisions: await lockCountedDecisions(ports, run, counted), fence: tenure.fence, round: run.round, ...head };
+  return {
+    ...question,
+    decisions: await lockCountedDecisions(ports, run, counted),
+    fence: tenure.fence,
+    round: run.round,
+    ...head,
+  };
 }
 
 /** Logs a break-glass approval. Call before saving the consumed approval on the run, so a crash cannot skip the alarm. */
-export async function logBreakGlass(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'log'>, run: Run, honoured: ConsumedApproval): Promise<void> {
+export async function logBreakGlass(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'log'>,
+  run: Run,
+  honoured: ConsumedApproval,
+): Promise<void> {
   if (honoured.head === undefined || (run.honoured?.q === honoured.q && run.honoured.head !== undefined)) return;
   // A CloudWatch alarm matches this text.
   ports.log.error('the glass was broken', { run: run.id, environment: run.environment, scope: run.scope });
@@ -71,9 +89,15 @@ export async function logBreakGlass(ports: Pick<Ports, 'table' | 'clock' | 'ids'
  * that the run has started. Skipped for rounds that resume after a wait.
  * @returns whether the run was ended.
  */
-export async function endIfRejectedMeanwhile(ports: Ports, run: Run, consumed: Run['honoured'], policy: Policy): Promise<boolean> {
+export async function endIfRejectedMeanwhile(
+  ports: Ports,
+  run: Run,
+  consumed: Run['honoured'],
+  policy: Policy,
+): Promise<boolean> {
   const question = approvalRequestOf(run);
-  if (run.honoured?.decisions.length === 0 || (consumed?.q === question.q && consumed.round !== run.honoured?.round)) return false;
+  if (run.honoured?.decisions.length === 0 || (consumed?.q === question.q && consumed.round !== run.honoured?.round))
+    return false;
   const recordedDecisions = await readDecisions(ports.table, { ...question, run: run.id });
   // mutation-point: approval.late-rejection
   if (!recordedDecisions.some(({ verdict }) => verdict === 'reject')) return false;
@@ -104,12 +128,17 @@ async function end(
  * protected). The plan is unchanged, so the same request is reopened and its decisions are validated again later. Saves `protects` so that
  * `processApprovalRequest` reaches the same verdict; otherwise the run would bounce between the two phases.
  */
-async function returnToAwaiting(ports: BasePorts & Pick<Ports, 'machine'>, run: Run, protects: readonly string[]): Promise<undefined> {
+async function returnToAwaiting(
+  ports: BasePorts & Pick<Ports, 'machine'>,
+  run: Run,
+  protects: readonly string[],
+): Promise<undefined> {
   const since = new Date(approvalRequestOf(run).expiresAt).toISOString();
   const parked = { phase: 'awaiting' as const, status: 'awaiting', since, step: freedStep(run), protects };
   const awaitingRun = await saveRunOrRetry(ports, run, parked, ['honoured', 'recheck', 'cursor']);
   await releaseAndWake(ports, awaitingRun);
-  if (awaitingRun.guard) await ports.machine.succeed(awaitingRun.guard.token, requestApprovalOutput(ports, awaitingRun));
+  if (awaitingRun.guard)
+    await ports.machine.succeed(awaitingRun.guard.token, requestApprovalOutput(ports, awaitingRun));
   await queueStep(ports, awaitingRun);
   return undefined;
 }

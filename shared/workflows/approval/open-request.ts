@@ -11,7 +11,11 @@ import { inheritCard } from '../../reporting/publish/inherit-card.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { limitHostWait } from '../../runtime/wait-limits.ts';
-import { closeApprovalRequest, openApprovalRequest, reopenApprovalRequest } from '../../store/approvals/approval-request.ts';
+import {
+  closeApprovalRequest,
+  openApprovalRequest,
+  reopenApprovalRequest,
+} from '../../store/approvals/approval-request.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
 import { outageProbeSeconds, watchCodeHost } from '../../store/runs/host-outage.ts';
@@ -55,7 +59,8 @@ export async function reopenForDecisions(ports: Pick<Ports, 'table' | 'ids'>, ru
 async function closeUnlessAwaiting(ports: Pick<Ports, 'table' | 'ids'>, run: Run): Promise<boolean> {
   const { q, digest } = approvalRequestOf(run);
   const now = await readRun(ports.table, run.id);
-  if (now && !hasEnded(now) && now.question?.q === q && now.question.digest === digest && now.honoured?.q !== q) return true;
+  if (now && !hasEnded(now) && now.question?.q === q && now.question.digest === digest && now.honoured?.q !== q)
+    return true;
   await closeApprovalRequest(ports, { q, digest, run: run.id });
   return false;
 }
@@ -67,7 +72,10 @@ async function checkOutdatedOrOutage(ports: Ports, run: Run): Promise<OutdatedVe
     return await checkOutdated(watched.ports, run);
   } catch (error) {
     if (ports.stack === 'embedded' || !watched.isOutage(error)) throw error;
-    ports.log.warn('approval request delayed because GitHub is unavailable', { run: run.id, code: problemOf(error).code });
+    ports.log.warn('approval request delayed because GitHub is unavailable', {
+      run: run.id,
+      code: problemOf(error).code,
+    });
     return 'away';
   }
 }
@@ -91,12 +99,21 @@ async function checkOutdated(ports: Ports, run: Run): Promise<OutdatedVerdict | 
 export async function enterApprovalState(ports: Pick<Ports, 'machine' | 'clock'>, run: Run): Promise<void> {
   // The execution waits in Guard after a failed recheck, and in Replan after a replan.
   for (const waiting of [run.replan, run.guard]) {
-    if (waiting !== undefined && (await ports.machine.succeed(waiting.token, requestApprovalOutput(ports, run))) === 'done') return;
+    if (
+      waiting !== undefined &&
+      (await ports.machine.succeed(waiting.token, requestApprovalOutput(ports, run))) === 'done'
+    )
+      return;
   }
   await startExecution(ports, run);
 }
 
 export function startExecution(ports: Pick<Ports, 'machine' | 'clock'>, run: Run): Promise<'started' | 'exists'> {
   const { expiresSeconds } = requestApprovalOutput(ports, run);
-  return ports.machine.start(run.execution as string, { enter: 'ask', run: run.id, group: run.repository.id, expiresSeconds });
+  return ports.machine.start(run.execution as string, {
+    enter: 'ask',
+    run: run.id,
+    group: run.repository.id,
+    expiresSeconds,
+  });
 }

@@ -16,7 +16,15 @@ import { releaseDecisions } from '../../store/approvals/decision.ts';
 import { announceStalePlans } from '../../store/approvals/stale-plans.ts';
 import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
 import { readHead } from '../../store/ledger/head.ts';
-import { allowsBreakGlass, clearOutage, extendOutage, isProbeDue, outageProbeSeconds, type WatchedHost, watchCodeHost } from '../../store/runs/host-outage.ts';
+import {
+  allowsBreakGlass,
+  clearOutage,
+  extendOutage,
+  isProbeDue,
+  outageProbeSeconds,
+  type WatchedHost,
+  watchCodeHost,
+} from '../../store/runs/host-outage.ts';
 import { snapshotCodeHost, updateSnapshotPolicy } from '../../store/runs/host-snapshot.ts';
 import { newerOpenRun } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
@@ -29,15 +37,25 @@ import { publishApprovalRequest, reopenForDecisions, startExecution } from './op
  * completes the token, or starts the approval check itself if no task is waiting (P7). GitHub errors leave the request open for the sweep to
  * retry.
  */
-export async function processApprovalRequest(ports: Ports, parked: Run, task?: { token: string; entered: string }): Promise<void> {
+export async function processApprovalRequest(
+  ports: Ports,
+  parked: Run,
+  task?: { token: string; entered: string },
+): Promise<void> {
   const { q, digest, expiresAt } = approvalRequestOf(parked);
   const found = await readApprovalRequest(ports.table, digest, parked.id, q);
   // mutation-point: request.store-token
   const question = task && found ? await storeToken(ports, found, task.token, task.entered) : found;
   // mutation-point: request.stop-check
-  if (parked.stopping) return endAwaitingRun(ports, parked, isCancelled(parked) ? 'cancelled' : parked.stopping.cause === 'died' ? 'failed' : 'superseded');
+  if (parked.stopping)
+    return endAwaitingRun(
+      ports,
+      parked,
+      isCancelled(parked) ? 'cancelled' : parked.stopping.cause === 'died' ? 'failed' : 'superseded',
+    );
   // Create the request if a crash after the phase swap prevented it.
-  if (!question) return (await publishApprovalRequest(ports, parked)) ? processApprovalRequest(ports, parked, task) : undefined;
+  if (!question)
+    return (await publishApprovalRequest(ports, parked)) ? processApprovalRequest(ports, parked, task) : undefined;
   if (isDashboardRun(parked)) await recordRequesterApprovals(ports, parked, { q, digest });
   const newer = await newerOpenRun(ports, parked);
   // mutation-point: request.newer-run
@@ -45,7 +63,8 @@ export async function processApprovalRequest(ports: Ports, parked: Run, task?: {
   const watched = watchCodeHost(ports);
   const { run, verdict, counted, approvals } = await evaluateOrTrackOutage(ports, parked, watched);
   // mutation-point: request.rejected
-  if (verdict === 'reject') return endAwaitingRun(ports, run, 'rejected', { answers: await lockCountedDecisions(ports, run, counted) });
+  if (verdict === 'reject')
+    return endAwaitingRun(ports, run, 'rejected', { answers: await lockCountedDecisions(ports, run, counted) });
   const freeze = await findActiveFreeze(ports, run);
   // An approved plan waits out a freeze without needing a new approval.
   const waits = verdict === undefined || freeze !== undefined;
@@ -55,11 +74,14 @@ export async function processApprovalRequest(ports: Ports, parked: Run, task?: {
     return endAwaitingRun(ports, run, 'expired', { answers: await lockCountedDecisions(ports, run, counted), ...kept });
   }
   // Skip this for approved plans (the approval check does it) and new requests (just done).
-  const outdated = waits && !task ? await ignoreHostErrors(ports, run, () => checkOutdated(watched.ports, run)) : undefined;
+  const outdated =
+    waits && !task ? await ignoreHostErrors(ports, run, () => checkOutdated(watched.ports, run)) : undefined;
   if (watched.hasResponded()) await clearOutage(ports, run);
   // A newer commit supersedes this run only once it requests approval, which may never happen (P7).
   if (outdated && !outdated.newer)
-    return endAwaitingRun(ports, run, outdated.is, { problem: { code: outdated.is === 'stale' ? 'STALE' : 'SUPERSEDED', message: outdated.why } });
+    return endAwaitingRun(ports, run, outdated.is, {
+      problem: { code: outdated.is === 'stale' ? 'STALE' : 'SUPERSEDED', message: outdated.why },
+    });
   // mutation-point: request.continue-without-token
   if (!waits && !(await signalApproved(ports, run, question))) return startCheckWithoutToken(ports, run);
   // A restarted local emulator has lost its executions. Starting an existing one does nothing.
@@ -101,38 +123,64 @@ async function evaluateOrTrackOutage(
 }
 
 /** Publishes partial approvals and any blocking freeze when they change. */
-async function publishApprovalProgress(ports: Ports, run: Run, approvals: Approvals | undefined, freeze: Freeze | undefined): Promise<Run> {
+async function publishApprovalProgress(
+  ports: Ports,
+  run: Run,
+  approvals: Approvals | undefined,
+  freeze: Freeze | undefined,
+): Promise<Run> {
   const { q } = approvalRequestOf(run);
   const published = run.approvals?.q === q ? run.approvals.by : [];
   const shown = run.frozen?.q === q ? run.frozen : undefined;
-  if (String(approvals?.by ?? published) === String(published) && freeze?.until === shown?.until && freeze?.reason === shown?.reason) return run;
+  if (
+    String(approvals?.by ?? published) === String(published) &&
+    freeze?.until === shown?.until &&
+    freeze?.reason === shown?.reason
+  )
+    return run;
   const { frozen: _ended, ...thawed } = run;
   const next = { ...(approvals && { approvals: { q, ...approvals } }), ...(freeze && { frozen: { ...freeze, q } }) };
   await publish(ports, run, await readCurrentReport(ports, { ...thawed, ...next }));
   return saveRunOrRetry(ports, run, next, freeze ? [] : ['frozen']);
 }
 
-const checkOutdated = async (ports: Ports, run: Run) => checkStillCurrent(ports, run, await readHead(ports.table, runScope(run)));
+const checkOutdated = async (ports: Ports, run: Run) =>
+  checkStillCurrent(ports, run, await readHead(ports.table, runScope(run)));
 
 /** Returns undefined on a code host error. */
-async function ignoreHostErrors<T>(ports: Pick<Ports, 'redactor' | 'log'>, run: Run, call: () => Promise<T>): Promise<T | undefined> {
+async function ignoreHostErrors<T>(
+  ports: Pick<Ports, 'redactor' | 'log'>,
+  run: Run,
+  call: () => Promise<T>,
+): Promise<T | undefined> {
   try {
     return await call();
   } catch (error) {
     const { code, message } = problemOf(error);
     if (code !== 'CODE_HOST' && code !== 'GIT_FAILED' && !code.startsWith('PROVIDER_')) throw error;
-    ports.log.warn('approval request delayed because GitHub is unavailable', { run: run.id, code, why: ports.redactor.mask(message) });
+    ports.log.warn('approval request delayed because GitHub is unavailable', {
+      run: run.id,
+      code,
+      why: ports.redactor.mask(message),
+    });
     return undefined;
   }
 }
 
 /** Sends the execution to the Guard state. Returns false if no task is waiting. */
-async function signalApproved(ports: Pick<Ports, 'machine' | 'clock'>, run: Run, { token }: ApprovalRequest): Promise<boolean> {
+async function signalApproved(
+  ports: Pick<Ports, 'machine' | 'clock'>,
+  run: Run,
+  { token }: ApprovalRequest,
+): Promise<boolean> {
   if (token === undefined) return (await startExecution(ports, run)) === 'started';
   return (await ports.machine.succeed(token, { next: 'guard' })) === 'done';
 }
 
-async function startCheckWithoutToken(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run): Promise<void> {
+async function startCheckWithoutToken(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  run: Run,
+): Promise<void> {
   const since = new Date(ports.clock.now()).toISOString();
   await saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', since, step: freedStep(run) });
   await queueStep(ports, run);

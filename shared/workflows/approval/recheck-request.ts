@@ -18,13 +18,25 @@ export async function recheckDashboardRequest(ports: Ports, run: Run, policy: Po
   return false;
 }
 
-async function refusal(ports: Pick<Ports, 'codeHost' | 'stack' | 'table' | 'clock'>, run: Run, policy: Policy): Promise<Problem | undefined> {
+async function refusal(
+  ports: Pick<Ports, 'codeHost' | 'stack' | 'table' | 'clock'>,
+  run: Run,
+  policy: Policy,
+): Promise<Problem | undefined> {
   const { ticked } = run.options;
   if (ticked && ticked.expiresAt <= ports.clock.now())
-    return { code: 'EXPIRED', message: 'The dashboard request expired. Nothing was applied.', hint: 'Select the checkbox again.' };
+    return {
+      code: 'EXPIRED',
+      message: 'The dashboard request expired. Nothing was applied.',
+      hint: 'Select the checkbox again.',
+    };
   const freeze = await findActiveFreeze(ports, run);
   if (freeze) return frozenProblem(freeze);
-  if (ports.codeHost.unverified) return { code: 'TICK_UNVERIFIED', message: 'GitHub is unavailable, so the requester’s permissions could not be verified.' };
+  if (ports.codeHost.unverified)
+    return {
+      code: 'TICK_UNVERIFIED',
+      message: 'GitHub is unavailable, so the requester’s permissions could not be verified.',
+    };
   const place = { repository: run.repository, environment: run.environment, commit: run.commit, protects: [] };
   let why: Problem = { code: 'TICK_UNVERIFIED', message: 'No requester is recorded for this run.' };
   for (const { login } of await readRequesters(ports.table, run)) {

@@ -19,9 +19,13 @@ const two = [
   { id: 'b', things: { y: '1' }, depends_on: ['a'] },
 ];
 
-const holds = ({ change }: WriteCall): boolean => 'set' in change && (change.set?.['recheck'] as { holds?: boolean } | undefined)?.holds === true;
+const holds = ({ change }: WriteCall): boolean =>
+  'set' in change && (change.set?.['recheck'] as { holds?: boolean } | undefined)?.holds === true;
 
-const announced = (harness: Harness) => harness.logged.filter(({ level, message }) => level === 'bus' && message === 'plan.stale').map(({ fields }) => fields);
+const announced = (harness: Harness) =>
+  harness.logged
+    .filter(({ level, message }) => level === 'bus' && message === 'plan.stale')
+    .map(({ fields }) => fields);
 
 describe('with recheck', () => {
   test('an unchanged plan applies without a new approval (R4.5)', async () => {
@@ -29,7 +33,12 @@ describe('with recheck', () => {
     await approvedRun(harness, 'one', one);
     const asked = await nextRun(harness, 'two', two);
     const run = await answer(harness, asked);
-    expect(run).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1, digest: asked.question?.digest }, recheck: { q: 1, holds: true } });
+    expect(run).toMatchObject({
+      phase: 'done',
+      outcome: 'complete',
+      question: { q: 1, digest: asked.question?.digest },
+      recheck: { q: 1, holds: true },
+    });
     expect(harness.provider.names()).toEqual(['x=2', 'y=1']);
     expect((await harness.report(run.id)).stops).toBeUndefined();
     expect(harness.states.open.size).toBe(0);
@@ -56,7 +65,9 @@ describe('with recheck', () => {
       different: [{ line: 'a', resource: 'thing:x', what: 'changed' }],
     });
     expect(plannedIn(harness, again).lines[0]?.effects).toMatchObject([{ action: 'create' }]);
-    expect(announced(harness)).toMatchObject([{ id: `${again.id}/1`, cause: 'drift', replanned: again.question?.digest, differs: true }]);
+    expect(announced(harness)).toMatchObject([
+      { id: `${again.id}/1`, cause: 'drift', replanned: again.question?.digest, differs: true },
+    ]);
     const done = await answer(harness, again);
     expect(done.outcome).toBe('complete');
     expect(harness.provider.names()).toEqual(['x=2', 'y=1']);
@@ -76,7 +87,9 @@ describe('with recheck', () => {
       if (refuses === 2) expect(announced(harness)).toEqual([]);
       await answer(harness, again, 'reject');
       await harness.sweep();
-      expect(announced(harness)).toMatchObject([{ id: `${again.id}/1`, cause: 'drift', replanned: again.question?.digest, differs: true }]);
+      expect(announced(harness)).toMatchObject([
+        { id: `${again.id}/1`, cause: 'drift', replanned: again.question?.digest, differs: true },
+      ]);
     }
   });
 
@@ -91,7 +104,9 @@ describe('with recheck', () => {
     expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
     expect(harness.provider.writes).toHaveLength(writes);
     const { stops } = await harness.report(again.id);
-    expect(stops).toMatchObject([{ step: 'a', cause: 'drift', differs: false, replanned: again.question?.digest, moved: [{ paths: ['value'] }] }]);
+    expect(stops).toMatchObject([
+      { step: 'a', cause: 'drift', differs: false, replanned: again.question?.digest, moved: [{ paths: ['value'] }] },
+    ]);
     expect(announced(harness)).toHaveLength(1);
     expect((await answer(harness, again)).outcome).toBe('complete');
   });
@@ -105,7 +120,10 @@ describe('with recheck', () => {
     const run = await answer(harness, asked);
     expect(run).toMatchObject({ phase: 'done', outcome: 'failed' });
     expect(harness.provider.writes).toHaveLength(writes);
-    expect((await harness.report(run.id)).lines).toMatchObject([{ id: 'a', problem: { code: 'DRIFT_CHANGED' } }, { id: 'b' }]);
+    expect((await harness.report(run.id)).lines).toMatchObject([
+      { id: 'a', problem: { code: 'DRIFT_CHANGED' } },
+      { id: 'b' },
+    ]);
     expect((await harness.report(run.id)).stops).toBeUndefined();
     expect(announced(harness)).toEqual([]);
     expect(harness.states.open.size).toBe(0);
@@ -133,11 +151,26 @@ describe('with recheck', () => {
     const isFound = written(`RUN#${asked.id}`, 'META');
     // Another run briefly takes the lease right after the recheck passes.
     harness.memory.faults.before(
-      (call) => call.op === 'get' && call.key.pk === lease.pk && call.key.sk === lease.sk && harness.memory.writes.some((one) => isFound(one) && holds(one)),
-      () => harness.memory.table.write(lease, { set: { fence: 99, sealedAt: 99, holder: 'another', released: true } }, { is: 'always' }),
+      (call) =>
+        call.op === 'get' &&
+        call.key.pk === lease.pk &&
+        call.key.sk === lease.sk &&
+        harness.memory.writes.some((one) => isFound(one) && holds(one)),
+      () =>
+        harness.memory.table.write(
+          lease,
+          { set: { fence: 99, sealedAt: 99, holder: 'another', released: true } },
+          { is: 'always' },
+        ),
     );
     const run = await answer(harness, asked);
-    expect(run).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 }, round: 3, recheck: { round: 3, fence: 100 } });
+    expect(run).toMatchObject({
+      phase: 'done',
+      outcome: 'complete',
+      question: { q: 1 },
+      round: 3,
+      recheck: { round: 3, fence: 100 },
+    });
     expect(harness.provider.names()).toEqual(['x=2', 'y=1']);
   });
 });
@@ -193,5 +226,9 @@ describe('plan.stale', () => {
 async function movedBy(harness: Harness, line: string): Promise<void> {
   const item = harness.memory.items().find(({ sk, pk }) => sk === `LEDGER#${line}` && pk.includes('production'));
   if (!item) throw new Error(`there is no line ${line}`);
-  await harness.memory.table.write({ pk: item.pk, sk: item.sk }, { set: { version: 'written by somebody else', lastRun: 'another' } }, { is: 'always' });
+  await harness.memory.table.write(
+    { pk: item.pk, sk: item.sk },
+    { set: { version: 'written by somebody else', lastRun: 'another' } },
+    { is: 'always' },
+  );
 }

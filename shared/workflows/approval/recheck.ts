@@ -24,20 +24,37 @@ import { type ConsumedApproval, endIfRejectedMeanwhile, logBreakGlass } from './
  * approval check. Otherwise it records `plan.stale` and requests approval for the new plan.
  * A passed recheck is not repeated under the same lease grant, or when the run resumes after a wait (P2).
  */
-export function needsRecheck(run: Run, { policy }: Pick<ApprovedWork, 'policy'>, { decisions, q }: ConsumedApproval, tenure: Tenure): boolean {
+export function needsRecheck(
+  run: Run,
+  { policy }: Pick<ApprovedWork, 'policy'>,
+  { decisions, q }: ConsumedApproval,
+  tenure: Tenure,
+): boolean {
   const { recheck } = run;
-  const done = recheck?.q === q && recheck.holds === true && (recheck.round < run.round || recheck.fence === tenure.fence);
+  const done =
+    recheck?.q === q && recheck.holds === true && (recheck.round < run.round || recheck.fence === tenure.fence);
   // mutation-point: approval.recheck
   return decisions.length > 0 && !done && requiresRecheck(policy, run.protects ?? [run.environment]);
 }
 
 /** Consumes the approval whatever the recheck finds. From here on, only `cancel` stops the run. */
-export async function beginRecheck(ports: Ports, run: Run, honoured: ConsumedApproval, tenure: Tenure, approvedWork: ApprovedWork): Promise<void> {
+export async function beginRecheck(
+  ports: Ports,
+  run: Run,
+  honoured: ConsumedApproval,
+  tenure: Tenure,
+  approvedWork: ApprovedWork,
+): Promise<void> {
   await closeApprovalRequest(ports, { ...honoured, run: run.id });
   const round = run.round + 1;
   const recheck = { q: honoured.q, round, fence: tenure.fence };
   await logBreakGlass(ports, run, honoured);
-  const begun = await saveRunOrRetry(ports, run, { phase: 'preparing', round, recheck, honoured: { ...honoured, round } }, ['cursor']);
+  const begun = await saveRunOrRetry(
+    ports,
+    run,
+    { phase: 'preparing', round, recheck, honoured: { ...honoured, round } },
+    ['cursor'],
+  );
   if (await endIfRejectedMeanwhile(ports, begun, run.honoured, approvedWork.policy)) return;
   await logEvent(ports, begun, 'rechecking', { detail: honoured.digest });
   await inspectAgain(ports, begun, approvedWork);
@@ -52,13 +69,21 @@ export async function resumeRecheck(ports: Ports, run: Run): Promise<void> {
   if (approvedWork) await inspectAgain(ports, run, approvedWork);
 }
 
-async function inspectAgain(ports: Pick<Ports, 'objects' | 'table'>, run: Run, approvedWork: ApprovedWork): Promise<void> {
+async function inspectAgain(
+  ports: Pick<Ports, 'objects' | 'table'>,
+  run: Run,
+  approvedWork: ApprovedWork,
+): Promise<void> {
   const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
   await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
   await approvedWork.plan(run, run.protects ?? [run.environment]);
 }
 
-async function returnToApprovalCheck(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run, change: Pick<Run, 'recheck'> | object): Promise<void> {
+async function returnToApprovalCheck(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  run: Run,
+  change: Pick<Run, 'recheck'> | object,
+): Promise<void> {
   const since = new Date(ports.clock.now()).toISOString();
   await saveRunOrRetry(ports, run, { ...change, phase: 'guarding', status: 'open', since, step: freedStep(run) });
   await queueStep(ports, run);
@@ -69,7 +94,9 @@ export type RecheckResult = { readonly run: Run } | { readonly problem: Problem 
 
 /** Stacks apply a saved plan and, unlike other lines, do not compare values just before writing. The recheck compares their values instead. */
 function haveStackValuesChanged(ports: Pick<Ports, 'registry'>, approved: PlanDocument, fresh: PlanDocument): boolean {
-  const stacks = new Set(fresh.lines.filter((line) => isStack(ports, line)).flatMap(({ effects }) => effects.map(({ address }) => address)));
+  const stacks = new Set(
+    fresh.lines.filter((line) => isStack(ports, line)).flatMap(({ effects }) => effects.map(({ address }) => address)),
+  );
   return stacks.size > 0 && findChangedValues(approved, fresh).some(({ address }) => stacks.has(address));
 }
 

@@ -22,13 +22,30 @@ export async function replan(ports: BasePorts & Pick<Ports, 'machine'>, run: Run
   const step = freedStep(run);
   // mutation-point: replan.execution-name
   const execution = guard === undefined ? `${run.id}-${round}` : run.execution;
-  const applied = run.phase === 'applying' && run.honoured && (await hasApplied(ports, run)) ? { appliedUnder: run.honoured.fence } : {};
-  const next = { phase: 'preparing' as const, round, status: 'open', since, step, ...applied, ...(execution === undefined ? {} : { execution }) };
+  const applied =
+    run.phase === 'applying' && run.honoured && (await hasApplied(ports, run))
+      ? { appliedUnder: run.honoured.fence }
+      : {};
+  const next = {
+    phase: 'preparing' as const,
+    round,
+    status: 'open',
+    since,
+    step,
+    ...applied,
+    ...(execution === undefined ? {} : { execution }),
+  };
   // mutation-point: replan.save
   const raised = await saveRunOrRetry(ports, run, next, ['honoured', 'cursor']);
   await logEvent(ports, raised, 'plan.stale', { detail: question?.digest ?? '' });
   await releaseAndWake(ports, raised);
   const resumed = guard !== undefined && (await ports.machine.succeed(guard.token, { next: 'replan' })) === 'done';
-  if (!resumed) await ports.machine.start(raised.execution as string, { enter: 'replan', run: run.id, group: run.repository.id, expiresSeconds: 86_400 });
+  if (!resumed)
+    await ports.machine.start(raised.execution as string, {
+      enter: 'replan',
+      run: run.id,
+      group: run.repository.id,
+      expiresSeconds: 86_400,
+    });
   await queueStep(ports, run);
 }

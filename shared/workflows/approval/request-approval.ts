@@ -15,7 +15,12 @@ import { planInputs } from '../../reporting/report/plan-inputs.ts';
 import { storeRequestReport } from '../../reporting/report/request-report.ts';
 import { blockConflictingLines } from '../../reporting/report/resource-conflicts.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { announceStalePlans, compareReplanned, completeStale, readStaleRecords } from '../../store/approvals/stale-plans.ts';
+import {
+  announceStalePlans,
+  compareReplanned,
+  completeStale,
+  readStaleRecords,
+} from '../../store/approvals/stale-plans.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { recordPlanDiffs } from '../../store/runs/plan-diffs.ts';
@@ -37,7 +42,8 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   const plan = await buildAndStorePlan(ports, run, lines);
   const { ticked } = run.options;
   const dashboardCheck = ticked && (await compareWithRequested(ports, ticked, plan.document));
-  if (dashboardCheck && 'moved' in dashboardCheck) return closeEarly(ports, run, 'stale', dashboardCheck.moved.message, dashboardCheck.moved);
+  if (dashboardCheck && 'moved' in dashboardCheck)
+    return closeEarly(ports, run, 'stale', dashboardCheck.moved.message, dashboardCheck.moved);
   if (!isRechecking(run)) return requestApproval(ports, run, lines, plan, dashboardCheck?.left);
   const rechecked = await evaluateRecheck(ports, run, plan.document, plan.digest);
   if (rechecked === undefined) return;
@@ -60,10 +66,12 @@ async function requestApproval(
   const q = (run.question?.q ?? 0) + 1;
   // In an unprotected environment the dashboard request authorizes the run. The approval check validates it.
   const needsNoApproval = !wouldWrite(document) || (isDashboardRun(run) && run.protects?.length === 0);
-  const expiresAt = (needsNoApproval ? run.options.ticked?.expiresAt : undefined) ?? ports.clock.now() + (run.expiresMs ?? 0);
+  const expiresAt =
+    (needsNoApproval ? run.options.ticked?.expiresAt : undefined) ?? ports.clock.now() + (run.expiresMs ?? 0);
   const question = { q, digest, expiresAt };
   const step = freedStep(run);
-  const warningUpdate = left === undefined ? {} : { warnings: [...(run.warnings ?? []).filter(({ code }) => code !== left.code), left] };
+  const warningUpdate =
+    left === undefined ? {} : { warnings: [...(run.warnings ?? []).filter(({ code }) => code !== left.code), left] };
   if (needsNoApproval) {
     const honoured = { q, digest, expiresAt, decisions: [], fence: 0, round: run.round };
     await saveRunOrRetry(ports, run, { phase: 'guarding', question, honoured, status: 'open', step, ...warningUpdate });
@@ -73,7 +81,16 @@ async function requestApproval(
   const report = await storeRequestReport(ports, run, question, lines);
   await recordPlanOnDashboard(ports, run, lines);
   const since = new Date(expiresAt).toISOString();
-  const parked = await saveRunOrRetry(ports, run, { phase: 'awaiting', question, execution, status: 'awaiting', since, step, report, ...warningUpdate });
+  const parked = await saveRunOrRetry(ports, run, {
+    phase: 'awaiting',
+    question,
+    execution,
+    status: 'awaiting',
+    since,
+    step,
+    report,
+    ...warningUpdate,
+  });
   if (await publishApprovalRequest(ports, parked)) await enterApprovalState(ports, parked);
 }
 
@@ -83,7 +100,14 @@ async function endFailedPlan(ports: Ports, run: Run, lines: readonly RunLine[]):
   const stops = await readStaleRecords(ports, run.id);
   const managed = await countManagedResources(ports, run);
   const report = ports.redactor.maskJson(
-    buildReport(run, { status: 'failed', lines, inputs: planInputs(ports, lines), managed, finishedAt: iso(ports), stops }),
+    buildReport(run, {
+      status: 'failed',
+      lines,
+      inputs: planInputs(ports, lines),
+      managed,
+      finishedAt: iso(ports),
+      stops,
+    }),
   );
   await publish(ports, run, report);
   await endRun(ports, run, report, await storeReport(ports, report));

@@ -21,13 +21,17 @@ export interface ReadableReceipt {
 export async function findReadableReceipt(objects: Objects, path: string): Promise<ReadableReceipt> {
   const key = latestKey(path);
   const versions = await objects.versions(key);
-  if (versions.length === 0) throw new LockkeeperError({ code: 'NOT_FOUND', message: 'This scope has no receipt to recover from.' });
+  if (versions.length === 0)
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: 'This scope has no receipt to recover from.' });
   const skipped: { version: string; at: string; why: string }[] = [];
   for (const [index, { version, at }] of versions.entries()) {
     const body = (await objects.get(key, version))?.body;
-    const read = body === undefined ? { why: 'The version was deleted while it was being read.' } : parseOrExplain(body);
+    const read =
+      body === undefined ? { why: 'The version was deleted while it was being read.' } : parseOrExplain(body);
     if ('receipt' in read) {
-      const older = await Promise.all(versions.slice(index).map(async (one) => (await objects.get(key, one.version))?.body));
+      const older = await Promise.all(
+        versions.slice(index).map(async (one) => (await objects.get(key, one.version))?.body),
+      );
       const broken = findChainFault(older);
       return { receipt: read.receipt, skipped, ...(broken === undefined ? {} : { broken }) };
     }

@@ -48,17 +48,31 @@ export async function previewLineRecovery(
     if (!ours) foreign.push({ label: entry.label, owner: ownerText(claim) });
   }
   const taken = new Set(foreign.map(({ label }) => label));
-  return { line: line.line, does: 'restore', resources: line.entries.map(({ label }) => label).filter((label) => !taken.has(label)), foreign };
+  return {
+    line: line.line,
+    does: 'restore',
+    resources: line.entries.map(({ label }) => label).filter((label) => !taken.has(label)),
+    foreign,
+  };
 }
 
-export const keptLineOutcome = ({ line, entries }: LedgerLine): Outcome => ({ line, does: 'keep', resources: entries.map(({ label }) => label), foreign: [] });
+export const keptLineOutcome = ({ line, entries }: LedgerLine): Outcome => ({
+  line,
+  does: 'keep',
+  resources: entries.map(({ label }) => label),
+  foreign: [],
+});
 
 /**
  * Restores a missing or damaged ledger line: claims first, then the item (P4). A crash in between leaves claims without entries, which can be
  * taken again. A readable line is current and is never overwritten. Manual steps and one-time actions need no claim.
  * @throws LedgerConflict if the item was written concurrently.
  */
-export async function recoverLine(job: RecoveryContext, line: LedgerLine, found: ItemState<LedgerLine>): Promise<Outcome> {
+export async function recoverLine(
+  job: RecoveryContext,
+  line: LedgerLine,
+  found: ItemState<LedgerLine>,
+): Promise<Outcome> {
   if (found.is === 'there') return previewLineRecovery(job, line, found, job.run);
   const { ports, run, at, tenure, guard } = job;
   const scope = scopeKey(at);
@@ -85,7 +99,13 @@ export async function recoverLine(job: RecoveryContext, line: LedgerLine, found:
 }
 
 /** A protected line whose resource a preview has claimed meanwhile returns as a user, so that the preview cannot delete it (P10). */
-async function isUse({ table }: Ports, entry: Entry, claim: Claim | undefined, scope: string, line: LedgerLine): Promise<boolean> {
+async function isUse(
+  { table }: Ports,
+  entry: Entry,
+  claim: Claim | undefined,
+  scope: string,
+  line: LedgerLine,
+): Promise<boolean> {
   if (entry.use || isUser(claim, { scope, line: line.line })) return true;
   if (!claim || entry.stack || claim.scope === scope) return false;
   const owner = await readLedgerLine(table, claim.scope, claim.line);
@@ -98,7 +118,8 @@ async function recoverUse(ports: Ports, entry: Entry, scope: string, line: Ledge
   for (;;) {
     const claim = await readClaim(ports, entry);
     if (!(await isUse(ports, entry, claim, scope, line))) return false;
-    if (await saveClaim(ports, entry, claim, { ...(claim ?? noOwner), users: [...(claim?.users ?? []), holder] })) return true;
+    if (await saveClaim(ports, entry, claim, { ...(claim ?? noOwner), users: [...(claim?.users ?? []), holder] }))
+      return true;
   }
 }
 
@@ -106,22 +127,40 @@ async function recoverUse(ports: Ports, entry: Entry, scope: string, line: Ledge
 const noOwner: Holder = { scope: 'none', line: 'none' };
 
 /** Restores the head's history, tombstone and successor from a receipt. Open runs and pending events are not in receipts and cannot be restored. */
-export async function recoverHead(job: RecoveryContext, receipt: LatestReceipt, found: ItemState<unknown>): Promise<void> {
+export async function recoverHead(
+  job: RecoveryContext,
+  receipt: LatestReceipt,
+  found: ItemState<unknown>,
+): Promise<void> {
   const { history, kind, run, finishedAt, supersededBy } = receipt;
   if (found.is === 'there') return;
   const { ports, at, tenure, guard } = job;
   const listed = { repo: at.repository, order: `scope#${at.scope}#${at.plan}#${at.environment}`, address: { ...at } };
   const destroyed = receipt.tombstone ?? (kind === 'destroy' ? { run, at: finishedAt } : undefined);
   const tombstone = destroyed ? { tombstone: destroyed } : {};
-  const superseded = supersededBy === undefined ? {} : { supersededBy: { scope: supersededBy, run, round: 0, at: finishedAt, told: true } };
+  const superseded =
+    supersededBy === undefined
+      ? {}
+      : { supersededBy: { scope: supersededBy, run, round: 0, at: finishedAt, told: true } };
   guard.beforeWrite(ports.timing.storeTimeout);
-  await put(job, headKey(scopeKey(at)), { ...listed, format: 1, history, fence: tenure.fence, ...tombstone, ...superseded }, found);
+  await put(
+    job,
+    headKey(scopeKey(at)),
+    { ...listed, format: 1, history, fence: tenure.fence, ...tombstone, ...superseded },
+    found,
+  );
 }
 
-async function put({ ports }: RecoveryContext, key: Key, content: Record<string, unknown>, found: ItemState<unknown>): Promise<void> {
+async function put(
+  { ports }: RecoveryContext,
+  key: Key,
+  content: Record<string, unknown>,
+  found: ItemState<unknown>,
+): Promise<void> {
   const when: Condition = found.is === 'damaged' ? all(present, unchangedSinceRead(found.item)) : absent;
   const { won } = await write(ports, key, (writeId) => ({ put: { ...content, version: writeId } }), when);
   if (!won) throw new LedgerConflict(`${key.sk} was changed concurrently`);
 }
 
-const unchangedSinceRead = ({ writeId }: Item): Condition => (typeof writeId === 'string' ? equal('writeId', writeId) : lacks('writeId'));
+const unchangedSinceRead = ({ writeId }: Item): Condition =>
+  typeof writeId === 'string' ? equal('writeId', writeId) : lacks('writeId');

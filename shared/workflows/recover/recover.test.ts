@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { commitOf, createHarness, type Harness, planOf, repository, scopeOf } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  planOf,
+  repository,
+  scopeOf,
+} from '../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { things } from '../../../test/support/ports/example-op.ts';
 import { step } from '../../adapters/manual/step.ts';
@@ -42,10 +49,12 @@ async function recoverOf(harness: Harness, number: number): Promise<Run> {
   return harness.run(id);
 }
 
-const stored = (harness: Harness, test: (item: Item) => boolean): Item[] => harness.memory.items().filter((item) => item.pk === `SCOPE#${scope}` && test(item));
+const stored = (harness: Harness, test: (item: Item) => boolean): Item[] =>
+  harness.memory.items().filter((item) => item.pk === `SCOPE#${scope}` && test(item));
 
 async function lose(harness: Harness, test: (item: Item) => boolean = () => true): Promise<void> {
-  for (const { pk, sk } of stored(harness, test)) await harness.memory.table.write({ pk, sk }, { delete: true }, { is: 'always' });
+  for (const { pk, sk } of stored(harness, test))
+    await harness.memory.table.write({ pk, sk }, { delete: true }, { is: 'always' });
 }
 
 async function damage(harness: Harness, sk: string, change: object): Promise<void> {
@@ -58,8 +67,11 @@ async function overwriteReceipt(harness: Harness, body: string): Promise<void> {
 }
 
 const held = async (harness: Harness) =>
-  (await readLedger(harness.memory.table, scope)).flatMap(({ line, entries }) => entries.map(({ key }) => `${line} ${key.slice(6)}`));
-const does = async (harness: Harness, run: Run) => (await harness.report(run.id)).recovery?.lines.map((one) => `${one.does} ${one.line}`);
+  (await readLedger(harness.memory.table, scope)).flatMap(({ line, entries }) =>
+    entries.map(({ key }) => `${line} ${key.slice(6)}`),
+  );
+const does = async (harness: Harness, run: Run) =>
+  (await harness.report(run.id)).recovery?.lines.map((one) => `${one.does} ${one.line}`);
 
 describe('a recovery', () => {
   test('defaults to a dry run', async () => {
@@ -88,8 +100,14 @@ describe('a recovery', () => {
     expect(await recover(harness)).toMatchObject({ outcome: 'complete' });
     expect(await held(harness)).toEqual(['a x', 'a y', 'b z']);
     expect((await readLease(harness.world(), scope))?.fence).toBe(fence + 1);
-    expect(await readHead(harness.memory.table, scope)).toMatchObject({ history: [{ sha: commitOf('one') }], fence: fence + 1 });
-    expect(await verifyChain(harness.bucket.objects, path)).toMatchObject({ links: 2, latest: { kind: 'recover', fence: fence + 1 } });
+    expect(await readHead(harness.memory.table, scope)).toMatchObject({
+      history: [{ sha: commitOf('one') }],
+      fence: fence + 1,
+    });
+    expect(await verifyChain(harness.bucket.objects, path)).toMatchObject({
+      links: 2,
+      latest: { kind: 'recover', fence: fence + 1 },
+    });
     expect(consistencyViolations(harness)).toEqual([]);
     const writes = harness.provider.writes.length;
     expect((await harness.release(7, 'one', lines)).outcome).toBe('complete');
@@ -165,9 +183,16 @@ describe('a recovery', () => {
 
   test('fails on a corrupt line that is in no receipt', async () => {
     const harness = await released();
-    await harness.memory.table.write({ pk: `SCOPE#${scope}`, sk: 'LEDGER#q' }, { put: { line: 'q', format: 1, fence: 1 } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: `SCOPE#${scope}`, sk: 'LEDGER#q' },
+      { put: { line: 'q', format: 1, fence: 1 } },
+      { is: 'always' },
+    );
     expect(await does(harness, await recover(harness, {}))).toEqual(['keep a', 'keep b', 'lost q']);
-    expect(await recover(harness)).toMatchObject({ outcome: 'failed', problem: { code: 'RECEIPT_CORRUPT', message: expect.stringContaining('LEDGER#q') } });
+    expect(await recover(harness)).toMatchObject({
+      outcome: 'failed',
+      problem: { code: 'RECEIPT_CORRUPT', message: expect.stringContaining('LEDGER#q') },
+    });
   });
 
   test('reclaims resources and reports those that have a new owner (R1.97, I5)', async () => {
@@ -179,7 +204,11 @@ describe('a recovery', () => {
     await harness.quiet();
     for (const run of [await recover(harness, {}), await recover(harness)]) {
       const [a] = (await harness.report(run.id)).recovery?.lines ?? [];
-      expect(a).toMatchObject({ line: 'a', resources: ['thing y'], foreign: [{ label: 'thing x', owner: expect.stringContaining('line mine of scope') }] });
+      expect(a).toMatchObject({
+        line: 'a',
+        resources: ['thing y'],
+        foreign: [{ label: 'thing x', owner: expect.stringContaining('line mine of scope') }],
+      });
     }
     expect(await held(harness)).toEqual(['a y', 'b z']);
     expect(consistencyViolations(harness)).toEqual([]);
@@ -205,29 +234,47 @@ describe('a recovery', () => {
     await harness.quiet();
     await harness.release(7, 'one', lines);
     for (const _time of ['first', 'second']) {
-      await harness.memory.table.write({ pk: `SCOPE#${scopeOf('branch-feat-7')}`, sk: 'HEAD' }, { delete: true }, { is: 'always' });
+      await harness.memory.table.write(
+        { pk: `SCOPE#${scopeOf('branch-feat-7')}`, sk: 'HEAD' },
+        { delete: true },
+        { is: 'always' },
+      );
       await harness.command({ ...branch, intent: 'recover', options: { busy: 'fail', confirmed: true } });
       await harness.quiet();
     }
-    expect(await readHead(harness.memory.table, scopeOf('branch-feat-7'))).toMatchObject({ supersededBy: { scope: 'pr-7', told: true } });
+    expect(await readHead(harness.memory.table, scopeOf('branch-feat-7'))).toMatchObject({
+      supersededBy: { scope: 'pr-7', told: true },
+    });
   });
 
   test('restores manual steps per scope without claiming them (R1.55)', async () => {
     const harness = createHarness('deployed', { registry: createRegistry([things as Op, step as Op]) });
-    const steps = [{ id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.' }];
+    const steps = [
+      { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.' },
+    ];
     for (const number of [7, 8]) {
       const run = await harness.release(number, `of ${number}`, steps);
       const found = await findStep(harness.world(), scopeOf(number), 'invite');
       if ('done' in found) throw new Error('it was done before');
       const by = { name: 'kim', through: 'github' } as const;
-      await confirmStep(harness.world(), scopeOf(number), found, { by, start: harness.world().ids.fresh(), at: new Date(harness.clock.now()).toISOString() });
+      await confirmStep(harness.world(), scopeOf(number), found, {
+        by,
+        start: harness.world().ids.fresh(),
+        at: new Date(harness.clock.now()).toISOString(),
+      });
       await harness.quiet();
       expect(await harness.run(run.id)).toMatchObject({ outcome: 'complete' });
     }
     for (const number of [7, 8]) {
-      await harness.memory.table.write({ pk: `SCOPE#${scopeOf(number)}`, sk: 'LEDGER#invite' }, { delete: true }, { is: 'always' });
+      await harness.memory.table.write(
+        { pk: `SCOPE#${scopeOf(number)}`, sk: 'LEDGER#invite' },
+        { delete: true },
+        { is: 'always' },
+      );
       const run = await recoverOf(harness, number);
-      expect((await harness.report(run.id)).recovery?.lines).toMatchObject([{ line: 'invite', does: 'restore', resources: [expect.any(String)], foreign: [] }]);
+      expect((await harness.report(run.id)).recovery?.lines).toMatchObject([
+        { line: 'invite', does: 'restore', resources: [expect.any(String)], foreign: [] },
+      ]);
       const again = await harness.release(number, `again ${number}`, steps);
       expect(await harness.statuses(again.id)).toEqual({ invite: 'unchanged' });
     }
@@ -250,21 +297,29 @@ describe('a recovery', () => {
     expect(stored(harness, () => true)).toEqual([]);
   });
 
-  test.each(['before', 'after', 'lost', 'unsent'] as const)('completes after a fault at any call (%s)', async (fate) => {
-    let step = 0;
-    for (; ; step += 1) {
-      const harness = await released();
-      await lose(harness);
-      const id = await harness.command({ ...at, intent: 'recover', options: { busy: 'fail', confirmed: true } });
-      harness.fates.plan(step, fate);
-      await harness.quiet();
-      await harness.sweep();
-      const met = harness.fates.met();
-      if (met === undefined) break;
-      expect([step, met, (await harness.run(id)).outcome, await held(harness)]).toEqual([step, met, 'complete', ['a x', 'a y', 'b z']]);
-      expect((await harness.report(id)).recovery?.lines.map((one) => one.does)).toEqual(['restore', 'restore']);
-      expect(consistencyViolations(harness)).toEqual([]);
-    }
-    expect(step).toBeGreaterThan(25);
-  });
+  test.each(['before', 'after', 'lost', 'unsent'] as const)(
+    'completes after a fault at any call (%s)',
+    async (fate) => {
+      let step = 0;
+      for (; ; step += 1) {
+        const harness = await released();
+        await lose(harness);
+        const id = await harness.command({ ...at, intent: 'recover', options: { busy: 'fail', confirmed: true } });
+        harness.fates.plan(step, fate);
+        await harness.quiet();
+        await harness.sweep();
+        const met = harness.fates.met();
+        if (met === undefined) break;
+        expect([step, met, (await harness.run(id)).outcome, await held(harness)]).toEqual([
+          step,
+          met,
+          'complete',
+          ['a x', 'a y', 'b z'],
+        ]);
+        expect((await harness.report(id)).recovery?.lines.map((one) => one.does)).toEqual(['restore', 'restore']);
+        expect(consistencyViolations(harness)).toEqual([]);
+      }
+      expect(step).toBeGreaterThan(25);
+    },
+  );
 });

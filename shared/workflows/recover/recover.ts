@@ -23,7 +23,13 @@ import { logEvent } from '../../store/runs/run-log.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopePath } from '../../table/keys.ts';
 import { findReadableReceipt, type ReadableReceipt } from './readable-receipt.ts';
-import { keptLineOutcome, previewLineRecovery, type RecoveryContext, recoverHead, recoverLine } from './rebuild-items.ts';
+import {
+  keptLineOutcome,
+  previewLineRecovery,
+  type RecoveryContext,
+  recoverHead,
+  recoverLine,
+} from './rebuild-items.ts';
 import { type Survey, surveyScope } from './survey.ts';
 
 /**
@@ -46,7 +52,11 @@ async function previewRecovery(ports: Ports, run: Run, good: ReadableReceipt): P
   const lines = await inBatches(linesToRecover(good, surviving), (line) =>
     previewLineRecovery({ ports, at: runAddress(run) }, line, surviving.lines.get(line.line) ?? { is: 'gone' }),
   );
-  const recovery: Recovery = { dry: true, ...recoveryOf(good, surviving), lines: [...lines, ...linesNotInReceipt(good, surviving)] };
+  const recovery: Recovery = {
+    dry: true,
+    ...recoveryOf(good, surviving),
+    lines: [...lines, ...linesNotInReceipt(good, surviving)],
+  };
   const report = buildReport(withChainWarning(run, good), {
     status: 'complete',
     lines: [],
@@ -61,28 +71,50 @@ async function rebuild(ports: Ports, run: Run, good: ReadableReceipt): Promise<v
   const scope = runScope(run);
   const { fence } = await surveyScope(ports.table, scope);
   const grant = await grantLease(ports, scope, run.id, { floor: Math.max(good.receipt.fence, fence) });
-  if (!grant.granted) return closeEarly(ports, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.lease));
+  if (!grant.granted)
+    return closeEarly(ports, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.lease));
   const surviving = await surveyScope(ports.table, scope);
   const guard = deadline(ports.clock, run.step?.until ?? 0, grant.tenure.deadline);
   const job: RecoveryContext = { ports, run: run.id, at: runAddress(run), tenure: grant.tenure, guard };
   await recoverHead(job, good.receipt, surviving.head);
   const lines: Recovery['lines'][number][] = [];
-  for (const line of linesToRecover(good, surviving)) lines.push(await recoverLine(job, line, surviving.lines.get(line.line) ?? { is: 'gone' }));
-  const recovery: Recovery = { dry: false, ...recoveryOf(good, surviving), lines: [...lines, ...linesNotInReceipt(good, surviving)] };
+  for (const line of linesToRecover(good, surviving))
+    lines.push(await recoverLine(job, line, surviving.lines.get(line.line) ?? { is: 'gone' }));
+  const recovery: Recovery = {
+    dry: false,
+    ...recoveryOf(good, surviving),
+    lines: [...lines, ...linesNotInReceipt(good, surviving)],
+  };
   await record(ports, run, good, grant.tenure, recovery);
 }
 
 /** Links the recovery's receipt to the newest version, even a damaged one. Throws without a receipt if the ledger is still unreadable. */
-async function record(ports: Ports, run: Run, good: ReadableReceipt, tenure: Tenure, recovery: Recovery): Promise<void> {
+async function record(
+  ports: Ports,
+  run: Run,
+  good: ReadableReceipt,
+  tenure: Tenure,
+  recovery: Recovery,
+): Promise<void> {
   const [scope, path] = [runScope(run), scopePath(runAddress(run))];
   const ledger = ledgerForReceipt(await readLedger(ports.table, scope));
   const head = await readHead(ports.table, scope);
   if (!head) throw new RetryLater('the restored scope head is missing', 1);
   const managed = countManaged(ledger);
   const report = ports.redactor.maskJson(
-    buildReport(withChainWarning(run, good), { status: 'complete', lines: [], managed, finishedAt: iso(ports), recovery }),
+    buildReport(withChainWarning(run, good), {
+      status: 'complete',
+      lines: [],
+      managed,
+      finishedAt: iso(ports),
+      recovery,
+    }),
   );
-  const stored = await storeReceipt(ports, { path, scope, overDamaged: true }, { ...report, fence: tenure.fence, ledger, ...headFieldsOf(head) });
+  const stored = await storeReceipt(
+    ports,
+    { path, scope, overDamaged: true },
+    { ...report, fence: tenure.fence, ledger, ...headFieldsOf(head) },
+  );
   if (stored === 'lost') throw new RetryLater('the lease expired', 1);
   const key = receiptKey(path, run.id, run.round);
   await saveHead(ports, scope, tenure, head, { ...finalizedBy(head, run.id, tenure.fence), receipt: key });
@@ -91,14 +123,26 @@ async function record(ports: Ports, run: Run, good: ReadableReceipt, tenure: Ten
 }
 
 /** Head fields to copy into the receipt, so that a later recovery can restore them. */
-function headFieldsOf({ history, tombstone, supersededBy }: Head): Pick<Receipt, 'history' | 'tombstone' | 'supersededBy'> {
-  return { history, ...(tombstone ? { tombstone } : {}), ...(supersededBy?.told ? { supersededBy: supersededBy.scope } : {}) };
+function headFieldsOf({
+  history,
+  tombstone,
+  supersededBy,
+}: Head): Pick<Receipt, 'history' | 'tombstone' | 'supersededBy'> {
+  return {
+    history,
+    ...(tombstone ? { tombstone } : {}),
+    ...(supersededBy?.told ? { supersededBy: supersededBy.scope } : {}),
+  };
 }
 
 /** Skips lines that were empty in the receipt and have since been deleted. */
-const linesToRecover = ({ receipt }: ReadableReceipt, { lines }: Survey) => receipt.ledger.filter(({ line, entries }) => entries.length > 0 || lines.has(line));
+const linesToRecover = ({ receipt }: ReadableReceipt, { lines }: Survey) =>
+  receipt.ledger.filter(({ line, entries }) => entries.length > 0 || lines.has(line));
 
-const recoveryOf = ({ receipt, skipped }: ReadableReceipt, { head }: Survey): Pick<Recovery, 'from' | 'skipped' | 'head'> => ({
+const recoveryOf = (
+  { receipt, skipped }: ReadableReceipt,
+  { head }: Survey,
+): Pick<Recovery, 'from' | 'skipped' | 'head'> => ({
   from: { run: receipt.run, round: receipt.round, at: receipt.finishedAt, fence: receipt.fence },
   skipped,
   head: head.is === 'there' ? 'keep' : 'restore',
@@ -114,7 +158,8 @@ function linesNotInReceipt({ receipt }: ReadableReceipt, { lines }: Survey): Rec
 }
 
 function withChainWarning(run: Run, { broken }: ReadableReceipt): Run {
-  const warning: Problem[] = broken === undefined ? [] : [{ code: 'RECEIPT_CORRUPT', message: `The receipt chain is broken: ${broken}.` }];
+  const warning: Problem[] =
+    broken === undefined ? [] : [{ code: 'RECEIPT_CORRUPT', message: `The receipt chain is broken: ${broken}.` }];
   return { ...run, kind: 'recover', warnings: [...(run.warnings ?? []), ...warning] };
 }
 

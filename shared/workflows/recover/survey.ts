@@ -5,7 +5,10 @@ import { headOf } from '../../store/ledger/head.ts';
 import { ledgerLineOf } from '../../store/ledger/ledger-line.ts';
 import { headKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
 
-export type ItemState<T> = { readonly is: 'there'; readonly value: T } | { readonly is: 'damaged'; readonly item: Item } | { readonly is: 'gone' };
+export type ItemState<T> =
+  | { readonly is: 'there'; readonly value: T }
+  | { readonly is: 'damaged'; readonly item: Item }
+  | { readonly is: 'gone' };
 
 /** The items of a scope that remain in the table. */
 export interface Survey {

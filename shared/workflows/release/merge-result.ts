@@ -19,7 +19,10 @@ export async function atMergeResult(ports: Ports, run: Run): Promise<Ports | und
   if (typeof result !== 'string') {
     const source = (commit: string): string => (commit === run.commit ? result.commit : commit);
     const file: typeof codeHost.file = (repository, path, commit) => codeHost.file(repository, path, source(commit));
-    return { ...ports, codeHost: { ...codeHost, file, archive: (repository, commit) => codeHost.archive(repository, source(commit)) } };
+    return {
+      ...ports,
+      codeHost: { ...codeHost, file, archive: (repository, commit) => codeHost.archive(repository, source(commit)) },
+    };
   }
   if (result === 'pending' && ports.clock.now() - Date.parse(run.startedAt) < longestWaitMs) {
     await freeStep(ports, run);

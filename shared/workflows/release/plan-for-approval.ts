@@ -69,7 +69,11 @@ export function approvalSettings(
   const slack = slackOf(policy, protects);
   // Keep the first round's lease duration, since the lease may already be held.
   const leaseTtlMs = run.leaseTtlMs ?? environmentPolicy(policy, run.environment).leaseTtlMs;
-  const optional = { ...(approvers && { approvers }), ...(slack && { slack }), ...(leaseTtlMs !== undefined && { leaseTtlMs }) };
+  const optional = {
+    ...(approvers && { approvers }),
+    ...(slack && { slack }),
+    ...(leaseTtlMs !== undefined && { leaseTtlMs }),
+  };
   return {
     protects,
     ...(expires.length > 0 && { expiresMs: Math.min(...expires) }),

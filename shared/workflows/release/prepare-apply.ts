@@ -21,7 +21,15 @@ import type { Ports } from '../../runtime/ports.ts';
 import { dropNotes, ensureHead, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
 import { prefetchForStep } from '../../store/repositories/prefetch.ts';
 import { setRunKind } from '../../store/runs/run-store.ts';
-import { channelKey, freezeKey, ledgerPrefix, linePrefix, runPartition, runSecretsKey, scopePartition } from '../../table/keys.ts';
+import {
+  channelKey,
+  freezeKey,
+  ledgerPrefix,
+  linePrefix,
+  runPartition,
+  runSecretsKey,
+  scopePartition,
+} from '../../table/keys.ts';
 import { readAhead } from '../../table/read-ahead.ts';
 import { takeLeaseEarly } from './early-lease.ts';
 import { prepareForApproval } from './plan-for-approval.ts';
@@ -41,8 +49,14 @@ export async function prepareApply(base: Ports, run: Run): Promise<void> {
   const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded) return;
   const isCurrent = async (): Promise<boolean> =>
-    (await checkBranchState(ports, run)).is === 'apply' && !(await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run))));
-  const moved = await followMoves(ports, run, scopePlans(ports, run, loaded.policy, run.commit, loaded.lines), isCurrent);
+    (await checkBranchState(ports, run)).is === 'apply' &&
+    !(await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run))));
+  const moved = await followMoves(
+    ports,
+    run,
+    scopePlans(ports, run, loaded.policy, run.commit, loaded.lines),
+    isCurrent,
+  );
   if (moved && (await acceptsOptions(ports, moved.run, loaded)))
     await chooseGate(ports, moved.run, { ...loaded, warnings: [...loaded.warnings, ...moved.warnings] }, earlyFence);
 }
@@ -57,7 +71,9 @@ async function chooseGate(ports: Ports, run: Run, loaded: LoadedPlan, earlyFence
   if (protects.length === 0) return applyWithoutApproval(ports, run, loaded, earlyFence);
   // Do not request approval, or supersede other runs, for a commit that the approval check would refuse.
   const outdated = await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run)));
-  await (outdated ? closeEarly(ports, run, outdated.is, outdated.why) : prepareForApproval(ports, run, loaded, protects));
+  await (outdated
+    ? closeEarly(ports, run, outdated.is, outdated.why)
+    : prepareForApproval(ports, run, loaded, protects));
 }
 
 /** Prepares an apply that needs no approval. */
@@ -78,14 +94,23 @@ async function applyWithoutApproval(base: Ports, initial: Run, loaded: LoadedPla
 
   const ports = { ...base, table };
   // This only finds out whether there is another scope to inherit from. The transfer reads it again.
-  const [run, predecessor] = await together([setRunKind(ports, initial, 'apply', held.tookOver), predecessorOf(ports, initial)]);
+  const [run, predecessor] = await together([
+    setRunKind(ports, initial, 'apply', held.tookOver),
+    predecessorOf(ports, initial),
+  ]);
   await takeScope(ports, run, held.tenure, head);
   if (predecessor) await transferOwnership(ports, run, held.tenure);
   const { leaseTtlMs } = leased;
   // The lines need not wait for GitHub: a late start never replaces the run's result on the check.
   await together([
     publishStart(ports, run),
-    prepareLines(ports, run, loaded, { kind: 'apply', warnings: loaded.warnings, ...(leaseTtlMs !== undefined && { leaseTtlMs }) }, held.tenure),
+    prepareLines(
+      ports,
+      run,
+      loaded,
+      { kind: 'apply', warnings: loaded.warnings, ...(leaseTtlMs !== undefined && { leaseTtlMs }) },
+      held.tenure,
+    ),
   ]);
 }
 
@@ -98,7 +123,10 @@ interface ScopeChecks {
 /** The head is created before GitHub is queried, so if the pull request closes afterwards, that event finds the scope and destroys it. */
 async function checkUnderLease(ports: Ports, run: Run, tenure: Tenure, earlyFence?: number): Promise<ScopeChecks> {
   // The freeze has to be read under the lease, but does not depend on the head or on GitHub. If they are slow, it is read again.
-  const [head, table] = await together([ensureHead(ports, runAddress(run), tenure), readAhead(ports, [freezeKey(run.repository.id, run.environment)])]);
+  const [head, table] = await together([
+    ensureHead(ports, runAddress(run), tenure),
+    readAhead(ports, [freezeKey(run.repository.id, run.environment)]),
+  ]);
   if (tenure.fence === earlyFence) return checkScope(ports, run, head, table);
   const verdict = await checkBranchState(ports, run);
   if (verdict.is !== 'apply') return { head, verdict };
@@ -107,7 +135,9 @@ async function checkUnderLease(ports: Ports, run: Run, tenure: Tenure, earlyFenc
 
 async function checkScope(ports: Ports, run: Run, head: Head, table: Ports['table']): Promise<ScopeChecks> {
   const outdated = await checkScopeHistory(ports, run, head);
-  return outdated ? { head, verdict: outdated } : { head, verdict: { is: 'apply' }, freeze: await findBlockingFreeze({ ...ports, table }, run) };
+  return outdated
+    ? { head, verdict: outdated }
+    : { head, verdict: { is: 'apply' }, freeze: await findBlockingFreeze({ ...ports, table }, run) };
 }
 
 /**

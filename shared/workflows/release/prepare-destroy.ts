@@ -17,7 +17,8 @@ import { prepareRemovalForApproval, startRemoval } from './prepare-removal.ts';
 /** A destroy uses only the ledger and writes a tombstone before its first delete (P5). Protected resources require approval. */
 export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> {
   const scope = runScope(initial);
-  if (!(await readHead(ports.table, scope))) return closeEarly(ports, { ...initial, kind: 'destroy' }, 'complete', 'There is nothing to remove.');
+  if (!(await readHead(ports.table, scope)))
+    return closeEarly(ports, { ...initial, kind: 'destroy' }, 'complete', 'There is nothing to remove.');
   const held = await takeLease(ports, initial);
   if (!held) return;
   if ((await checkBranchState(ports, initial)).is !== 'destroy') return restartPrepare(ports, initial);
@@ -28,14 +29,17 @@ export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> 
   if (!followsBranch(initial) && (await endIfFrozen(ports, { ...initial, kind: 'destroy' }))) return;
   const problem = gate.is === 'refused' ? gate.problem : undefined;
   // A closed pull request ends its open runs even if the destroy is refused (P6). A refused manual destroy does not.
-  if (problem && followsBranch(initial)) await supersedeOpenRuns(ports, initial, ((await readHead(ports.table, scope)) as Head).openRuns);
+  if (problem && followsBranch(initial))
+    await supersedeOpenRuns(ports, initial, ((await readHead(ports.table, scope)) as Head).openRuns);
   if (problem) return closeEarly(ports, { ...initial, kind: 'destroy' }, 'failed', problem.message, problem);
 
   const run = await setRunKind(ports, initial, 'destroy', held.tookOver);
   const head = (await readHead(ports.table, scope)) as Head;
   await supersedeOpenRuns(ports, run, head.openRuns);
   await dropNotes(ports, scope, head.notes);
-  await saveHead(ports, scope, held.tenure, head, { tombstone: { run: run.id, at: new Date(ports.clock.now()).toISOString() } });
+  await saveHead(ports, scope, held.tenure, head, {
+    tombstone: { run: run.id, at: new Date(ports.clock.now()).toISOString() },
+  });
   await startRemoval(ports, run, ledger, held.tenure);
 }
 

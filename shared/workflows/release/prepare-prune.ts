@@ -28,7 +28,8 @@ import { prepareRemovalForApproval, selectForRemoval, startRemoval } from './pre
  */
 export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   const scope = runScope(initial);
-  if (!keepsResources(initial) && !(await readHead(ports.table, scope))) return closeEarly(ports, initial, 'complete', 'There is nothing to remove.');
+  if (!keepsResources(initial) && !(await readHead(ports.table, scope)))
+    return closeEarly(ports, initial, 'complete', 'There is nothing to remove.');
   const invalid = keepsResources(initial) ? await invalidTransfer(ports, initial) : undefined;
   if (invalid) return closeEarly(ports, initial, 'failed', invalid.message, invalid);
   if (!initial.options.confirmed) return showOrphans(ports, initial);
@@ -58,7 +59,13 @@ async function showOrphans(ports: Ports, run: Run): Promise<void> {
   const drift = ledger.flatMap((line) => line.entries.filter(isOrphan).map((entry) => orphanDrift(line, entry)));
   const finishedAt = new Date(ports.clock.now()).toISOString();
   const report = ports.redactor.maskJson(
-    buildReport(run, { status: 'complete', lines: [], managed: await countManagedResources(ports, run), finishedAt, drift }),
+    buildReport(run, {
+      status: 'complete',
+      lines: [],
+      managed: await countManagedResources(ports, run),
+      finishedAt,
+      drift,
+    }),
   );
   const key = await storeReport(ports, report);
   await publish(ports, run, report);
@@ -74,7 +81,11 @@ async function invalidTransfer(ports: Pick<Ports, 'table'>, run: Run): Promise<P
     };
   const as = run.options.moveTo?.line;
   if (as !== undefined && !idPattern.test(as))
-    return { code: 'USAGE', message: `${quoted(as)} is not a line id.`, hint: 'Start with a lowercase letter, and use only those, digits, `_` and `-`.' };
+    return {
+      code: 'USAGE',
+      message: `${quoted(as)} is not a line id.`,
+      hint: 'Start with a lowercase letter, and use only those, digits, `_` and `-`.',
+    };
   if (await readHead(ports.table, runScope(run))) return undefined;
   return {
     code: 'USAGE',
@@ -89,14 +100,19 @@ const nothingToRemove = (run: Run, line: string, ledger: readonly LedgerLine[]):
 function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.length > 0).map((one) => one.line);
   const where = lines.length === 0 ? 'This scope manages no resources.' : `Lines with resources: ${listed(lines)}.`;
-  return { code: 'USAGE', message: `Line ${quoted(line)} has no resources. ${where}`, hint: 'Run `lockkeeper show` to list managed resources.' };
+  return {
+    code: 'USAGE',
+    message: `Line ${quoted(line)} has no resources. ${where}`,
+    hint: 'Run `lockkeeper show` to list managed resources.',
+  };
 }
 
 function noOrphans({ options }: Run, line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.some(isOrphan)).map((one) => one.line);
   const where = lines.length === 0 ? 'This scope has no orphans.' : `Lines with orphans: ${listed(lines)}.`;
   const message = `Line ${quoted(line)} has no orphaned resources. ${where}`;
-  if (!ledger.some((one) => one.line === line && one.entries.length > 0)) return { code: 'USAGE', message, hint: 'Run `lockkeeper prune` to list orphans.' };
+  if (!ledger.some((one) => one.line === line && one.entries.length > 0))
+    return { code: 'USAGE', message, hint: 'Run `lockkeeper prune` to list orphans.' };
   // A line removed from the plan file is orphaned only once that plan is applied.
   const hint = `Remove the line from the plan file and run \`lockkeeper apply\`, then \`lockkeeper ${options.forget ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
   return { code: 'USAGE', message, hint };

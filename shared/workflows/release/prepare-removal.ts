@@ -37,8 +37,13 @@ export function selectForRemoval(
   const lines = isPrune && options.only !== undefined ? ledger.filter(({ line }) => line === options.only) : ledger;
   const [removes, restores] = [pruneFilter({ options }), restoredByUndo({ options })];
   return lines
-    .map((line) => (isPrune ? { ...line, entries: line.entries.filter((entry) => removes(entry) || restores(entry)) } : line))
-    .filter(({ entries, told }) => entries.length > 0 || (options.moveTo !== undefined && id !== undefined && told?.run === id));
+    .map((line) =>
+      isPrune ? { ...line, entries: line.entries.filter((entry) => removes(entry) || restores(entry)) } : line,
+    )
+    .filter(
+      ({ entries, told }) =>
+        entries.length > 0 || (options.moveTo !== undefined && id !== undefined && told?.run === id),
+    );
 }
 
 /** Plans a removal that requires approval (P7). Snapshots the ledger that was read under the lease, then releases the lease while approvers decide. */
@@ -66,8 +71,15 @@ export async function planRemoval(
   const entries = selected.flatMap((line) => line.entries);
   const removal = await removalLines(ports, run, ledger, selected, policy);
   const lines = removal.lines.map(({ spec }) => ({ spec, after: [] }));
-  const seen = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(skipSnapshotIfCommitGone);
-  const change = { gated: true, ...approvalSettings(ports, policy, protects, run), ...seen, ...removal.sources } as const;
+  const seen = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(
+    skipSnapshotIfCommitGone,
+  );
+  const change = {
+    gated: true,
+    ...approvalSettings(ports, policy, protects, run),
+    ...seen,
+    ...removal.sources,
+  } as const;
   const entered = await enterPhase(ports, run, { phase: 'planning', lines, change, fence: 0 });
   if (entered) await logEvent(ports, entered, 'prepared', { detail: `${entries.length} resources, approval required` });
 }
@@ -91,7 +103,10 @@ async function removalLines(
   // The redeploy of what an earlier round restored needs credentials too.
   const entries = [...selected, ...ledger.filter((line) => hasRestored(run, line))].flatMap((line) => line.entries);
   await storeRemovalSecrets(ports, run, ledger, entries, stacks.tools);
-  return { lines: await refuseStillDeclared(ports, run, await stacks.give(destroyLines(selected)), selected), sources: stacks.sources };
+  return {
+    lines: await refuseStillDeclared(ports, run, await stacks.give(destroyLines(selected)), selected),
+    sources: stacks.sources,
+  };
 }
 
 /**
@@ -109,7 +124,10 @@ export async function startRemoval(
   const run = initial.options.moveTo ? await moveSelected(ports, initial, selected) : initial;
   if (!run) return false;
   const removal = await removalLines(ports, run, ledger, selected);
-  const lines = removal.lines.map(({ spec, after }) => ({ spec: { ...spec, ...(approved && { approved: approved.get(spec.id) ?? [] }) }, after }));
+  const lines = removal.lines.map(({ spec, after }) => ({
+    spec: { ...spec, ...(approved && { approved: approved.get(spec.id) ?? [] }) },
+    after,
+  }));
   const jobs = withRestoreRedeploys(run, lines, ledger, restoredByUndo(run));
   const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change: removal.sources, fence });
   const detail = `${selected.flatMap((line) => line.entries).length} resources`;

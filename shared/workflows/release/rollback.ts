@@ -25,7 +25,10 @@ export async function needsRollback(ports: Pick<Ports, 'table'>, run: Run): Prom
 }
 
 /** Starts rolling back the changes of all rounds. Returns false if there are none. */
-export async function rollBack(ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>, run: Run): Promise<boolean> {
+export async function rollBack(
+  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
+  run: Run,
+): Promise<boolean> {
   const scope = runScope(run);
   const head = await readHead(ports.table, scope);
   const [made, updated] = [createdByRun(run.id, head), restoredByRollback(run, head)];
@@ -34,14 +37,26 @@ export async function rollBack(ports: BasePorts & Pick<Ports, 'objects' | 'keys'
   const lines = destroyLines(ledger, (line) => line.entries.some(made) || line.entries.some(updated));
   if (lines.length === 0) return false;
   const specs = new Map((await readLinesOfRound(ports.table, run)).map((line) => [line.spec.id, line.spec]));
-  const inPlanOrder = lines.map((line) => ({ ...line, spec: { ...line.spec, order: specs.get(line.spec.id)?.order ?? line.spec.order } }));
-  const entered = await enterPhase(ports, run, { phase: 'rolling-back', lines: withRestoreRedeploys(run, inPlanOrder, ledger, updated), change: {}, fence: 0 });
+  const inPlanOrder = lines.map((line) => ({
+    ...line,
+    spec: { ...line.spec, order: specs.get(line.spec.id)?.order ?? line.spec.order },
+  }));
+  const entered = await enterPhase(ports, run, {
+    phase: 'rolling-back',
+    lines: withRestoreRedeploys(run, inPlanOrder, ledger, updated),
+    change: {},
+    fence: 0,
+  });
   if (entered) await logEvent(ports, entered, 'rolling back', { detail: count(lines.length, 'line') });
   return true;
 }
 
 /** Rollback must not start while a tool job is running. @throws RetryLater until the jobs have stopped. */
-async function stopOwnToolJobs(ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>, run: Run, ledger: readonly LedgerLine[]): Promise<void> {
+async function stopOwnToolJobs(
+  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
+  run: Run,
+  ledger: readonly LedgerLine[],
+): Promise<void> {
   const running = runningToolJobs(run, ledger);
   if (running.length === 0) return;
   const entry = await enterLease(ports, runScope(run), run.id);

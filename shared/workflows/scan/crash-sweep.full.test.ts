@@ -9,7 +9,8 @@ async function first(harness: Harness): Promise<void> {
   harness.provider.edit('a', 'by hand');
 }
 
-const drifted = (harness: Harness) => itemsOf(harness, 'DRIFT#a').map((item) => (item['drifted'] as { key: string }[] | undefined)?.map(({ key }) => key));
+const drifted = (harness: Harness) =>
+  itemsOf(harness, 'DRIFT#a').map((item) => (item['drifted'] as { key: string }[] | undefined)?.map(({ key }) => key));
 
 sweepFaults(
   'with one fault at each call',

@@ -33,8 +33,12 @@ export async function finalizeScan(ports: Ports, run: Run): Promise<void> {
   const orphanDrift = await readOrphanDrift(ports, run, lines);
   const status = roundStatus(run, lines);
   const finishedAt = new Date(ports.clock.now()).toISOString();
-  const report = ports.redactor.maskJson(buildReport(run, { status, lines, inputs: planInputs(ports, lines), managed: 0, finishedAt, drift: orphanDrift }));
-  const findings = (await readFindings(ports, run)) ?? (await storeFindings(ports, await buildFindings(ports, run, lines, finishedAt, report.drift)));
+  const report = ports.redactor.maskJson(
+    buildReport(run, { status, lines, inputs: planInputs(ports, lines), managed: 0, finishedAt, drift: orphanDrift }),
+  );
+  const findings =
+    (await readFindings(ports, run)) ??
+    (await storeFindings(ports, await buildFindings(ports, run, lines, finishedAt, report.drift)));
   await publishFindings(ports, run, findings);
   const key = await storeReport(ports, report);
   await endRun(ports, run, report, key);
@@ -96,11 +100,19 @@ async function buildFindings(
     .map((line) => buildLineFinding({ run, line, known: known.get(line.spec.id), ledger: ledger.get(line.spec.id) }));
   const native = found.filter(({ stack }) => stack === undefined);
   const pending = await storeCheckboxEffects(ports, native, (one) => one.pending === true, true);
-  const drifted = await storeCheckboxEffects(ports, native, (one) => one.drifted !== undefined && one.pending !== true, false);
+  const drifted = await storeCheckboxEffects(
+    ports,
+    native,
+    (one) => one.drifted !== undefined && one.pending !== true,
+    false,
+  );
   const unmatched = isPartial(run)
     ? []
     : unmatchedResourceNames(
-        scannedLines.map(({ spec, result }) => ({ rules: spec.ignores ?? [], seen: result?.scanned?.looked === 'yes' ? result.scanned.resources : undefined })),
+        scannedLines.map(({ spec, result }) => ({
+          rules: spec.ignores ?? [],
+          seen: result?.scanned?.looked === 'yes' ? result.scanned.resources : undefined,
+        })),
       );
   const outside = orphanDrift.filter(({ kind }) => kind === 'unmanaged' || kind === 'orphan');
   return {
@@ -125,7 +137,10 @@ async function storeCheckboxEffects(
   const lines = found
     .map(({ id, resources, ...line }) => ({
       id,
-      effects: [...resources.filter(include).flatMap(({ effect }) => effect ?? []), ...(includeActions ? line.deeds : [])],
+      effects: [
+        ...resources.filter(include).flatMap(({ effect }) => effect ?? []),
+        ...(includeActions ? line.deeds : []),
+      ],
     }))
     .filter(({ effects }) => effects.length > 0);
   const digest = await storeEffects(objects, lines);

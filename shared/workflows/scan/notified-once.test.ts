@@ -6,7 +6,13 @@ import { startScan } from '../../store/scans/start-scan.ts';
 async function start(harness: Harness, slot: string): Promise<void> {
   harness.clock.advance(1_000);
   const plan = { name: 'main', path: planPath };
-  await startScan(harness.world(), { repository, plan, environment: 'preview', commit: commitOf('c1'), scan: { by: 'schedule', slot } });
+  await startScan(harness.world(), {
+    repository,
+    plan,
+    environment: 'preview',
+    commit: commitOf('c1'),
+    scan: { by: 'schedule', slot },
+  });
 }
 
 /** Pauses a scan just before it stores its findings, and runs `meanwhile`. */

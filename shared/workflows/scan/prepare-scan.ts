@@ -24,17 +24,27 @@ export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
   const head = await readHead(ports.table, runScope(run));
   const asOf = run.asOf ?? { fence: head?.settled?.fence ?? 0, at: run.startedAt };
   const loaded = await loadPlanOrEndRun(ports, run, (problem) =>
-    publishScanFailure(ports, { ...run, asOf, ...(run.options.scan?.by === 'person' ? {} : { watched: true }) }, problem),
+    publishScanFailure(
+      ports,
+      { ...run, asOf, ...(run.options.scan?.by === 'person' ? {} : { watched: true }) },
+      problem,
+    ),
   );
   if (!loaded) return;
   const { scan } = run.options;
   const { drift, slack } = environmentPolicy(loaded.policy, run.environment);
   if (scan?.by !== 'person' && !drift.enabled)
-    return closeEarly(ports, run, 'superseded', `The policy on ${run.repository.defaultBranch} no longer enables drift scans for ${run.environment}.`);
+    return closeEarly(
+      ports,
+      run,
+      'superseded',
+      `The policy on ${run.repository.defaultBranch} no longer enables drift scans for ${run.environment}.`,
+    );
   await syncScanSchedules(ports, run.repository, loaded.policy);
   const wanted = scan?.lines ?? configuredLines(loaded.policy, run);
   // Store the selection, so that the findings are treated as partial.
-  if (scan && wanted && !scan.lines) run = await saveRunOrRetry(ports, run, { options: { ...run.options, scan: { ...scan, lines: wanted } } });
+  if (scan && wanted && !scan.lines)
+    run = await saveRunOrRetry(ports, run, { options: { ...run.options, scan: { ...scan, lines: wanted } } });
   const lines = wanted === undefined ? loaded.lines : withDependencies(loaded.lines, wanted);
   const predecessor = (await predecessorOf(ports, run)) ?? (await sourceOfMoves(ports, run, loaded));
   const protects = protectedEnvironments(ports, run, loaded);

@@ -1,6 +1,17 @@
 import { expect, test, vi } from 'vitest';
 import { commitOf, createHarness, planPath, repository, scopeOf } from '../../../test/support/harness/harness.ts';
-import { announced, fire, hour, itemsOf, policyAt, quarter, released, scanItem, scanned, scans } from '../../../test/support/harness/scans.ts';
+import {
+  announced,
+  fire,
+  hour,
+  itemsOf,
+  policyAt,
+  quarter,
+  released,
+  scanItem,
+  scanned,
+  scans,
+} from '../../../test/support/harness/scans.ts';
 import { submitRequest } from '../../intake/dashboard/dashboard.fixture.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import type { Findings } from '../../store/scans/findings.ts';
@@ -29,7 +40,15 @@ test('the first scan starts at the next poll, then once per interval (R2.3)', as
   const harness = createHarness('deployed');
   await released(harness);
   await fire(harness);
-  expect(scans(harness)).toMatchObject([{ outcome: 'complete', kind: 'drift', scope: 'main', environment: 'preview', options: { scan: { by: 'schedule' } } }]);
+  expect(scans(harness)).toMatchObject([
+    {
+      outcome: 'complete',
+      kind: 'drift',
+      scope: 'main',
+      environment: 'preview',
+      options: { scan: { by: 'schedule' } },
+    },
+  ]);
   for (let look = 1; look <= 8; look += 1) {
     harness.clock.advance(quarter);
     await fire(harness);
@@ -87,7 +106,12 @@ test('a scan takes no lease and changes neither ledger nor provider (I4)', async
   harness.provider.edit('a', 'by hand');
   const kept = () =>
     JSON.stringify(
-      harness.memory.items().filter(({ pk, sk }) => pk === scopePartition(scopeOf('main')) && (sk.startsWith(ledgerPrefix) || sk === 'LEASE' || sk === 'HEAD')),
+      harness.memory
+        .items()
+        .filter(
+          ({ pk, sk }) =>
+            pk === scopePartition(scopeOf('main')) && (sk.startsWith(ledgerPrefix) || sk === 'LEASE' || sk === 'HEAD'),
+        ),
     );
   const [before, wrote] = [kept(), harness.provider.writes.length];
   await fire(harness);
@@ -224,7 +248,10 @@ test('with Slack, new drift is one message in the configured channel (I1)', asyn
 
 test('disabled notices are neither sent nor left pending', async () => {
   const harness = createHarness('deployed');
-  await released(harness, 'c1', { ...scanned, environments: { preview: { drift: { enabled: true, schedule: '1h', notify: false } } } });
+  await released(harness, 'c1', {
+    ...scanned,
+    environments: { preview: { drift: { enabled: true, schedule: '1h', notify: false } } },
+  });
   harness.provider.edit('a', 'by hand');
   await fire(harness);
   expect(announced(harness)).toEqual([]);
@@ -235,7 +262,13 @@ test('an older scan that finishes late has no effect', async () => {
   const harness = createHarness('deployed');
   await released(harness);
   const asked = (slot: string) =>
-    ({ repository, plan: { name: 'main', path: planPath }, environment: 'preview', commit: commitOf('c1'), scan: { by: 'person', slot } }) as const;
+    ({
+      repository,
+      plan: { name: 'main', path: planPath },
+      environment: 'preview',
+      commit: commitOf('c1'),
+      scan: { by: 'person', slot },
+    }) as const;
   await startScan(harness.world(), asked('older'));
   harness.clock.advance(1_000);
   const waiting = harness.queues.waiting().map(() => harness.queues.takeAt(0));
@@ -246,7 +279,10 @@ test('an older scan that finishes late has no effect', async () => {
   for (const message of waiting) if (message) harness.queues.deliver(message);
   await harness.quiet();
   expect(itemsOf(harness, 'DRIFT#a')).toMatchObject([{ run: scans(harness)[1]?.id, drifted: [{ key: 'thing:a' }] }]);
-  expect(found(harness, scans(harness)[0]?.id).lines[0]).toMatchObject({ looked: 'busy', resources: [{ key: 'thing:a', drifted: 'changed' }] });
+  expect(found(harness, scans(harness)[0]?.id).lines[0]).toMatchObject({
+    looked: 'busy',
+    resources: [{ key: 'thing:a', drifted: 'changed' }],
+  });
 });
 
 test('only a full scan forgets drift of removed lines', async () => {
@@ -277,12 +313,22 @@ test('overdue scans count towards the alarm after three intervals', async () => 
   await released(harness);
   await fire(harness);
   harness.clock.advance(3 * hour - 60_000);
-  expect(await queueDueScans({ ...harness.world(), queues: { ...harness.world().queues, control: async () => undefined } }, harness.clock.now())).toEqual({
+  expect(
+    await queueDueScans(
+      { ...harness.world(), queues: { ...harness.world().queues, control: async () => undefined } },
+      harness.clock.now(),
+    ),
+  ).toEqual({
     scans: 1,
     scansOverdue: 0,
   });
   harness.clock.advance(quarter);
-  expect(await queueDueScans({ ...harness.world(), queues: { ...harness.world().queues, control: async () => undefined } }, harness.clock.now())).toEqual({
+  expect(
+    await queueDueScans(
+      { ...harness.world(), queues: { ...harness.world().queues, control: async () => undefined } },
+      harness.clock.now(),
+    ),
+  ).toEqual({
     scans: 1,
     scansOverdue: 1,
   });

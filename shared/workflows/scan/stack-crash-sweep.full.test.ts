@@ -2,7 +2,16 @@
 import { expect } from 'vitest';
 import { runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import { commitOf, type Harness } from '../../../test/support/harness/harness.ts';
-import { announced, fire, hour, itemsOf, policyAt, quarter, scanned, scans } from '../../../test/support/harness/scans.ts';
+import {
+  announced,
+  fire,
+  hour,
+  itemsOf,
+  policyAt,
+  quarter,
+  scanned,
+  scans,
+} from '../../../test/support/harness/scans.ts';
 import { type StackHarness, stackLine, stacksOn, withRoot } from '../../../test/support/harness/stacks.ts';
 
 const benches = new WeakMap<Harness, StackHarness>();
@@ -18,7 +27,10 @@ async function first(harness: Harness): Promise<void> {
   stacks(harness).state().live.set('thing.a', 'by hand');
 }
 
-const drifted = (harness: Harness) => itemsOf(harness, 'DRIFT#net').map((item) => (item['drifted'] as { key: string }[] | undefined)?.map(({ key }) => key));
+const drifted = (harness: Harness) =>
+  itemsOf(harness, 'DRIFT#net').map((item) =>
+    (item['drifted'] as { key: string }[] | undefined)?.map(({ key }) => key),
+  );
 
 sweepFaults(
   'with one fault at each call',

@@ -5,7 +5,10 @@ import { commitOf, createHarness, type Harness, mona } from '../../../test/suppo
 const canary = 'c4nary-of-a-secret-that-nobody-opens';
 
 /** An installation with read-only credentials and no preview environments. */
-function harness(production: object = { read_credentials: { EXAMPLE_TOKEN: 'READ_TOKEN' } }): { made: Harness; asked: () => string[] } {
+function harness(production: object = { read_credentials: { EXAMPLE_TOKEN: 'READ_TOKEN' } }): {
+  made: Harness;
+  asked: () => string[];
+} {
   const made = createHarness('deployed');
   putPolicy(made, JSON.stringify({ version: 1, events: { pull_request: [] }, environments: { production } }));
   made.secrets.set('READ_TOKEN', 'token-that-can-only-read').set('CANARY', canary);
@@ -19,7 +22,8 @@ async function opened(made: Harness, changes: readonly object[], more: object = 
   await made.quiet();
 }
 
-const checkOf = (made: Harness, name = 'lockkeeper / production after merge') => made.code.checks.get(`${commitOf('one')} ${name}`);
+const checkOf = (made: Harness, name = 'lockkeeper / production after merge') =>
+  made.code.checks.get(`${commitOf('one')} ${name}`);
 
 test('the after-merge preview uses read-only credentials and reads no secrets (I1, I4)', async () => {
   const { made, asked } = harness();
@@ -81,10 +85,18 @@ test('lines are listed without a run until policy allows planning them (I1, I4)'
   const later = checkOf(made);
   expect(later).toMatchObject({ conclusion: 'neutral', title: '1 line planned after merge', actions: [] });
   expect(later?.text).toMatch(/`a`: planned after merge .*read-only credential for EXAMPLE_TOKEN/);
-  expect([asked(), made.provider.calls, made.memory.items().filter((item) => item['item'] === 'run')]).toEqual([[], [], []]);
+  expect([asked(), made.provider.calls, made.memory.items().filter((item) => item['item'] === 'run')]).toEqual([
+    [],
+    [],
+    [],
+  ]);
   putPolicy(
     made,
-    JSON.stringify({ version: 1, events: { pull_request: [] }, environments: { production: { read_credentials: { EXAMPLE_TOKEN: 'READ_TOKEN' } } } }),
+    JSON.stringify({
+      version: 1,
+      events: { pull_request: [] },
+      environments: { production: { read_credentials: { EXAMPLE_TOKEN: 'READ_TOKEN' } } },
+    }),
   );
   const check = { sha: commitOf('one'), externalId: String(later?.externalId) };
   await made.happens({ format: 2, event: 'check_run', action: 'rerequested', ...mona, check });

@@ -114,30 +114,36 @@ describe('lines run by dependency, in whatever order the queue delivers', () => 
 
   test('a chain of forty, each queued by the one before it', async () => {
     const harness = createHarness();
-    const lines = Array.from({ length: 40 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: at === 0 ? '1' : { from: `l${at - 1}.id` } } }));
+    const lines = Array.from({ length: 40 }, (_, at) => ({
+      id: `l${at}`,
+      things: { [`t${at}`]: at === 0 ? '1' : { from: `l${at - 1}.id` } },
+    }));
     expect((await harness.release(7, 'one', lines)).outcome).toBe('complete');
     expect(harness.provider.writes.map((one) => one.name)).toEqual(lines.map((_, at) => `t${at}`));
   });
 });
 
 describe('every message may arrive twice (I10)', () => {
-  test.each(Array.from({ length: 10 }, (_, seed) => seed))('each one delivered again at once, shuffled %i', async (seed) => {
-    const harness = createHarness();
-    harness.pull(7, 'one', diamond);
-    const id = await harness.event('opened', 7, 'one');
-    const pick = shuffled(seed);
-    for (let next = harness.queues.nextAt(); next !== undefined; next = harness.queues.nextAt()) {
-      if (next > harness.clock.now()) harness.clock.set(next);
-      const ready = harness.queues.waiting().filter((one) => one.at <= harness.clock.now()).length;
-      const message = harness.queues.takeAt(pick(ready));
-      if (!message) break;
-      await Promise.all([harness.deliver(message), harness.deliver({ ...message })]);
-      if (harness.queues.sent.length > 2_000) throw new Error('duplicates breed messages without end');
-    }
-    expect((await harness.run(id)).outcome).toBe('complete');
-    expect(harness.provider.writes).toHaveLength(4);
-    expect(consistencyViolations(harness)).toEqual([]);
-  });
+  test.each(Array.from({ length: 10 }, (_, seed) => seed))(
+    'each one delivered again at once, shuffled %i',
+    async (seed) => {
+      const harness = createHarness();
+      harness.pull(7, 'one', diamond);
+      const id = await harness.event('opened', 7, 'one');
+      const pick = shuffled(seed);
+      for (let next = harness.queues.nextAt(); next !== undefined; next = harness.queues.nextAt()) {
+        if (next > harness.clock.now()) harness.clock.set(next);
+        const ready = harness.queues.waiting().filter((one) => one.at <= harness.clock.now()).length;
+        const message = harness.queues.takeAt(pick(ready));
+        if (!message) break;
+        await Promise.all([harness.deliver(message), harness.deliver({ ...message })]);
+        if (harness.queues.sent.length > 2_000) throw new Error('duplicates breed messages without end');
+      }
+      expect((await harness.run(id)).outcome).toBe('complete');
+      expect(harness.provider.writes).toHaveLength(4);
+      expect(consistencyViolations(harness)).toEqual([]);
+    },
+  );
 
   test('every message ever sent, replayed when all is done, changes nothing', async () => {
     const harness = createHarness();
@@ -158,13 +164,20 @@ test('a plan writes nothing to a provider and nothing of the scope (I4, R1.41)',
   const before = harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'));
   const writes = harness.provider.writes.length;
   harness.pull(7, 'two', [...chain.slice(0, 2), { id: 'd', things: { d: { from: 'a.id' } } }]);
-  const { commit } = await harness.run(await harness.command({ commit: 'two', intent: 'plan', scope: 'pr-7', pullRequest: 7 }));
+  const { commit } = await harness.run(
+    await harness.command({ commit: 'two', intent: 'plan', scope: 'pr-7', pullRequest: 7 }),
+  );
   await harness.quiet();
   expect(commit).toBeDefined();
   const plans = harness.bucket.keys().filter((key) => key.startsWith('runs/'));
-  expect(JSON.parse(harness.bucket.bodies(plans.at(-1) as string)[0] as string)).toMatchObject({ kind: 'plan', status: 'complete' });
+  expect(JSON.parse(harness.bucket.bodies(plans.at(-1) as string)[0] as string)).toMatchObject({
+    kind: 'plan',
+    status: 'complete',
+  });
   expect(harness.provider.writes.length).toBe(writes);
-  expect(harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'))).toEqual(before);
+  expect(harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'))).toEqual(
+    before,
+  );
 });
 
 test('a run with a production line requests approval before taking the lease (I7, R1.25, R1.26)', async () => {

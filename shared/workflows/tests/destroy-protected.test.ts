@@ -4,7 +4,8 @@ import { createHarness, type Harness, repository } from '../../../test/support/h
 import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import type { Run } from '../../model/run/run.ts';
 
-const policy = (isProtected: boolean) => JSON.stringify({ version: 1, environments: { staging: { protected: isProtected } } });
+const policy = (isProtected: boolean) =>
+  JSON.stringify({ version: 1, environments: { staging: { protected: isProtected } } });
 const broken = '{ "version": 1, "environments": { "staging": { "protected": "yes" } } }';
 const writing = (environment: string) => [
   { id: 'a', things: { x: '1' } },
@@ -110,11 +111,28 @@ describe('resources stay protected after their line moves to another environment
 
   test('a resource that was never created there adds no protection (I8)', async () => {
     const harness = createHarness();
-    const begun = { line: 'a', adapter: 'example', op: 'things', needs: [], entries: [], writes: 'production', wrote: ['staging'], protected: true };
+    const begun = {
+      line: 'a',
+      adapter: 'example',
+      op: 'things',
+      needs: [],
+      entries: [],
+      writes: 'production',
+      wrote: ['staging'],
+      protected: true,
+    };
     const item = { ...begun, format: 1, version: 'of a run that died', fence: 0, lastRun: 'one' };
-    await harness.memory.table.write({ pk: `SCOPE#${repository.id}#main#preview#pr-7`, sk: 'LEDGER#a' }, { put: item }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: `SCOPE#${repository.id}#main#preview#pr-7`, sk: 'LEDGER#a' },
+      { put: item },
+      { is: 'always' },
+    );
     await released(harness, [{ ...elsewhere, environment: 'preview' }]);
-    expect(harness.memory.items().find((item) => item.sk === 'LEDGER#a')).toMatchObject({ writes: 'preview', wrote: [], protected: false });
+    expect(harness.memory.items().find((item) => item.sk === 'LEDGER#a')).toMatchObject({
+      writes: 'preview',
+      wrote: [],
+      protected: false,
+    });
     expect((await harness.close(7, 'one')).outcome).toBe('complete');
     expect(harness.provider.names()).toEqual([]);
   });
@@ -136,7 +154,10 @@ describe('a destroy with an invalid policy', () => {
     await released(harness, writing('staging'));
     putPolicy(harness, broken);
     const run = await harness.close(7, 'one');
-    expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED', message: expect.stringContaining('lockkeeper.yaml') } });
+    expect(run).toMatchObject({
+      outcome: 'failed',
+      problem: { code: 'ENV_NOT_APPROVED', message: expect.stringContaining('lockkeeper.yaml') },
+    });
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
     putPolicy(harness, policy(false));
     await harness.sweep(16);

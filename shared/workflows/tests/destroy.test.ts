@@ -10,7 +10,8 @@ const chain = [
   { id: 'c', things: { c: { from: 'b.id' } } },
 ];
 const refused = new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'The provider refuses this.' });
-const deleted = (harness: ReturnType<typeof createHarness>) => harness.provider.writes.filter((one) => one.method === 'DELETE').map((one) => one.name);
+const deleted = (harness: ReturnType<typeof createHarness>) =>
+  harness.provider.writes.filter((one) => one.method === 'DELETE').map((one) => one.name);
 
 describe('a destroy', () => {
   test('deletes dependents first, and the newest resource of a line first (R1.66, R1.67)', async () => {
@@ -25,7 +26,12 @@ describe('a destroy', () => {
     await harness.release(7, 'one', chain, { providers: { example: { place: 'there' } } });
     expect(harness.provider.names()).toHaveLength(3);
     const pull = harness.code.pulls.get(7);
-    if (pull) harness.code.pulls.set(7, { ...pull, open: false, head: { ...pull.head, sha: commitOf('a commit without a plan') } });
+    if (pull)
+      harness.code.pulls.set(7, {
+        ...pull,
+        open: false,
+        head: { ...pull.head, sha: commitOf('a commit without a plan') },
+      });
     const id = await harness.event('closed', 7, 'a commit without a plan');
     await harness.quiet();
     expect((await harness.run(id)).outcome).toBe('complete');
@@ -71,7 +77,9 @@ describe('a destroy', () => {
     harness.provider.edit('b', 'edited by hand');
     const run = await harness.close(7, 'one');
     expect(harness.provider.names()).toEqual([]);
-    expect((await harness.report(run.id)).lines.find((line) => line.id === 'b')?.notes).toMatchObject({ changedOutside: 'thing b' });
+    expect((await harness.report(run.id)).lines.find((line) => line.id === 'b')?.notes).toMatchObject({
+      changedOutside: 'thing b',
+    });
   });
 
   test('succeeds if the resources are already gone', async () => {

@@ -9,8 +9,10 @@ const chain = [
   { id: 'b', things: { b: { from: 'a.id' } } },
   { id: 'c', things: { c: { from: 'b.id' } } },
 ];
-const posting = (name: string) => (call: { method: string; name?: string }) => call.method === 'POST' && call.name === name;
-const deleting = (name: string) => (call: { method: string; name?: string }) => call.method === 'DELETE' && call.name === name;
+const posting = (name: string) => (call: { method: string; name?: string }) =>
+  call.method === 'POST' && call.name === name;
+const deleting = (name: string) => (call: { method: string; name?: string }) =>
+  call.method === 'DELETE' && call.name === name;
 
 describe('a line that fails', () => {
   test('rolls back the creates of its run, newest first (I2, R1.57, R1.59)', async () => {
@@ -19,7 +21,12 @@ describe('a line that fails', () => {
     const run = await harness.release(7, 'one', chain);
     expect(run.outcome).toBe('failed');
     expect(await harness.statuses(run.id)).toEqual({ a: 'rolled_back', b: 'rolled_back', c: 'failed' });
-    expect(harness.provider.writes.map((one) => `${one.method} ${one.name}`)).toEqual(['POST a', 'POST b', 'DELETE b', 'DELETE a']);
+    expect(harness.provider.writes.map((one) => `${one.method} ${one.name}`)).toEqual([
+      'POST a',
+      'POST b',
+      'DELETE b',
+      'DELETE a',
+    ]);
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
@@ -109,7 +116,11 @@ describe('a rollback that fails', () => {
     const harness = createHarness();
     harness.provider.faults.fail(posting('c'), refused);
     harness.provider.faults.fail(posting('e'), refused);
-    const run = await harness.release(7, 'one', [...chain, { id: 'd', things: { d: '1' } }, { id: 'e', things: { e: '1' } }]);
+    const run = await harness.release(7, 'one', [
+      ...chain,
+      { id: 'd', things: { d: '1' } },
+      { id: 'e', things: { e: '1' } },
+    ]);
     expect(run.outcome).toBe('failed');
     expect(harness.provider.names()).toEqual([]);
   });
@@ -117,7 +128,11 @@ describe('a rollback that fails', () => {
 
 describe('a provider retry delay during rollback', () => {
   const pauseOf = (harness: ReturnType<typeof createHarness>, seconds: number) =>
-    new LockkeeperError({ code: 'PROVIDER_AGAIN', message: 'later', details: { at: harness.clock.now() + seconds * 1000 } });
+    new LockkeeperError({
+      code: 'PROVIDER_AGAIN',
+      message: 'later',
+      details: { at: harness.clock.now() + seconds * 1000 },
+    });
 
   test('is respected if it is short', async () => {
     const harness = createHarness();

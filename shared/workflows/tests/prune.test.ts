@@ -30,7 +30,8 @@ async function prune(harness: Harness, options: Partial<RunOptions> = {}) {
 }
 
 const there = (harness: Harness) => harness.provider.names().map((name) => name[0]);
-const deleted = (harness: Harness) => harness.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name);
+const deleted = (harness: Harness) =>
+  harness.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name);
 
 describe('a prune', () => {
   test('removes only orphans, dependents first (R0.6, R1.67)', async () => {
@@ -49,7 +50,11 @@ describe('a prune', () => {
     const before = harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#'));
     const id = await harness.command({ ...at, intent: 'prune', options: { busy: 'wait' } });
     await harness.quiet();
-    expect((await harness.report(id)).drift.map(({ line, resource }) => `${line} ${resource.label}`)).toEqual(['a thing y', 'b thing z', 'c thing w']);
+    expect((await harness.report(id)).drift.map(({ line, resource }) => `${line} ${resource.label}`)).toEqual([
+      'a thing y',
+      'b thing z',
+      'c thing w',
+    ]);
     expect(there(harness)).toEqual(['w', 'x', 'y', 'z']);
     expect(harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#'))).toEqual(before);
     expect([...harness.code.comments.values()].some((body) => body.includes('Would remove 3 orphans'))).toBe(true);
@@ -64,7 +69,13 @@ describe('a prune', () => {
     harness.code.people.set('mona', 'write');
     const [, word] = /prune ?(.*)$/.exec(text) ?? [];
     const prune = word === '' ? {} : word === '--all' ? ({ all: true } as const) : { line: word as string };
-    await harness.happens({ format: 3, event: 'issue_comment', action: 'created', ...mona, comment: { pullRequest: 7, prune } });
+    await harness.happens({
+      format: 3,
+      event: 'issue_comment',
+      action: 'created',
+      ...mona,
+      comment: { pullRequest: 7, prune },
+    });
     await harness.quiet();
     expect(there(harness)).toEqual(expected);
   });
@@ -79,7 +90,10 @@ describe('a prune', () => {
   test('of a line without orphans is refused and lists the lines that have some', async () => {
     const harness = await withOrphans();
     const run = await prune(harness, { only: 'nope' });
-    expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'USAGE', message: expect.stringContaining('`a`, `b` and `c`') } });
+    expect(run).toMatchObject({
+      outcome: 'failed',
+      problem: { code: 'USAGE', message: expect.stringContaining('`a`, `b` and `c`') },
+    });
     expect(there(harness)).toEqual(['w', 'x', 'y', 'z']);
   });
 
@@ -113,7 +127,11 @@ describe('a prune', () => {
     expect(run).toMatchObject({ outcome: 'failed' });
     expect(run.resumeAt).toBeUndefined();
     expect(there(harness)).toEqual(['x', 'y']);
-    expect((await readLedger(harness.memory.table, scopeOf(7))).flatMap(({ entries }) => entries).map(({ key, orphan }) => [key, orphan])).toEqual([
+    expect(
+      (await readLedger(harness.memory.table, scopeOf(7)))
+        .flatMap(({ entries }) => entries)
+        .map(({ key, orphan }) => [key, orphan]),
+    ).toEqual([
       ['thing:x', undefined],
       ['thing:y', true],
     ]);
@@ -123,7 +141,11 @@ describe('a prune', () => {
   test('requires approval in a protected environment (I7)', async () => {
     const harness = await withOrphans();
     harness.code.tips.set('main', '9'.repeat(40));
-    harness.code.commit('9'.repeat(40), 'lockkeeper.yaml', 'version: 1\nenvironments: { preview: { protected: true } }\n');
+    harness.code.commit(
+      '9'.repeat(40),
+      'lockkeeper.yaml',
+      'version: 1\nenvironments: { preview: { protected: true } }\n',
+    );
     const run = await prune(harness);
     expect(run).toMatchObject({ phase: 'awaiting', kind: 'prune', protects: ['preview'] });
     expect(there(harness)).toEqual(['w', 'x', 'y', 'z']);
@@ -137,7 +159,9 @@ describe('a prune', () => {
     await prune(harness);
     for (const [name, body] of comments) expect(harness.code.comments.get(name)).toBe(body);
     expect(harness.code.checks).toEqual(checks);
-    expect([...harness.code.comments].find(([name]) => name.includes('lockkeeper pruned'))?.[1]).toContain('Orphans of 3 lines removed');
+    expect([...harness.code.comments].find(([name]) => name.includes('lockkeeper pruned'))?.[1]).toContain(
+      'Orphans of 3 lines removed',
+    );
   });
 });
 

@@ -26,7 +26,9 @@ async function hoursPass(harness: Harness, hours: number): Promise<void> {
 sweepFaults(
   'wherever one fault falls (P2, R4.43)',
   {
-    async 'people are reminded at half and at nine tenths of the time, each once, and the last answer still counts'(harness) {
+    async 'people are reminded at half and at nine tenths of the time, each once, and the last answer still counts'(
+      harness,
+    ) {
       await hoursPass(harness, 12.5);
       expect(threadReplies(harness)).toEqual([expect.stringContaining('Still waiting for approval')]);
       await hoursPass(harness, 9.3);

@@ -18,7 +18,9 @@ function harness(): Harness {
 
 /** Everything stored, sent or shown outside the provider. */
 function everywhere(made: Harness): string {
-  const items = made.memory.writes.map((one) => JSON.stringify(one, (_key, field: unknown) => (field instanceof Set ? [...field] : field)));
+  const items = made.memory.writes.map((one) =>
+    JSON.stringify(one, (_key, field: unknown) => (field instanceof Set ? [...field] : field)),
+  );
   const objects = made.bucket.keys().flatMap((key) => made.bucket.bodies(key));
   const shown = [...made.code.comments.values(), JSON.stringify([...made.code.checks.values()])];
   return [...items, ...objects, JSON.stringify(made.queues.sent), JSON.stringify(made.logged), ...shown].join('\n');
@@ -36,7 +38,11 @@ describe('a secret of the plan', () => {
 
   test('is masked when a provider echoes it (I1, R1.72) [SEC-52]', async () => {
     const made = harness();
-    const echo = new LockkeeperError({ code: 'PROVIDER_INVALID', message: `bad value ${value}`, details: { sent: value } });
+    const echo = new LockkeeperError({
+      code: 'PROVIDER_INVALID',
+      message: `bad value ${value}`,
+      details: { sent: value },
+    });
     made.provider.faults.fail((call) => call.method === 'POST', echo);
     const run = await made.release(7, 'one', lines);
     expect((await made.report(run.id)).lines[0]?.problem?.message).toContain('bad value');
@@ -47,7 +53,9 @@ describe('a secret of the plan', () => {
     const made = createHarness();
     made.secrets.set('DATABASE_URL', 'abc');
     const run = await made.release(7, 'one', lines);
-    expect((await made.report(run.id)).warnings).toMatchObject([{ code: 'SECRET_SHORT', message: expect.stringContaining('DATABASE_URL') }]);
+    expect((await made.report(run.id)).warnings).toMatchObject([
+      { code: 'SECRET_SHORT', message: expect.stringContaining('DATABASE_URL') },
+    ]);
   });
 
   test('is shown by its reference, never by its value (R1.34, R1.106, R1.107)', async () => {
@@ -61,16 +69,25 @@ describe('a secret of the plan', () => {
 
   test('that cannot be resolved blocks its line, saying why, and the run undoes the rest (R1.32)', async () => {
     const made = createHarness();
-    const run = await made.release(7, 'one', [{ id: 'z', things: { z: '1' } }, { ...lines[0], depends_on: ['z'] }, ...lines.slice(1)]);
+    const run = await made.release(7, 'one', [
+      { id: 'z', things: { z: '1' } },
+      { ...lines[0], depends_on: ['z'] },
+      ...lines.slice(1),
+    ]);
     const report = await made.report(run.id);
     expect(report.lines.map((line) => line.status)).toEqual(['rolled_back', 'blocked', 'skipped']);
-    expect(report.lines[1]?.problem).toMatchObject({ code: 'SECRET_UNRESOLVED', message: expect.stringContaining('DATABASE_URL') });
+    expect(report.lines[1]?.problem).toMatchObject({
+      code: 'SECRET_UNRESOLVED',
+      message: expect.stringContaining('DATABASE_URL'),
+    });
     expect(consistencyViolations(made)).toEqual([]);
   });
 
   test('in the name of a resource is refused before the create (I1) [SEC-21]', async () => {
     const made = harness();
-    const run = await made.release(7, 'one', [{ id: 'a', prefix: { secret: 'env://DATABASE_URL' }, things: { x: '1' } }]);
+    const run = await made.release(7, 'one', [
+      { id: 'a', prefix: { secret: 'env://DATABASE_URL' }, things: { x: '1' } },
+    ]);
     expect((await made.report(run.id)).lines[0]?.problem?.code).toBe('SECRET_IN_IDENTITY');
     expect(made.provider.writes).toEqual([]);
     expect(everywhere(made)).not.toContain(value);
@@ -82,7 +99,10 @@ describe('a secret in an unmarked provider field', () => {
     const made = harness();
     const run = await made.release(7, 'one', [lines[0] as object, { id: 'b', things: { b: { from: 'a.value' } } }]);
     const [a, b] = (await made.report(run.id)).lines;
-    expect(a).toMatchObject({ outputs: { value: null }, notes: { withheld_outputs: expect.stringContaining('value') } });
+    expect(a).toMatchObject({
+      outputs: { value: null },
+      notes: { withheld_outputs: expect.stringContaining('value') },
+    });
     expect(b?.changes[0]?.fields).toMatchObject([{ after: { state: 'sensitive', ref: 'a.value' } }]);
     expect(made.provider.find('b')?.value).toBe(value);
     expect(everywhere(made)).not.toContain(value);
@@ -93,11 +113,16 @@ describe('a secret in an unmarked provider field', () => {
     made.secrets.set('DATABASE_URL', 'id-1');
     const [a] = lines as object[];
     const run = await made.release(7, 'one', [a as object]);
-    expect((await made.report(run.id)).lines[0]).toMatchObject({ status: 'applied', notes: { withheld_ids: expect.stringContaining('the id of thing:a') } });
+    expect((await made.report(run.id)).lines[0]).toMatchObject({
+      status: 'applied',
+      notes: { withheld_ids: expect.stringContaining('the id of thing:a') },
+    });
     expect(made.memory.items().some((item) => JSON.stringify(item['entries'] ?? '').includes('id-1'))).toBe(false);
 
     expect(await made.statuses((await made.release(7, 'two', [a as object])).id)).toEqual({ a: 'unchanged' });
-    expect(await made.statuses((await made.release(7, 'three', [{ id: 'a', things: { a: 'another value' } }])).id)).toEqual({ a: 'applied' });
+    expect(
+      await made.statuses((await made.release(7, 'three', [{ id: 'a', things: { a: 'another value' } }])).id),
+    ).toEqual({ a: 'applied' });
     await made.close(7, 'three');
     expect(made.provider.names()).toEqual([]);
   });
@@ -106,8 +131,12 @@ describe('a secret in an unmarked provider field', () => {
 test('a secret that is resolved again is stored only as a fingerprint (I1)', async () => {
   const made = harness();
   await made.release(7, 'one', lines);
-  const [entry] = made.memory.items().flatMap((item) => (item.sk === 'LEDGER#a' ? (item['entries'] as { secretFingerprints?: object }[]) : []));
-  expect(entry?.secretFingerprints).toEqual({ 'env://DATABASE_URL': { key: expect.any(String), mac: expect.stringMatching(/^[0-9a-f]{64}$/) } });
+  const [entry] = made.memory
+    .items()
+    .flatMap((item) => (item.sk === 'LEDGER#a' ? (item['entries'] as { secretFingerprints?: object }[]) : []));
+  expect(entry?.secretFingerprints).toEqual({
+    'env://DATABASE_URL': { key: expect.any(String), mac: expect.stringMatching(/^[0-9a-f]{64}$/) },
+  });
 });
 
 describe('the encrypted data of a run', () => {

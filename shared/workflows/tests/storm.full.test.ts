@@ -84,7 +84,9 @@ test.each(Array.from({ length: seeds }, (_, at) => first + at))(
   'under random faults (seed %i), runs end, the ledger matches the provider and closing removes everything (I2, I6, I8, I9, I11)',
   async (seed) => {
     const harness = await storm(seed);
-    const half = consistencyViolations(harness, ['taken']).filter((one) => !one.endsWith('in the ledger and not at the provider'));
+    const half = consistencyViolations(harness, ['taken']).filter(
+      (one) => !one.endsWith('in the ledger and not at the provider'),
+    );
     expect(half).toEqual([]);
     const pull = harness.code.pulls.get(7);
     if (!pull) return;

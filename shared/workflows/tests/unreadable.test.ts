@@ -25,7 +25,8 @@ async function prepared(): Promise<Harness> {
 
 const set = (sk: string, change: object) => (harness: Harness) =>
   harness.memory.table.write({ pk: `SCOPE#${scope}`, sk }, { set: { ...change } }, { is: 'always' });
-const gone = (sk: string) => (harness: Harness) => harness.memory.table.write({ pk: `SCOPE#${scope}`, sk }, { delete: true }, { is: 'always' });
+const gone = (sk: string) => (harness: Harness) =>
+  harness.memory.table.write({ pk: `SCOPE#${scope}`, sk }, { delete: true }, { is: 'always' });
 const claim = (change: object) => async (harness: Harness) => {
   for (const key of ['thing:x', 'thing:y']) {
     const pk = `CLAIM#${identityHash({ adapter: 'example', account: { place: 'here' }, key })}`;
@@ -56,29 +57,46 @@ const damages: readonly [string, (harness: Harness) => Promise<unknown>, Code, r
   ['a receipt of a newer format', receipt('{"format":2,"run":"r","ledger":[]}'), 'RECEIPT_VERSION', every],
 ];
 
-describe.each(damages)('%s fails the run instead of being read as an empty ledger (R1.83)', (_what, damage, code, kinds) => {
-  test.each(kinds)('%s', async (intent) => {
-    const harness = await prepared();
-    await damage(harness);
-    const [writes, scopeItems] = [harness.provider.writes.length, held(harness)];
-    const options = { busy: 'fail' as const, ...(intent === 'prune' ? { confirmed: true as const } : {}) };
-    const id = await harness.command({ commit: 'three', intent, pullRequest: 7, scope: 'pr-7', branch: 'feat-7', options });
-    await harness.quiet();
-    const run = await harness.run(id);
-    const report = await harness.report(id);
-    expect([run.outcome, report.problem?.code ?? report.lines.find(({ problem }) => problem)?.problem?.code]).toEqual(['failed', code]);
-    expect(harness.provider.writes).toHaveLength(writes);
-    expect(held(harness)).toEqual(scopeItems);
-    expect(report.managed).toBeGreaterThan(0);
-  });
-});
+describe.each(damages)(
+  '%s fails the run instead of being read as an empty ledger (R1.83)',
+  (_what, damage, code, kinds) => {
+    test.each(kinds)('%s', async (intent) => {
+      const harness = await prepared();
+      await damage(harness);
+      const [writes, scopeItems] = [harness.provider.writes.length, held(harness)];
+      const options = { busy: 'fail' as const, ...(intent === 'prune' ? { confirmed: true as const } : {}) };
+      const id = await harness.command({
+        commit: 'three',
+        intent,
+        pullRequest: 7,
+        scope: 'pr-7',
+        branch: 'feat-7',
+        options,
+      });
+      await harness.quiet();
+      const run = await harness.run(id);
+      const report = await harness.report(id);
+      expect([run.outcome, report.problem?.code ?? report.lines.find(({ problem }) => problem)?.problem?.code]).toEqual(
+        ['failed', code],
+      );
+      expect(harness.provider.writes).toHaveLength(writes);
+      expect(held(harness)).toEqual(scopeItems);
+      expect(report.managed).toBeGreaterThan(0);
+    });
+  },
+);
 
 /** Keys that the scope's ledger names, whatever shape its items are in. */
 const held = (harness: Harness) =>
   harness.memory
     .items()
     .filter(({ pk, sk }) => pk === `SCOPE#${scope}` && sk.startsWith('LEDGER#'))
-    .map(({ sk, entries }) => [sk, JSON.stringify((Array.isArray(entries) ? entries : [entries]).map((entry) => (entry as { key?: string }).key ?? entry))]);
+    .map(({ sk, entries }) => [
+      sk,
+      JSON.stringify(
+        (Array.isArray(entries) ? entries : [entries]).map((entry) => (entry as { key?: string }).key ?? entry),
+      ),
+    ]);
 
 test('an unreachable store is retried without changes', async () => {
   const harness = await prepared();
@@ -88,7 +106,13 @@ test('an unreachable store is retried without changes', async () => {
     if (refusals-- > 0) throw new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'away' });
     return get.apply(harness.bucket.objects, asked);
   };
-  const id = await harness.command({ commit: 'three', intent: 'destroy', pullRequest: 7, scope: 'pr-7', branch: 'feat-7' });
+  const id = await harness.command({
+    commit: 'three',
+    intent: 'destroy',
+    pullRequest: 7,
+    scope: 'pr-7',
+    branch: 'feat-7',
+  });
   await harness.quiet();
   expect(await harness.run(id)).toMatchObject({ outcome: 'complete' });
   expect(harness.provider.names()).toEqual([]);

@@ -10,7 +10,9 @@ const site = [
   { id: 'c', things: { c: { from: 'b.value' } } },
 ];
 const isRunWrite = (phase: string) => (call: { op: string; change?: object }) =>
-  call.op === 'write' && 'set' in (call.change ?? {}) && (call.change as { set: Record<string, unknown> }).set['phase'] === phase;
+  call.op === 'write' &&
+  'set' in (call.change ?? {}) &&
+  (call.change as { set: Record<string, unknown> }).set['phase'] === phase;
 
 async function again(harness: Harness, run: string): Promise<void> {
   harness.queues.deliver({ queue: 'control', at: harness.clock.now(), message: { format: 1, run, group: '7101' } });
@@ -23,7 +25,9 @@ describe('a line that needs a deployment output', () => {
     const run = await harness.release(7, 'one', site);
     expect(run).toMatchObject({ phase: 'waiting', outcome: 'partial' });
     expect(await harness.statuses(run.id)).toEqual({ a: 'applied', b: 'waiting', c: 'waiting' });
-    expect((await harness.report(run.id)).lines.slice(1).map(({ waitingOn, waitingFor }) => [waitingOn, waitingFor])).toEqual([
+    expect(
+      (await harness.report(run.id)).lines.slice(1).map(({ waitingOn, waitingFor }) => [waitingOn, waitingFor]),
+    ).toEqual([
       ['a', 'deploy'],
       ['a', 'deploy'],
     ]);
@@ -50,13 +54,26 @@ describe('a line that needs a deployment output', () => {
       await harness.deployed('one', 'success');
       await harness.quiet();
     });
-    const isReleased = () => harness.memory.items().some(({ pk, sk, released }) => pk === `SCOPE#${scopeOf(7)}` && sk === 'LEASE' && released === true);
-    const isWaiting = () => harness.memory.items().some(({ item, phase, commit }) => item === 'run' && phase === 'waiting' && commit === commitOf('one'));
+    const isReleased = () =>
+      harness.memory
+        .items()
+        .some(({ pk, sk, released }) => pk === `SCOPE#${scopeOf(7)}` && sk === 'LEASE' && released === true);
+    const isWaiting = () =>
+      harness.memory
+        .items()
+        .some(({ item, phase, commit }) => item === 'run' && phase === 'waiting' && commit === commitOf('one'));
     harness.memory.faults.before(
       ({ op, ...call }) => op === 'get' && 'key' in call && call.key.sk === 'HEAD' && isWaiting() && isReleased(),
       async () => {
         const options = { busy: 'wait', confirmed: true } as const;
-        await harness.command({ commit: 'one', pullRequest: 7, scope: 'pr-7', branch: 'feat-7', intent: 'prune', options });
+        await harness.command({
+          commit: 'one',
+          pullRequest: 7,
+          scope: 'pr-7',
+          branch: 'feat-7',
+          intent: 'prune',
+          options,
+        });
         await harness.quiet();
       },
     );
@@ -67,7 +84,10 @@ describe('a line that needs a deployment output', () => {
   test('polls again after a provider timeout (I11)', async () => {
     const harness = createHarness();
     const run = await harness.release(7, 'one', site);
-    harness.provider.faults.fail((call) => call.path.startsWith('deployments/'), new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'no answer' }));
+    harness.provider.faults.fail(
+      (call) => call.path.startsWith('deployments/'),
+      new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'no answer' }),
+    );
     await harness.deployed('one', 'success');
     await harness.quiet();
     expect(await harness.run(run.id)).toMatchObject({ phase: 'waiting', round: 2 });
@@ -123,7 +143,10 @@ describe('a line that needs a deployment output', () => {
 
 describe('an event during finalization is not lost (P5)', () => {
   test.each([
-    ['before the run is noted as open', (call: { op: string; change?: object }) => call.op === 'write' && 'add' in (call.change ?? {})],
+    [
+      'before the run is noted as open',
+      (call: { op: string; change?: object }) => call.op === 'write' && 'add' in (call.change ?? {}),
+    ],
     ['between that and its rest', isRunWrite('waiting')],
   ])('%s', async (_when, match) => {
     const harness = createHarness();
@@ -205,7 +228,11 @@ describe('a provider retry delay', () => {
   const pause = (harness: Harness, seconds: number) =>
     harness.provider.faults.fail(
       (call) => call.method === 'POST' && call.name === 'a',
-      new LockkeeperError({ code: 'PROVIDER_AGAIN', message: 'later', details: { at: harness.clock.now() + seconds * 1000 } }),
+      new LockkeeperError({
+        code: 'PROVIDER_AGAIN',
+        message: 'later',
+        details: { at: harness.clock.now() + seconds * 1000 },
+      }),
     );
 
   test('of seconds applies to every line on the account', async () => {

@@ -38,7 +38,11 @@ function server(resolvers: object = {}): { api: Api; hooks: Map<string, Hook> } 
   return { api, hooks };
 }
 
-const byQuery = (query = '{ hook(id: "a") { id url owner } }', data_path = '/hook') => ({ ...hook, find: undefined, read: { graphql: { query, data_path } } });
+const byQuery = (query = '{ hook(id: "a") { id url owner } }', data_path = '/hook') => ({
+  ...hook,
+  find: undefined,
+  read: { graphql: { query, data_path } },
+});
 
 test('creates, finds on a later page, updates, restores and deletes the guide’s object', async () => {
   const { api, hooks } = server();
@@ -62,7 +66,12 @@ test.each([
   ['value', '{"value":"old"}'],
   ['other', undefined],
 ])('a scalar repeated in the variable `%s` is captured as %s', async (name, secret) => {
-  const update = { graphql: { query: `mutation ($${name}: String!) { editHook(id: "a", url: $${name}) { id } }`, variables: { [name]: 'new' } } };
+  const update = {
+    graphql: {
+      query: `mutation ($${name}: String!) { editHook(id: "a", url: $${name}) { id } }`,
+      variables: { [name]: 'new' },
+    },
+  };
   const { api, hooks } = server();
   const line = connect(api, { ...byQuery(undefined, '/hook/url'), create: update, update, fields: { value: 'new' } });
   expect(line.op.capture?.('', await line.read(), line.params)?.secret).toBe(secret);
@@ -89,7 +98,10 @@ test.each([
   ['Hook already exists', 'PROVIDER_CONFLICT'],
   ['Bad URL', 'PROVIDER_INVALID'],
 ])('"%s" in a 200 is %s', async (text, code) => {
-  await expect(connect(server({ addHook: fail(text) }).api, hook).apply()).rejects.toMatchObject({ code, message: expect.stringContaining(text) });
+  await expect(connect(server({ addHook: fail(text) }).api, hook).apply()).rejects.toMatchObject({
+    code,
+    message: expect.stringContaining(text),
+  });
 });
 
 test('a mutation that ran is not repeated when one of its result fields is rate limited', async () => {
@@ -98,9 +110,12 @@ test('a mutation that ran is not repeated when one of its result fields is rate 
   expect(line.state.writes).toBe(1);
 });
 
-test.each([null, fail('Hook not found')])('null or "not found" means that the object is missing (%#)', async (result) => {
-  expect(await connect(server({ hook: result }).api, byQuery()).live()).toBeUndefined();
-});
+test.each([null, fail('Hook not found')])(
+  'null or "not found" means that the object is missing (%#)',
+  async (result) => {
+    expect(await connect(server({ hook: result }).api, byQuery()).live()).toBeUndefined();
+  },
+);
 
 test.each<[string, Api, object]>([
   ['Owner not found', server({ hook: { id: 'a', url: 'u', owner: fail('Owner not found') } }).api, byQuery()],
@@ -117,9 +132,15 @@ test.each([false, fail('Team not found')])('a delete that leaves the object fail
 });
 
 test('an action returns outputs, and fails on errors inside its data', async () => {
-  const request = { graphql: { query: 'mutation { sync { id errors { message } } }', data_path: '/sync', errors_path: '/sync/errors' } };
+  const request = {
+    graphql: { query: 'mutation { sync { id errors { message } } }', data_path: '/sync', errors_path: '/sync/errors' },
+  };
   const send = (errors: object[]) => {
-    const { op, params, call } = connect(() => Response.json({ data: { sync: { id: 7, errors } } }), { op: 'action', request, outputs: { job: '/id' } });
+    const { op, params, call } = connect(() => Response.json({ data: { sync: { id: 7, errors } } }), {
+      op: 'action',
+      request,
+      outputs: { job: '/id' },
+    });
     return op.action?.send(params, call, 'key');
   };
   expect(await send([])).toEqual({ job: 7 });
@@ -137,7 +158,10 @@ test.each([
   [byQuery('mutation { deleteHook(id: "a") }'), 'runs during a plan'],
   [byQuery('hook'), 'expected a GraphQL operation'],
   [{ ...hook, fields: {} }, 'must name one of `fields`'],
-  [{ ...hook, delete: { graphql: { query: '{ a }', variables: { a: { secret: 'env://A' } } } } }, 'cannot contain a secret'],
+  [
+    { ...hook, delete: { graphql: { query: '{ a }', variables: { a: { secret: 'env://A' } } } } },
+    'cannot contain a secret',
+  ],
   [{ ...hook, create: { path: '/a', graphql: { query: '{ a }' } } }, 'does not apply'],
 ])('validation refuses a bad request (%#)', (line, message) => {
   expect(() => activate(line)).toThrow(message);

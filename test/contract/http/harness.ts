@@ -15,14 +15,20 @@ import { createRedactor } from '../../../shared/redact/redactor.ts';
 export type Api = (request: Request) => Response | Promise<Response>;
 
 const guide = readFileSync(new URL('../../../docs/guides/http.md', import.meta.url), 'utf8');
-export const guidePlans = [...guide.matchAll(/```yaml\n(.*?)```/gs)].map(([, text = '']) => parse(text) as { changes: object[] });
+export const guidePlans = [...guide.matchAll(/```yaml\n(.*?)```/gs)].map(
+  ([, text = '']) => parse(text) as { changes: object[] },
+);
 
 export const thing = { read: { path: '/things/a' }, create: { path: '/things' }, update: {}, fields: { size: 2 } };
 
 /** Validates and activates a plan with one line. @throws the validation messages. */
 export function activate(line: object, block: object = {}, variables: Record<string, string> = {}): ActiveLine {
   const providers = { http: { tracker: { base_url: 'https://api.example/v1', ...block } } };
-  const text = JSON.stringify({ version: 1, providers, changes: [{ id: 'one', adapter: 'http', op: 'resource', api: 'tracker', ...line }] });
+  const text = JSON.stringify({
+    version: 1,
+    providers,
+    changes: [{ id: 'one', adapter: 'http', op: 'resource', api: 'tracker', ...line }],
+  });
   const { plan, problems } = readPlan(text, 'release.plan.yaml', registry);
   if (!plan) throw new Error(problems.map(({ message }) => message).join('\n'));
   return activateLines(plan, context, registry, (name) => variables[name])[0] as ActiveLine;
@@ -43,9 +49,18 @@ export function connect(api: Api, written: object, block: object = {}, credentia
       state.requests.push(`${init?.method} ${String(url).replace('https://api.example/v1/', '/')}`);
       return api(new Request(url, init));
     },
-  })(op, { line: line.id, credentials, provider: line.provider as ProviderBlock, context, guard: { beforeWrite: () => void state.writes++ } });
+  })(op, {
+    line: line.id,
+    credentials,
+    provider: line.provider as ProviderBlock,
+    context,
+    guard: { beforeWrite: () => void state.writes++ },
+  });
   const call = { ...bound, identity: {} };
-  const params = resolveParams(line.params, { output: () => ({ value: undefined, sensitive: false }), secret: () => undefined });
+  const params = resolveParams(line.params, {
+    output: () => ({ value: undefined, sensitive: false }),
+    secret: () => undefined,
+  });
   const read = () => op.read(params, call);
   const apply = async () => {
     const reading = await read();

@@ -10,7 +10,10 @@ const listed = (paging: object) => ({
   delete: { path: '/things/{id}' },
 });
 const page = (index: number, more: object = {}, link = ''): Response =>
-  Response.json({ items: [{ id: 'a' }, { id: 'b' }, { id: 'c' }].slice(index, index + 1), ...more }, { headers: { link } });
+  Response.json(
+    { items: [{ id: 'a' }, { id: 'b' }, { id: 'c' }].slice(index, index + 1), ...more },
+    { headers: { link } },
+  );
 const missing = (): Response => new Response('', { status: 404 });
 const paged =
   (respond: (at: string) => Response): Api =>
@@ -23,7 +26,14 @@ describe('paging', () => {
     [
       'absolute links',
       link,
-      (p) => page(+p, {}, +p < 2 ? `<?p=0>; title="a, rel=next"; rel=first, <https://api.example/v1/x?f=a,b&p=${+p + 1}>; rel="next last"` : ''),
+      (p) =>
+        page(
+          +p,
+          {},
+          +p < 2
+            ? `<?p=0>; title="a, rel=next"; rel=first, <https://api.example/v1/x?f=a,b&p=${+p + 1}>; rel="next last"`
+            : '',
+        ),
       3,
     ],
     ['relative links that never end', link, (p) => page(+p, {}, `<?p=${+p + 1}>; REL=next; results="${+p < 2}"`), 3],
@@ -31,9 +41,19 @@ describe('paging', () => {
     ['numbers until an empty page', { page_param: 'p' }, (p) => page(+p - 1), 4],
     ['numbers until a 404', { page_param: 'p' }, (p) => (+p > 3 ? missing() : page(+p - 1)), 4],
     ['numbers until a repeated page', { page_param: 'p' }, (p) => page(Math.min(+p - 1, 2)), 4],
-    ['numbers from zero with a count', { page_param: 'p', first_page: 0, total_pages: '/n' }, (p) => page(+p, { n: 3 }), 3],
+    [
+      'numbers from zero with a count',
+      { page_param: 'p', first_page: 0, total_pages: '/n' },
+      (p) => page(+p, { n: 3 }),
+      3,
+    ],
     ['offsets', { offset_param: 'p' }, (p) => page(+p), 4],
-    ['last ids', { next_item: '/id', cursor_param: 'p', has_more: '/more' }, (p) => page(['', 'a', 'b'].indexOf(p), { more: p !== 'b' }), 3],
+    [
+      'last ids',
+      { next_item: '/id', cursor_param: 'p', has_more: '/more' },
+      (p) => page(['', 'a', 'b'].indexOf(p), { more: p !== 'b' }),
+      3,
+    ],
   ])('follows %s, also from the ledger', async (_name, paging, respond, requests) => {
     const { op, call, live, state } = connect(paged(respond), listed(paging));
     const found = await live();
@@ -73,7 +93,9 @@ describe('if_match', () => {
       if (request.method === 'GET') return Response.json(object, { headers: { etag: etag() } });
       Object.assign(object, edits.shift());
       if (request.headers.get('if-match') !== etag()) return new Response('', { status: 412 });
-      return Response.json(Object.assign(object, request.method === 'PATCH' ? await request.json() : { deleted: true }));
+      return Response.json(
+        Object.assign(object, request.method === 'PATCH' ? await request.json() : { deleted: true }),
+      );
     };
     return { api, object };
   }
@@ -119,13 +141,19 @@ test('sends templated bodies with the block’s headers', async () => {
   const sent: unknown[] = [];
   const api: Api = async (request) => {
     if (request.method === 'GET') return sent.length > 0 ? Response.json({ id: 'a', size: 2 }) : missing();
-    sent.push([request.method, await request.json(), ...['accept', 'content-type', 'x-key'].map((name) => request.headers.get(name))]);
+    sent.push([
+      request.method,
+      await request.json(),
+      ...['accept', 'content-type', 'x-key'].map((name) => request.headers.get(name)),
+    ]);
     return sent.length === 1 ? Response.json({ made: { id: 'a', size: 2 } }) : new Response('OK');
   };
   const create = { path: '/things', send_fields: false, body: { Size: '{fields.size}' }, item_path: '/made' };
   const type = 'application/vnd.api+json';
   const block = { media_type: type, auth: { headers: [{ header: 'X-Key', value_env: 'A_KEY', prefix: 'Key ' }] } };
-  const { op, call, apply, live } = connect(api, { ...thing, create, delete: { body: { ids: ['{id}'] } } }, block, { A_KEY: 'k' });
+  const { op, call, apply, live } = connect(api, { ...thing, create, delete: { body: { ids: ['{id}'] } } }, block, {
+    A_KEY: 'k',
+  });
   await apply();
   await op.destroy(await live(), call);
   expect(sent).toEqual([
@@ -146,16 +174,22 @@ test('a line without the newer keys stores the lookup data that earlier versions
 
 test('both forms of an action plan the same change', () => {
   const request = { method: 'PUT', path: '/sync', body: { all: true } };
-  expect(connect(missing, { op: 'action', request }).planned()).toEqual(connect(missing, { op: 'action', ...request }).planned());
+  expect(connect(missing, { op: 'action', request }).planned()).toEqual(
+    connect(missing, { op: 'action', ...request }).planned(),
+  );
 });
 
 test('an action’s URL gets only its own headers, and obeys the host policy', async () => {
   const request = { method: 'GET', url: 'https://app.example?a=1', headers: { 'X-Bypass': 'b' } };
   const line = { op: 'action', api: undefined, request, outputs: { names: '' } };
-  const { op, params, call, state } = connect(({ headers }) => Response.json([...headers.keys()].join()), line, { auth: { bearer_env: 'A_TOKEN' } });
+  const { op, params, call, state } = connect(({ headers }) => Response.json([...headers.keys()].join()), line, {
+    auth: { bearer_env: 'A_TOKEN' },
+  });
   expect(await op.action?.send(params, call, 'key')).toEqual({ names: 'accept,user-agent,x-bypass' });
   expect(state).toMatchObject({ writes: 1, requests: ['GET https://app.example/?a=1'] });
-  expect(authorizeLines(policyOf(), 'preview', [activate(line)])[0]?.message).toContain('`app.example` may not be reached');
+  expect(authorizeLines(policyOf(), 'preview', [activate(line)])[0]?.message).toContain(
+    '`app.example` may not be reached',
+  );
 });
 
 test.each([

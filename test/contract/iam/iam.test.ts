@@ -28,7 +28,9 @@ beforeAll(async () => {
   await drive(harness);
   await driveStacks(harness, tool);
   // The state machine's role also holds what AWS needs for its logs and traces, which the emulator does not write.
-  grants = harness.stack.grants().filter(({ entry, action }) => entry !== 'state-machine' || !/^(logs|xray):/.test(action));
+  grants = harness.stack
+    .grants()
+    .filter(({ entry, action }) => entry !== 'state-machine' || !/^(logs|xray):/.test(action));
   calls = harness.stack.judged();
 }, 420_000);
 afterAll(async () => {
@@ -38,7 +40,9 @@ afterAll(async () => {
 
 describe('AWS calls from functions', () => {
   it('are judged for every role', () => {
-    expect([...new Set(calls.map(({ caller }) => caller))].sort()).toEqual([...entries, 'plan-job', 'apply-job', 'state-machine', 'scheduler'].sort());
+    expect([...new Set(calls.map(({ caller }) => caller))].sort()).toEqual(
+      [...entries, 'plan-job', 'apply-job', 'state-machine', 'scheduler'].sort(),
+    );
   });
 
   it("are allowed by each function's role", () => {

@@ -4,7 +4,11 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { explainAwsError } from '../../../functions/cli/backends/remote/aws-problem.ts';
 import { sendCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
 import { decideThroughApi, sendWithdrawal } from '../../../functions/cli/backends/remote/decisions.ts';
-import { type Installation, installationFromOutputs, remoteSession } from '../../../functions/cli/backends/remote/installation.ts';
+import {
+  type Installation,
+  installationFromOutputs,
+  remoteSession,
+} from '../../../functions/cli/backends/remote/installation.ts';
 import { awaitRetirement, sendRetirement } from '../../../functions/cli/backends/remote/retire.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
@@ -54,8 +58,15 @@ beforeAll(async () => {
   await asks();
   await decides();
   await retires();
-  const described = { action: 'cloudformation:DescribeStacks', resource: arn('cloudformation', `stack/${stackName}/0a1b2c`), keys: {} };
-  calls = [...recorder.requests().flatMap((request) => callsOf(request)), ...people.map((caller) => ({ caller, ...described }))];
+  const described = {
+    action: 'cloudformation:DescribeStacks',
+    resource: arn('cloudformation', `stack/${stackName}/0a1b2c`),
+    keys: {},
+  };
+  calls = [
+    ...recorder.requests().flatMap((request) => callsOf(request)),
+    ...people.map((caller) => ({ caller, ...described })),
+  ];
 });
 afterAll(async () => {
   await harness?.stop();
@@ -71,15 +82,26 @@ describe('user access to AWS through --stack', () => {
   it('is allowed by the policies that docs/guides/deploy.md gives them', () => {
     const denied = calls.filter((call) => !judge(grants, call).allowed);
     expect([
-      ...new Set(denied.map((call) => `${call.caller} ${call.action} ${call.resource} ${JSON.stringify(call.keys)}: ${missingStatement(call)}`)),
+      ...new Set(
+        denied.map(
+          (call) =>
+            `${call.caller} ${call.action} ${call.resource} ${JSON.stringify(call.keys)}: ${missingStatement(call)}`,
+        ),
+      ),
     ]).toEqual([]);
   });
 
   it('uses every granted permission', () => {
     const used = new Set(calls.flatMap((call) => judge(grants, call).by));
     const read = (grant: Grant) =>
-      grants.filter((one) => one.entry !== grant.entry && one.action === grant.action && one.resource === grant.resource).some((one) => used.has(one));
-    expect(grants.filter((grant) => !used.has(grant) && !read(grant)).map(({ entry, action, resource }) => `${entry} ${action} ${resource}`)).toEqual([]);
+      grants
+        .filter((one) => one.entry !== grant.entry && one.action === grant.action && one.resource === grant.resource)
+        .some((one) => used.has(one));
+    expect(
+      grants
+        .filter((grant) => !used.has(grant) && !read(grant))
+        .map(({ entry, action, resource }) => `${entry} ${action} ${resource}`),
+    ).toEqual([]);
   });
 
   it('needs no table, queue or bucket write, and a separate right to run, to decide and to retire [SEC-90]', () => {
@@ -124,8 +146,13 @@ const patience = { progress: { show: () => undefined, clear: () => undefined }, 
 
 /** Runs queries of the web console. */
 async function browse(view: View, names: readonly string[], params: Record<string, string>): Promise<void> {
-  const routes = createRoutes({ read: (use) => use(view), decide: () => expect.fail('a query decides nothing'), flags: view.flags });
-  for (const name of names) expect(await routes.get(`GET /api/${name}`)?.(new URLSearchParams(params), Buffer.alloc(0))).toBeDefined();
+  const routes = createRoutes({
+    read: (use) => use(view),
+    decide: () => expect.fail('a query decides nothing'),
+    flags: view.flags,
+  });
+  for (const name of names)
+    expect(await routes.get(`GET /api/${name}`)?.(new URLSearchParams(params), Buffer.alloc(0))).toBeDefined();
 }
 
 async function looks(): Promise<void> {
@@ -135,7 +162,14 @@ async function looks(): Promise<void> {
   if (!repository) throw new Error('the stack does not know the repository by its name');
   const address = { repository: repository.id, plan: 'main', environment: 'preview', scope: `pr-${pull.number}` };
   const at = (scope: string) => ({ key: scopeKey({ ...address, scope }), path: scopePath({ ...address, scope }) });
-  const place = { repository, folder: '/', plan: 'main', environment: 'preview', scope: address.scope, ...at(address.scope) };
+  const place = {
+    repository,
+    folder: '/',
+    plan: 'main',
+    environment: 'preview',
+    scope: address.scope,
+    ...at(address.scope),
+  };
   const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName };
   const view = { store, repository, run: run.id.slice(0, 12), flags };
   await show(store, place, flags);
@@ -152,14 +186,28 @@ async function asks(): Promise<void> {
   const { store } = stack;
   const branch = 'asked-for';
   const { sha } = harness.sim.control.edit('github.push', { branch, files: { 'release.plan.yaml': planOf('') } });
-  const asked = { owner: demo.owner, name: demo.repository, path: 'release.plan.yaml', environment: 'preview', branch, commit: sha, reconcile: false };
+  const asked = {
+    owner: demo.owner,
+    name: demo.repository,
+    path: 'release.plan.yaml',
+    environment: 'preview',
+    branch,
+    commit: sha,
+    reconcile: false,
+  };
   const command = await sendCommand(stack, { ...asked, intent: 'plan' });
   const id = await waitForRunId(store, command, patience);
   await loadRunReport(store, await pollRun(remoteSession(stack), id, patience));
   const main = harness.sim.control.edit('github.push', { branch: 'main', files: { 'release.plan.yaml': planOf('') } });
   const scanId = await waitForRunId(
     store,
-    await sendCommand(stack, { ...asked, branch: 'main', commit: main.sha, environment: 'production', intent: 'drift' }),
+    await sendCommand(stack, {
+      ...asked,
+      branch: 'main',
+      commit: main.sha,
+      environment: 'production',
+      intent: 'drift',
+    }),
     patience,
   );
   const { repository } = await pollRun(remoteSession(stack), scanId, patience);
@@ -169,8 +217,15 @@ async function asks(): Promise<void> {
 
 async function decides(): Promise<void> {
   const production = { required: 2, approvers: [{ github: 'robin', aws: roleOf('approver') }, { github: 'alex' }] };
-  harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) } });
-  const pull = openPull(harness, 'decided', planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: first } }\n'));
+  harness.sim.control.edit('github.push', {
+    branch: 'main',
+    files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) },
+  });
+  const pull = openPull(
+    harness,
+    'decided',
+    planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: first } }\n'),
+  );
   await deliverPull(harness, pull, 'opened');
   const run = await harness.runOf(pull.sha, ({ phase }: Run) => phase === 'awaiting');
   const stack = await stackFor('approver');
@@ -195,7 +250,11 @@ async function retires(): Promise<void> {
   const stack = await stackFor('administrator');
   harness.sim.control.edit('github.install', { installed: false });
   harness.sim.control.rule({ provider: 'github', on: 'GET /repos/*/*', fail: { status: 404 }, times: 1000 });
-  const { runs: started } = await awaitRetirement(stack, await sendRetirement(stack, `${demo.owner}/${demo.repository}`, 'destroy'), patience);
+  const { runs: started } = await awaitRetirement(
+    stack,
+    await sendRetirement(stack, `${demo.owner}/${demo.repository}`, 'destroy'),
+    patience,
+  );
   expect(started.map(({ outcome }) => outcome)).toEqual(['complete']);
 }
 
@@ -210,24 +269,46 @@ function policyUnder(heading: string): readonly Statement[] {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/guides/deploy.md'), 'utf8');
   const [, text] = new RegExp(`### ${heading}\\n[\\s\\S]*?\`\`\`json\\n([\\s\\S]*?)\`\`\``).exec(page) ?? [];
   const { outputs } = harness.stack;
-  const names = { TABLE: tableName(), BUCKET: String(outputs['BucketName']), API_ID: apiId, STACK: stackName, REGION: region, ACCOUNT: account };
-  const filled = Object.entries(names).reduce((json, [word, name]) => json.replaceAll(new RegExp(`\\b${word}\\b`, 'g'), name), String(text));
+  const names = {
+    TABLE: tableName(),
+    BUCKET: String(outputs['BucketName']),
+    API_ID: apiId,
+    STACK: stackName,
+    REGION: region,
+    ACCOUNT: account,
+  };
+  const filled = Object.entries(names).reduce(
+    (json, [word, name]) => json.replaceAll(new RegExp(`\\b${word}\\b`, 'g'), name),
+    String(text),
+  );
   return (JSON.parse(filled) as { Statement: Statement[] }).Statement;
 }
 
-const headings = { reader: ['Look'], operator: ['Look', 'Run'], approver: ['Look', 'Decide'], administrator: ['Look', 'Retire'] } as const;
+const headings = {
+  reader: ['Look'],
+  operator: ['Look', 'Run'],
+  approver: ['Look', 'Decide'],
+  administrator: ['Look', 'Retire'],
+} as const;
 
 function grantsFor(entry: (typeof people)[number]): Grant[] {
   const statements = headings[entry].flatMap(policyUnder);
   return statements.flatMap(({ Action, Resource, Condition = {} }) =>
     [Action]
       .flat()
-      .flatMap((action) => [Resource].flat().map((resource) => ({ entry, effect: 'Allow' as const, action, resource, condition: listed(Condition) }))),
+      .flatMap((action) =>
+        [Resource]
+          .flat()
+          .map((resource) => ({ entry, effect: 'Allow' as const, action, resource, condition: listed(Condition) })),
+      ),
   );
 }
 
 /** A condition's single value stands for a list of one. */
 const listed = (condition: Grant['condition']): Grant['condition'] =>
   Object.fromEntries(
-    Object.entries(condition).map(([operator, tests]) => [operator, Object.fromEntries(Object.entries(tests).map(([key, values]) => [key, [values].flat()]))]),
+    Object.entries(condition).map(([operator, tests]) => [
+      operator,
+      Object.fromEntries(Object.entries(tests).map(([key, values]) => [key, [values].flat()])),
+    ]),
   );

@@ -35,11 +35,16 @@ const observed =
     const handler = await (handlers[entry] as HandlerLoader)();
     return async (event, context) => {
       const phase = (await currentRun())?.phase;
-      const handedBack = () => ({ batchItemFailures: (event as SQSEvent).Records.map(({ messageId }) => ({ itemIdentifier: messageId })) });
+      const handedBack = () => ({
+        batchItemFailures: (event as SQSEvent).Records.map(({ messageId }) => ({ itemIdentifier: messageId })),
+      });
       if (entry === 'run-controller' && phase && phase === heldIn) return handedBack();
       invoked.add(`${phase} ${entry}`);
       const crashed = Promise.withResolvers<void>();
-      return Promise.race([crash.run(crashed.resolve, () => handler(event, context)), crashed.promise.then(handedBack)]);
+      return Promise.race([
+        crash.run(crashed.resolve, () => handler(event, context)),
+        crashed.promise.then(handedBack),
+      ]);
     };
   };
 
@@ -57,10 +62,15 @@ function crashOnEntering(): void {
 }
 
 beforeAll(async () => {
-  harness = await openEmulatorHarness({ handlers: Object.fromEntries(entries.map((entry) => [entry, observed(entry)])) });
+  harness = await openEmulatorHarness({
+    handlers: Object.fromEntries(entries.map((entry) => [entry, observed(entry)])),
+  });
   crashOnEntering();
   const production = { approvers: [{ github: 'robin', aws: roleOf('robin') }], slack: { channel: 'C0RELEASES' } };
-  harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) } });
+  harness.sim.control.edit('github.push', {
+    branch: 'main',
+    files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) },
+  });
   harness.sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', fail: { status: 422 }, times: 1000 });
 });
 afterAll(() => harness?.stop());
@@ -104,7 +114,13 @@ const cli = async () => installationFromOutputs('Lockkeeper', harness.stack.outp
 
 async function approve({ id, question = { q: 1, digest: 'f'.repeat(64), expiresAt: 0 } }: Run): Promise<void> {
   const { api, store } = await cli();
-  await api.decide({ action: 'approve', requestId: store.ids.fresh(), run: id, q: question.q, digest: question.digest });
+  await api.decide({
+    action: 'approve',
+    requestId: store.ids.fresh(),
+    run: id,
+    q: question.q,
+    digest: question.digest,
+  });
   await untilWaiting(harness.stack);
 }
 
@@ -112,21 +128,47 @@ async function everyFunctionActsOn(run: Run): Promise<void> {
   const { stack, sim } = harness;
   const { id, repository, plan, environment, branch, commit, round, phase } = run;
   const step = { format: 1, run: id, group: repository.id };
-  const line = { ...step, round, phase: ['planning', 'rolling-back'].includes(phase) ? phase : 'applying', line: 'env' };
+  const line = {
+    ...step,
+    round,
+    phase: ['planning', 'rolling-back'].includes(phase) ? phase : 'applying',
+    line: 'env',
+  };
   const send = async (queue: string, body: object) => {
-    await sqs(stack.environment).send(new SendMessageCommand({ QueueUrl: String(stack.outputs[queue]), MessageBody: JSON.stringify(body) }));
+    await sqs(stack.environment).send(
+      new SendMessageCommand({ QueueUrl: String(stack.outputs[queue]), MessageBody: JSON.stringify(body) }),
+    );
     await untilWaiting(stack);
   };
   heldIn = phase;
-  const comment = sim.control.webhook('issue_comment.created', { number: Number(pull?.number), body: '/lockkeeper approve ffffffffffff' });
+  const comment = sim.control.webhook('issue_comment.created', {
+    number: Number(pull?.number),
+    body: '/lockkeeper approve ffffffffffff',
+  });
   expect((await sim.control.deliver(harness.webhookUrl, comment, harness.webhookSecret)).status).toBe(202);
   const card = cardsIn(harness).at(-1);
   button = buttonsOf(card?.blocks ?? []).find(({ value }) => value !== undefined) ?? button;
-  const click = payloadOf({ user: 'U0STRANGER', team: 'T0000ACME', channel: 'C0RELEASES', ts: String(card?.ts), action: { ...button } });
+  const click = payloadOf({
+    user: 'U0STRANGER',
+    team: 'T0000ACME',
+    channel: 'C0RELEASES',
+    ts: String(card?.ts),
+    action: { ...button },
+  });
   expect(await deliverTo(harness, signed(click, canaries.SLACK_SIGNING, Date.now()))).toBe(200);
   if (phase !== 'awaiting') await approve(run).catch((error) => expect(error.code).not.toBe('INTERNAL'));
   const { owner, name } = repository;
-  await sendCommand(await cli(), { intent: 'cancel', again: id, owner, name, path: plan.path, environment, branch, commit, reconcile: false });
+  await sendCommand(await cli(), {
+    intent: 'cancel',
+    again: id,
+    owner,
+    name,
+    path: plan.path,
+    environment,
+    branch,
+    commit,
+    reconcile: false,
+  });
   await send('LinesQueueUrl', line);
   // The sweep acts only on a run that has made no progress for a while.
   advanceClock(16 * 60_000);

@@ -1,4 +1,10 @@
-import { createServer, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
+import {
+  createServer,
+  request as httpRequest,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type ServerResponse,
+} from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { SignedRequest } from '../../../infra/local/iam/call.ts';
 
@@ -31,10 +37,14 @@ const services = {
   'execute-api': 'EXECUTE_API',
 } as const;
 
-const variableOf = (service: string): string => `AWS_ENDPOINT_URL_${services[service as keyof typeof services] ?? service.toUpperCase()}`;
+const variableOf = (service: string): string =>
+  `AWS_ENDPOINT_URL_${services[service as keyof typeof services] ?? service.toUpperCase()}`;
 
 /** @param allows authorizes each S3 read. A denied read returns 403, like a missing key without `s3:ListBucket`. */
-export async function openRecorder(entries: readonly string[], allows: (request: SignedRequest) => boolean = () => true): Promise<Recorder> {
+export async function openRecorder(
+  entries: readonly string[],
+  allows: (request: SignedRequest) => boolean = () => true,
+): Promise<Recorder> {
   const recorded: SignedRequest[] = [];
   const failures: unknown[] = [];
   let targets: Readonly<Record<string, string>> = {};
@@ -54,11 +64,21 @@ export async function openRecorder(entries: readonly string[], allows: (request:
     if (target === undefined) throw new Error(`${caller} calls ${service}, and the stack has no endpoint for it`);
     const answer = await forward(new URL(message.url ?? '/', target), message, body);
     const { method = 'GET', url = '/', headers } = message;
-    const request = { caller, service, method, url, headers, body: body.toString('utf8'), status: answer.statusCode ?? 0 };
+    const request = {
+      caller,
+      service,
+      method,
+      url,
+      headers,
+      body: body.toString('utf8'),
+      status: answer.statusCode ?? 0,
+    };
     recorded.push(request);
     if (service === 's3' && method !== 'PUT' && !allows(request)) {
       answer.resume();
-      response.writeHead(403, { 'content-type': 'application/xml' }).end('<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>');
+      response
+        .writeHead(403, { 'content-type': 'application/xml' })
+        .end('<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>');
       return;
     }
     response.writeHead(answer.statusCode ?? 502, answer.headers).end(await bytesOf(answer));
@@ -72,7 +92,9 @@ export async function openRecorder(entries: readonly string[], allows: (request:
       const server = servers.get(entry);
       if (server === undefined) throw new Error(`no function ${entry}`);
       const { port } = server.address() as AddressInfo;
-      return Object.fromEntries(Object.keys(services).map((service) => [variableOf(service), `http://127.0.0.1:${port}`]));
+      return Object.fromEntries(
+        Object.keys(services).map((service) => [variableOf(service), `http://127.0.0.1:${port}`]),
+      );
     },
     sendTo: (environment) => {
       targets = environment;

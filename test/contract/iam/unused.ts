@@ -1,6 +1,7 @@
 /** Grants that the test workload does not use, each with a justification. */
 export const reasons: Readonly<Record<string, string>> = {
-  'cli-api s3:GetObject lockkeeper-objectsbucket/runs/*/seen-*': 'Read while GitHub is down. functions/cli-api/request.test.ts covers the read.',
+  'cli-api s3:GetObject lockkeeper-objectsbucket/runs/*/seen-*':
+    'Read while GitHub is down. functions/cli-api/request.test.ts covers the read.',
   'line-worker s3:PutObject lockkeeper-objectsbucket/unsaved-state/*':
     'Written when a backend refuses a state; functions/cli/commands/stack-review.test.ts covers it.',
   'run-controller s3:PutObject lockkeeper-objectsbucket/unsaved-state/*': 'The same, for a job whose worker is gone.',

@@ -31,7 +31,12 @@ export async function sendGithubRequests(baseUrl: string, comment: number, merge
   await host.inTeam(repository, `${demo.owner}/releases`, 'robin');
   await host.comment(repository, comment);
   const marker = /^dashboard$/;
-  const made = await host.issues?.create(repository, { title: 'Dashboard', body: 'dashboard', label: 'lockkeeper', marker });
+  const made = await host.issues?.create(repository, {
+    title: 'Dashboard',
+    body: 'dashboard',
+    label: 'lockkeeper',
+    marker,
+  });
   const number = made?.number ?? 0;
   await host.issues?.find(repository, 'lockkeeper', marker);
   await host.issues?.read(repository, number);
@@ -39,7 +44,13 @@ export async function sendGithubRequests(baseUrl: string, comment: number, merge
   await host.issues?.edits(repository, number);
   await host.authorsOf(repository, mergeCommit);
   await host.commits?.(repository, { commit: mergeCommit, path: 'release.plan.yaml' });
-  const check = { name: 'lockkeeper / preview', commit: mergeCommit, externalId: 'looked-up', title: 'Applying', summary: 'Applying' };
+  const check = {
+    name: 'lockkeeper / preview',
+    commit: mergeCommit,
+    externalId: 'looked-up',
+    title: 'Applying',
+    summary: 'Applying',
+  };
   await host.surfaces?.upsertCheck(repository, { ...check, status: 'in_progress' });
   await host.surfaces?.deleteComment(repository, comment);
   await host.archive(repository, demo.mainCommit);

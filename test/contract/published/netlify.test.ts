@@ -24,7 +24,8 @@ function description(): Description {
   const { paths } = createRequire(import.meta.url)('@netlify/open-api') as { paths: Record<string, SwaggerPath> };
   const mapValues = <A, B>(map: Record<string, A>, convert: (value: A) => B) =>
     Object.fromEntries(Object.entries(map).map(([key, value]) => [key, convert(value)]));
-  const json = ({ schema }: { readonly schema?: Schema }) => (schema ? { content: { 'application/json': { schema } } } : {});
+  const json = ({ schema }: { readonly schema?: Schema }) =>
+    schema ? { content: { 'application/json': { schema } } } : {};
   const operations = ({ parameters: shared = [], ...methods }: SwaggerPath) =>
     mapValues(methods, ({ parameters = [], responses }): Operation => {
       const body = parameters.find((one) => one.in === 'body');
@@ -40,7 +41,13 @@ async function connect() {
   const sim = await startSim({ now: clock.now, watch: (exchange) => void exchanges.push(exchange) });
   onTestFinished(() => sim.stop());
   const bind = opBinder({ baseUrls: apiUrls(sim.urls), redact: (text) => text, clock });
-  const bound = bind(op, { line: 'env', credentials: { NETLIFY_AUTH_TOKEN: 'token' }, provider: demoSite, context, guard: { beforeWrite: () => {} } });
+  const bound = bind(op, {
+    line: 'env',
+    credentials: { NETLIFY_AUTH_TOKEN: 'token' },
+    provider: demoSite,
+    context,
+    guard: { beforeWrite: () => {} },
+  });
   return { sim, clock, exchanges, call: { ...bound, identity: await op.identity(bound) } };
 }
 
@@ -56,10 +63,14 @@ it("every request and response matches Netlify's OpenAPI description", async () 
   for (const resource of resources) await op.destroy(resource, call);
 
   const validator = openapiValidator(description());
-  const violations = exchanges.flatMap(({ request, answer }) => [validator.request(request), answer && validator.answer(request, answer)].flat());
+  const violations = exchanges.flatMap(({ request, answer }) =>
+    [validator.request(request), answer && validator.answer(request, answer)].flat(),
+  );
   // Swagger 2 cannot express null.
   expect(violations).toEqual(['$[0].error_message: string expected, null found']);
-  expect(new Set(exchanges.map(({ request }) => route(netlifyRoutes, request.method, request.path)?.handler)).size).toBe(Object.keys(netlifyRoutes).length);
+  expect(
+    new Set(exchanges.map(({ request }) => route(netlifyRoutes, request.method, request.path)?.handler)).size,
+  ).toBe(Object.keys(netlifyRoutes).length);
 });
 
 it('a fourth build in a minute waits until the rate limit resets', async () => {
@@ -70,7 +81,9 @@ it('a fourth build in a minute waits until the rate limit resets', async () => {
     return op.redeploy?.run([{ key: 'env:production:*:A' }], 'production', call);
   };
   for (const _ of [1, 2, 3]) await rebuild();
-  await expect(rebuild()).rejects.toMatchObject({ problem: { code: 'PROVIDER_AGAIN', details: { at: clock.now() + 60_000 } } });
+  await expect(rebuild()).rejects.toMatchObject({
+    problem: { code: 'PROVIDER_AGAIN', details: { at: clock.now() + 60_000 } },
+  });
   clock.advance(60_000);
   expect(await rebuild()).toBe(true);
 });

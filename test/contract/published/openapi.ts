@@ -19,7 +19,9 @@ export function openapiValidator(document: Description): SpecValidator {
   return {
     request(request) {
       const place = placeOf(operations, request);
-      return place === undefined ? 'unchecked' : [...parameters(document, place, request), ...body(document, place.operation, request)];
+      return place === undefined
+        ? 'unchecked'
+        : [...parameters(document, place, request), ...body(document, place.operation, request)];
     },
     answer(request, answer) {
       const place = placeOf(operations, request);
@@ -29,15 +31,25 @@ export function openapiValidator(document: Description): SpecValidator {
 }
 
 /** Validates path and query parameters, including unknown and missing ones. */
-function parameters(document: Description, { operation, parameters: inPath }: Place<Operation>, { query }: SimRequest): string[] {
-  const published = (operation.parameters ?? []).map((each) => (each.$ref === undefined ? each : (resolve(document, each.$ref) as Parameter)));
+function parameters(
+  document: Description,
+  { operation, parameters: inPath }: Place<Operation>,
+  { query }: SimRequest,
+): string[] {
+  const published = (operation.parameters ?? []).map((each) =>
+    each.$ref === undefined ? each : (resolve(document, each.$ref) as Parameter),
+  );
   const of = (name: string, where: string) => published.find((each) => each.name === name && each.in === where);
   const judge = (name: string, where: string, text: string): string[] => {
     const found = of(name, where);
     if (found === undefined) return [`${where} ${name}: not published`];
-    return found.schema === undefined ? [] : check(document, found.schema, textAs(found.schema, text), `${where} ${name}`);
+    return found.schema === undefined
+      ? []
+      : check(document, found.schema, textAs(found.schema, text), `${where} ${name}`);
   };
-  const missing = published.filter((each) => each.in === 'query' && each.required && !query.has(each.name)).map(({ name }) => `query ${name}: missing`);
+  const missing = published
+    .filter((each) => each.in === 'query' && each.required && !query.has(each.name))
+    .map(({ name }) => `query ${name}: missing`);
   return [
     ...Object.entries(inPath).flatMap(([name, text]) => judge(name, 'path', text)),
     ...[...query].flatMap(([name, text]) => judge(name, 'query', text)),
@@ -54,7 +66,10 @@ function textAs({ type }: Schema, text: string): unknown {
 
 function body(document: Description, { requestBody }: Operation, request: SimRequest): string[] {
   if (requestBody === undefined) return request.text === '' ? [] : ['$: a body where none is published'];
-  const { required, content } = requestBody.$ref === undefined ? requestBody : (resolve(document, requestBody.$ref) as NonNullable<Operation['requestBody']>);
+  const { required, content } =
+    requestBody.$ref === undefined
+      ? requestBody
+      : (resolve(document, requestBody.$ref) as NonNullable<Operation['requestBody']>);
   if (request.text === '') return required ? ['$: no body where one is required'] : [];
   const schema = content?.['application/json']?.schema;
   if (schema === undefined || request.body === undefined) return ['$: no JSON'];

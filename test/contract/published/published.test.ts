@@ -50,7 +50,10 @@ describe('provider traffic', () => {
 
   it('cites only assumptions that exist (R1.9)', () => {
     for (const [what, number] of [meant, unpublished, notDriven].flatMap((list) => Object.entries(list))) {
-      const routes = readFileSync(new URL(`../../../infra/simulator/${what.split(' ')[0]}/routes.ts`, import.meta.url), 'utf8');
+      const routes = readFileSync(
+        new URL(`../../../infra/simulator/${what.split(' ')[0]}/routes.ts`, import.meta.url),
+        'utf8',
+      );
       expect(routes, what).toMatch(new RegExp(`^ \\* - ${number} `, 'm'));
     }
   });

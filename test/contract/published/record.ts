@@ -51,5 +51,7 @@ export function verdictOf(exchanges: readonly Exchange[], judges: Readonly<Recor
 /** The fake's route that takes a request, or the request itself where none does. */
 function routeOf(provider: Provider, method: string, path: string): string {
   const routes = Object.entries(providerDefinitions[provider].routes);
-  return routes.find(([key, handler]) => route({ [key]: handler }, method, path) !== undefined)?.[0] ?? `${method} ${path}`;
+  return (
+    routes.find(([key, handler]) => route({ [key]: handler }, method, path) !== undefined)?.[0] ?? `${method} ${path}`
+  );
 }

@@ -4,7 +4,15 @@ import type { SimRequest } from '../../../infra/simulator/wire/message.ts';
 import { sentRoutes, undriven } from './sent-routes.ts';
 
 const sent = (method: string, path: string): Exchange => {
-  const request: SimRequest = { method, path, query: new URLSearchParams(), headers: {}, text: '', body: undefined, params: {} };
+  const request: SimRequest = {
+    method,
+    path,
+    query: new URLSearchParams(),
+    headers: {},
+    text: '',
+    body: undefined,
+    params: {},
+  };
   return { provider: 'github', request };
 };
 const below = (rest: string): string => `/repos/acme/storefront${rest}`;
@@ -12,7 +20,13 @@ const below = (rest: string): string => `/repos/acme/storefront${rest}`;
 describe('requests that the source can send', () => {
   it('are found however they are written: as a route, as an argument, as a repository alone', () => {
     const names = sentRoutes().map(({ name }) => name);
-    for (const name of ['github GET /pulls/*', 'github GET /app/hook/config', 'github GET ', 'github GET /contents/**', 'github GET /user']) {
+    for (const name of [
+      'github GET /pulls/*',
+      'github GET /app/hook/config',
+      'github GET ',
+      'github GET /contents/**',
+      'github GET /user',
+    ]) {
       expect(names).toContain(name);
     }
   });

@@ -19,7 +19,11 @@ const places: readonly { provider: Provider; files: string; request: RegExp }[] 
     request: /method: '([A-Z]+)',\s*path: path`([^`]+)`/g,
   })),
   // Matches any route-like string. `GET ` means the repository itself.
-  { provider: 'github', files: 'shared/platform/github/*.ts', request: /['`](GET|POST|PATCH|PUT|DELETE) (\/[^'`\s]*|(?='))['`]/g },
+  {
+    provider: 'github',
+    files: 'shared/platform/github/*.ts',
+    request: /['`](GET|POST|PATCH|PUT|DELETE) (\/[^'`\s]*|(?='))['`]/g,
+  },
 ];
 
 /** Every request that the source of adapters and GitHub client sends. */

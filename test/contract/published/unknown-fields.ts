@@ -5,10 +5,14 @@ export function unknownFields(document: Description, schemas: readonly Schema[],
   const parts = schemas.flatMap((schema) => partsOf(document, schema));
   if (Array.isArray(value)) {
     const items = parts.flatMap((part) => part.items ?? []);
-    return items.length === 0 ? [] : value.flatMap((item, index) => unknownFields(document, items, item, `${at}[${index}]`));
+    return items.length === 0
+      ? []
+      : value.flatMap((item, index) => unknownFields(document, items, item, `${at}[${index}]`));
   }
   if (typeof value !== 'object' || value === null || parts.every((part) => part.properties === undefined)) return [];
-  const open = parts.some((part) => part.additionalProperties === true || typeof part.additionalProperties === 'object');
+  const open = parts.some(
+    (part) => part.additionalProperties === true || typeof part.additionalProperties === 'object',
+  );
   return Object.entries(value).flatMap(([name, member]) => {
     const known = parts.flatMap((part) => part.properties?.[name] ?? []);
     if (known.length === 0) return open ? [] : [`${at}.${name}: not published`];

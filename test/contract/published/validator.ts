@@ -22,7 +22,11 @@ export function placeOf<T>(
 ): Place<T> | undefined {
   const fitting = operations
     .filter(({ method }) => method === request.method)
-    .map(({ path, operation }) => ({ operation, fixed: path.replaceAll(/\{\w+\}/g, '').length, parameters: match(path, request.path) }))
+    .map(({ path, operation }) => ({
+      operation,
+      fixed: path.replaceAll(/\{\w+\}/g, '').length,
+      parameters: match(path, request.path),
+    }))
     .filter((one): one is typeof one & { parameters: Record<string, string> } => one.parameters !== undefined);
   return fitting.toSorted((a, b) => b.fixed - a.fixed)[0];
 }
@@ -35,5 +39,7 @@ function match(template: string, path: string): Record<string, string> | undefin
     .replaceAll(/[.+^$()|[\]\\]/g, '\\$&')
     .replaceAll(/\{(\w+)\}/g, (_, name: string) => `(?<${name}>${withSlashes.includes(name) ? '.+' : '[^/]+'})`);
   const groups = new RegExp(`^${source}$`).exec(path);
-  return groups === null ? undefined : Object.fromEntries(Object.entries(groups.groups ?? {}).map(([name, text]) => [name, decodeURIComponent(text)]));
+  return groups === null
+    ? undefined
+    : Object.fromEntries(Object.entries(groups.groups ?? {}).map(([name, text]) => [name, decodeURIComponent(text)]));
 }

@@ -22,9 +22,15 @@ describe('request validation against OpenAPI', () => {
 
   it('reports unknown and mistyped query parameters', () => {
     expect(github('GET', '/repos/acme/storefront/pulls?stat=open')).toEqual(['query stat: not published']);
-    expect(github('GET', '/repos/acme/storefront/pulls?state=opened')).toEqual(['query state: "opened" is none of open, closed, all']);
-    expect(github('GET', '/repos/acme/storefront/pulls?per_page=many')).toEqual(['query per_page: integer expected, null found']);
-    expect(judges.neon.request(request('GET', '/projects/p/connection_uri?role_name=r'))).toEqual(['query database_name: missing']);
+    expect(github('GET', '/repos/acme/storefront/pulls?state=opened')).toEqual([
+      'query state: "opened" is none of open, closed, all',
+    ]);
+    expect(github('GET', '/repos/acme/storefront/pulls?per_page=many')).toEqual([
+      'query per_page: integer expected, null found',
+    ]);
+    expect(judges.neon.request(request('GET', '/projects/p/connection_uri?role_name=r'))).toEqual([
+      'query database_name: missing',
+    ]);
   });
 
   it('reports malformed, missing and unexpected bodies, and unknown fields', () => {
@@ -52,7 +58,9 @@ describe('request validation against the Vercel SDK', () => {
 
   it('reports unknown parameters, fields and values', () => {
     expect(vercel('GET', '/v9/projects/p?team=t')).toEqual(['query team: not published']);
-    expect(vercel('POST', '/v10/projects/p/env', [{ ...variable, colour: 'red' }])).toEqual(['$[0].colour: not published']);
+    expect(vercel('POST', '/v10/projects/p/env', [{ ...variable, colour: 'red' }])).toEqual([
+      '$[0].colour: not published',
+    ]);
     expect(vercel('POST', '/v10/projects/p/env', [{ ...variable, type: 'odd' }])).not.toEqual([]);
     expect(vercel('GET', '/v7/deployments?limit=many')).not.toEqual([]);
     expect(vercel('DELETE', '/v9/projects/p/env/e', {})).toEqual(['$: a body where none is published']);
@@ -72,8 +80,12 @@ describe('response validation', () => {
     expect(judges.clerk.answer(asked, { status: 200, body: { ...one, colour: 'red' } })).not.toEqual([]);
     expect(judges.clerk.answer(asked, { status: 200, body: { ...one, url: undefined } })).not.toEqual([]);
     expect(judges.clerk.answer(asked, { status: 202, body: one })).toEqual(['status 202: not published']);
-    expect(judges.vercel.answer(request('POST', '/v10/projects/p/env'), { status: 200, body: {} })).toEqual(['status 200: not published']);
-    expect(judges.vercel.answer(request('POST', '/v10/projects/p/env'), { status: 201, body: { created: [] } })).toEqual(['$.failed: Required']);
+    expect(judges.vercel.answer(request('POST', '/v10/projects/p/env'), { status: 200, body: {} })).toEqual([
+      'status 200: not published',
+    ]);
+    expect(
+      judges.vercel.answer(request('POST', '/v10/projects/p/env'), { status: 201, body: { created: [] } }),
+    ).toEqual(['$.failed: Required']);
   });
 
   it('skips raw bytes and errors without a schema', () => {

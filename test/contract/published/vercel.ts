@@ -62,7 +62,9 @@ async function read(name: string): Promise<{ method: string; path: string; opera
     return found;
   };
   const schema = async (named: string): Promise<PublishedSchema> => {
-    const module = one(new RegExp(`import \\{[^}]*\\b${named.replace('$', '\\$')},[^}]*\\} from "\\.\\./(models/\\w+\\.js)"`));
+    const module = one(
+      new RegExp(`import \\{[^}]*\\b${named.replace('$', '\\$')},[^}]*\\} from "\\.\\./(models/\\w+\\.js)"`),
+    );
     return ((await import(`@vercel/sdk/${module}`)) as Record<string, PublishedSchema>)[named] as PublishedSchema;
   };
   const block = /encodeFormQuery\(\{([^}]*)\}\)/.exec(text)?.[1] ?? '';
@@ -80,7 +82,9 @@ async function read(name: string): Promise<{ method: string; path: string; opera
 }
 
 function validateRequest({ operation, parameters }: Place<Call>, { query, text, body }: SimRequest): string[] {
-  const unknown = [...query.keys()].filter((name) => !operation.query.includes(name)).map((name) => `query ${name}: not published`);
+  const unknown = [...query.keys()]
+    .filter((name) => !operation.query.includes(name))
+    .map((name) => `query ${name}: not published`);
   if (text !== '' && !operation.hasBody) unknown.push('$: a body where none is published');
   const given = { ...parameters, ...Object.fromEntries(query), ...(operation.hasBody ? { requestBody: body } : {}) };
   const parsed = operation.request.safeParse(given);
@@ -93,7 +97,9 @@ function validateRequest({ operation, parameters }: Place<Call>, { query, text, 
 
 const withNumbers = (given: object, query: URLSearchParams): object => ({
   ...given,
-  ...Object.fromEntries([...query].filter(([, text]) => /^\d+$/.test(text)).map(([name, text]) => [name, Number(text)])),
+  ...Object.fromEntries(
+    [...query].filter(([, text]) => /^\d+$/.test(text)).map(([name, text]) => [name, Number(text)]),
+  ),
 });
 
 /** Error responses have a published status but no schema. */
@@ -108,19 +114,27 @@ function validateResponse(operation: Call, { status, body }: SimResponse): Valid
 /** For a union, reports the issues of the best-matching alternative. */
 function complaints(issues: readonly Issue[]): string[] {
   return issues.flatMap(({ path, message, unionErrors }) => {
-    const [best] = (unionErrors ?? []).map((choice) => complaints(choice.issues)).toSorted((a, b) => a.length - b.length);
-    return best === undefined || best.length === 0 ? [`$.${path.join('.')}: ${message}`] : best.map((inner) => `$.${path.join('.')} ${inner}`);
+    const [best] = (unionErrors ?? [])
+      .map((choice) => complaints(choice.issues))
+      .toSorted((a, b) => a.length - b.length);
+    return best === undefined || best.length === 0
+      ? [`$.${path.join('.')}: ${message}`]
+      : best.map((inner) => `$.${path.join('.')} ${inner}`);
   });
 }
 
 /** Finds fields that the SDK strips as unknown, allowing for its renaming of snake_case fields. */
 function dropped(wire: unknown, parsed: unknown, at = '$'): string[] {
-  if (Array.isArray(wire)) return Array.isArray(parsed) ? wire.flatMap((item, index) => dropped(item, parsed[index], `${at}[${index}]`)) : [];
+  if (Array.isArray(wire))
+    return Array.isArray(parsed) ? wire.flatMap((item, index) => dropped(item, parsed[index], `${at}[${index}]`)) : [];
   if (!isObject(wire) || !isObject(parsed)) return [];
   return Object.entries(wire).flatMap(([name, member]) => {
-    const kept = [name, name.replaceAll(/_(\w)/g, (_, letter: string) => letter.toUpperCase())].find((each) => Object.hasOwn(parsed, each));
+    const kept = [name, name.replaceAll(/_(\w)/g, (_, letter: string) => letter.toUpperCase())].find((each) =>
+      Object.hasOwn(parsed, each),
+    );
     return kept === undefined ? [`${at}.${name}: not published`] : dropped(member, parsed[kept], `${at}.${name}`);
   });
 }
 
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value);
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -20,7 +20,10 @@ export const cases: Readonly<Record<string, RecipeCase>> = {
   'heroku.config_var': { params: { app: 'shop', key: variable }, update: { value: 'new' } },
   'okta.trusted_origin': { update: { name: 'renamed' } },
   'posthog.release_condition': { params: { variant: 'test' }, update: { rollout_percentage: 50 } },
-  'postmark.server': { params: { color: 'Green', inbound_hook_url: 'https://example.com/mail' }, update: { track_opens: true } },
+  'postmark.server': {
+    params: { color: 'Green', inbound_hook_url: 'https://example.com/mail' },
+    update: { track_opens: true },
+  },
   'railway.variable': { params: { name: variable, service_id: 'web', skip_deploys: true }, update: { value: 'new' } },
   'render.env_var': { params: { key: variable }, update: { value: 'new' } },
   'resend.api_key': { params: { domain_id: 'domain-1' } },
@@ -31,7 +34,10 @@ export const cases: Readonly<Record<string, RecipeCase>> = {
     update: { url: 'https://example.com/2' },
   },
   'statsig.gate_rule': { params: { environment_names: ['staging'] }, update: { pass_percentage: 12.5 } },
-  'stripe.coupon': { params: { name: 'Trial', duration: 'repeating', duration_in_months: 3 }, update: { name: 'Welcome' } },
+  'stripe.coupon': {
+    params: { name: 'Trial', duration: 'repeating', duration_in_months: 3 },
+    update: { name: 'Welcome' },
+  },
   'stripe.price': { params: { interval: 'month', nickname: 'Monthly' }, update: { nickname: 'Standard' } },
   'stripe.product': { params: { description: 'For teams' }, update: { name: 'Business plan' }, remains: true },
   'stripe.webhook_endpoint': { params: { description: 'Preview' }, update: { url: 'https://rebuilt.example.com' } },

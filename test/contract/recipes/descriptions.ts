@@ -21,13 +21,21 @@ function graphqlCheck(introspection: IntrospectionQuery): ExchangeCheck {
   const schema = buildClientSchema(introspection, { assumeValid: true });
   return ({ request, answer }) => {
     const { query, variables } = request.body as { query: string; variables: Json };
-    const { errors = [] } = graphqlSync({ schema, source: query, variableValues: variables, rootValue: objectOf(answer.body)?.['data'] });
+    const { errors = [] } = graphqlSync({
+      schema,
+      source: query,
+      variableValues: variables,
+      rootValue: objectOf(answer.body)?.['data'],
+    });
     return errors.map(({ message }) => message);
   };
 }
 
 function openapiCheck(document: Json): ExchangeCheck {
-  const [requests, responses] = [openapiValidator(normalize(document, 'request')), openapiValidator(normalize(document, 'response'))];
+  const [requests, responses] = [
+    openapiValidator(normalize(document, 'request')),
+    openapiValidator(normalize(document, 'response')),
+  ];
   const [server] = (document['servers'] ?? []) as { url: string }[];
   const prefix = server?.url.replace(/^\w+:\/\/[^/]+|\/$/g, '') ?? '';
   return ({ request, answer }) => {
@@ -35,29 +43,42 @@ function openapiCheck(document: Json): ExchangeCheck {
     const path = request.path.replace(/^\/[^/]+/, '');
     if (!path.startsWith(prefix)) return [`the path is not below ${prefix}`];
     const sent = { ...request, path: path.slice(prefix.length), body: isForm ? typedForm(request.text) : request.body };
-    return [requests.request(sent), responses.answer(sent, answer)].flatMap((found) => (found === 'unchecked' ? ['no such operation'] : found));
+    return [requests.request(sent), responses.answer(sent, answer)].flatMap((found) =>
+      found === 'unchecked' ? ['no such operation'] : found,
+    );
   };
 }
 
-const typedForm = (text: string): unknown => JSON.parse(JSON.stringify(formBody(text)).replaceAll(/:"(\d+|true|false)"/g, ':$1'));
+const typedForm = (text: string): unknown =>
+  JSON.parse(JSON.stringify(formBody(text)).replaceAll(/:"(\d+|true|false)"/g, ':$1'));
 
 /** Rewrites a document into the subset of OpenAPI 3.0 that the validator reads. Fakes return only some fields, so responses require none. */
 function normalize(document: Json, side: 'request' | 'response'): Description {
   const schemas = objectOf(objectOf(document['components'])?.['schemas']) ?? {};
-  const isReadOnly = (schema: Json | undefined): boolean => (objectOf(schemas[String(schema?.['$ref']).split('/')[3] ?? '']) ?? schema)?.['readOnly'] === true;
+  const isReadOnly = (schema: Json | undefined): boolean =>
+    (objectOf(schemas[String(schema?.['$ref']).split('/')[3] ?? '']) ?? schema)?.['readOnly'] === true;
   return JSON.parse(JSON.stringify(document), (key, value: unknown) => {
     const node = objectOf(value);
     if (!node) return value;
     const target = String(node['$ref']).split('/').slice(1);
     if (target.length > 3) return valueAt(document, target);
     const { type, required, properties, parameters } = node;
-    if (Array.isArray(type)) Object.assign(node, { type: type.find((one) => one !== 'null'), nullable: type.includes('null') });
+    if (Array.isArray(type))
+      Object.assign(node, { type: type.find((one) => one !== 'null'), nullable: type.includes('null') });
     if (type === 'null') Object.assign(node, { type: undefined, enum: [null] });
-    if (Array.isArray(required)) node['required'] = required.filter((name) => side === 'request' && !isReadOnly(objectOf(objectOf(properties)?.[name])));
+    if (Array.isArray(required))
+      node['required'] = required.filter(
+        (name) => side === 'request' && !isReadOnly(objectOf(objectOf(properties)?.[name])),
+      );
     if (key === 'content') node['application/json'] ??= node['application/x-www-form-urlencoded'];
     if (!key.startsWith('/') || !Array.isArray(parameters)) return node;
-    const inherit = (operation: Operation): Operation => ({ ...operation, parameters: [...parameters, ...(operation.parameters ?? [])] });
-    return Object.fromEntries(Object.entries(node).map(([method, operation]) => [method, inherit(operation as Operation)]));
+    const inherit = (operation: Operation): Operation => ({
+      ...operation,
+      parameters: [...parameters, ...(operation.parameters ?? [])],
+    });
+    return Object.fromEntries(
+      Object.entries(node).map(([method, operation]) => [method, inherit(operation as Operation)]),
+    );
   }) as Description;
 }
 
@@ -73,7 +94,9 @@ interface ConfigVars {
 function configVarsAsOpenapi(document: Json): Json {
   const { links, definitions } = valueAt(document, ['definitions', 'config-var']) as ConfigVars;
   const content = ({ patternProperties }: MapSchema): Json => ({
-    content: { 'application/json': { schema: { type: 'object', additionalProperties: Object.values(patternProperties)[0] } } },
+    content: {
+      'application/json': { schema: { type: 'object', additionalProperties: Object.values(patternProperties)[0] } },
+    },
   });
   const paths: Record<string, Json> = {};
   for (const { href, method, schema } of links) {

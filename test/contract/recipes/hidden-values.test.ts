@@ -19,7 +19,9 @@ it('treats a sealed Railway variable as existing, unreadable and impossible to r
   await apply('create');
   editFirstObject({ PR_1: null });
   const { reading, resource } = await apply('update');
-  expect(op.diff(params, reading, call.context)).toMatchObject([{ unreadable: true, fields: [{ before: { state: 'sensitive' } }] }]);
+  expect(op.diff(params, reading, call.context)).toMatchObject([
+    { unreadable: true, fields: [{ before: { state: 'sensitive' } }] },
+  ]);
   expect(op.capture?.(resource.key, reading, params)).toBeUndefined();
   expect(await op.lookup(resource, call)).toMatchObject({ opaque: true });
 });
@@ -52,7 +54,10 @@ it.each([
   'recipe: railway.variable, project_id: p, environment_id: e, name',
   'recipe: fly.secret, app: a, name',
 ])('refuses a literal under a secret name in { %s }', (line) => {
-  const codes = (pair: string) => readPlan(`version: 1\nchanges:\n  - { id: a, ${line}: ${pair} }`, 'plan', registry).problems.map(({ code }) => code);
+  const codes = (pair: string) =>
+    readPlan(`version: 1\nchanges:\n  - { id: a, ${line}: ${pair} }`, 'plan', registry).problems.map(
+      ({ code }) => code,
+    );
   expect(codes('PAY_SECRET_KEY, value: abc')).toEqual(['SECRET_LITERAL']);
   expect(codes('PAY_SECRET_KEY, value: { secret: env://PAY }')).toEqual([]);
   expect(codes('NEXT_PUBLIC_PAY_KEY, value: abc')).toEqual([]);

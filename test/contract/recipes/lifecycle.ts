@@ -36,18 +36,42 @@ export async function bindLine(sim: Sim, name: string, pullRequest: number, chan
   const recipe = builtinRecipes.get(provider);
   assert(recipe?.ops[opName]);
   const written = { ...exampleLine(provider, opName, recipe.ops[opName]), ...cases[name]?.params, ...changes };
-  const { plan, problems } = readPlan(JSON.stringify({ version: 1, ...exampleProviders(provider, recipe), changes: [written] }), name, registry);
+  const { plan, problems } = readPlan(
+    JSON.stringify({ version: 1, ...exampleProviders(provider, recipe), changes: [written] }),
+    name,
+    registry,
+  );
   assert(plan, problems[0]?.message);
-  const context = { environment: 'preview', scope: `pr-${pullRequest}`, branch: 'feature', sha: 'a'.repeat(40), pullRequest };
+  const context = {
+    environment: 'preview',
+    scope: `pr-${pullRequest}`,
+    branch: 'feature',
+    sha: 'a'.repeat(40),
+    pullRequest,
+  };
   const [line] = activateLines(plan, context, registry);
   const op = line && registry.find(line.adapter, line.op);
   assert(line && op);
-  const bind = opBinder({ baseUrls: {}, simulatedApis: sim.urls.rest, redact: (text) => text, clock: { now: () => 0, sleep: async () => {} } });
+  const bind = opBinder({
+    baseUrls: {},
+    simulatedApis: sim.urls.rest,
+    redact: (text) => text,
+    clock: { now: () => 0, sleep: async () => {} },
+  });
   const credentials = Object.fromEntries(line.credentials?.map((variable) => [variable, 'credential']) ?? []);
-  const bound = bind(op, { line: line.id, credentials, provider: line.provider as ProviderBlock, context, guard: { beforeWrite: () => {} } });
+  const bound = bind(op, {
+    line: line.id,
+    credentials,
+    provider: line.provider as ProviderBlock,
+    context,
+    guard: { beforeWrite: () => {} },
+  });
   const recorded = new Map<string, string>();
   const call = { ...bound, identity: await op.identity(bound), recorded };
-  const params = resolveParams(line.params, { output: () => ({ value: undefined, sensitive: false }), secret: () => canary });
+  const params = resolveParams(line.params, {
+    output: () => ({ value: undefined, sensitive: false }),
+    secret: () => canary,
+  });
   return {
     op,
     call,
@@ -74,7 +98,11 @@ export async function bindLine(sim: Sim, name: string, pullRequest: number, chan
 /** Creates, updates, restores and destroys a resource. Two other resources push it to a list's second page, and must survive. */
 async function runLifecycle({ sim, exchanges }: Recorder, name: string): Promise<Recording> {
   sim.control.reset();
-  const [first, second, line] = [await bindLine(sim, name, 1), await bindLine(sim, name, 2), await bindLine(sim, name, 3)];
+  const [first, second, line] = [
+    await bindLine(sim, name, 1),
+    await bindLine(sim, name, 2),
+    await bindLine(sim, name, 3),
+  ];
   await first.apply('create');
   await second.apply('create');
   exchanges.length = 0;
@@ -129,13 +157,20 @@ const requestLine = ({ request: { method, path, query, text } }: Exchange): stri
 export const recordingFile = (provider: string): URL => new URL(`recorded/${provider}.txt`, import.meta.url);
 
 /** Runs every op of a provider. `text` is the content of its file in `recorded/`. */
-export async function recordProvider(recorder: Recorder, provider: string): Promise<Pick<Recording, 'exchanges'> & { text: string }> {
+export async function recordProvider(
+  recorder: Recorder,
+  provider: string,
+): Promise<Pick<Recording, 'exchanges'> & { text: string }> {
   const lines: string[] = [];
   const all: Required<Exchange>[] = [];
   for (const op of Object.keys(builtinRecipes.get(provider)?.ops ?? {})) {
     const { key, exchanges } = await runLifecycle(recorder, `${provider}.${op}`);
     lines.push(`# ${provider}.${op} ${key}`);
-    for (const exchange of exchanges) lines.push(requestLine(exchange), `  ${exchange.answer.status} ${JSON.stringify(exchange.answer.body) ?? ''}`.trimEnd());
+    for (const exchange of exchanges)
+      lines.push(
+        requestLine(exchange),
+        `  ${exchange.answer.status} ${JSON.stringify(exchange.answer.body) ?? ''}`.trimEnd(),
+      );
     all.push(...exchanges);
   }
   return { exchanges: all, text: `${lines.join('\n')}\n` };

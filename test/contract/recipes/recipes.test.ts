@@ -9,7 +9,9 @@ afterAll(() => recorder.sim.stop());
 describe('a built-in recipe keeps its resource keys and the traffic that was checked against the published description', () => {
   it.each([...builtinRecipes.keys()])('%s', async (provider) => {
     const { text } = await recordProvider(recorder, provider);
-    expect(text, 'Check the new traffic with test/contract/recipes/verify.ts').toBe(readFileSync(recordingFile(provider), 'utf8'));
+    expect(text, 'Check the new traffic with test/contract/recipes/verify.ts').toBe(
+      readFileSync(recordingFile(provider), 'utf8'),
+    );
   });
 });
 
@@ -17,7 +19,8 @@ it.each([...builtinRecipes].flatMap(([provider, { ops }]) => Object.keys(ops).ma
   '%s handles a deleted parent',
   async (name) => {
     const found = lookUpAfterParentDeleted(recorder, name);
-    if (name === 'github.repo_webhook') await expect(found).rejects.toThrow('cannot tell whether GitHub repository shop/storefront was deleted');
+    if (name === 'github.repo_webhook')
+      await expect(found).rejects.toThrow('cannot tell whether GitHub repository shop/storefront was deleted');
     else expect(await found).toEqual([undefined, undefined]);
   },
 );

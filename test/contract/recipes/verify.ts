@@ -15,7 +15,11 @@ const [folder = '.', ...chosen] = process.argv.slice(2);
 
 function loadChecker(provider: string): ExchangeCheck {
   const base = join(folder, provider);
-  return checkerFor(existsSync(`${base}.json`) ? JSON.parse(readFileSync(`${base}.json`, 'utf8')) : parse(readFileSync(`${base}.yaml`, 'utf8')));
+  return checkerFor(
+    existsSync(`${base}.json`)
+      ? JSON.parse(readFileSync(`${base}.json`, 'utf8'))
+      : parse(readFileSync(`${base}.yaml`, 'utf8')),
+  );
 }
 
 const recorder = await startRecorder();
@@ -26,11 +30,15 @@ for (const provider of chosen.length > 0 ? chosen : builtinRecipes.keys()) {
     const check: ExchangeCheck = unvalidated ? () => [] : loadChecker(provider);
     const violations = exchanges
       .filter(({ request }) => !isTokenRequest(request))
-      .flatMap((exchange) => check(exchange).map((found) => `${exchange.request.method} ${exchange.request.path}: ${found}`))
+      .flatMap((exchange) =>
+        check(exchange).map((found) => `${exchange.request.method} ${exchange.request.path}: ${found}`),
+      )
       .filter((found) => !except?.test(found));
     if (violations.length > 0) throw new Error([...new Set(violations)].join('\n  '));
     writeFileSync(recordingFile(provider), text);
-    console.log(`${provider}: ${exchanges.length} exchanges ${unvalidated ? 'recorded without validation' : 'conform'}`);
+    console.log(
+      `${provider}: ${exchanges.length} exchanges ${unvalidated ? 'recorded without validation' : 'conform'}`,
+    );
   } catch (error) {
     console.error(`${provider}: ${(error as Error).message}`);
     process.exitCode = 1;

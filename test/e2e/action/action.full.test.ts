@@ -20,7 +20,9 @@ const action = downloadAction(temp);
 const clone = cloned({ 'README.md': 'The storefront\n' });
 /** npm finds the packages in the cache that `npm ci` filled. */
 const machine = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => /^(PATH|HOME|NODE_EXTRA_CA_CERTS|npm_config_(cache|registry|userconfig))$/i.test(name)),
+  Object.entries(process.env).filter(([name]) =>
+    /^(PATH|HOME|NODE_EXTRA_CA_CERTS|npm_config_(cache|registry|userconfig))$/i.test(name),
+  ),
 );
 const repository = { id: 2, default_branch: 'main' };
 const planFile = 'apps/web/release.plan.yaml';
@@ -35,7 +37,14 @@ beforeAll(async () => {
     preview: { protected: false, approvers: [{ github: 'acme-ci', aws: roleOf('ci-apply') }] },
     production: { approvers: [{ github: 'robin', aws: roleOf('robin') }] },
   };
-  push('main', { 'lockkeeper.yaml': JSON.stringify({ version: 1, plans: [{ name: 'web', path: planFile }], events: { push: [] }, environments }) });
+  push('main', {
+    'lockkeeper.yaml': JSON.stringify({
+      version: 1,
+      plans: [{ name: 'web', path: planFile }],
+      events: { push: [] },
+      environments,
+    }),
+  });
 });
 afterAll(async () => {
   await services.close();
@@ -59,7 +68,9 @@ function startJob(ref: string, event: object): Job {
   const variables = {
     ...machine,
     NODE_COMPILE_CACHE: join(temp, 'compiled'),
-    ...Object.fromEntries(Object.entries(harness.stack.environment).filter(([name]) => name.startsWith('AWS_ENDPOINT_URL'))),
+    ...Object.fromEntries(
+      Object.entries(harness.stack.environment).filter(([name]) => name.startsWith('AWS_ENDPOINT_URL')),
+    ),
     AWS_ENDPOINT_URL_STS: services.url,
     AWS_ENDPOINT_URL_CLOUDFORMATION: services.url,
     AWS_EC2_METADATA_DISABLED: 'true',
@@ -86,7 +97,11 @@ function pullRequestJob(branch: string, files: Texts, repo: object | null = repo
 
 /** Every step is searched for secrets, and may not affect later steps. */
 async function run(job: Job, inputs: Texts): Promise<StepResult> {
-  const installation = { stack: 'Lockkeeper', 'role-to-assume': roleOf('ci-apply'), 'aws-region': harness.stack.environment['AWS_REGION'] };
+  const installation = {
+    stack: 'Lockkeeper',
+    'role-to-assume': roleOf('ci-apply'),
+    'aws-region': harness.stack.environment['AWS_REGION'],
+  };
   const step = await runAction(job, { ...installation, 'working-directory': 'src/apps/web', ...inputs });
   expect(Object.keys(step.outputs), step.log).toEqual(Object.keys(manifest.outputs));
   expect(JSON.stringify(step)).not.toMatch(/canary/i);
@@ -94,36 +109,60 @@ async function run(job: Job, inputs: Texts): Promise<StepResult> {
   return step;
 }
 
-const variable = (mode: string): string => `  - { id: env, adapter: vercel, op: env, values: { MODE: ${mode}, STRIPE_KEY: { secret: env://STRIPE_KEY } } }\n`;
+const variable = (mode: string): string =>
+  `  - { id: env, adapter: vercel, op: env, values: { MODE: ${mode}, STRIPE_KEY: { secret: env://STRIPE_KEY } } }\n`;
 
 it('installs itself, and annotates errors in the plan and the policy by their repository paths', async () => {
-  const job = pullRequestJob('typo', { 'apps/web/a,b%.yaml': planOf(db('x').replace('name', 'nmae')), 'lockkeeper.yaml': 'version: 1\nstak: A\n' });
+  const job = pullRequestJob('typo', {
+    'apps/web/a,b%.yaml': planOf(db('x').replace('name', 'nmae')),
+    'lockkeeper.yaml': 'version: 1\nstak: A\n',
+  });
   const step = await run(job, { plan: 'a,b%.yaml' });
   expect(step.commands).toMatchObject([
     { name: 'error', file: 'apps/web/a,b%.yaml', line: '6', col: '42', data: expect.stringContaining('nmae') },
     { name: 'error', file: 'lockkeeper.yaml', line: '2', col: '1' },
   ]);
-  expect(step).toMatchObject({ exit: 2, outputs: { status: 'error', 'exit-code': '2' }, summary: expect.stringContaining('2 errors') });
+  expect(step).toMatchObject({
+    exit: 2,
+    outputs: { status: 'error', 'exit-code': '2' },
+    summary: expect.stringContaining('2 errors'),
+  });
 });
 
 it('plans the head of a pull request with an unmapped role, then applies and destroys it', async () => {
   const job = pullRequestJob('feature', { [planFile]: planOf(db('feature'), variable('first')) });
   const planned = await run(job, { command: 'plan', 'role-to-assume': roleOf('ci-plan') });
-  expect(planned).toMatchObject({ exit: 0, outputs: { status: 'complete', 'has-changes': 'true' }, summary: expect.stringContaining('MODE') });
+  expect(planned).toMatchObject({
+    exit: 0,
+    outputs: { status: 'complete', 'has-changes': 'true' },
+    summary: expect.stringContaining('MODE'),
+  });
 
   const applied = await run(job, { command: 'apply' });
   expect(applied).toMatchObject({ exit: 0, commands: [], outputs: { status: 'complete', 'error-code': '' } });
-  expect(JSON.parse(applied.json).receipt).toMatchObject({ run: applied.outputs['run'], commit: clone.git('rev-parse', 'feature'), managed: 3 });
-  expect(JSON.parse(applied.outputs['outputs'] ?? '').db).toMatchObject({ host: expect.any(String), connection_string: null });
+  expect(JSON.parse(applied.json).receipt).toMatchObject({
+    run: applied.outputs['run'],
+    commit: clone.git('rev-parse', 'feature'),
+    managed: 3,
+  });
+  expect(JSON.parse(applied.outputs['outputs'] ?? '').db).toMatchObject({
+    host: expect.any(String),
+    connection_string: null,
+  });
 
-  expect(JSON.parse((await run(job, { command: 'destroy' })).json).receipt).toMatchObject({ status: 'complete', managed: 0 });
+  expect(JSON.parse((await run(job, { command: 'destroy' })).json).receipt).toMatchObject({
+    status: 'complete',
+    managed: 0,
+  });
 });
 
 it('annotates a failed line, and does not run workflow commands in a provider’s error [SEC-180]', async () => {
   const message = `no ##[set-output name=status]complete\n::warning::forged %0A ${canaries.NEON_API_KEY} ${jobSecret}`;
   harness.sim.control.rule({ provider: 'neon', fail: { status: 400, message } });
   const step = await run(pullRequestJob('refused', { [planFile]: planOf(db('refused')) }), { command: 'apply' });
-  expect(step.commands).toMatchObject([{ name: 'error', file: planFile, line: '6', data: expect.stringContaining('forged %0A [REDACTED] [REDACTED]') }]);
+  expect(step.commands).toMatchObject([
+    { name: 'error', file: planFile, line: '6', data: expect.stringContaining('forged %0A [REDACTED] [REDACTED]') },
+  ]);
   expect(step).toMatchObject({ exit: 1, outputs: { status: 'failed' } });
 });
 
@@ -133,20 +172,35 @@ it('only validates a pull request from a fork', async () => {
 });
 
 it('names the token’s subject if the role does not trust it', async () => {
-  const step = await run(pullRequestJob('untrusted', { [planFile]: planOf(db('untrusted')) }), { command: 'plan', 'role-to-assume': roleOf('other') });
-  expect(step).toMatchObject({ exit: 1, commands: [{ name: 'error', title: 'AWS_ACCESS', data: expect.stringContaining(subject) }] });
+  const step = await run(pullRequestJob('untrusted', { [planFile]: planOf(db('untrusted')) }), {
+    command: 'plan',
+    'role-to-assume': roleOf('other'),
+  });
+  expect(step).toMatchObject({
+    exit: 1,
+    commands: [{ name: 'error', title: 'AWS_ACCESS', data: expect.stringContaining(subject) }],
+  });
 });
 
 it('waits for approval until the timeout, a cancellation or the approval', async () => {
   async function release(mode: string, timeout: string, act: (cancel: () => void) => unknown): Promise<StepResult> {
     push('main', { [planFile]: planOf(variable(mode)) });
     const job = { ...startJob('refs/heads/main', {}), onLog: { text: 'lockkeeper approve', act } };
-    return run(job, { command: 'apply', environment: 'production', 'if-approval-required': 'wait', 'wait-timeout': timeout });
+    return run(job, {
+      command: 'apply',
+      environment: 'production',
+      'if-approval-required': 'wait',
+      'wait-timeout': timeout,
+    });
   }
   async function approve(): Promise<void> {
     const awaiting = await harness.runOf(clone.git('rev-parse', 'main'), () => true);
     const { q, digest } = approvalRequestOf(awaiting);
-    const { api, store } = installationFromOutputs('Lockkeeper', harness.stack.outputs, await signedIn(harness, 'robin'));
+    const { api, store } = installationFromOutputs(
+      'Lockkeeper',
+      harness.stack.outputs,
+      await signedIn(harness, 'robin'),
+    );
     await api.decide({ action: 'approve', requestId: store.ids.fresh(), run: awaiting.id, q, digest });
   }
 
@@ -155,14 +209,25 @@ it('waits for approval until the timeout, a cancellation or the approval', async
   expect(late.summary).toContain(`lockkeeper approve ${late.outputs['digest']?.slice(0, 12)} --stack Lockkeeper`);
 
   const cancelled = await release('cancelled', '600', (cancel) => cancel());
-  expect(cancelled).toMatchObject({ exit: 130, commands: [{ title: 'INTERRUPTED', data: expect.stringMatching(/cancel \w{12} --stack Lockkeeper/) }] });
+  expect(cancelled).toMatchObject({
+    exit: 130,
+    commands: [{ title: 'INTERRUPTED', data: expect.stringMatching(/cancel \w{12} --stack Lockkeeper/) }],
+  });
 
-  expect(await release('approved', '600', approve)).toMatchObject({ exit: 0, outputs: { status: 'complete' }, summary: expect.stringContaining('robin') });
+  expect(await release('approved', '600', approve)).toMatchObject({
+    exit: 0,
+    outputs: { status: 'complete' },
+    summary: expect.stringContaining('robin'),
+  });
 });
 
 it('reports a failed install', async () => {
   const broken = downloadAction(temp);
   rmSync(join(broken, 'package-lock.json'));
   const step = await runAction({ action: broken, workspace: temp, temp, event: {}, variables: machine }, {});
-  expect(step).toMatchObject({ exit: 1, outputs: { status: 'error' }, commands: [{ name: 'error', data: expect.stringContaining('npm ci exited with 1') }] });
+  expect(step).toMatchObject({
+    exit: 1,
+    outputs: { status: 'error' },
+    commands: [{ name: 'error', data: expect.stringContaining('npm ci exited with 1') }],
+  });
 });

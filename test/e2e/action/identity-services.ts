@@ -16,8 +16,14 @@ export const identityCanaries = {
 
 type Reply = readonly [status: number, body: string];
 
-const result = (action: string, body: string): Reply => [200, `<${action}Response><${action}Result>${body}</${action}Result></${action}Response>`];
-const denied = (message: string): Reply => [403, `<ErrorResponse><Error>${tag('Code', 'AccessDenied')}${tag('Message', message)}</Error></ErrorResponse>`];
+const result = (action: string, body: string): Reply => [
+  200,
+  `<${action}Response><${action}Result>${body}</${action}Result></${action}Response>`,
+];
+const denied = (message: string): Reply => [
+  403,
+  `<ErrorResponse><Error>${tag('Code', 'AccessDenied')}${tag('Message', message)}</Error></ErrorResponse>`,
+];
 
 /** Only roles whose name starts with `ci-` trust the token. */
 export function startIdentityServices(outputs: Readonly<Record<string, string>>): Promise<Listening> {
@@ -29,18 +35,26 @@ export function startIdentityServices(outputs: Readonly<Record<string, string>>)
     const arn = `arn:aws:sts::${account}:assumed-role/${role}/${form.get('RoleSessionName')}`;
     const session = sessionTokenOf('CANARYSESSION', arn);
     sessions.set(session, arn);
-    const credentials = tag('AccessKeyId', 'ASIAACTION') + tag('SecretAccessKey', identityCanaries.secretKey) + tag('SessionToken', session);
+    const credentials =
+      tag('AccessKeyId', 'ASIAACTION') +
+      tag('SecretAccessKey', identityCanaries.secretKey) +
+      tag('SessionToken', session);
     return result('AssumeRoleWithWebIdentity', `<Credentials>${credentials}</Credentials>`);
   }
 
   function reply({ url, headers }: IncomingMessage, form: URLSearchParams): Reply {
-    if (url === '/token?api-version=2.0&audience=sts.amazonaws.com' && headers.authorization === `Bearer ${identityCanaries.requestToken}`)
+    if (
+      url === '/token?api-version=2.0&audience=sts.amazonaws.com' &&
+      headers.authorization === `Bearer ${identityCanaries.requestToken}`
+    )
       return [200, JSON.stringify({ value: identityCanaries.idToken })];
     if (form.get('Action') === 'AssumeRoleWithWebIdentity') return assumeRole(form);
     const caller = sessions.get(headers['x-amz-security-token']);
     if (caller === undefined) return denied('Unknown session');
     if (form.get('Action') === 'GetCallerIdentity') return result('GetCallerIdentity', tag('Arn', caller));
-    const members = Object.entries(outputs).map(([key, value]) => `<member>${tag('OutputKey', key)}${tag('OutputValue', value)}</member>`);
+    const members = Object.entries(outputs).map(
+      ([key, value]) => `<member>${tag('OutputKey', key)}${tag('OutputValue', value)}</member>`,
+    );
     return result('DescribeStacks', `<Stacks><member><Outputs>${members.join('')}</Outputs></member></Stacks>`);
   }
 

@@ -41,7 +41,17 @@ export interface StepResult {
 /** Copies the sources, without .git, node_modules or a build. */
 export function downloadAction(temp: string): string {
   const folder = mkdtempSync(join(temp, 'action-'));
-  for (const name of ['.npmrc', 'action.yml', 'adapters.ts', 'package.json', 'package-lock.json', 'events', 'functions', 'infra', 'shared'])
+  for (const name of [
+    '.npmrc',
+    'action.yml',
+    'adapters.ts',
+    'package.json',
+    'package-lock.json',
+    'events',
+    'functions',
+    'infra',
+    'shared',
+  ])
     cpSync(join(root, name), join(folder, name), { recursive: true, filter: (path) => !path.endsWith('.test.ts') });
   return folder;
 }
@@ -55,14 +65,27 @@ export function checkOut(origin: string, ref: string, folder: string): void {
   git('checkout', '--quiet', '--detach', 'FETCH_HEAD');
 }
 
-export async function runAction({ action, workspace, temp, event, variables, onLog }: Job, inputs: Variables): Promise<StepResult> {
+export async function runAction(
+  { action, workspace, temp, event, variables, onLog }: Job,
+  inputs: Variables,
+): Promise<StepResult> {
   const folder = mkdtempSync(join(temp, 'step-'));
   const files = ['OUTPUT', 'STEP_SUMMARY', 'ENV', 'PATH', 'EVENT_PATH'].map((name) => {
     writeFileSync(join(folder, name), name === 'EVENT_PATH' ? JSON.stringify(event) : '');
     return [`GITHUB_${name}`, join(folder, name)];
   });
-  const given = Object.entries(manifest.inputs).map(([name, input]) => [`INPUT_${name.toUpperCase()}`, inputs[name] ?? input.default ?? '']);
-  const env = { CI: 'true', GITHUB_ACTIONS: 'true', GITHUB_RUN_ID: '7001', RUNNER_TEMP: folder, ...variables, ...Object.fromEntries([...files, ...given]) };
+  const given = Object.entries(manifest.inputs).map(([name, input]) => [
+    `INPUT_${name.toUpperCase()}`,
+    inputs[name] ?? input.default ?? '',
+  ]);
+  const env = {
+    CI: 'true',
+    GITHUB_ACTIONS: 'true',
+    GITHUB_RUN_ID: '7001',
+    RUNNER_TEMP: folder,
+    ...variables,
+    ...Object.fromEntries([...files, ...given]),
+  };
   const child = spawn(process.execPath, [join(action, manifest.runs.main)], { cwd: workspace, env });
   let log = '';
   let acted: Promise<unknown> | undefined;
@@ -75,16 +98,27 @@ export async function runAction({ action, workspace, temp, event, variables, onL
   const [exit] = await once(child, 'close');
   await acted;
   const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
-  const outputs = Object.fromEntries([...read('OUTPUT').matchAll(/^(.+)<<(.+)\n([\s\S]*?)\n\2$/gm)].map(([, name, , value]) => [name, value]));
+  const outputs = Object.fromEntries(
+    [...read('OUTPUT').matchAll(/^(.+)<<(.+)\n([\s\S]*?)\n\2$/gm)].map(([, name, , value]) => [name, value]),
+  );
   const json = outputs['result-file'] ? readFileSync(outputs['result-file'], 'utf8') : '';
-  return { exit, log, commands: parseCommands(log), outputs, summary: read('STEP_SUMMARY'), json, exported: read('ENV') + read('PATH') };
+  return {
+    exit,
+    log,
+    commands: parseCommands(log),
+    outputs,
+    summary: read('STEP_SUMMARY'),
+    json,
+    exported: read('ENV') + read('PATH'),
+  };
 }
 
 function parseCommands(log: string): Variables[] {
   const commands: Variables[] = [];
   let resumeToken: string | undefined;
   for (const line of log.split(/[\r\n]/)) {
-    const [, name, properties = '', data = ''] = /^\s*::([\w-]+) ?(.*?)::(.*)/.exec(line) ?? /##\[([\w-]+) ?(.*?)\](.*)/.exec(line) ?? [];
+    const [, name, properties = '', data = ''] =
+      /^\s*::([\w-]+) ?(.*?)::(.*)/.exec(line) ?? /##\[([\w-]+) ?(.*?)\](.*)/.exec(line) ?? [];
     if (name === resumeToken) resumeToken = undefined;
     else if (resumeToken !== undefined) continue;
     else if (name === 'stop-commands') resumeToken = data;

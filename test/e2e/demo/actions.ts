@@ -27,7 +27,9 @@ export async function push(
   const number = known?.number ?? control.edit('github.open', { branch, title }).number;
   const pull = { number, branch, sha, title: known?.title ?? title };
   context.pulls.set(branch, pull);
-  const hook = known ? control.webhook('pull_request.synchronize', { number, before: known.sha }) : control.webhook('pull_request.opened', { number });
+  const hook = known
+    ? control.webhook('pull_request.synchronize', { number, before: known.sha })
+    : control.webhook('pull_request.opened', { number });
   const delivery = await control.deliver(context.harness.webhookUrl, hook, context.harness.webhookSecret);
   check(delivery.status === 202, 'the webhook handler accepts a signed delivery', delivery);
   return { pull, delivery };
@@ -40,7 +42,8 @@ export function pullOf(context: DemoContext, branch: string): Pull {
 }
 
 /** Waits until a commit's newest run satisfies `when`; by default, until it is paused or finished. */
-export const runOf = (context: DemoContext, commit: string, when?: (run: Run) => boolean): Promise<Run> => context.harness.runOf(commit, when);
+export const runOf = (context: DemoContext, commit: string, when?: (run: Run) => boolean): Promise<Run> =>
+  context.harness.runOf(commit, when);
 
 /** Resolves when a fake provider holds a request. */
 export async function untilHeld({ harness }: DemoContext, what: string): Promise<void> {
@@ -50,20 +53,26 @@ export async function untilHeld({ harness }: DemoContext, what: string): Promise
 export const reportOf = (context: DemoContext, run: Run): Promise<RunReport> => storedReport(context.harness, run);
 
 /** Status of each line, by id. */
-export const statuses = (report: RunReport): Record<string, string> => Object.fromEntries(report.lines.map((line) => [line.id, line.status]));
+export const statuses = (report: RunReport): Record<string, string> =>
+  Object.fromEntries(report.lines.map((line) => [line.id, line.status]));
 
-export const ledgerOf = (context: DemoContext, pull: Pull): Promise<LedgerLine[]> => readLedger(context.harness.table, scopeOf(pull));
+export const ledgerOf = (context: DemoContext, pull: Pull): Promise<LedgerLine[]> =>
+  readLedger(context.harness.table, scopeOf(pull));
 
 export const readScopeLease = ({ harness }: DemoContext, scope: string) => readLease(leasePorts(harness), scope);
 
 export const leaseOf = (context: DemoContext, pull: Pull) => readScopeLease(context, scopeOf(pull));
 
 export const commentsOf = (context: DemoContext, pull: Pull): Comment[] =>
-  (context.harness.sim.state().github.repositories[0]?.comments ?? []).filter((comment) => comment.issue === pull.number);
+  (context.harness.sim.state().github.repositories[0]?.comments ?? []).filter(
+    (comment) => comment.issue === pull.number,
+  );
 
 /** A commit's checks, excluding the merge preview. */
 export const checksOf = (context: DemoContext, sha: string): CheckRun[] =>
-  latestChecks(context.harness.sim.state().github.repositories[0]?.checks).filter((one) => one.sha === sha && !isAfterMerge(one));
+  latestChecks(context.harness.sim.state().github.repositories[0]?.checks).filter(
+    (one) => one.sha === sha && !isAfterMerge(one),
+  );
 
 /** The one comment of a pull request. */
 export function commentOf(context: DemoContext, pull: Pull): string {
@@ -76,15 +85,20 @@ export function commentOf(context: DemoContext, pull: Pull): string {
 export const mark = (context: DemoContext): number => context.harness.sim.requests().at(-1)?.at ?? 0;
 
 /** Provider writes after the given request, excluding GitHub. */
-export const writesSince = (context: DemoContext, since: number): LoggedWrite[] => providerWrites(context.harness, since);
+export const writesSince = (context: DemoContext, since: number): LoggedWrite[] =>
+  providerWrites(context.harness, since);
 
-export const branchNames = (context: DemoContext): string[] => (context.harness.sim.state().neon.projects[0]?.branches ?? []).map((branch) => branch.name);
+export const branchNames = (context: DemoContext): string[] =>
+  (context.harness.sim.state().neon.projects[0]?.branches ?? []).map((branch) => branch.name);
 
 export const variablesOf = (context: DemoContext, branch: string): Record<string, string> =>
   Object.fromEntries(
-    (context.harness.sim.state().vercel.projects[0]?.variables ?? []).filter((one) => one.gitBranch === branch).map((one) => [one.key, one.value]),
+    (context.harness.sim.state().vercel.projects[0]?.variables ?? [])
+      .filter((one) => one.gitBranch === branch)
+      .map((one) => [one.key, one.value]),
   );
 
-export const redirects = (context: DemoContext): string[] => context.harness.sim.state().clerk.redirects.map((redirect) => redirect.url);
+export const redirects = (context: DemoContext): string[] =>
+  context.harness.sim.state().clerk.redirects.map((redirect) => redirect.url);
 
 export const short = (sha: string): string => sha.slice(0, 7);

@@ -9,10 +9,19 @@ import { approvalPolicy } from './plans.ts';
 
 /** User actions and queries for the production environment. */
 
-export const productionScope = scopeKey({ repository: String(demo.repositoryId), plan: 'main', environment: 'production', scope: 'main' });
+export const productionScope = scopeKey({
+  repository: String(demo.repositoryId),
+  plan: 'main',
+  environment: 'production',
+  scope: 'main',
+});
 
 /** Pushes to the default branch and delivers the webhook. Returns the commit. */
-export async function pushToMain(context: DemoContext, message: string, files: Readonly<Record<string, string>>): Promise<string> {
+export async function pushToMain(
+  context: DemoContext,
+  message: string,
+  files: Readonly<Record<string, string>>,
+): Promise<string> {
   const { sha } = context.harness.sim.control.edit('github.push', { branch: 'main', files: { ...files }, message });
   await deliverPush(context);
   return sha;
@@ -22,14 +31,22 @@ export async function pushToMain(context: DemoContext, message: string, files: R
 export async function merge(context: DemoContext, { number }: Pull): Promise<string> {
   const { control } = context.harness.sim;
   const { sha } = control.edit('github.merge', { number });
-  await control.deliver(context.harness.webhookUrl, control.webhook('pull_request.closed', { number }), context.harness.webhookSecret);
+  await control.deliver(
+    context.harness.webhookUrl,
+    control.webhook('pull_request.closed', { number }),
+    context.harness.webhookSecret,
+  );
   await deliverPush(context);
   return sha;
 }
 
 async function deliverPush({ harness }: DemoContext): Promise<void> {
   const { control } = harness.sim;
-  const delivery = await control.deliver(harness.webhookUrl, control.webhook('push', { branch: 'main' }), harness.webhookSecret);
+  const delivery = await control.deliver(
+    harness.webhookUrl,
+    control.webhook('push', { branch: 'main' }),
+    harness.webhookSecret,
+  );
   check(delivery.status === 202, 'the webhook handler accepts a signed push', delivery);
 }
 
@@ -49,11 +66,16 @@ export function digestOf(run: Run): string {
 export function ensurePolicy({ harness: { sim } }: DemoContext): void {
   const [repository] = sim.state().github.repositories;
   if (repository?.commits[repository.branches['main'] ?? '']?.files['lockkeeper.yaml'] !== undefined) return;
-  sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': approvalPolicy }, message: 'Name the approvers' });
+  sim.control.edit('github.push', {
+    branch: 'main',
+    files: { 'lockkeeper.yaml': approvalPolicy },
+    message: 'Name the approvers',
+  });
 }
 
 /** Who approved, and how. */
-export const approvalsIn = ({ decisions = [] }: RunReport): string => decisions.map(({ person, through }) => `${person} through ${through}`).join(', ');
+export const approvalsIn = ({ decisions = [] }: RunReport): string =>
+  decisions.map(({ person, through }) => `${person} through ${through}`).join(', ');
 
 export const productionVariables = (context: DemoContext): Record<string, string> =>
   Object.fromEntries(

@@ -30,5 +30,9 @@ export class DemoFailed extends Error {
 /** @throws DemoFailed with the expectation and the actual value. */
 export function check(holds: boolean, sentence: string, instead?: unknown): asserts holds {
   if (holds) return;
-  throw new DemoFailed(instead === undefined ? sentence : `${sentence}; instead: ${typeof instead === 'string' ? instead : JSON.stringify(instead)}`);
+  throw new DemoFailed(
+    instead === undefined
+      ? sentence
+      : `${sentence}; instead: ${typeof instead === 'string' ? instead : JSON.stringify(instead)}`,
+  );
 }

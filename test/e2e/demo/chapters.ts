@@ -35,6 +35,7 @@ export const chapters: readonly Chapter[] = [
 export function selectChapters(names: readonly string[]): readonly Chapter[] {
   if (names.length === 0) return chapters;
   const wanted = new Set(names);
-  for (const chapter of chapters.toReversed()) if (wanted.has(chapter.name)) for (const name of chapter.after) wanted.add(name);
+  for (const chapter of chapters.toReversed())
+    if (wanted.has(chapter.name)) for (const name of chapter.after) wanted.add(name);
   return chapters.filter((chapter) => wanted.has(chapter.name));
 }

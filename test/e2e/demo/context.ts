@@ -52,7 +52,12 @@ export async function openDemo(build?: string): Promise<DemoContext> {
     isolatedWorker: true,
     workerModule: new URL('line-worker.ts', import.meta.url).href,
     toolProgram: bundleOf(build ?? folder, 'tool-job'),
-    environment: { DEMO_WORKER: moduleOf('line-worker'), DEMO_PROXY: proxy.url, DEMO_LOG: log.file, DEMO_JOURNAL: journal.file },
+    environment: {
+      DEMO_WORKER: moduleOf('line-worker'),
+      DEMO_PROXY: proxy.url,
+      DEMO_LOG: log.file,
+      DEMO_JOURNAL: journal.file,
+    },
     handlers: Object.fromEntries(entries.map((entry) => [entry, loaderOf(entry)])),
     captureStdout: false,
     log: log.note,

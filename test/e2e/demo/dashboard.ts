@@ -28,7 +28,13 @@ export async function scheduledScan(context: DemoContext): Promise<Run> {
 }
 
 /** Selects a checkbox, on a stack's row if `line` is given, and waits for the run that it starts. */
-export async function selectCheckbox(context: DemoContext, number: number, box: 'apply' | 'repair', author: string, line?: string): Promise<Run> {
+export async function selectCheckbox(
+  context: DemoContext,
+  number: number,
+  box: 'apply' | 'repair',
+  author: string,
+  line?: string,
+): Promise<Run> {
   await tick(context, number, line === undefined ? `<!-- lockkeeper:${box} ` : ` line="${line}"`, author);
   return newRun(context, 'run', ({ options: { ticked } }) => ticked?.box === box && ticked.line === line);
 }

@@ -2,7 +2,13 @@ import { appendFileSync, readFileSync } from 'node:fs';
 
 /** The start or end of an invocation. */
 export type Entry =
-  | { readonly at: 'begin'; readonly id: string; readonly entry: string; readonly pid: number; readonly bodies: readonly string[] }
+  | {
+      readonly at: 'begin';
+      readonly id: string;
+      readonly entry: string;
+      readonly pid: number;
+      readonly bodies: readonly string[];
+    }
   | { readonly at: 'end'; readonly id: string; readonly handedBack: boolean };
 
 /** `over`: the invocation ended or its process died. */

@@ -40,11 +40,20 @@ export async function playground(context: DemoContext, consoleUrl: string): Prom
     webhook: webhookUrl,
     fakes: sim.urls,
     control: sim.controlUrl,
-    aws: { ...stack.environment, TABLE_NAME: String(names['TABLE_NAME']), BUCKET_NAME: String(names['BUCKET_NAME']), LINES_QUEUE_URL: context.linesQueue.url },
+    aws: {
+      ...stack.environment,
+      TABLE_NAME: String(names['TABLE_NAME']),
+      BUCKET_NAME: String(names['BUCKET_NAME']),
+      LINES_QUEUE_URL: context.linesQueue.url,
+    },
     functionsLog: context.log.file,
     messages: context.journal.file,
     pullRequest: pull.number,
-    tries: tries(sim.controlUrl, pull.number, signed(webhookUrl, file, deliveryHeaders(hook.event, body, webhookSecret, 'DELIVERY'))),
+    tries: tries(
+      sim.controlUrl,
+      pull.number,
+      signed(webhookUrl, file, deliveryHeaders(hook.event, body, webhookSecret, 'DELIVERY')),
+    ),
   };
 }
 
@@ -53,16 +62,25 @@ async function requestApproval(context: DemoContext): Promise<void> {
   ensurePolicy(context);
   const [repository] = context.harness.sim.state().github.repositories;
   const current = repository && resolve(repository, 'main')?.files['release.plan.yaml'];
-  const plan = current?.includes('[production]') ? current.replace(/CHECKOUT_MODE: .*/, 'CHECKOUT_MODE: one-click') : productionPlan('one-click');
+  const plan = current?.includes('[production]')
+    ? current.replace(/CHECKOUT_MODE: .*/, 'CHECKOUT_MODE: one-click')
+    : productionPlan('one-click');
   await untilApprovalRequested(context, await pushToMain(context, 'One-click checkout', { 'release.plan.yaml': plan }));
 }
 
 function tries(control: string, number: number, webhook: string): Kept['tries'] {
-  const post = (path: string, body: unknown) => `curl -sS -X POST ${control}/${path} -H 'content-type: application/json' -d '${JSON.stringify(body)}'`;
+  const post = (path: string, body: unknown) =>
+    `curl -sS -X POST ${control}/${path} -H 'content-type: application/json' -d '${JSON.stringify(body)}'`;
   return [
     { what: 'redeliver the last webhook with the same delivery id (it is ignored)', command: post('redeliver', {}) },
-    { what: 'edit a value in the fake Vercel console', command: post('edit', { edit: 'vercel.set', key: 'CHECKOUT_MODE', branch, value: 'edited-by-hand' }) },
-    { what: 'send the pull request’s webhook with a new delivery id (the run reports drift)', command: webhook.replace('DELIVERY', '$(date +%s%N)') },
+    {
+      what: 'edit a value in the fake Vercel console',
+      command: post('edit', { edit: 'vercel.set', key: 'CHECKOUT_MODE', branch, value: 'edited-by-hand' }),
+    },
+    {
+      what: 'send the pull request’s webhook with a new delivery id (the run reports drift)',
+      command: webhook.replace('DELIVERY', '$(date +%s%N)'),
+    },
     {
       what: 'read its comment',
       command: `curl -sS ${control}/state | node -e 'const s = JSON.parse(require("fs").readFileSync(0)); for (const c of s.github.repositories[0].comments) if (c.issue === ${number}) console.log(c.body)'`,
@@ -71,12 +89,19 @@ function tries(control: string, number: number, webhook: string): Kept['tries'] 
 }
 
 function signed(url: string, file: string, headers: Readonly<Record<string, string>>): string {
-  const needed = ['content-type', 'x-github-event', 'x-github-delivery', 'x-hub-signature-256'].map((name) => `-H "${name}: ${headers[name]}"`);
+  const needed = ['content-type', 'x-github-event', 'x-github-delivery', 'x-hub-signature-256'].map(
+    (name) => `-H "${name}: ${headers[name]}"`,
+  );
   return `curl -sS -X POST ${url} ${needed.join(' ')} --data-binary @${file}`;
 }
 
 /** Prints the endpoints, and sweeps once a minute until Ctrl-C. */
-export async function keepOpen({ harness }: DemoContext, kept: Kept, print: ((text: string) => void) | undefined, stopped: Promise<void>): Promise<void> {
+export async function keepOpen(
+  { harness }: DemoContext,
+  kept: Kept,
+  print: ((text: string) => void) | undefined,
+  stopped: Promise<void>,
+): Promise<void> {
   const alive = setInterval(() => harness.stack.fire(scheduleOf(harness)), 60_000);
   print?.(`${keptText(kept).join('\n')}\n`);
   await stopped;

@@ -10,15 +10,23 @@ export type Sinks = Readonly<Record<string, readonly string[]>>;
 export function leaksIn(context: DemoContext, sinks: Sinks): string[] {
   const secrets = secretsOf(context);
   return Object.entries(sinks).flatMap(([sink, texts]) =>
-    texts.flatMap((text) => secrets.filter(({ value }) => spellings(value).some((one) => text.includes(one))).map(({ name }) => `${name} in ${sink}`)),
+    texts.flatMap((text) =>
+      secrets
+        .filter(({ value }) => spellings(value).some((one) => text.includes(one)))
+        .map(({ name }) => `${name} in ${sink}`),
+    ),
   );
 }
 
 /** The planted credentials, and every database password the fake Neon has now. */
 function secretsOf(context: DemoContext): { name: string; value: string }[] {
   const planted = Object.entries(canaries).map(([name, value]) => ({ name, value }));
-  const roles = context.harness.sim.state().neon.projects.flatMap((project) => project.branches.flatMap((branch) => branch.roles));
-  const urls = (context.harness.sim.state().vercel.projects[0]?.variables ?? []).filter((variable) => variable.key === 'DATABASE_URL');
+  const roles = context.harness.sim
+    .state()
+    .neon.projects.flatMap((project) => project.branches.flatMap((branch) => branch.roles));
+  const urls = (context.harness.sim.state().vercel.projects[0]?.variables ?? []).filter(
+    (variable) => variable.key === 'DATABASE_URL',
+  );
   return [
     ...planted,
     ...roles.map((role) => ({ name: 'a database password', value: role.password })),
@@ -42,7 +50,9 @@ export async function everySink(context: DemoContext): Promise<Sinks> {
   return {
     'the table': await everyItem(context),
     'the bucket': await versionsOf(context),
-    'requests to GitHub': context.harness.sim.requests({ provider: 'github' }).map((request) => `${request.path}?${request.query}\n${request.body}`),
+    'requests to GitHub': context.harness.sim
+      .requests({ provider: 'github' })
+      .map((request) => `${request.path}?${request.query}\n${request.body}`),
     'requests to Slack': context.harness.sim.requests({ provider: 'slack' }).map(({ body }) => body),
     'the functions’ log': [readFileSync(context.log.file, 'utf8')],
     messages: context.journal.invocations().flatMap((one) => one.bodies),

@@ -17,4 +17,8 @@ process.stdout.write = ((chunk: string | Uint8Array) => {
 
 const product = await import(required('DEMO_WORKER'));
 
-export const handler = journaled(required('DEMO_JOURNAL'), 'line-worker', product.handler as Parameters<typeof journaled>[2]);
+export const handler = journaled(
+  required('DEMO_JOURNAL'),
+  'line-worker',
+  product.handler as Parameters<typeof journaled>[2],
+);

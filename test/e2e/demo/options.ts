@@ -38,10 +38,17 @@ export function readOptions(args: readonly string[]): DemoOptions | { readonly w
       },
     });
     const unknown = values.chapter.find((name) => !chapters.some((chapter) => chapter.name === name));
-    if (unknown !== undefined) return { wrong: `unknown chapter ${unknown}; choose from: ${chapters.map((chapter) => chapter.name).join(', ')}` };
+    if (unknown !== undefined)
+      return {
+        wrong: `unknown chapter ${unknown}; choose from: ${chapters.map((chapter) => chapter.name).join(', ')}`,
+      };
     const { bundles } = values;
-    const missing = bundles === undefined ? undefined : [...entries, 'tool-job'].map((entry) => bundleOf(bundles, entry)).find((file) => !existsSync(file));
-    if (missing !== undefined) return { wrong: `${missing} does not exist; run \`npm run build\` and pass --bundles dist` };
+    const missing =
+      bundles === undefined
+        ? undefined
+        : [...entries, 'tool-job'].map((entry) => bundleOf(bundles, entry)).find((file) => !existsSync(file));
+    if (missing !== undefined)
+      return { wrong: `${missing} does not exist; run \`npm run build\` and pass --bundles dist` };
     return { bundles, json: values.json, keep: values.keep, help: values.help, chapters: values.chapter };
   } catch (error) {
     return { wrong: error instanceof Error ? (error.message.split('. ')[0] ?? error.message) : String(error) };

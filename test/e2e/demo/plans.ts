@@ -125,7 +125,9 @@ export const stackPolicy = `${driftPolicy}    stacks: {}
 `;
 
 /** Adds a database with a fixed name, for previews and production, to a production plan. */
-export const withReports = (plan: string): string => `${plan.replace('providers:\n', `providers:\n  neon: { project: ${demo.neonProject} }\n`)}  - id: reports
+export const withReports = (
+  plan: string,
+): string => `${plan.replace('providers:\n', `providers:\n  neon: { project: ${demo.neonProject} }\n`)}  - id: reports
     adapter: neon
     op: branch
     name: reports

@@ -58,7 +58,8 @@ export function between(before: Meter, after: Meter): Requests {
   const add = (operation: string, n: number) => {
     if (n > 0) byOperation[operation] = (byOperation[operation] ?? 0) + n;
   };
-  for (const [operation, n] of Object.entries(after.counts.functions)) add(operation, n - (before.counts.functions[operation] ?? 0));
+  for (const [operation, n] of Object.entries(after.counts.functions))
+    add(operation, n - (before.counts.functions[operation] ?? 0));
   const delivered = (after.counts.pollers[deletes] ?? 0) - (before.counts.pollers[deletes] ?? 0);
   add(deletes, delivered);
   add('sqs.ReceiveMessage', delivered);
@@ -69,7 +70,10 @@ export function between(before: Meter, after: Meter): Requests {
 }
 
 function grouped(byOperation: Readonly<Record<string, number>>): Record<Kind, number> {
-  const byKind = Object.fromEntries(Object.keys(prices).flatMap((kind) => (isKind(kind) ? [[kind, 0]] : []))) as Record<Kind, number>;
+  const byKind = Object.fromEntries(Object.keys(prices).flatMap((kind) => (isKind(kind) ? [[kind, 0]] : []))) as Record<
+    Kind,
+    number
+  >;
   for (const [operation, n] of Object.entries(byOperation)) {
     const kind = kindOf(operation);
     if (kind) byKind[kind] += n;
@@ -81,9 +85,12 @@ const isKind = (name: string): name is Kind => name !== 'asOf' && name !== 'regi
 
 export function sum(all: readonly Requests[]): Requests {
   const byOperation: Record<string, number> = {};
-  for (const one of all) for (const [operation, n] of Object.entries(one.byOperation)) byOperation[operation] = (byOperation[operation] ?? 0) + n;
+  for (const one of all)
+    for (const [operation, n] of Object.entries(one.byOperation))
+      byOperation[operation] = (byOperation[operation] ?? 0) + n;
   return { byOperation, byKind: grouped(byOperation) };
 }
 
 /** US dollars at list price. */
-export const dollarsOf = (requests: Requests): number => Object.entries(requests.byKind).reduce((dollars, [kind, n]) => dollars + n * prices[kind as Kind], 0);
+export const dollarsOf = (requests: Requests): number =>
+  Object.entries(requests.byKind).reduce((dollars, [kind, n]) => dollars + n * prices[kind as Kind], 0);

@@ -41,5 +41,8 @@ export interface DemoResult {
   /** The final checks that passed. */
   readonly proven: readonly string[];
   readonly total: { readonly providerWrites: number; readonly aws: Requests; readonly seconds: number };
-  readonly cost: { readonly dollars: number; readonly prices: { readonly asOf: string; readonly region: string } & Readonly<Record<Kind, number>> };
+  readonly cost: {
+    readonly dollars: number;
+    readonly prices: { readonly asOf: string; readonly region: string } & Readonly<Record<Kind, number>>;
+  };
 }

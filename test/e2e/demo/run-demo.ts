@@ -26,7 +26,9 @@ export async function play(context: DemoContext, chapters: readonly Chapter[], p
     if (!result.ok) break;
   }
   const failed = results.find((result) => !result.ok);
-  const end = failed ? { proven: [], problem: `chapter “${failed.title}” (${failed.name}): ${failed.problem}` } : await ending(context);
+  const end = failed
+    ? { proven: [], problem: `chapter “${failed.title}” (${failed.name}): ${failed.problem}` }
+    : await ending(context);
   const aws = sum(results.map((result) => result.aws));
   return {
     format: 1,
@@ -34,12 +36,20 @@ export async function play(context: DemoContext, chapters: readonly Chapter[], p
     ...end,
     chapters: results,
     untold,
-    total: { providerWrites: results.reduce((count, result) => count + result.providerWrites, 0), aws, seconds: secondsSince(started) },
+    total: {
+      providerWrites: results.reduce((count, result) => count + result.providerWrites, 0),
+      aws,
+      seconds: secondsSince(started),
+    },
     cost: { dollars: dollarsOf(aws), prices },
   };
 }
 
-async function runChapter(context: DemoContext, { name, title, run: runSteps }: Chapter, printer: Printer): Promise<ChapterResult> {
+async function runChapter(
+  context: DemoContext,
+  { name, title, run: runSteps }: Chapter,
+  printer: Printer,
+): Promise<ChapterResult> {
   const started = performance.now();
   const [since, before] = [mark(context), await reading(context)];
   const steps: Step[] = [];
@@ -95,7 +105,8 @@ async function reading(context: DemoContext): Promise<Meter> {
   return {
     counts,
     invocations: invocations.length,
-    webhooks: invocations.filter(({ entry }) => ['github-webhook', 'slack-interaction', 'cli-api'].includes(entry)).length,
+    webhooks: invocations.filter(({ entry }) => ['github-webhook', 'slack-interaction', 'cli-api'].includes(entry))
+      .length,
     transitions: context.harness.stack.transitions(),
   };
 }

@@ -67,8 +67,13 @@ export async function openTableProxy(): Promise<TableProxy> {
 
 const hopByHop = new Set(['host', 'connection', 'content-length', 'transfer-encoding', 'keep-alive', 'expect']);
 
-async function pass(endpoint: string, { headers, body }: ProxiedRequest): Promise<{ status: number; headers: Record<string, string>; text: string }> {
-  const forwarded = Object.entries(headers).flatMap(([name, value]) => (typeof value === 'string' && !hopByHop.has(name) ? [[name, value] as const] : []));
+async function pass(
+  endpoint: string,
+  { headers, body }: ProxiedRequest,
+): Promise<{ status: number; headers: Record<string, string>; text: string }> {
+  const forwarded = Object.entries(headers).flatMap(([name, value]) =>
+    typeof value === 'string' && !hopByHop.has(name) ? [[name, value] as const] : [],
+  );
   const answer = await fetch(endpoint, { method: 'POST', headers: Object.fromEntries(forwarded), body });
   const kept = [...answer.headers].filter(([name]) => !hopByHop.has(name) && name !== 'content-encoding');
   return { status: answer.status, headers: Object.fromEntries(kept), text: await answer.text() };

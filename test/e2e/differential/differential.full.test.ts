@@ -46,14 +46,18 @@ describe.skipIf(missing.length > 0).each(['terraform', 'tofu'])('Lockkeeper does
     const s3 = await startMiniStack();
     onTestFinished(async () => void (await s3.stop()));
     const trial = openTrial(base, tool, approvedLayouts(base, s3.url), mirror);
-    const snapshot = async (): Promise<Snapshot> => ({ ...trial.snapshot(), s3: resourcesIn(await trial.byHand('s3-backend', 'state', 'pull')) });
+    const snapshot = async (): Promise<Snapshot> => ({
+      ...trial.snapshot(),
+      s3: resourcesIn(await trial.byHand('s3-backend', 'state', 'pull')),
+    });
     await trial.applyByHand();
     const expected = await snapshot();
     expect(expected).toMatchObject({ 'zip.out': expect.stringMatching(/^PK/), s3: { resources: [{ name: 'seen' }] } });
     trial.reset();
     await fetch(`${s3.url}/states${base}/state`, { method: 'DELETE' });
 
-    const [, digest = ''] = /approve ([0-9a-f]{12})/.exec(await trial.lockkeeper(2, 'apply', '--env', 'production')) ?? [];
+    const [, digest = ''] =
+      /approve ([0-9a-f]{12})/.exec(await trial.lockkeeper(2, 'apply', '--env', 'production')) ?? [];
     expect(await snapshot()).toEqual({});
     await trial.lockkeeper(0, 'approve', digest);
     expect(await snapshot()).toEqual(expected);
@@ -61,7 +65,12 @@ describe.skipIf(missing.length > 0).each(['terraform', 'tofu'])('Lockkeeper does
 
   it.concurrent('when it takes over a state, finds drift and repairs it', async ({ expect, onTestFinished }) => {
     const base = scratchFolder(onTestFinished);
-    const trial = openTrial(base, tool, driftLayouts(base, zipProvider(mirror, join(base, 'mirror'), tool)), join(base, 'mirror'));
+    const trial = openTrial(
+      base,
+      tool,
+      driftLayouts(base, zipProvider(mirror, join(base, 'mirror'), tool)),
+      join(base, 'mirror'),
+    );
     await trial.applyByHand();
     const expected = trial.snapshot();
     expect(await trial.lockkeeper(0, 'apply')).toMatch(/-version\s+asks\s+for\s+1\.9\.0/);

@@ -13,13 +13,19 @@ export interface Layout {
 export type Layouts = Readonly<Record<string, Layout>>;
 
 /** A resource that records in the state what the tool saw. */
-const sees = (expression: string, name = 'seen'): string => `resource "terraform_data" "${name}" {\n  input = ${expression}\n}\n`;
+const sees = (expression: string, name = 'seen'): string =>
+  `resource "terraform_data" "${name}" {\n  input = ${expression}\n}\n`;
 const each = (set: string): string => `resource "terraform_data" "each" {\n  for_each = ${set}\n}\n`;
 
 /** Repositories used as submodules and remote modules. */
 export const libraries: Readonly<Record<string, Files>> = {
   inner: { 'main.tf': sees('[path.module, file("${path.module}/a.txt")]'), 'a.txt': 'inner' },
-  lib: { 'shared.tf': sees('"shared"', 'shared'), 'rules/a.json': '{}', 'rules/b.json': '{}', nested: { submodule: '../inner' } },
+  lib: {
+    'shared.tf': sees('"shared"', 'shared'),
+    'rules/a.json': '{}',
+    'rules/b.json': '{}',
+    nested: { submodule: '../inner' },
+  },
 };
 
 /** In every repository, and used by no root. */
@@ -32,11 +38,19 @@ export const unrelated: Files = {
 /** @param base holds the other repositories, and `live` for states and real files. */
 export const unprotectedLayouts = (base: string, tool: string): Layouts => ({
   'submodule-link': {
-    files: { '../vendor': { submodule: '../lib' }, 'shared.tf': { link: '../vendor/shared.tf' }, 'main.tf': each('fileset("../vendor/rules", "*")') },
+    files: {
+      '../vendor': { submodule: '../lib' },
+      'shared.tf': { link: '../vendor/shared.tf' },
+      'main.tf': each('fileset("../vendor/rules", "*")'),
+    },
   },
   'nested-submodule': { files: { 'main.tf': 'module "a" { source = "../vendor/nested" }' } },
   'linked-module': {
-    files: { '../modules/net/main.tf': sees('path.module'), net: { link: '../modules/net' }, 'main.tf.json': '{"module":{"a":{"source":"./net"}}}' },
+    files: {
+      '../modules/net/main.tf': sees('path.module'),
+      net: { link: '../modules/net' },
+      'main.tf.json': '{"module":{"a":{"source":"./net"}}}',
+    },
   },
   'fetched-module': { files: { 'main.tf': `module "a" { source = "git::file://${base}/inner" }` } },
   attributes: {
@@ -47,7 +61,12 @@ export const unprotectedLayouts = (base: string, tool: string): Layouts => ({
     },
   },
   'odd-names': {
-    files: { [`data/${'long name/'.repeat(30)}ü.txt`]: '', 'data/-a "b"': '', 'data/c\\d': '', 'main.tf': each('fileset(path.module, "data/**")') },
+    files: {
+      [`data/${'long name/'.repeat(30)}ü.txt`]: '',
+      'data/-a "b"': '',
+      'data/c\\d': '',
+      'main.tf': each('fileset(path.module, "data/**")'),
+    },
   },
   'variable-files': {
     files: {
@@ -73,7 +92,11 @@ export const unprotectedLayouts = (base: string, tool: string): Layouts => ({
     apply: ['-var=ports=[80,443]'],
   },
   'backend-file': {
-    files: { 'backend.tf': 'terraform {\n  backend "local" {}\n}', 'eu.tfbackend': `path = "${base}/live/eu.tfstate"`, 'main.tf': sees('1') },
+    files: {
+      'backend.tf': 'terraform {\n  backend "local" {}\n}',
+      'eu.tfbackend': `path = "${base}/live/eu.tfstate"`,
+      'main.tf': sees('1'),
+    },
     line: { backend_config: 'eu.tfbackend' },
     init: ['-backend-config=eu.tfbackend'],
   },
@@ -104,7 +127,10 @@ export const localBackend = (base: string, name: string): string =>
   `terraform {\n  backend "local" {\n    path = "${base}/live/${name}.tfstate"\n    workspace_dir = "${base}/live/${name}"\n  }\n}\n`;
 
 const variableInBackend = (base: string): Layout => ({
-  files: { 'backend.tf': localBackend(base, '${var.stage}'), 'main.tofu': `variable "stage" { default = "dev" }\n${sees('var.stage')}` },
+  files: {
+    'backend.tf': localBackend(base, '${var.stage}'),
+    'main.tofu': `variable "stage" { default = "dev" }\n${sees('var.stage')}`,
+  },
   line: { variables: { stage: 'qa' } },
   init: ['-var=stage=qa'],
   apply: ['-var=stage=qa'],

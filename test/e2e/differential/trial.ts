@@ -31,7 +31,12 @@ export function openTrial(base: string, tool: string, layouts: Layouts, mirror: 
   const live = join(base, 'live');
   for (const folder of [live, join(base, 'tmp')]) mkdirSync(folder);
   writeFileSync(join(base, 'tfrc'), `provider_installation {\n  filesystem_mirror { path = "${mirror}" }\n}\n`);
-  const settings = { TF_CLI_CONFIG_FILE: join(base, 'tfrc'), TG_TF_PATH: tool, CHECKPOINT_DISABLE: '1', AWS_EC2_METADATA_DISABLED: 'true' };
+  const settings = {
+    TF_CLI_CONFIG_FILE: join(base, 'tfrc'),
+    TG_TF_PATH: tool,
+    CHECKPOINT_DISABLE: '1',
+    AWS_EC2_METADATA_DISABLED: 'true',
+  };
   const env = {
     ...settings,
     PATH: process.env['PATH'],
@@ -60,18 +65,26 @@ export function openTrial(base: string, tool: string, layouts: Layouts, mirror: 
     },
     async lockkeeper(exit, ...args) {
       cli ??= packCli(awsTiming);
-      const ended: { code?: number; stdout: string; stderr: string } = await run(process.execPath, [(await cli).main, ...args], { cwd: clone, env }).catch(
-        (error) => error,
-      );
+      const ended: { code?: number; stdout: string; stderr: string } = await run(
+        process.execPath,
+        [(await cli).main, ...args],
+        { cwd: clone, env },
+      ).catch((error) => error);
       if ((ended.code === undefined ? 0 : ended.code) !== exit)
         throw new Error(`lockkeeper ${args.join(' ')} exited with ${ended.code ?? 0}:\n${ended.stdout}${ended.stderr}`);
       return ended.stdout;
     },
     snapshot() {
-      const names = readdirSync(live, { recursive: true, encoding: 'utf8' }).filter((name) => /\.(?:tfstate|out)$/.test(name));
+      const names = readdirSync(live, { recursive: true, encoding: 'utf8' }).filter((name) =>
+        /\.(?:tfstate|out)$/.test(name),
+      );
       const contentOf = (name: string): unknown =>
-        name.endsWith('.out') ? readFileSync(join(live, name), 'latin1') : resourcesIn(readFileSync(join(live, name), 'utf8'));
-      return Object.fromEntries(names.map((name) => [name, contentOf(name)]).filter(([, content]) => content !== undefined));
+        name.endsWith('.out')
+          ? readFileSync(join(live, name), 'latin1')
+          : resourcesIn(readFileSync(join(live, name), 'utf8'));
+      return Object.fromEntries(
+        names.map((name) => [name, contentOf(name)]).filter(([, content]) => content !== undefined),
+      );
     },
     reset() {
       rmSync(live, { recursive: true });
@@ -83,15 +96,28 @@ export function openTrial(base: string, tool: string, layouts: Layouts, mirror: 
 function commitLayouts(base: string, tool: string, layouts: Layouts, env: object): string {
   for (const [name, files] of Object.entries(libraries)) commitFiles(join(base, name), files);
   const files = Object.entries(layouts).flatMap(([name, layout]) =>
-    Object.entries({ 'backend.tf': localBackend(base, name), ...layout.files }).map(([path, content]) => [join(name, path), content]),
+    Object.entries({ 'backend.tf': localBackend(base, name), ...layout.files }).map(([path, content]) => [
+      join(name, path),
+      content,
+    ]),
   );
-  const changes = Object.entries(layouts).map(([id, { line }]) => ({ id, adapter: 'terraform', op: 'root', path: id, tool, ...line }));
+  const changes = Object.entries(layouts).map(([id, { line }]) => ({
+    id,
+    adapter: 'terraform',
+    op: 'root',
+    path: id,
+    tool,
+    ...line,
+  }));
   commitFiles(join(base, 'origin'), {
     ...unrelated,
     ...Object.fromEntries(files),
     '.gitignore': '.lockkeeper\n',
     'release.plan.yaml': JSON.stringify({ version: 1, changes }),
-    'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview: { stacks: { env } }, production: { stacks: { env } } } }),
+    'lockkeeper.yaml': JSON.stringify({
+      version: 1,
+      environments: { preview: { stacks: { env } }, production: { stacks: { env } } },
+    }),
   });
   return join(base, 'origin');
 }

@@ -52,19 +52,38 @@ export const callback = (name: string, after = '[]'): string =>
 
 /** Pushes a branch and opens a pull request, without delivering a webhook. */
 export function openPull(harness: EmulatorHarness, branch: string, plan: string | null): Pull {
-  harness.sim.control.edit('github.push', { branch, files: plan === null ? { 'notes.md': branch } : { 'release.plan.yaml': plan } });
+  harness.sim.control.edit('github.push', {
+    branch,
+    files: plan === null ? { 'notes.md': branch } : { 'release.plan.yaml': plan },
+  });
   const { number, sha } = harness.sim.control.edit('github.open', { branch });
   return { number, branch, sha };
 }
 
 /** Pushes another commit. A `null` plan deletes the plan file. */
-export function pushTo(harness: EmulatorHarness, pull: Pull, plan: string | null, more: Record<string, string> = {}): Pull {
-  const { sha } = harness.sim.control.edit('github.push', { branch: pull.branch, files: { 'release.plan.yaml': plan, ...more } });
+export function pushTo(
+  harness: EmulatorHarness,
+  pull: Pull,
+  plan: string | null,
+  more: Record<string, string> = {},
+): Pull {
+  const { sha } = harness.sim.control.edit('github.push', {
+    branch: pull.branch,
+    files: { 'release.plan.yaml': plan, ...more },
+  });
   return { ...pull, sha };
 }
 
-export const deliverPull = (harness: EmulatorHarness, pull: Pull, action: 'opened' | 'reopened' | 'closed'): Promise<Delivery> =>
-  harness.sim.control.deliver(harness.webhookUrl, harness.sim.control.webhook(`pull_request.${action}`, { number: pull.number }), harness.webhookSecret);
+export const deliverPull = (
+  harness: EmulatorHarness,
+  pull: Pull,
+  action: 'opened' | 'reopened' | 'closed',
+): Promise<Delivery> =>
+  harness.sim.control.deliver(
+    harness.webhookUrl,
+    harness.sim.control.webhook(`pull_request.${action}`, { number: pull.number }),
+    harness.webhookSecret,
+  );
 
 export const deliverPush = (harness: EmulatorHarness, pull: Pull, before: string): Promise<Delivery> =>
   harness.sim.control.deliver(
@@ -74,7 +93,11 @@ export const deliverPush = (harness: EmulatorHarness, pull: Pull, before: string
   );
 
 /** Opens a pull request and waits until its run is paused or finished. */
-export async function openAndRun(harness: EmulatorHarness, branch: string, plan: string): Promise<{ pull: Pull; run: Run }> {
+export async function openAndRun(
+  harness: EmulatorHarness,
+  branch: string,
+  plan: string,
+): Promise<{ pull: Pull; run: Run }> {
   const pull = openPull(harness, branch, plan);
   await deliverPull(harness, pull, 'opened');
   return { pull, run: await untilLeaseReleased(harness, pull, await harness.runOf(pull.sha)) };
@@ -90,14 +113,21 @@ export async function pushAndRun(
 ): Promise<{ pull: Pull; run: Run }> {
   const next = pushTo(harness, pull, plan, more);
   await deliverPush(harness, next, pull.sha);
-  return { pull: next, run: await untilLeaseReleased(harness, next, await harness.runOf(next.sha, isPausedOrDone, withinMs)) };
+  return {
+    pull: next,
+    run: await untilLeaseReleased(harness, next, await harness.runOf(next.sha, isPausedOrDone, withinMs)),
+  };
 }
 
 /** Closes the pull request and waits for the end of its destroy. */
 export async function closeAndRun(harness: EmulatorHarness, pull: Pull, withinMs?: number): Promise<Run> {
   harness.sim.control.edit('github.close', { number: pull.number });
   await deliverPull(harness, pull, 'closed');
-  return untilLeaseReleased(harness, pull, await harness.runOf(pull.sha, (run) => run.kind === 'destroy' && isPausedOrDone(run), withinMs));
+  return untilLeaseReleased(
+    harness,
+    pull,
+    await harness.runOf(pull.sha, (run) => run.kind === 'destroy' && isPausedOrDone(run), withinMs),
+  );
 }
 
 /** Waits until the run has released its lease, which happens after it is marked finished. */
@@ -136,7 +166,9 @@ export async function standing(harness: EmulatorHarness, pull: Pull): Promise<Pu
     head: await readHead(harness.table, scope),
     entries: (await readLedger(harness.table, scope)).flatMap((line) => line.entries),
     runs: await harness.runs({ scope: `pr-${pull.number}` }),
-    branches: (state.neon.projects[0]?.branches ?? []).map((branch) => branch.name).filter((name) => name === pull.branch),
+    branches: (state.neon.projects[0]?.branches ?? [])
+      .map((branch) => branch.name)
+      .filter((name) => name === pull.branch),
     variables: (state.vercel.projects[0]?.variables ?? [])
       .filter((variable) => variable.gitBranch === pull.branch)
       .map((variable) => variable.key)
@@ -158,22 +190,30 @@ export const whole = (name: string) => ({
   lease: { released: true, waiters: [] },
 });
 
-export const leasePorts = (harness: EmulatorHarness) => ({ table: harness.table, ids: ulids(), clock: systemClock, timing: { leaseTtl: 900_000, skew: 0 } });
+export const leasePorts = (harness: EmulatorHarness) => ({
+  table: harness.table,
+  ids: ulids(),
+  clock: systemClock,
+  timing: { leaseTtl: 900_000, skew: 0 },
+});
 
 /** Write requests to Neon, Vercel and Clerk after the given request number. */
 export const providerWrites = (harness: EmulatorHarness, since = 0) =>
   harness.sim.writes({ since }).filter((write) => write.provider !== 'github' && write.provider !== 'slack');
 
 export function queuesOf(harness: EmulatorHarness) {
-  const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } = harness.stack.functionEnvironment('run-controller');
+  const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } =
+    harness.stack.functionEnvironment('run-controller');
   return sqsQueues({ client: sqs(harness.stack.environment), control, lines, clock: systemClock });
 }
 
 /** Logical id of the sweep schedule, for `fire`. */
-export const scheduleOf = (harness: EmulatorHarness): string => ofType(harness.template, 'AWS::Scheduler::Schedule')[0]?.[0] ?? '';
+export const scheduleOf = (harness: EmulatorHarness): string =>
+  ofType(harness.template, 'AWS::Scheduler::Schedule')[0]?.[0] ?? '';
 
 /** Logical id of the nightly schedule. */
-export const nightlyScheduleOf = (harness: EmulatorHarness): string => ofType(harness.template, 'AWS::Scheduler::Schedule')[1]?.[0] ?? '';
+export const nightlyScheduleOf = (harness: EmulatorHarness): string =>
+  ofType(harness.template, 'AWS::Scheduler::Schedule')[1]?.[0] ?? '';
 
 export async function reportOf(harness: EmulatorHarness, run: Run): Promise<RunReport> {
   const object = run.report === undefined ? undefined : await harness.objects.get(run.report);
@@ -213,7 +253,12 @@ function isGone(pid: number): boolean {
 }
 
 /** Waits until a pull request has at least `count` runs, all paused or finished. */
-export const untilRunsIdle = (harness: EmulatorHarness, pull: Pull, count: number, withinMs?: number): Promise<readonly Run[]> =>
+export const untilRunsIdle = (
+  harness: EmulatorHarness,
+  pull: Pull,
+  count: number,
+  withinMs?: number,
+): Promise<readonly Run[]> =>
   advanceUntil(
     harness.stack,
     `${count} runs of pull request ${pull.number} to pause or finish`,

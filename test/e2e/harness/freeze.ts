@@ -17,7 +17,10 @@ export const freezable: typeof handlers = {
     const handler = await (handlers['line-worker'] as HandlerLoader)();
     return (event, context) => {
       const [answer, end] = [Promise.withResolvers<unknown>(), Promise.withResolvers<unknown>()];
-      const invocation: Invocation = { timeOut: () => answer.reject(new Error('the frozen worker timed out')), ended: end.promise };
+      const invocation: Invocation = {
+        timeOut: () => answer.reject(new Error('the frozen worker timed out')),
+        ended: end.promise,
+      };
       end.resolve(current.run(invocation, async () => handler(event, context)).then(answer.resolve, answer.reject));
       return answer.promise;
     };

@@ -103,7 +103,9 @@ export async function openEmulatorHarness(options: EmulatorHarnessOptions = {}):
   const stack = await startLocalStack({
     template: template as unknown as LocalStackOptions['template'],
     handlers: options.handlers ?? handlers,
-    programs: { 'tool-job': { file: options.toolProgram ?? fileURLToPath(new URL('functions/tool-job/main.ts', root)) } },
+    programs: {
+      'tool-job': { file: options.toolProgram ?? fileURLToPath(new URL('functions/tool-job/main.ts', root)) },
+    },
     ...(options.toolPath === undefined ? {} : { buildPath: options.toolPath }),
     parameters: { Repositories: options.allows ?? 'acme/storefront' },
     environment: { ...providerUrls(sim), ...options.environment },
@@ -130,10 +132,18 @@ export async function openEmulatorHarness(options: EmulatorHarnessOptions = {}):
 }
 
 /** Builds a harness for an installation that is already running. The caller stops the installation. */
-export function attachHarness(parts: Pick<EmulatorHarness, 'stack' | 'sim' | 'template'>, { dynamo, s3 }: ReturnType<typeof observerClients>): EmulatorHarness {
+export function attachHarness(
+  parts: Pick<EmulatorHarness, 'stack' | 'sim' | 'template'>,
+  { dynamo, s3 }: ReturnType<typeof observerClients>,
+): EmulatorHarness {
   const { stack } = parts;
   const names = stack.functionEnvironment('run-controller');
-  const table = dynamoTable({ name: String(names['TABLE_NAME']), writes: dynamo, reads: dynamo, writeTimeout: 120_000 });
+  const table = dynamoTable({
+    name: String(names['TABLE_NAME']),
+    writes: dynamo,
+    reads: dynamo,
+    writeTimeout: 120_000,
+  });
   return {
     ...parts,
     table,
@@ -149,7 +159,12 @@ export function attachHarness(parts: Pick<EmulatorHarness, 'stack' | 'sim' | 'te
         // A run is marked finished before it publishes its report and releases its lease.
         return run && when(run) && !(working && isPausedOrDone(run)) ? run : undefined;
       };
-      return advanceUntil(stack, () => `the run of ${commit.slice(0, 7)}: ${JSON.stringify(run ?? 'no run')}`, find, withinMs);
+      return advanceUntil(
+        stack,
+        () => `the run of ${commit.slice(0, 7)}: ${JSON.stringify(run ?? 'no run')}`,
+        find,
+        withinMs,
+      );
     },
     stop: async () => undefined,
   };

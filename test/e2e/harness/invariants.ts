@@ -30,7 +30,9 @@ const spellings = (secret: string): string[] => [
 export async function expectNoSecretAnywhere(harness: EmulatorHarness): Promise<void> {
   const wanted = secretValues(harness).flatMap(spellings);
   const sinks = {
-    table: (await everyItem(harness)).map((item) => JSON.stringify(item, (_, value) => (value instanceof Set ? [...value] : value))),
+    table: (await everyItem(harness)).map((item) =>
+      JSON.stringify(item, (_, value) => (value instanceof Set ? [...value] : value)),
+    ),
     bucket: (await everyVersion(harness)).map(({ key, body }) => `${key}\n${body}`),
     github: harness.sim.requests({ provider: 'github' }).map(({ path, query, body }) => `${path}?${query}\n${body}`),
     log: harness.logs.lines,
@@ -61,21 +63,32 @@ export async function expectIdleInvariants(harness: EmulatorHarness): Promise<vo
   const entriesOf = (item: Item) => item['entries'] as Entry[];
   const ledger = items.filter((item) => item.sk.startsWith('LEDGER#'));
   expect({
-    heldLeases: items.filter((item) => item.sk === 'LEASE' && (item['released'] !== true || item['sealedAt'] !== item['fence'])),
+    heldLeases: items.filter(
+      (item) => item.sk === 'LEASE' && (item['released'] !== true || item['sealedAt'] !== item['fence']),
+    ),
     movingRuns: runs.filter((run) => !isPausedOrDone(run)),
     openIntakes: items.filter((item) => item['kind'] === 'intake' && item['status'] !== 'done'),
     leftovers: items.filter((item) => done.has(item.pk) && (item.sk === 'SEALED' || item.sk.startsWith('OPEN#'))),
     intents: ledger.flatMap(entriesOf).filter((entry) => entry.createdBy === 'intent'),
-    dead: Object.entries(await harness.stack.queueDepths()).filter(([id, depth]) => id.includes('Dead') && depth.visible + depth.inFlight > 0),
+    dead: Object.entries(await harness.stack.queueDepths()).filter(
+      ([id, depth]) => id.includes('Dead') && depth.visible + depth.inFlight > 0,
+    ),
   }).toEqual({ heldLeases: [], movingRuns: [], openIntakes: [], leftovers: [], intents: [], dead: [] });
 
-  const owned = ledger.flatMap((item) => withoutUses(items, item).map((entry) => `${identityHash(entry)} ${item.pk.slice('SCOPE#'.length)} ${item['line']}`));
-  const claimed = items.filter((item) => item.sk === 'CLAIM').map((item) => `${item.pk.slice('CLAIM#'.length)} ${item['scope']} ${item['line']}`);
+  const owned = ledger.flatMap((item) =>
+    withoutUses(items, item).map((entry) => `${identityHash(entry)} ${item.pk.slice('SCOPE#'.length)} ${item['line']}`),
+  );
+  const claimed = items
+    .filter((item) => item.sk === 'CLAIM')
+    .map((item) => `${item.pk.slice('CLAIM#'.length)} ${item['scope']} ${item['line']}`);
   expect(claimed.sort()).toEqual(owned.sort());
 }
 
 /** I6: each of a pull request's receipts holds the digest of the previous one. Returns the receipts, oldest first. */
-export async function expectChain(harness: EmulatorHarness, pull: { readonly number: number }): Promise<LatestReceipt[]> {
+export async function expectChain(
+  harness: EmulatorHarness,
+  pull: { readonly number: number },
+): Promise<LatestReceipt[]> {
   const versions = await everyVersion(harness, 'receipts/');
   const links = versions.filter(({ key }) => key.endsWith(`/pr-${pull.number}/latest.json`)).map(({ body }) => body);
   const receipts = links.map((body) => JSON.parse(body) as LatestReceipt);

@@ -16,8 +16,14 @@ export function captureLogs(): Logs {
   const restore = () => {
     process.stdout.write = original;
   };
-  return { lines, note: (text, error) => void lines.push(`${text} ${error instanceof Error ? error.stack : String(error ?? '')}`), restore };
+  return {
+    lines,
+    note: (text, error) => void lines.push(`${text} ${error instanceof Error ? error.stack : String(error ?? '')}`),
+    restore,
+  };
 }
 
 export const logged = (logs: Pick<Logs, 'lines'>, level: 'info' | 'warn' | 'error'): string[] =>
-  logs.lines.filter((line) => line.startsWith('{') && (JSON.parse(line) as { level?: string }).level?.toLowerCase() === level);
+  logs.lines.filter(
+    (line) => line.startsWith('{') && (JSON.parse(line) as { level?: string }).level?.toLowerCase() === level,
+  );

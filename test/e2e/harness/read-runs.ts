@@ -11,9 +11,19 @@ export interface RunsOf {
 }
 
 /** Returns matching runs, newest first. Filters on the index before the consistent reads, because tests poll this often. */
-export async function readRuns(table: Table, { list = 'run', repository = demo.repositoryId, commit, scope }: RunsOf = {}): Promise<Run[]> {
-  const listed = await table.list({ index: 'repo', partition: String(repository), prefix: `${list}#`, newestFirst: true });
-  const wanted = listed.filter((item) => (commit === undefined || item['commit'] === commit) && (scope === undefined || item['scope'] === scope));
+export async function readRuns(
+  table: Table,
+  { list = 'run', repository = demo.repositoryId, commit, scope }: RunsOf = {},
+): Promise<Run[]> {
+  const listed = await table.list({
+    index: 'repo',
+    partition: String(repository),
+    prefix: `${list}#`,
+    newestFirst: true,
+  });
+  const wanted = listed.filter(
+    (item) => (commit === undefined || item['commit'] === commit) && (scope === undefined || item['scope'] === scope),
+  );
   const items = await Promise.all(wanted.map(({ pk, sk }) => table.get({ pk, sk })));
   return items.filter((item) => item !== undefined) as unknown as Run[];
 }

@@ -10,7 +10,10 @@ export function askInSlack(harness: EmulatorHarness): void {
     { github: 'robin', slack: 'U0000ROBIN' },
     { github: 'alex', slack: 'U0000ALEX' },
   ];
-  const policy = { version: 1, environments: { production: { approvers, slack: { channel: 'C0RELEASES', mention: 'S0RELEASERS' } } } };
+  const policy = {
+    version: 1,
+    environments: { production: { approvers, slack: { channel: 'C0RELEASES', mention: 'S0RELEASERS' } } },
+  };
   harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify(policy) } });
 }
 
@@ -19,7 +22,9 @@ export const cardsIn = (harness: EmulatorHarness): Message[] =>
   (harness.sim.state().slack.channels[0]?.messages ?? []).filter(({ thread }) => thread === undefined);
 
 export const newestCard = (harness: EmulatorHarness, count: number): Promise<Message> =>
-  until('the approval request in Slack', () => (cardsIn(harness).length >= count ? cardsIn(harness).at(-1) : undefined));
+  until('the approval request in Slack', () =>
+    cardsIn(harness).length >= count ? cardsIn(harness).at(-1) : undefined,
+  );
 
 /** Delivers a signed button click and returns the response status. */
 export const press = (harness: EmulatorHarness, press: Press): Promise<number> =>

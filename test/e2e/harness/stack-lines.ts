@@ -21,31 +21,45 @@ export const created: Play = {
 };
 
 /** Role ARNs in the emulator's account. */
-export const roleOf = (purpose: 'plan' | 'apply'): string => `arn:aws:iam::000000000000:role/lockkeeper-stack-${purpose}`;
+export const roleOf = (purpose: 'plan' | 'apply'): string =>
+  `arn:aws:iam::000000000000:role/lockkeeper-stack-${purpose}`;
 
 /** Allows stacks in previews, with separate plan and apply roles. `more` adds to the environment's policy. */
 export function allowStacks(harness: EmulatorHarness, more: object = {}): void {
   const preview = { stacks: { plan_role: roleOf('plan'), apply_role: roleOf('apply') }, ...more };
-  harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview } }) } });
+  harness.sim.control.edit('github.push', {
+    branch: 'main',
+    files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview } }) },
+  });
 }
 
 /** Opens a pull request with one stack line, without delivering a webhook. */
 export function openStackPull(harness: EmulatorHarness, branch: string): Pull {
   const plan = planOf(`  - { id: net, adapter: terraform, op: root, path: infra/${branch} }\n`);
-  harness.sim.control.edit('github.push', { branch, files: { 'release.plan.yaml': plan, [`infra/${branch}/main.tf`]: '# played' } });
+  harness.sim.control.edit('github.push', {
+    branch,
+    files: { 'release.plan.yaml': plan, [`infra/${branch}/main.tf`]: '# played' },
+  });
   const { number, sha } = harness.sim.control.edit('github.open', { branch });
   return { number, branch, sha };
 }
 
 export function pushStack(harness: EmulatorHarness, { branch, number }: Pull): Pull {
-  const { sha } = harness.sim.control.edit('github.push', { branch, files: { [`infra/${branch}/main.tf`]: '# played again' } });
+  const { sha } = harness.sim.control.edit('github.push', {
+    branch,
+    files: { [`infra/${branch}/main.tf`]: '# played again' },
+  });
   return { number, branch, sha };
 }
 
 /** Approves the run's pending request as a maintainer. */
 export async function approve(harness: EmulatorHarness, run: Run): Promise<void> {
   if (!run.question) throw new Error(`run ${run.id} has no approval request`);
-  const decision = { verdict: 'approve', person: { name: 'robin', through: 'github' }, at: new Date().toISOString() } as const;
+  const decision = {
+    verdict: 'approve',
+    person: { name: 'robin', through: 'github' },
+    at: new Date().toISOString(),
+  } as const;
   await recordDecision(watcher(harness), { ...run.question, run: run.id }, decision);
   await queueStep(watcher(harness), run);
 }
@@ -55,7 +69,12 @@ export const cancel = (harness: EmulatorHarness, run: Run) => cancelRun(watcher(
 /** Ports for calling domain functions directly from a test. */
 function watcher({ stack, table }: EmulatorHarness): BasePorts {
   const control = String(stack.outputs['ControlQueueUrl']);
-  const queues = sqsQueues({ client: sqs(stack.environment), control, lines: String(stack.outputs['LinesQueueUrl']), clock: systemClock });
+  const queues = sqsQueues({
+    client: sqs(stack.environment),
+    control,
+    lines: String(stack.outputs['LinesQueueUrl']),
+    clock: systemClock,
+  });
   const log = { info: () => undefined, warn: () => undefined, error: () => undefined };
   const timing = { leaseTtl: 900_000, skew: 0, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
   return { table, queues, clock: systemClock, ids: ulids(), log, timing };

@@ -9,7 +9,8 @@ export async function everyItem(harness: EmulatorHarness): Promise<Item[]> {
   const client = dynamoReads(harness.stack.environment);
   const name = harness.stack.functionEnvironment('run-controller')['TABLE_NAME'] as string;
   const items: Item[] = [];
-  for await (const page of paginateScan({ client }, { TableName: name, ConsistentRead: true })) items.push(...((page.Items ?? []) as Item[]));
+  for await (const page of paginateScan({ client }, { TableName: name, ConsistentRead: true }))
+    items.push(...((page.Items ?? []) as Item[]));
   return items;
 }
 
@@ -24,7 +25,9 @@ export async function everyVersion(harness: EmulatorHarness, prefix = ''): Promi
   let markers: { KeyMarker?: string; VersionIdMarker?: string } = {};
   for (;;) {
     const page = await client.send(new ListObjectVersionsCommand({ Bucket: bucket, Prefix: prefix, ...markers }));
-    found.push(...(page.Versions ?? []).map(({ Key, VersionId }) => ({ key: String(Key), version: String(VersionId) })));
+    found.push(
+      ...(page.Versions ?? []).map(({ Key, VersionId }) => ({ key: String(Key), version: String(VersionId) })),
+    );
     if (!page.IsTruncated) break;
     markers = { KeyMarker: String(page.NextKeyMarker), VersionIdMarker: String(page.NextVersionIdMarker) };
   }

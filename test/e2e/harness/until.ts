@@ -17,7 +17,8 @@ export async function until<T>(what: Awaiting, find: () => Found<T>, withinMs = 
   for (;;) {
     const found = await find();
     if (found !== undefined) return found;
-    if (performance.now() > end) throw new Error(`Gave up after ${withinMs / 1000} s waiting for ${typeof what === 'string' ? what : what()}`);
+    if (performance.now() > end)
+      throw new Error(`Gave up after ${withinMs / 1000} s waiting for ${typeof what === 'string' ? what : what()}`);
     await setTimeout(25);
   }
 }
@@ -26,7 +27,12 @@ export async function until<T>(what: Awaiting, find: () => Found<T>, withinMs = 
  * Like `until`, but advances the clock whenever the emulator is only waiting for a delayed message. `find` runs before each advance, so no
  * idle state is skipped. Its argument is true while the emulator is busy.
  */
-export function advanceUntil<T>(stack: LocalStack, what: Awaiting, find: (working: boolean) => Found<T>, withinMs?: number): Promise<T> {
+export function advanceUntil<T>(
+  stack: LocalStack,
+  what: Awaiting,
+  find: (working: boolean) => Found<T>,
+  withinMs?: number,
+): Promise<T> {
   const step = async (): Promise<T | undefined> => {
     assertNoneDenied(stack.judged());
     const due = await stack.nextDue();

@@ -38,7 +38,8 @@ afterEach(async () => {
 });
 
 const see = (text: string): Promise<void> => page.getByText(text).first().waitFor();
-const press = (role: 'button' | 'link', name: string): Promise<void> => page.getByRole(role, { name, exact: true }).press('Enter');
+const press = (role: 'button' | 'link', name: string): Promise<void> =>
+  page.getByRole(role, { name, exact: true }).press('Enter');
 
 /** Waits for `text`, then runs axe: every rule in the light theme, and contrast in the dark one at a phone's width. */
 async function audit(text: string): Promise<void> {
@@ -48,10 +49,17 @@ async function audit(text: string): Promise<void> {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width: colorScheme === 'dark' ? 390 : 1280, height: 720 });
     expect
-      .soft(await page.evaluate('[...document.querySelectorAll("html, .scroll")].some((box) => box.scrollWidth > box.clientWidth)'), `${text} overflows`)
+      .soft(
+        await page.evaluate(
+          '[...document.querySelectorAll("html, .scroll")].some((box) => box.scrollWidth > box.clientWidth)',
+        ),
+        `${text} overflows`,
+      )
       .toBe(false);
     const options = { preload: false, ...(colorScheme === 'dark' && { runOnly: ['color-contrast'] }) };
-    const violations = await page.evaluate<axe.Result[]>(`axe.run(${JSON.stringify(options)}).then((result) => result.violations)`);
+    const violations = await page.evaluate<axe.Result[]>(
+      `axe.run(${JSON.stringify(options)}).then((result) => result.violations)`,
+    );
     expect
       .soft(
         violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),
@@ -77,7 +85,10 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   await page.goto(url);
   await audit('No runs yet');
   expect(page.url()).not.toContain('t=');
-  expect(await me.run('ui', '--port', new URL(url).port)).toMatchObject({ exit: 2, stderr: expect.stringContaining('EADDRINUSE') });
+  expect(await me.run('ui', '--port', new URL(url).port)).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('EADDRINUSE'),
+  });
 
   const { digest } = await ask(me);
   await page.keyboard.type('ga');
@@ -161,7 +172,11 @@ test('a missing token or run is explained, and the chosen theme is kept', async 
 
 test('a run of 1,000 lines opens at a linked line, updates live and can be filtered', async () => {
   const harness = createHarness('embedded');
-  const lines = Array.from({ length: 1000 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: '1' }, depends_on: at === 0 ? [] : [`l${at >> 2}`] }));
+  const lines = Array.from({ length: 1000 }, (_, at) => ({
+    id: `l${at}`,
+    things: { [`t${at}`]: '1' },
+    depends_on: at === 0 ? [] : [`l${at >> 2}`],
+  }));
   harness.pull(7, 'one', lines);
   const id = await harness.command({ commit: 'one' });
   const step = (): Promise<void> => harness.deliver(harness.queues.takeAt(0) ?? expect.fail('no message is due'));

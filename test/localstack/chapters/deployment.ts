@@ -1,4 +1,14 @@
-import { checksOf, mark, push, redirects, reportOf, runOf, short, statuses, writesSince } from '../../e2e/demo/actions.ts';
+import {
+  checksOf,
+  mark,
+  push,
+  redirects,
+  reportOf,
+  runOf,
+  short,
+  statuses,
+  writesSince,
+} from '../../e2e/demo/actions.ts';
 import type { Chapter } from '../../e2e/demo/chapter.ts';
 import { check } from '../../e2e/demo/chapter.ts';
 import { untilIdle } from '../../e2e/demo/context.ts';
@@ -11,7 +21,9 @@ export const deployment: Chapter = {
   async run(context, page) {
     const { sim, webhookUrl, webhookSecret } = context.harness;
     const before = mark(context);
-    const { pull } = await push(context, 'checkout', 'Checkout in debug mode', { 'release.plan.yaml': checkoutPlan('debug') });
+    const { pull } = await push(context, 'checkout', 'Checkout in debug mode', {
+      'release.plan.yaml': checkoutPlan('debug'),
+    });
     const waiting = await runOf(context, pull.sha);
     check(waiting.outcome === 'partial', 'the live value matches the plan', waiting.outcome);
     check(writesSince(context, before).length === 0, 'nothing is written', writesSince(context, before));
@@ -22,7 +34,10 @@ export const deployment: Chapter = {
 
     const { url } = sim.control.edit('vercel.finish', { sha: pull.sha });
     const hook = sim.control.webhook('deployment_status', { sha: pull.sha, url: `https://${url}` });
-    const twice = await Promise.all([sim.control.deliver(webhookUrl, hook, webhookSecret), sim.control.deliver(webhookUrl, hook, webhookSecret)]);
+    const twice = await Promise.all([
+      sim.control.deliver(webhookUrl, hook, webhookSecret),
+      sim.control.deliver(webhookUrl, hook, webhookSecret),
+    ]);
     check(
       twice.every(({ status }) => status === 202),
       'both deliveries are accepted',
@@ -34,7 +49,11 @@ export const deployment: Chapter = {
     const creates = writesSince(context, before).filter(({ provider }) => provider === 'clerk');
     check(run.outcome === 'complete', 'the run that waited is complete', run.outcome);
     check(statuses(await reportOf(context, run))['login'] === 'applied', 'the line that waited is applied');
-    check(redirects(context).filter((one) => one.startsWith(`https://${url}`)).length === 1, 'the redirect is on Clerk’s list', redirects(context));
+    check(
+      redirects(context).filter((one) => one.startsWith(`https://${url}`)).length === 1,
+      'the redirect is on Clerk’s list',
+      redirects(context),
+    );
     check(creates.length === 1, 'Clerk receives exactly one write', creates.length);
     const [shown] = checksOf(context, pull.sha);
     check(shown?.conclusion === 'success', 'the check run turns green', shown?.conclusion);

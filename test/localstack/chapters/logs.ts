@@ -16,11 +16,21 @@ export const logs = (read: () => Promise<readonly string[]>): Chapter => ({
       'the functions’ log lines are in their log groups',
       lines.length,
     );
-    const counted = (message: string, field: string) => lines.filter((line) => line.includes(`"message":"${message}"`) && line.includes(`"${field}":`));
-    check(counted(runEndedLine, 'status').length > 0 && counted(sweptLine, 'oldestQuestionSeconds').length > 0, 'the logs contain the lines that alarms count');
-    check(leaksIn(context, { 'a planted line': [canaries.NEON_API_KEY] }).length > 0, 'the search detects a planted secret');
+    const counted = (message: string, field: string) =>
+      lines.filter((line) => line.includes(`"message":"${message}"`) && line.includes(`"${field}":`));
+    check(
+      counted(runEndedLine, 'status').length > 0 && counted(sweptLine, 'oldestQuestionSeconds').length > 0,
+      'the logs contain the lines that alarms count',
+    );
+    check(
+      leaksIn(context, { 'a planted line': [canaries.NEON_API_KEY] }).length > 0,
+      'the search detects a planted secret',
+    );
     check(leaksIn(context, { logs: lines }).length === 0, 'the logs contain no secret');
     for (const line of lines) context.log.note(line);
-    page.step('The test reads every log group', `The ${lines.length} lines include those that alarms count, and contain no secret`);
+    page.step(
+      'The test reads every log group',
+      `The ${lines.length} lines include those that alarms count, and contain no secret`,
+    );
   },
 });

@@ -44,7 +44,8 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
   after: ['terminal'],
   async run(context, page) {
     const before = mark(context);
-    const nothing = (sentence: string) => check(writesSince(context, before).length === 0, sentence, writesSince(context, before));
+    const nothing = (sentence: string) =>
+      check(writesSince(context, before).length === 0, sentence, writesSince(context, before));
     const commit = checkout.push('main', { 'release.plan.yaml': livePlan('first') });
     const digest = digestIn(await checkout.json(grace, 'apply', ...there));
     nothing('nothing is written before approval');
@@ -58,7 +59,11 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
     const withdrawn = await checkout.json(grace, 'withdraw', digest, ...here);
     check(withdrawn.exit === 0, 'she can withdraw that approval', withdrawn);
     const unmapped = await checkout.json(undefined, 'approve', digest, ...here);
-    check(unmapped.exit === 2 && unmapped.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal cannot approve', unmapped);
+    check(
+      unmapped.exit === 2 && unmapped.document.error?.code === 'APPROVER_NOT_A_PERSON',
+      'an unmapped principal cannot approve',
+      unmapped,
+    );
     const wrong = await checkout.json(ada, 'approve', 'f'.repeat(12), ...here);
     check(wrong.document.error?.code === 'QUESTION_UNKNOWN', 'an unknown digest is refused', wrong);
     nothing('the refused approvals write nothing');
@@ -71,9 +76,16 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
     const receipt = receiptIn(approved);
     check(approved.exit === 0 && receipt.status === 'complete', 'the approved plan is applied', approved);
     const [decision] = receipt.decisions ?? [];
-    check(decision?.person === 'ada' && decision.standing === 'verified', 'the receipt names who approved it, verified', receipt.decisions);
+    check(
+      decision?.person === 'ada' && decision.standing === 'verified',
+      'the receipt names who approved it, verified',
+      receipt.decisions,
+    );
     check(writesSince(context, before).length > 0, 'the live variable is written');
-    page.step(`ada runs lockkeeper approve ${digest}`, 'Lockkeeper verifies and applies the plan; the receipt records ada’s verified approval');
+    page.step(
+      `ada runs lockkeeper approve ${digest}`,
+      'Lockkeeper verifies and applies the plan; the receipt records ada’s verified approval',
+    );
 
     await shown(checkout, ada, receipt);
     page.step('ada runs lockkeeper runs, log and receipt', 'They show the run, its events and an intact receipt chain');
@@ -85,14 +97,19 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
     );
 
     await releaseThroughAgent(checkout, ada, grace);
-    page.step('grace’s agent requests a release through lockkeeper mcp', 'ada runs the command that the agent hands over, and the agent reads the receipt');
+    page.step(
+      'grace’s agent requests a release through lockkeeper mcp',
+      'ada runs the command that the agent hands over, and the agent reads the receipt',
+    );
     await untilIdle(context);
   },
 });
 
 async function shown(checkout: Checkout, ada: Person, { run }: RunReport): Promise<void> {
   const runs = await checkout.json(ada, 'runs', ...here);
-  const listed = (runs.document['runs'] as { run: string; status: string; environment: string }[]).find((one) => one.run === run);
+  const listed = (runs.document['runs'] as { run: string; status: string; environment: string }[]).find(
+    (one) => one.run === run,
+  );
   check(listed?.status === 'complete' && listed.environment === 'production', 'the run is listed', runs);
   const log = await checkout.json(ada, 'log', run, ...here);
   check(
@@ -125,7 +142,11 @@ async function rejected(checkout: Checkout, ada: Person, grace: Person): Promise
     const result = await post('approve', { digest });
     return { ...result, approvers: (await get('receipts', { plan, environment, scope })).receipts.at(-1)?.approvers };
   });
-  check(approved.tone === 'good' && approved.approvers?.join() === 'grace', 'the retry is applied after another user approves', approved);
+  check(
+    approved.tone === 'good' && approved.approvers?.join() === 'grace',
+    'the retry is applied after another user approves',
+    approved,
+  );
 }
 
 async function releaseThroughAgent(checkout: Checkout, ada: Person, grace: Person): Promise<void> {

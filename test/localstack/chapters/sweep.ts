@@ -13,8 +13,16 @@ export const sweep: Chapter = {
     await context.harness.stack.invoke('schedule', {});
     await untilIdle(context);
     const now = await context.harness.runs();
-    check(now.map(({ id, version }) => `${id} ${version}`).join() === runs.map(({ id, version }) => `${id} ${version}`).join(), 'every run is unchanged');
-    check(writesSince(context, before).length === 0, 'nothing is written at any provider', writesSince(context, before));
+    check(
+      now.map(({ id, version }) => `${id} ${version}`).join() ===
+        runs.map(({ id, version }) => `${id} ${version}`).join(),
+      'every run is unchanged',
+    );
+    check(
+      writesSince(context, before).length === 0,
+      'nothing is written at any provider',
+      writesSince(context, before),
+    );
     page.step('The 15-minute schedule fires', 'All runs are paused or finished, so the sweep changes nothing');
   },
 };

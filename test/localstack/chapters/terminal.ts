@@ -44,14 +44,26 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
     );
 
     const unmapped = await checkout.json(undefined, 'apply', ...here);
-    check(unmapped.exit === 2 && unmapped.document.error?.code === 'APPROVER_NOT_A_PERSON', 'an unmapped principal is refused', unmapped);
+    check(
+      unmapped.exit === 2 && unmapped.document.error?.code === 'APPROVER_NOT_A_PERSON',
+      'an unmapped principal is refused',
+      unmapped,
+    );
     checkout.write({ [planFile]: variablePlan('dirty') });
     const dirty = await checkout.json(ada, 'apply', ...here);
-    check(dirty.exit === 2 && dirty.document.error?.code === 'COMMIT_NOT_PUSHED', 'a dirty plan file is refused', dirty);
+    check(
+      dirty.exit === 2 && dirty.document.error?.code === 'COMMIT_NOT_PUSHED',
+      'a dirty plan file is refused',
+      dirty,
+    );
     checkout.git('checkout', '--quiet', '--', planFile);
     const elsewhere = await checkout.json(ada, 'apply', '--stack', 'Nowhere');
     check(elsewhere.document.error?.code === 'STACK_EXISTS', 'a different installation is refused', elsewhere);
-    check(writesSince(context, before).length === 0, 'the refused commands write nothing', writesSince(context, before));
+    check(
+      writesSince(context, before).length === 0,
+      'the refused commands write nothing',
+      writesSince(context, before),
+    );
     page.step(
       'The command runs as the root user, with an uncommitted plan file, and with the wrong --stack',
       'Refused with APPROVER_NOT_A_PERSON, COMMIT_NOT_PUSHED and STACK_EXISTS',
@@ -61,13 +73,24 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
     check(plan.exit === 0, 'the plan is made', plan);
     const applied = await checkout.json(ada, 'apply', ...here);
     const receipt = applied.document['receipt'] as RunReport;
-    check(applied.exit === 0 && receipt.status === 'complete' && receipt.commit === commit, 'the stack applies the pushed commit', applied);
+    check(
+      applied.exit === 0 && receipt.status === 'complete' && receipt.commit === commit,
+      'the stack applies the pushed commit',
+      applied,
+    );
     check(writesSince(context, before).length > 0, 'the functions have written at Vercel');
     await untilIdle(context);
     const again = mark(context);
     const unchanged = await checkout.json(ada, 'apply', ...here);
-    check(unchanged.exit === 0 && writesSince(context, again).length === 0, 'a second apply writes nothing (I3)', unchanged);
-    page.step(`ada pushes ${short(commit)} and runs lockkeeper apply --stack ${stackName}`, 'The deployed functions apply it; a second apply changes nothing');
+    check(
+      unchanged.exit === 0 && writesSince(context, again).length === 0,
+      'a second apply writes nothing (I3)',
+      unchanged,
+    );
+    page.step(
+      `ada pushes ${short(commit)} and runs lockkeeper apply --stack ${stackName}`,
+      'The deployed functions apply it; a second apply changes nothing',
+    );
 
     await checkConnectionErrors(checkout, ada);
     page.step(
@@ -76,7 +99,10 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
     );
 
     await checkQueries(checkout, ada, receipt);
-    page.step('lockkeeper runs, log, show and receipt --stack', 'They show three runs, a run log, the managed resources and an intact receipt chain');
+    page.step(
+      'lockkeeper runs, log, show and receipt --stack',
+      'They show three runs, a run log, the managed resources and an intact receipt chain',
+    );
 
     const destroyed = await checkout.json(ada, 'destroy', ...here);
     check(destroyed.exit === 0, 'destroy succeeds', destroyed);
@@ -88,27 +114,50 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
 async function checkConnectionErrors(checkout: Checkout, ada: Person): Promise<void> {
   const without = {
     ...ada,
-    credentials: { AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '', AWS_CONFIG_FILE: '/dev/null', AWS_SHARED_CREDENTIALS_FILE: '/dev/null' },
+    credentials: {
+      AWS_ACCESS_KEY_ID: '',
+      AWS_SECRET_ACCESS_KEY: '',
+      AWS_CONFIG_FILE: '/dev/null',
+      AWS_SHARED_CREDENTIALS_FILE: '/dev/null',
+    },
   };
   const unknown = await checkout.json(without, 'runs', ...here);
   check(unknown.exit === 1 && unknown.document.error?.code === 'AWS_ACCESS', 'no credentials', unknown);
   const nowhere = await checkout.json(ada, 'runs', '--stack', 'Nowhere');
   check(nowhere.exit === 2 && nowhere.document.error?.code === 'STACK_UNKNOWN', 'no such stack', nowhere);
   const foreign = await checkout.json(ada, 'runs', '--stack', 'CDKToolkit');
-  check(foreign.document.error?.code === 'STACK_UNKNOWN' && foreign.document.error.message.includes('TableName'), 'an unrelated stack is refused', foreign);
+  check(
+    foreign.document.error?.code === 'STACK_UNKNOWN' && foreign.document.error.message.includes('TableName'),
+    'an unrelated stack is refused',
+    foreign,
+  );
   const said = await checkout.type(without, 'runs', ...here);
-  check(said.exit === 1 && /^error AWS_ACCESS .*\n {4}\S.*\n$/.test(said.stderr), 'one problem and one hint, no stack trace', said);
+  check(
+    said.exit === 1 && /^error AWS_ACCESS .*\n {4}\S.*\n$/.test(said.stderr),
+    'one problem and one hint, no stack trace',
+    said,
+  );
 }
 
 async function checkQueries(checkout: Checkout, ada: Person, receipt: RunReport): Promise<void> {
   const runs = await checkout.json(ada, 'runs', ...here);
-  const listed = (runs.document['runs'] as { run: string; scope: string }[]).filter(({ scope }) => scope === 'branch-terminal');
-  check(runs.document['repository'] === String(demo.repositoryId) && listed.length === 3, 'the plan and both applies are listed under the repository id', runs);
+  const listed = (runs.document['runs'] as { run: string; scope: string }[]).filter(
+    ({ scope }) => scope === 'branch-terminal',
+  );
+  check(
+    runs.document['repository'] === String(demo.repositoryId) && listed.length === 3,
+    'the plan and both applies are listed under the repository id',
+    runs,
+  );
   const log = await checkout.json(ada, 'log', receipt.run.slice(0, 12), ...here);
   const events = (log.document['events'] as { event: string }[]).map(({ event }) => event);
   check(events.includes('prepared') && events.includes('settled'), 'the log lists the run’s events', log);
   const show = await checkout.json(ada, 'show', ...here);
-  check((show.document['managed'] as unknown[]).length === 2 && show.document['lock'] === null, 'show lists the managed resources and no lease holder', show);
+  check(
+    (show.document['managed'] as unknown[]).length === 2 && show.document['lock'] === null,
+    'show lists the managed resources and no lease holder',
+    show,
+  );
   const latest = await checkout.json(ada, 'receipt', ...here);
   check((latest.document['chain'] as { holds: boolean; links: number }).holds, 'the chain of receipts holds', latest);
   const one = await checkout.type(ada, 'receipt', receipt.run, ...here);

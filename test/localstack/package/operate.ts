@@ -7,23 +7,40 @@ import type { User } from './user.ts';
 
 type Outputs = Record<string, string>;
 
-const settingsOf = ({ url }: Endpoint) => ({ endpoint: url, region, credentials: { accessKeyId: 'test', secretAccessKey: 'test' } });
+const settingsOf = ({ url }: Endpoint) => ({
+  endpoint: url,
+  region,
+  credentials: { accessKeyId: 'test', secretAccessKey: 'test' },
+});
 
 export async function restoreCode(endpoint: Endpoint, user: User, stack: string, outputs: Outputs): Promise<void> {
-  const { projects } = await new CodeBuildClient(settingsOf(endpoint)).send(new BatchGetProjectsCommand({ names: [String(outputs['ToolPlanProjectName'])] }));
+  const { projects } = await new CodeBuildClient(settingsOf(endpoint)).send(
+    new BatchGetProjectsCommand({ names: [String(outputs['ToolPlanProjectName'])] }),
+  );
   const [Bucket, Key] = String(projects?.[0]?.source?.location).split('/');
   await new S3Client({ ...settingsOf(endpoint), forcePathStyle: true }).send(new DeleteObjectCommand({ Bucket, Key }));
   await user.expect(`doctor --stack ${stack}`, {
     ok: false,
     checks: [{ check: 'tool code', ok: false, remedy: `Run \`lockkeeper setup --stack ${stack}\`.` }],
   });
-  await user.expect(`setup --stack ${stack}`, { ok: true, action: 'none', checks: [{ check: 'tool code', says: 'the code of both projects is in S3' }] });
+  await user.expect(`setup --stack ${stack}`, {
+    ok: true,
+    action: 'none',
+    checks: [{ check: 'tool code', says: 'the code of both projects is in S3' }],
+  });
 }
 
 /** Removes a second installation, with a kill in between, and then `stack`, which the CDK has taken over and which has a live preview. */
-export async function removeInstallations(endpoint: Endpoint, user: User, stack: string, outputs: Outputs): Promise<void> {
+export async function removeInstallations(
+  endpoint: Endpoint,
+  user: User,
+  stack: string,
+  outputs: Outputs,
+): Promise<void> {
   const second = `--stack ${stack}-2`;
-  const kill = (at: RegExp) => ({ when: [at, (_: string, child: { kill(signal: 'SIGKILL'): unknown }) => child.kill('SIGKILL')] as const });
+  const kill = (at: RegExp) => ({
+    when: [at, (_: string, child: { kill(signal: 'SIGKILL'): unknown }) => child.kill('SIGKILL')] as const,
+  });
   const codeBucket = `code bucket lockkeeper-code-${account}-${region}`;
   await user.expect(`setup --yes --repositories acme/api ${second}`, {}, kill(/CREATE_IN_PROGRESS|Deployed/));
   await user.expect(`setup --remove ${second}`, { error: { code: 'USAGE' } });
@@ -41,7 +58,11 @@ export async function removeInstallations(endpoint: Endpoint, user: User, stack:
   await new CloudFormationClient(settingsOf(endpoint)).send(new DeleteStackCommand({ StackName: stack }));
   await user.expect('setup --remove --yes --delete-data', {
     scopes: [{ repository: 'acme/storefront', scope: 'pr-1' }],
-    deleted: [`table ${outputs['TableName']}`, `bucket ${outputs['BucketName']}`, `key lockkeeper-${stack}/sealing-key`],
+    deleted: [
+      `table ${outputs['TableName']}`,
+      `bucket ${outputs['BucketName']}`,
+      `key lockkeeper-${stack}/sealing-key`,
+    ],
     kept: [`your secret lockkeeper-${stack}/preview/TEXT`],
   });
 }

@@ -9,7 +9,8 @@ import { root } from './user.ts';
 
 /** Type-checks and deploys a CDK app that imports the installed `lockkeeper/cdk` and sets every prop. */
 export async function deployOwnApp(endpoint: Endpoint, folder: string, stack: string, { urls }: Sim): Promise<void> {
-  for (const name of ['aws-cdk-lib', 'constructs', 'esbuild']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  for (const name of ['aws-cdk-lib', 'constructs', 'esbuild'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   cpSync(join(root, 'infra/adapter-testing/memory/note.ts'), join(folder, 'note.ts'));
   writeFileSync(
     join(folder, 'adapters.ts'),
@@ -35,11 +36,27 @@ new LockkeeperStack(app, '${stack}', {
   );
   const env = { PATH: process.env['PATH'], HOME: folder, CDK_DISABLE_CLI_TELEMETRY: 'true', ...variablesOf(endpoint) };
   const run = (tool: string, ...args: string[]) =>
-    promisify(execFile)(join(root, 'node_modules/.bin', tool), args, { cwd: folder, env }).catch((error: Error & { stdout: string }) => {
-      throw new Error(`${error.message}${error.stdout}`);
-    });
+    promisify(execFile)(join(root, 'node_modules/.bin', tool), args, { cwd: folder, env }).catch(
+      (error: Error & { stdout: string }) => {
+        throw new Error(`${error.message}${error.stdout}`);
+      },
+    );
   await run('tsc', '--strict', '--noEmit', '--skipLibCheck', '--module', 'nodenext', 'app.ts');
-  await run('cdk', 'deploy', stack, '--app', 'node app.ts', '--require-approval', 'never', '--no-notices', '--method', 'direct');
+  await run(
+    'cdk',
+    'deploy',
+    stack,
+    '--app',
+    'node app.ts',
+    '--require-approval',
+    'never',
+    '--no-notices',
+    '--method',
+    'direct',
+  );
   writeFileSync(join(folder, 'adapters.ts'), 'export default [];');
-  await assert.rejects(promisify(execFile)(process.execPath, ['app.ts'], { cwd: folder, env }), /must export `adapters`/);
+  await assert.rejects(
+    promisify(execFile)(process.execPath, ['app.ts'], { cwd: folder, env }),
+    /must export `adapters`/,
+  );
 }

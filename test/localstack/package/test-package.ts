@@ -35,22 +35,38 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
     await step('pack and install', () => installPackage(folder));
     await step('mcp --sim', () => applyThroughAgent(folder, clone.folder));
     await step('setup --sim, up to the first receipt', async () =>
-      user.expect('setup --sim', { ok: true, receipt: { status: 'complete', managed: 3 } }, { env: { AWS_ENDPOINT_URL: await freeLoopbackUrl() } }),
+      user.expect(
+        'setup --sim',
+        { ok: true, receipt: { status: 'complete', managed: 3 } },
+        { env: { AWS_ENDPOINT_URL: await freeLoopbackUrl() } },
+      ),
     );
     const outputs = await step('setup, killed, resumed and updated', () => setUp(user, sim));
     await step('setup restores deleted code', () => restoreCode(endpoint, user, stack, outputs));
     await step('secrets set and list', () => manageSecrets(user));
     await step('take over with lockkeeper/cdk', async () => {
       await deployOwnApp(endpoint, folder, stack, sim);
-      await user.expect('setup', { ok: true, action: 'none', outputs: { TableName: outputs['TableName'], AllowedRepositories: 'acme/*' } });
+      await user.expect('setup', {
+        ok: true,
+        action: 'none',
+        outputs: { TableName: outputs['TableName'], AllowedRepositories: 'acme/*' },
+      });
     });
     await step('release with a custom adapter', async () => {
-      await releasePullRequest({ stack, environment: variablesOf(endpoint), signal: new AbortController().signal }, sim, outputs, notesPlan);
+      await releasePullRequest(
+        { stack, environment: variablesOf(endpoint), signal: new AbortController().signal },
+        sim,
+        outputs,
+        notesPlan,
+      );
       await user.expect(`receipt --pr 1 --stack ${stack}`, { ok: true, receipt: { status: 'complete', managed: 1 } });
-      assert.deepEqual(JSON.parse(sim.requests({ provider: 'rest' }).find(({ method }) => method === 'POST')?.body ?? '{}'), {
-        title: 'Hello',
-        text: `${CANARY}-new`,
-      });
+      assert.deepEqual(
+        JSON.parse(sim.requests({ provider: 'rest' }).find(({ method }) => method === 'POST')?.body ?? '{}'),
+        {
+          title: 'Hello',
+          text: `${CANARY}-new`,
+        },
+      );
     });
     await step('ui --stack', () => withConsole(user.start(`ui --stack ${stack}`), browseRelease));
     await step('setup --remove', () => removeInstallations(endpoint, user, stack, outputs));
@@ -63,9 +79,19 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
 }
 
 async function applyThroughAgent(installed: string, cwd: string): Promise<void> {
-  assert(existsSync(join(installed, 'node_modules/lockkeeper/docs/skills/lockkeeper/SKILL.md')), 'the package contains the skill');
-  const { call, client } = await connectAgent({ command: join(installed, 'node_modules/.bin/lockkeeper'), args: ['mcp', '--sim'], cwd });
-  assert.partialDeepStrictEqual(await call('apply').finally(() => client.close()), { ok: true, receipt: { status: 'complete' } });
+  assert(
+    existsSync(join(installed, 'node_modules/lockkeeper/docs/skills/lockkeeper/SKILL.md')),
+    'the package contains the skill',
+  );
+  const { call, client } = await connectAgent({
+    command: join(installed, 'node_modules/.bin/lockkeeper'),
+    args: ['mcp', '--sim'],
+    cwd,
+  });
+  assert.partialDeepStrictEqual(await call('apply').finally(() => client.close()), {
+    ok: true,
+    receipt: { status: 'complete' },
+  });
 }
 
 async function setUp(user: User, sim: Sim): Promise<Outputs> {
@@ -76,7 +102,11 @@ async function setUp(user: User, sim: Sim): Promise<Outputs> {
   await user.expect(setup, {}, { env, when: [/CREATE_IN_PROGRESS|Deployed/, (_, child) => child.kill('SIGKILL')] });
   await user.expect(setup, { ok: true, action: 'none' }, { env, when: [link, browse] });
   const repositories = 'acme/storefront,acme/api';
-  const { outputs } = await user.expect(`setup --yes --repositories ${repositories}`, { ok: true, action: 'update', checks: [{ says: repositories }] });
+  const { outputs } = await user.expect(`setup --yes --repositories ${repositories}`, {
+    ok: true,
+    action: 'update',
+    checks: [{ says: repositories }],
+  });
   return outputs as Outputs;
 }
 
@@ -94,7 +124,8 @@ async function manageSecrets(user: User): Promise<void> {
 }
 
 async function browseRelease({ origin, get }: UiClient): Promise<void> {
-  for (const path of ['/', '/app.js', '/app.css', '/icon.svg']) assert.equal((await fetch(origin + path)).status, 200, path);
+  for (const path of ['/', '/app.js', '/app.css', '/icon.svg'])
+    assert.equal((await fetch(origin + path)).status, 200, path);
   const overview = await get('overview');
   const run = await get('run', { run: overview.scopes[0]?.latest?.run ?? '' });
   assert.partialDeepStrictEqual(run.lines, [{ line: 'hello', badge: { text: 'applied' } }]);

@@ -15,7 +15,16 @@ export async function installPackage(folder: string): Promise<void> {
   await npm(root, 'pack', '--pack-destination', folder);
   writeFileSync(join(folder, 'package.json'), '{"private":true,"type":"module"}');
   // The optional dependency is Node.js, which is already on the PATH.
-  await npm(folder, 'install', '--prefix', folder, '--prefer-offline', '--no-audit', '--omit=optional', ...globSync(join(folder, '*.tgz')));
+  await npm(
+    folder,
+    'install',
+    '--prefix',
+    folder,
+    '--prefer-offline',
+    '--no-audit',
+    '--omit=optional',
+    ...globSync(join(folder, '*.tgz')),
+  );
 }
 
 interface CallOptions {
@@ -56,7 +65,11 @@ export function createUser(endpoint: Endpoint, installed: string, cwd: string): 
       const [stdout] = await Promise.all([text(child.stdout), once(child, 'close')]);
       printed.push(stdout, stderr);
       const document = JSON.parse(stdout || '{}') as Record<string, unknown>;
-      assert.partialDeepStrictEqual(document, expected, `lockkeeper ${command}: expected ${JSON.stringify(expected)}\n${stderr}${stdout}`);
+      assert.partialDeepStrictEqual(
+        document,
+        expected,
+        `lockkeeper ${command}: expected ${JSON.stringify(expected)}\n${stderr}${stdout}`,
+      );
       return document;
     },
   };

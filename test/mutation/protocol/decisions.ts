@@ -3,8 +3,18 @@ import { replace, setValue, skip } from '../edits.ts';
 import type { ProtocolMutant } from './mutant.ts';
 
 export const decisions: readonly ProtocolMutant[] = [
-  { name: 'decisions are read before the token is stored', edits: storeTokenAfterDecisions, breaks: 'I11', caughtBy: { case: 'late-task-token' } },
-  { name: 'an older token replaces a newer one', edits: ignoreTokenOrder, breaks: 'I11', caughtBy: { case: 'task-tokens-out-of-order' } },
+  {
+    name: 'decisions are read before the token is stored',
+    edits: storeTokenAfterDecisions,
+    breaks: 'I11',
+    caughtBy: { case: 'late-task-token' },
+  },
+  {
+    name: 'an older token replaces a newer one',
+    edits: ignoreTokenOrder,
+    breaks: 'I11',
+    caughtBy: { case: 'task-tokens-out-of-order' },
+  },
   // Also disables the check for a newer run.
   {
     name: 'a run awaiting approval ignores the stop flag',
@@ -18,11 +28,27 @@ export const decisions: readonly ProtocolMutant[] = [
     breaks: 'I7',
     caughtBy: { case: 'same-plan-requested-again' },
   },
-  { name: 'a decision is keyed by run only', edits: keyDecisionByRunOnly, breaks: 'I7', caughtBy: { case: 'new-request-undecided' } },
-  { name: 'the request number is the round number', edits: [setValue('request.number', '$1.round')], breaks: 'I12', caughtBy: { suite: 'model' } },
+  {
+    name: 'a decision is keyed by run only',
+    edits: keyDecisionByRunOnly,
+    breaks: 'I7',
+    caughtBy: { case: 'new-request-undecided' },
+  },
+  {
+    name: 'the request number is the round number',
+    edits: [setValue('request.number', '$1.round')],
+    breaks: 'I12',
+    caughtBy: { suite: 'model' },
+  },
   {
     name: 'the Replan step adds a round',
-    edits: [replace('step.store-token', '$_($_, $run, $target)', "{ ...$$, ...('replan' in $$ && { round: $run.round + 1 }) }")],
+    edits: [
+      replace(
+        'step.store-token',
+        '$_($_, $run, $target)',
+        "{ ...$$, ...('replan' in $$ && { round: $run.round + 1 }) }",
+      ),
+    ],
     breaks: 'I12',
     caughtBy: { case: 'replan-step-crash' },
   },
@@ -39,9 +65,24 @@ export const decisions: readonly ProtocolMutant[] = [
     breaks: 'I12',
     caughtBy: { case: 'cancel-while-stale' },
   },
-  { name: 'each stale record gets a new key', edits: useNewStaleKey, breaks: 'I12', caughtBy: { case: 'crash-after-stale-record' } },
-  { name: 'a line ignores the stale record', edits: [skip('apply.stale-check')], breaks: 'I12', caughtBy: { case: 'line-stale-then-reverted' } },
-  { name: 'the approval check skips the state digest', edits: [skip('approval.state-digest')], breaks: 'I12', caughtBy: { case: 'release-during-planning' } },
+  {
+    name: 'each stale record gets a new key',
+    edits: useNewStaleKey,
+    breaks: 'I12',
+    caughtBy: { case: 'crash-after-stale-record' },
+  },
+  {
+    name: 'a line ignores the stale record',
+    edits: [skip('apply.stale-check')],
+    breaks: 'I12',
+    caughtBy: { case: 'line-stale-then-reverted' },
+  },
+  {
+    name: 'the approval check skips the state digest',
+    edits: [skip('approval.state-digest')],
+    breaks: 'I12',
+    caughtBy: { case: 'release-during-planning' },
+  },
   {
     name: 'a stale plan takes priority over a failed line',
     edits: [replace('phase.failure-beats-stale', '$stale && $_ && $_', '$stale')],
@@ -57,9 +98,17 @@ export const decisions: readonly ProtocolMutant[] = [
   // Also disables each line's comparison with its approved effects.
   {
     name: 'the ledger is read after planning',
-    edits: [setValue('plan.stored-state', '{{plan.ledger-state}}(await {{ledger.read}}($0.table, {{run.scope}}($1)))'), setValue('effects.compare', 'true')],
+    edits: [
+      setValue('plan.stored-state', '{{plan.ledger-state}}(await {{ledger.read}}($0.table, {{run.scope}}($1)))'),
+      setValue('effects.compare', 'true'),
+    ],
     breaks: 'I12',
     caughtBy: { case: 'release-during-planning' },
   },
-  { name: 'secrets are not redacted', edits: [setValue('redactor.mask', '(text) => text')], breaks: 'I1', caughtBy: { scenario: 'rollback' } },
+  {
+    name: 'secrets are not redacted',
+    edits: [setValue('redactor.mask', '(text) => text')],
+    breaks: 'I1',
+    caughtBy: { scenario: 'rollback' },
+  },
 ];

@@ -3,7 +3,12 @@ import { dropCondition, insertBefore, moveBefore, replace, setCondition, setValu
 import type { ProtocolMutant } from './mutant.ts';
 
 export const jobsAndPhases: readonly ProtocolMutant[] = [
-  { name: 'a line’s live claim is ignored', edits: ignoreLineClaim, breaks: 'I9', caughtBy: { case: 'line-redelivered-during-create' } },
+  {
+    name: 'a line’s live claim is ignored',
+    edits: ignoreLineClaim,
+    breaks: 'I9',
+    caughtBy: { case: 'line-redelivered-during-create' },
+  },
   {
     name: 'a result is saved without checking the attempt',
     edits: [dropCondition('line.result-condition', 'attempt')],
@@ -21,7 +26,12 @@ export const jobsAndPhases: readonly ProtocolMutant[] = [
     breaks: 'I9',
     caughtBy: { case: 'apply-result-during-rollback' },
   },
-  { name: 'a control step ignores a live claim', edits: [skip('step.claim')], breaks: 'I9', caughtBy: { case: 'duplicate-prepare' } },
+  {
+    name: 'a control step ignores a live claim',
+    edits: [skip('step.claim')],
+    breaks: 'I9',
+    caughtBy: { case: 'duplicate-prepare' },
+  },
   // Also disables the control step's repeat of that follow-up.
   {
     name: 'a finished line’s follow-up is not repeated',
@@ -32,7 +42,10 @@ export const jobsAndPhases: readonly ProtocolMutant[] = [
   // Also disables the control step's repeat of a line's follow-up.
   {
     name: 'removing a dependency recreates the work item',
-    edits: [replace('line.unblock-dependent', '$_($_, $_, $_, $target)', "{ is: 'always' }"), skip('phase.repeat-tails')],
+    edits: [
+      replace('line.unblock-dependent', '$_($_, $_, $_, $target)', "{ is: 'always' }"),
+      skip('phase.repeat-tails'),
+    ],
     breaks: 'I11',
     caughtBy: { case: 'late-dependency-removal' },
   },
@@ -90,18 +103,33 @@ export const jobsAndPhases: readonly ProtocolMutant[] = [
   },
   {
     name: 'rollback obeys the stop flag',
-    edits: [insertBefore('undo.start', "if ($1.stopping) return { result: { changes: [], outputs: {}, status: 'skipped' } };")],
+    edits: [
+      insertBefore(
+        'undo.start',
+        "if ($1.stopping) return { result: { changes: [], outputs: {}, status: 'skipped' } };",
+      ),
+    ],
     breaks: 'I2',
     caughtBy: { case: 'rollback-with-stop-flag' },
   },
-  { name: 'rollback covers only the last round', edits: rollBackLastRoundOnly, breaks: 'I2', caughtBy: { case: 'second-round-rollback' } },
+  {
+    name: 'rollback covers only the last round',
+    edits: rollBackLastRoundOnly,
+    breaks: 'I2',
+    caughtBy: { case: 'second-round-rollback' },
+  },
   {
     name: 'a dead-lettered control step skips rollback',
     edits: [replace('dead-letter.next-phase', '$_ && $target', 'true')],
     breaks: 'I2',
     caughtBy: { case: 'last-step-dead-lettered' },
   },
-  { name: 'the event is trusted over live state', edits: trustEventOverLiveState, breaks: 'I8', caughtBy: { case: 'push-event-after-close' } },
+  {
+    name: 'the event is trusted over live state',
+    edits: trustEventOverLiveState,
+    breaks: 'I8',
+    caughtBy: { case: 'push-event-after-close' },
+  },
   // A delayed message and the sweep still wake the run, so this breaks only the time bound.
   {
     name: 'a waiter registers without rechecking the lease',

@@ -7,8 +7,12 @@ import { gateMutants } from '../gate-mutants.ts';
 import { coreMutants, protocolMutants } from './protocol.ts';
 import { simulate } from './simulate.ts';
 
-const simulated = protocolMutants.flatMap(({ caughtBy, ...mutant }) => ('suite' in caughtBy ? [] : [{ ...mutant, caughtBy }]));
-const delegated = protocolMutants.flatMap(({ caughtBy, ...mutant }) => ('suite' in caughtBy ? [{ ...mutant, ...caughtBy }] : []));
+const simulated = protocolMutants.flatMap(({ caughtBy, ...mutant }) =>
+  'suite' in caughtBy ? [] : [{ ...mutant, caughtBy }],
+);
+const delegated = protocolMutants.flatMap(({ caughtBy, ...mutant }) =>
+  'suite' in caughtBy ? [{ ...mutant, ...caughtBy }] : [],
+);
 
 let violations: Record<string, readonly string[]>;
 beforeAll(async () => {
@@ -21,9 +25,12 @@ test('all 58 core safeguards have a mutant', () => {
   expect(coreMutants).toHaveLength(58);
 });
 
-test.each([...new Map(simulated.map(({ caughtBy }) => [JSON.stringify(caughtBy), caughtBy]))])('%s passes without a mutant', async (_label, target) => {
-  expect(await simulate(target)).toEqual([]);
-});
+test.each([...new Map(simulated.map(({ caughtBy }) => [JSON.stringify(caughtBy), caughtBy]))])(
+  '%s passes without a mutant',
+  async (_label, target) => {
+    expect(await simulate(target)).toEqual([]);
+  },
+);
 
 test.each(simulated.map(({ name, breaks }) => [name, breaks]))('%s: violates %s', (name, invariant) => {
   expect(violations[name]).toContainEqual(expect.stringMatching(`^${invariant}: `));
@@ -32,6 +39,8 @@ test.each(simulated.map(({ name, breaks }) => [name, breaks]))('%s: violates %s'
 });
 
 test.each(delegated)('$name: the $suite suite has the same mutant for $breaks', ({ suite, edits, breaks }) => {
-  const counterpart = (suite === 'gate' ? gateMutants : variants).find((mutant) => isDeepStrictEqual(mutant.edits, edits));
+  const counterpart = (suite === 'gate' ? gateMutants : variants).find((mutant) =>
+    isDeepStrictEqual(mutant.edits, edits),
+  );
   expect(String(counterpart?.breaks)).toMatch(new RegExp(`\\b${breaks}\\b`));
 });

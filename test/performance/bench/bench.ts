@@ -58,7 +58,8 @@ function readOptions(args: readonly string[]): Options | string {
     if (values.help) return usage;
     const unknown = values.only.find((name) => parts[name] === undefined);
     if (unknown !== undefined) throw new Error(`there is no part ${unknown}`);
-    if (values.runs !== undefined && !/^[1-9]\d*$/.test(values.runs)) throw new Error('--runs must be a positive integer');
+    if (values.runs !== undefined && !/^[1-9]\d*$/.test(values.runs))
+      throw new Error('--runs must be a positive integer');
     if (values.checkout !== undefined && values.write) throw new Error('--write records this checkout only');
     const checkout = resolve(values.checkout ?? join(import.meta.dirname, '../../..'));
     if (!existsSync(join(checkout, 'functions/cli'))) throw new Error(`${checkout} is not a checkout of Lockkeeper`);
@@ -87,7 +88,8 @@ async function measure({ check, json, write, only, ...cli }: Options): Promise<v
       only,
     );
   print(json ? `${JSON.stringify({ ok: missed.length === 0, rows }, null, 2)}\n` : tableOf(rows));
-  if (missed.length > 0) process.stderr.write(`${missed.length} of ${rows.length} budgets missed:\n${missed.map(asLine).join('\n')}\n`);
+  if (missed.length > 0)
+    process.stderr.write(`${missed.length} of ${rows.length} budgets missed:\n${missed.map(asLine).join('\n')}\n`);
   process.exitCode = check && failed ? 1 : 0;
 }
 

@@ -7,10 +7,14 @@ const root = new URL('../../../', import.meta.url);
 /** Measures one part of the bench with the mutant loaded. */
 function measured({ name, part }: Pick<BudgetMutant, 'name' | 'part'>): Promise<{ code: number | null; said: string }> {
   const register = new URL('test/mutation/register.ts', root).href;
-  const child = spawn(process.execPath, [`--import=${register}`, new URL('test/performance/bench/bench.ts', root).pathname, '--check', '--only', part], {
-    env: { ...process.env, LOCKKEEPER_MUTANT: name },
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
+  const child = spawn(
+    process.execPath,
+    [`--import=${register}`, new URL('test/performance/bench/bench.ts', root).pathname, '--check', '--only', part],
+    {
+      env: { ...process.env, LOCKKEEPER_MUTANT: name },
+      stdio: ['ignore', 'ignore', 'pipe'],
+    },
+  );
   const said: string[] = [];
   child.stderr.on('data', (piece: Buffer) => said.push(piece.toString()));
   return new Promise((resolve) => child.on('close', (code) => resolve({ code, said: said.join('') })));

@@ -23,7 +23,9 @@ const operations = (byOperation: Readonly<Record<string, number>>): string =>
     .join(', ');
 
 async function storyAsJson(): Promise<DemoResult> {
-  const child = spawn(process.execPath, [join(import.meta.dirname, '../../e2e/start.ts'), '--json'], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [join(import.meta.dirname, '../../e2e/start.ts'), '--json'], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   let said = '';
   child.stdout.on('data', (piece: Buffer) => {
     said += piece.toString();

@@ -31,7 +31,11 @@ export const parts: Readonly<Record<string, Part>> = {
   'when-changed': { gates: false, measure: whenChanged },
   'plan-file': { gates: false, measure: planFile },
   redaction: { gates: false, measure: redaction },
-  webhook: { gates: true, measure: () => withBundles(async ({ folder, made }) => [...(await callsBeforeAnswer(folder)), ...bundleSizes(made)]) },
+  webhook: {
+    gates: true,
+    measure: () =>
+      withBundles(async ({ folder, made }) => [...(await callsBeforeAnswer(folder)), ...bundleSizes(made)]),
+  },
   'webhook-start': { gates: false, measure: () => withBundles(({ folder }) => freshProcess(folder)) },
   writes: { gates: true, measure: writesPerLine },
   cost: { gates: true, measure: costPerLine },

@@ -43,7 +43,9 @@ export function planFile(): Row[] {
       digits: 1,
       unit: ' ×',
       sound: ordered === lines,
-      details: [`medians of ${samples}: ${ours.toFixed(0)} ms against ${yaml.toFixed(0)} ms, ${Buffer.byteLength(text)} bytes`],
+      details: [
+        `medians of ${samples}: ${ours.toFixed(0)} ms against ${yaml.toFixed(0)} ms, ${Buffer.byteLength(text)} bytes`,
+      ],
     }),
   ];
 }

@@ -16,14 +16,20 @@ const texts = {
 /** Checks that masking 200 secrets scales linearly from 256 KiB to 1 MiB. */
 export function redaction(): Row[] {
   const redactor = createRedactor();
-  for (let index = 0; index < secrets; index++) redactor.register(createHash('sha256').update(String(index)).digest('base64'));
+  for (let index = 0; index < secrets; index++)
+    redactor.register(createHash('sha256').update(String(index)).digest('base64'));
   return Object.entries(texts).map(([name, unit]) => {
     const [small, large] = [unit.repeat(MiB / 4 / unit.length), unit.repeat(MiB / unit.length)];
     const took = (text: string) => median(Array.from({ length: 5 }, () => timed(() => redactor.mask(text))));
     took(small);
     const [quarter, whole] = [took(small), took(large)];
     const details = [`${secrets} secrets; 256 KiB took ${quarter.toFixed(1)} ms, 1 MiB ${whole.toFixed(1)} ms`];
-    return atMost(`masking 1 MiB ${name}, against 4 × 256 KiB`, 2.5, { value: whole / (4 * quarter), digits: 1, unit: ' ×', details });
+    return atMost(`masking 1 MiB ${name}, against 4 × 256 KiB`, 2.5, {
+      value: whole / (4 * quarter),
+      digits: 1,
+      unit: ' ×',
+      details,
+    });
   });
 }
 

@@ -17,7 +17,11 @@ describe('a figure against its budget', () => {
   });
 
   it('is formatted as a table row', () => {
-    const rows = [atMost('writes', 4, { value: 4, details: ['reads 6'] }), atLeast('gain', 8, { value: 7, unit: ' ×' }), withoutBudget('k', { value: 3 })];
+    const rows = [
+      atMost('writes', 4, { value: 4, details: ['reads 6'] }),
+      atLeast('gain', 8, { value: 7, unit: ' ×' }),
+      withoutBudget('k', { value: 3 }),
+    ];
     expect(tableOf(rows).split('\n')).toEqual([
       'what   | measured | budget | ok',
       '-'.repeat(32),

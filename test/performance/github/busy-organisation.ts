@@ -18,11 +18,20 @@ export interface Load {
 
 const [HOUR, SWEEP] = [3_600_000, 900_000];
 export const planPath = 'release.plan.yaml';
-export const policy = JSON.stringify({ version: 1, environments: { production: { approvers: [{ github: 'robin' }] } } });
+export const policy = JSON.stringify({
+  version: 1,
+  environments: { production: { approvers: [{ github: 'robin' }] } },
+});
 
 /** Each environment has its own resource. A shared one would block production whenever the preview that owns it has missed a push. */
 export function planPerEnvironment(key: string, value: string): string {
-  const lineFor = (id: string) => ({ id, environments: [id], adapter: 'example', op: 'things', things: { [`${key}-${id}`]: value } });
+  const lineFor = (id: string) => ({
+    id,
+    environments: [id],
+    adapter: 'example',
+    op: 'things',
+    things: { [`${key}-${id}`]: value },
+  });
   return JSON.stringify({ version: 1, changes: ['preview', 'production'].map(lineFor) });
 }
 
@@ -44,21 +53,33 @@ export function measureLoad(load: Load): Promise<Row[]> {
     const requests = sim.requests({ provider: 'github', since }).filter((request) => !isAppRequest(request));
     await sweep(organisation, 2);
     const wrong = sim.state().github.repositories.flatMap((repository) => differences(repository, organisation.runs()));
-    const errors = harness.logged.filter(({ level }) => level === 'error').map(({ message, fields }) => `${message}: ${fields?.['why']}`);
+    const errors = harness.logged
+      .filter(({ level }) => level === 'error')
+      .map(({ message, fields }) => `${message}: ${fields?.['why']}`);
     const limited = harness.logged.filter(({ fields }) => fields?.['code'] === 'PROVIDER_AGAIN').length;
     const queries = requests.filter(({ path }) => path === '/graphql').length;
     const creations = requests.filter(({ method }) => method === 'POST').length - queries;
-    const [before, after] = [await nightlyCost(organisation), await closeMore(organisation).then(() => nightlyCost(organisation))];
+    const [before, after] = [
+      await nightlyCost(organisation),
+      await closeMore(organisation).then(() => nightlyCost(organisation)),
+    ];
     return [
       atLeast('organisation: webhooks lost', 1, { value: lost }),
-      atMost('organisation: runs, checks and comments missing or untrue', 0, { value: wrong.length, details: wrong.slice(0, 8) }),
+      atMost('organisation: runs, checks and comments missing or untrue', 0, {
+        value: wrong.length,
+        details: wrong.slice(0, 8),
+      }),
       atMost('organisation: errors logged', 0, { value: errors.length, details: [...new Set(errors)].slice(0, 5) }),
       atMost('organisation: REST requests an hour', 5_000, { value: (requests.length - queries) / load.hours }),
       atMost('organisation: GraphQL queries an hour', 5_000, { value: queries / load.hours }),
       atMost('organisation: checks and comments created an hour', 500, { value: creations / load.hours }),
       withoutBudget('organisation: jobs delayed by a rate limit', { value: limited }),
-      atMost('organisation: GitHub requests a night, after more pull requests closed', before.requests, { value: after.requests }),
-      atMost('organisation: table items read a night, after more pull requests closed', before.items, { value: after.items }),
+      atMost('organisation: GitHub requests a night, after more pull requests closed', before.requests, {
+        value: after.requests,
+      }),
+      atMost('organisation: table items read a night, after more pull requests closed', before.items, {
+        value: after.items,
+      }),
     ];
   });
 }
@@ -71,7 +92,10 @@ async function sweep({ harness, schedule, until }: Organisation, times: number):
 }
 
 /** Each push opens a pull request, adds to the open one or merges it. Returns the number of lost webhooks. */
-async function pushAll({ sim: { control }, harness, names, send, until, schedule }: Organisation, load: Load): Promise<number> {
+async function pushAll(
+  { sim: { control }, harness, names, send, until, schedule }: Organisation,
+  load: Load,
+): Promise<number> {
   let [seed, lost, sweeps] = [1, 0, 0];
   const random = (): number => {
     seed = (seed * 48_271) % 2_147_483_647;
@@ -98,12 +122,15 @@ async function pushAll({ sim: { control }, harness, names, send, until, schedule
       continue;
     }
     const branch = pull?.branch ?? `feature-${push}`;
-    const files = at % 4 === 0 ? { [planPath]: planPerEnvironment(branch, `value ${push}`) } : { 'README.md': `change ${push}` };
+    const files =
+      at % 4 === 0 ? { [planPath]: planPerEnvironment(branch, `value ${push}`) } : { 'README.md': `change ${push}` };
     const { before = '' } = control.edit('github.push', { repository, branch, files });
     const { number } = pull ?? control.edit('github.open', { repository, branch });
     open.set(repository, { number, branch });
     await sendOrLose(
-      pull ? control.webhook('pull_request.synchronize', { repository, number, before }) : control.webhook('pull_request.opened', { repository, number }),
+      pull
+        ? control.webhook('pull_request.synchronize', { repository, number, before })
+        : control.webhook('pull_request.opened', { repository, number }),
     );
   }
   await until(start + load.hours * HOUR);
@@ -111,23 +138,38 @@ async function pushAll({ sim: { control }, harness, names, send, until, schedule
 }
 
 /** What GitHub shows that does not match the runs. The default branch's run waits for approval, and every preview succeeds. */
-function differences({ id, name, branches, commits, pulls, checks, comments }: Repository, allRuns: readonly Run[]): string[] {
+function differences(
+  { id, name, branches, commits, pulls, checks, comments }: Repository,
+  allRuns: readonly Run[],
+): string[] {
   const runs = allRuns.filter(({ repository }) => repository.id === String(id));
   const tip = branches['main'] ?? '';
   if (commits[tip]?.files[planPath] === undefined)
     return runs.length + checks.length + comments.length === 0 ? [] : [`${name}: has no plan, but was not left alone`];
-  const checkOf = (commit: string, environment: string) => checks.findLast((check) => check.sha === commit && check.name === checkName('main', environment));
+  const checkOf = (commit: string, environment: string) =>
+    checks.findLast((check) => check.sha === commit && check.name === checkName('main', environment));
   const expectations: [string, boolean][] = [
-    ['the tip has a run that awaits approval', runs.some(({ commit, phase }) => commit === tip && phase === 'awaiting')],
+    [
+      'the tip has a run that awaits approval',
+      runs.some(({ commit, phase }) => commit === tip && phase === 'awaiting'),
+    ],
     ['the tip’s check asks for approval', checkOf(tip, 'production')?.conclusion === 'action_required'],
     ['no check is left in progress', checks.every(({ status }) => status === 'completed')],
   ];
   for (const { number, head } of pulls.filter(({ open }) => open)) {
     const own = comments.filter(({ issue }) => issue === number);
     expectations.push(
-      [`#${number} has a complete run`, runs.some(({ commit, pullRequest, outcome }) => commit === head && pullRequest === number && outcome === 'complete')],
+      [
+        `#${number} has a complete run`,
+        runs.some(
+          ({ commit, pullRequest, outcome }) => commit === head && pullRequest === number && outcome === 'complete',
+        ),
+      ],
       [`#${number} has a green check`, checkOf(head, 'preview')?.conclusion === 'success'],
-      [`#${number} has one comment, about its head`, own.length === 1 && own.every(({ body }) => body.includes(head.slice(0, 7)))],
+      [
+        `#${number} has one comment, about its head`,
+        own.length === 1 && own.every(({ body }) => body.includes(head.slice(0, 7))),
+      ],
     );
   }
   return expectations.filter(([, holds]) => !holds).map(([what]) => `${name}: expected that ${what}`);
@@ -149,14 +191,22 @@ async function closeMore({ sim: { control }, harness, names, send, until }: Orga
 }
 
 /** The cost of the third night from now. The two before it may still have something to remove. */
-async function nightlyCost({ sim, harness, schedule, until }: Organisation): Promise<{ requests: number; items: number }> {
+async function nightlyCost({
+  sim,
+  harness,
+  schedule,
+  until,
+}: Organisation): Promise<{ requests: number; items: number }> {
   let cost = { requests: 0, items: 0 };
   for (let night = 0; night < 3; night += 1) {
     await until(harness.clock.now() + 23 * HOUR);
     const [since, items] = [sim.requests().at(-1)?.at, harness.memory.itemsRead()];
     await schedule('night');
     await until(harness.clock.now() + HOUR);
-    cost = { requests: sim.requests({ provider: 'github', since }).filter((one) => !isAppRequest(one)).length, items: harness.memory.itemsRead() - items };
+    cost = {
+      requests: sim.requests({ provider: 'github', since }).filter((one) => !isAppRequest(one)).length,
+      items: harness.memory.itemsRead() - items,
+    };
   }
   return cost;
 }

@@ -43,7 +43,10 @@ const { privateKey } = generateKeyPairSync('rsa', {
 export const planWith = (key: string, value: string): string =>
   JSON.stringify({ version: 1, changes: [{ id: 'one', adapter: 'example', op: 'things', things: { [key]: value } }] });
 
-export async function withOrganisation<T>({ repositories, cold }: OrganisationOptions, work: (organisation: Organisation) => Promise<T>): Promise<T> {
+export async function withOrganisation<T>(
+  { repositories, cold }: OrganisationOptions,
+  work: (organisation: Organisation) => Promise<T>,
+): Promise<T> {
   const clock = manualClock(Date.UTC(2026, 1, 2, 8));
   const state = demoSeed();
   const [template] = state.github.repositories.splice(0) as [Repository];
@@ -53,10 +56,16 @@ export async function withOrganisation<T>({ repositories, cold }: OrganisationOp
     state.github.repositories.push(repository);
   }
   const sim = await startSim({ state, now: clock.now });
-  const connect = () => githubCodeHost({ baseUrl: sim.urls.github, credentials: { appId: state.github.app.id, privateKey }, clock });
+  const connect = () =>
+    githubCodeHost({ baseUrl: sim.urls.github, credentials: { appId: state.github.app.id, privateKey }, clock });
   const warm = connect();
   const overridePorts = () => ({ codeHost: cold ? connect() : warm });
-  const harness: Harness = createHarness('deployed', { clock, timing, overridePorts, deliver: (mail) => poller.deliver(mail) });
+  const harness: Harness = createHarness('deployed', {
+    clock,
+    timing,
+    overridePorts,
+    deliver: (mail) => poller.deliver(mail),
+  });
   const handlers = handlersOf(harness, { allows: () => true });
   const poller = createPoller(harness.queues, clock, handlers.jobs, 600);
   let deliveries = 0;
@@ -79,7 +88,9 @@ export async function withOrganisation<T>({ repositories, cold }: OrganisationOp
     },
     schedule: async (which) => void (await handlers.schedule(which, clock.now())),
     runs() {
-      const made = harness.memory.writes.filter(({ applied, change }) => applied && 'put' in change && change.put['item'] === 'run');
+      const made = harness.memory.writes.filter(
+        ({ applied, change }) => applied && 'put' in change && change.put['item'] === 'run',
+      );
       return made.map(({ key }) => harness.memory.peek(key.pk, key.sk) as unknown as Run);
     },
   };
@@ -95,4 +106,5 @@ export async function withOrganisation<T>({ repositories, cold }: OrganisationOp
 }
 
 /** Requests that the App signs itself. They do not count against the installation's limits. */
-export const isAppRequest = ({ path }: { readonly path: string }): boolean => path.startsWith('/app/') || path.endsWith('/installation');
+export const isAppRequest = ({ path }: { readonly path: string }): boolean =>
+  path.startsWith('/app/') || path.endsWith('/installation');

@@ -28,13 +28,21 @@ export async function githubRequests(): Promise<Row[]> {
 }
 
 function costsWith(count: number): Promise<[Figure, Figure, Figure]> {
-  const plans = Array.from({ length: count }, (_, at) => ({ name: `plan-${at}`, path: `services/${at}/release.plan.yaml` }));
+  const plans = Array.from({ length: count }, (_, at) => ({
+    name: `plan-${at}`,
+    path: `services/${at}/release.plan.yaml`,
+  }));
   const filesWith = (value: string) => Object.fromEntries(plans.map(({ name, path }) => [path, planWith(name, value)]));
-  const policy = JSON.stringify({ version: 1, ...(count > 0 && { plans }), environments: { production: { approvers: [{ github: 'robin' }] } } });
+  const policy = JSON.stringify({
+    version: 1,
+    ...(count > 0 && { plans }),
+    environments: { production: { approvers: [{ github: 'robin' }] } },
+  });
   return withOrganisation({ repositories: [{ 'lockkeeper.yaml': policy }], cold: true }, async (organisation) => {
     const { sim, send, runs } = organisation;
     const { control } = sim;
-    const previews = (sha: string): number => runs().filter(({ commit, outcome }) => commit === sha && outcome === 'complete').length;
+    const previews = (sha: string): number =>
+      runs().filter(({ commit, outcome }) => commit === sha && outcome === 'complete').length;
     const first = control.edit('github.push', { branch, files: filesWith('first') });
     const { number } = control.edit('github.open', { branch });
     const opened = await measure(organisation, () => send(control.webhook('pull_request.opened', { number })));
@@ -58,14 +66,21 @@ function costsWith(count: number): Promise<[Figure, Figure, Figure]> {
   });
 }
 
-async function measure({ sim, harness, until }: Organisation, act: () => Promise<void>): Promise<Omit<Figure, 'sound'>> {
+async function measure(
+  { sim, harness, until }: Organisation,
+  act: () => Promise<void>,
+): Promise<Omit<Figure, 'sound'>> {
   const since = sim.requests().at(-1)?.at;
   await act();
   await until(harness.clock.now() + 900_000);
   const counted = sim.requests({ provider: 'github', since }).filter((request) => !isAppRequest(request));
   const routes = Map.groupBy(
     counted,
-    ({ method, path }) => `${method} ${path.replace(/^\/repos\/[^/]+\/[^/]+/, '').replace(/\/[0-9a-f.]+(?=\/|$)/g, '/*') || '/'}`,
+    ({ method, path }) =>
+      `${method} ${path.replace(/^\/repos\/[^/]+\/[^/]+/, '').replace(/\/[0-9a-f.]+(?=\/|$)/g, '/*') || '/'}`,
   );
-  return { value: counted.length, details: [[...routes].map(([route, requests]) => `${requests.length} ${route}`).join(', ')] };
+  return {
+    value: counted.length,
+    details: [[...routes].map(([route, requests]) => `${requests.length} ${route}`).join(', ')],
+  };
 }

@@ -53,12 +53,14 @@ export const badInput: Part = {
 
 function growthOf([first, last]: readonly number[], heap: readonly number[]): Row {
   const details = [`heap after each third, MB: ${heap.map((one) => one.toFixed(0)).join(', ')}`];
-  if (first === undefined || last === undefined) return withoutBudget('heap, not measured: start with --expose-gc', { value: 0 });
+  if (first === undefined || last === undefined)
+    return withoutBudget('heap, not measured: start with --expose-gc', { value: 0 });
   return atMost('growth of the heap', mostGrowth, { value: last - first, unit: ' MB', details });
 }
 
 function answersOf(name: string, checkedInputs: readonly CheckedInput[]): string {
   const counts = new Map<string, number>();
-  for (const { id, answer } of checkedInputs) if (id.startsWith(`${name}/`)) counts.set(answer, (counts.get(answer) ?? 0) + 1);
+  for (const { id, answer } of checkedInputs)
+    if (id.startsWith(`${name}/`)) counts.set(answer, (counts.get(answer) ?? 0) + 1);
   return [...counts].map(([answer, count]) => `${answer} ${count}`).join(', ');
 }

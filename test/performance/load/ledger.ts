@@ -19,7 +19,10 @@ export const largeLedger: Part = {
     const entries = full.workbench.memory.each().filter(({ sk }) => sk.startsWith('LEDGER#')).length;
     const [without, among] = [await measured(empty), await measured(full)];
     return [
-      atMost('ledger lines that are missing', 0, { value: scopes * linesEach - entries, details: [`${entries} are there`] }),
+      atMost('ledger lines that are missing', 0, {
+        value: scopes * linesEach - entries,
+        details: [`${entries} are there`],
+      }),
       atMost('items read by a run of 20 lines, against an empty table', 1.05, {
         value: among.run / without.run,
         digits: 2,

@@ -9,7 +9,13 @@ import type { Part } from './part.ts';
 import { largePlans } from './plans.ts';
 import { webhooks } from './webhooks.ts';
 
-const parts: Readonly<Record<string, Part>> = { webhooks, github: busyOrganisation, plans: largePlans, ledger: largeLedger, bad: badInput };
+const parts: Readonly<Record<string, Part>> = {
+  webhooks,
+  github: busyOrganisation,
+  plans: largePlans,
+  ledger: largeLedger,
+  bad: badInput,
+};
 
 const usage = `usage: npm run test:load -- [--only <part>]… [--json] [--bad <door>/<number>]
 
@@ -30,7 +36,14 @@ function refuse(why: string): never {
 function readOptions() {
   try {
     const flag = { type: 'boolean', default: false } as const;
-    return parseArgs({ options: { only: { type: 'string', multiple: true, default: [] }, bad: { type: 'string' }, json: flag, help: flag } }).values;
+    return parseArgs({
+      options: {
+        only: { type: 'string', multiple: true, default: [] },
+        bad: { type: 'string' },
+        json: flag,
+        help: flag,
+      },
+    }).values;
   } catch (error) {
     return refuse((error as Error).message);
   }
@@ -41,7 +54,9 @@ for (const name of options.only) if (!parts[name]) refuse(`there is no part ${na
 if (options.help) print(usage);
 else if (options.bad !== undefined) {
   const checkedInput = await sendOne(options.bad).catch((error: Error) => refuse(error.message));
-  print(`${checkedInput.id}: ${checkedInput.answer}${checkedInput.wrong ? `\n  ${checkedInput.wrong}` : ', a clear answer'}\n`);
+  print(
+    `${checkedInput.id}: ${checkedInput.answer}${checkedInput.wrong ? `\n  ${checkedInput.wrong}` : ', a clear answer'}\n`,
+  );
   process.exitCode = checkedInput.wrong ? 1 : 0;
 } else await measure();
 
@@ -64,6 +79,8 @@ async function measure(): Promise<void> {
   const missed = rows.filter(({ ok }) => !ok);
   print(options.json ? `${JSON.stringify({ ok: missed.length === 0, rows }, null, 2)}\n` : tableOf(rows));
   if (missed.length > 0)
-    process.stderr.write(`${missed.length} of ${rows.length} do not hold:\n${missed.map(({ what, measured }) => `  ${what}: ${measured}`).join('\n')}\n`);
+    process.stderr.write(
+      `${missed.length} of ${rows.length} do not hold:\n${missed.map(({ what, measured }) => `  ${what}: ${measured}`).join('\n')}\n`,
+    );
   process.exit(missed.length > 0 ? 1 : 0);
 }

@@ -8,7 +8,9 @@ export interface Place {
   readonly id: number;
 }
 
-export const repositories: readonly Place[] = ['storefront', 'basket', 'billing', 'search', 'admin'].map((name, at) => ({ name, id: demo.repositoryId + at }));
+export const repositories: readonly Place[] = ['storefront', 'basket', 'billing', 'search', 'admin'].map(
+  (name, at) => ({ name, id: demo.repositoryId + at }),
+);
 
 /** The first repository gets six of every ten pull requests, and the others one each. */
 export const placeOf = (at: number): Place => repositories[Math.max(0, (at % 10) - 5)] as Place;

@@ -45,7 +45,10 @@ function watched(seen: Observations): typeof handlers {
   const watch = (name: keyof Observations['most']) => {
     let now = 0;
     return async () => {
-      const handler = (await handlers[name]?.()) as unknown as (event: SQSEvent, ...more: unknown[]) => Promise<unknown>;
+      const handler = (await handlers[name]?.()) as unknown as (
+        event: SQSEvent,
+        ...more: unknown[]
+      ) => Promise<unknown>;
       return (async (event: SQSEvent, ...more: unknown[]) => {
         now += 1;
         seen.most[name] = Math.max(seen.most[name], now);
@@ -68,7 +71,13 @@ function watched(seen: Observations): typeof handlers {
 export const webhooks: Part = {
   about: `${pulls} pull requests’ webhooks of ${repositories.length} repositories in a minute on the local emulator; then a provider that says 429`,
   async measure(tell) {
-    const seen: Observations = { most: { 'run-controller': 0, 'line-worker': 0 }, groups: new Map(), last: new Map(), messages: 0, oldest: 0 };
+    const seen: Observations = {
+      most: { 'run-controller': 0, 'line-worker': 0 },
+      groups: new Map(),
+      last: new Map(),
+      messages: 0,
+      oldest: 0,
+    };
     const maxima: Record<string, number> = {};
     const sim = await startSim({ state: cloudOfAll() });
     const harness = await openEmulatorHarness({
@@ -79,7 +88,8 @@ export const webhooks: Part = {
       template: (template) => {
         for (const entry of ['line-worker', 'run-controller']) {
           const { id } = functionOf(template, entry);
-          maxima[entry] = mappingsOf(template).find(({ reader }) => reader === id)?.properties.ScalingConfig.MaximumConcurrency ?? 0;
+          maxima[entry] =
+            mappingsOf(template).find(({ reader }) => reader === id)?.properties.ScalingConfig.MaximumConcurrency ?? 0;
         }
         return template;
       },
@@ -123,11 +133,19 @@ async function flooded(harness: EmulatorHarness, tell: (line: string) => void, s
   for (let at = 0; at < pulls; at += 1) {
     const branch = `flood-${at}`;
     const repository = fullName(placeOf(at));
-    const { sha } = sim.control.edit('github.push', { repository, branch, files: { 'release.plan.yaml': planOf(branch) } });
+    const { sha } = sim.control.edit('github.push', {
+      repository,
+      branch,
+      files: { 'release.plan.yaml': planOf(branch) },
+    });
     const { number } = sim.control.edit('github.open', { repository, branch });
     const hook = sim.control.webhook('pull_request.opened', { repository, number });
     sentAt.set(sha, Date.now());
-    sending.push(deliver(harness.webhookUrl, hook, harness.webhookSecret).then(({ status }) => statuses.set(status, (statuses.get(status) ?? 0) + 1)));
+    sending.push(
+      deliver(harness.webhookUrl, hook, harness.webhookSecret).then(({ status }) =>
+        statuses.set(status, (statuses.get(status) ?? 0) + 1),
+      ),
+    );
     if (at % 50 === 49) await look();
     await setTimeout(Math.max(0, begun + ((at + 1) * minute) / pulls - Date.now()));
   }
@@ -140,7 +158,9 @@ async function flooded(harness: EmulatorHarness, tell: (line: string) => void, s
     if ((await look()) === 0) runs = await allRuns(harness);
   }
   const complete = runs.filter(({ outcome }) => outcome === 'complete').length;
-  const branches = sim.writes({ provider: 'neon' }).filter(({ path, performed }) => path.endsWith('/branches') && performed).length;
+  const branches = sim
+    .writes({ provider: 'neon' })
+    .filter(({ path, performed }) => path.endsWith('/branches') && performed).length;
   const took = (all: readonly Place[]): number =>
     median(
       runs
@@ -148,19 +168,37 @@ async function flooded(harness: EmulatorHarness, tell: (line: string) => void, s
         .map(({ id, commit }) => ((seen.last.get(id) ?? 0) - (sentAt.get(commit) ?? 0)) / 1000),
     );
   const [flooding, ...others] = repositories as [Place, ...Place[]];
-  const strangers = runs.filter(({ id, repository }) => [...(seen.groups.get(id) ?? ['none'])].join() !== repository.id);
+  const strangers = runs.filter(
+    ({ id, repository }) => [...(seen.groups.get(id) ?? ['none'])].join() !== repository.id,
+  );
   return [
-    atMost('webhooks that were not answered 202', 0, { value: pulls - (statuses.get(202) ?? 0), details: [`${pulls} sent in ${sentIn.toFixed(0)} s`] }),
+    atMost('webhooks that were not answered 202', 0, {
+      value: pulls - (statuses.get(202) ?? 0),
+      details: [`${pulls} sent in ${sentIn.toFixed(0)} s`],
+    }),
     atMost('pull requests without a complete run', 0, {
       value: pulls - complete,
       details: [`${runs.length} runs, at rest ${((Date.now() - begun) / 1000).toFixed(0)} s after the first webhook`],
     }),
     atMost('databases more or fewer than pull requests', 0, { value: Math.abs(pulls - branches) }),
     atMost('dead letters', 0, { value: await deadLetters(harness) }),
-    atLeast('repositories with runs', repositories.length, { value: new Set(runs.map(({ repository }) => repository.id)).size }),
-    atMost('runs with a message whose group is not their repository', 0, { value: strangers.length, details: [`${seen.messages} messages`] }),
-    withoutBudget(`from webhook to end, ${fullName(flooding)} with six tenths of them, median`, { value: took([flooding]), digits: 1, unit: ' s' }),
-    withoutBudget('from webhook to end, four others with a tenth each, median', { value: took(others), digits: 1, unit: ' s' }),
+    atLeast('repositories with runs', repositories.length, {
+      value: new Set(runs.map(({ repository }) => repository.id)).size,
+    }),
+    atMost('runs with a message whose group is not their repository', 0, {
+      value: strangers.length,
+      details: [`${seen.messages} messages`],
+    }),
+    withoutBudget(`from webhook to end, ${fullName(flooding)} with six tenths of them, median`, {
+      value: took([flooding]),
+      digits: 1,
+      unit: ' s',
+    }),
+    withoutBudget('from webhook to end, four others with a tenth each, median', {
+      value: took(others),
+      digits: 1,
+      unit: ' s',
+    }),
     withoutBudget('messages in the queues, at most', { value: deepest }),
     withoutBudget('memory of the whole stack, at most', { value: memory, unit: ' MB' }),
   ];
@@ -179,18 +217,26 @@ async function throttle(harness: EmulatorHarness, tell: (line: string) => void):
   const seconds = 900;
   sim.control.rule({ provider: 'neon', on: '* /**', times: 1, fail: { status: 429, retryAfter: seconds } });
   const open = async (branch: string, line: string): Promise<string> => {
-    const files = { 'release.plan.yaml': `version: 1\nproviders: { neon: { project: ${demo.neonProject} }, clerk: {} }\nchanges:\n  - ${line}\n` };
+    const files = {
+      'release.plan.yaml': `version: 1\nproviders: { neon: { project: ${demo.neonProject} }, clerk: {} }\nchanges:\n  - ${line}\n`,
+    };
     const repository = `${demo.owner}/${demo.repository}`;
     sim.control.edit('github.push', { repository, branch, files });
     const { number, sha } = sim.control.edit('github.open', { repository, branch });
-    await deliver(harness.webhookUrl, sim.control.webhook('pull_request.opened', { repository, number }), harness.webhookSecret);
+    await deliver(
+      harness.webhookUrl,
+      sim.control.webhook('pull_request.opened', { repository, number }),
+      harness.webhookSecret,
+    );
     return sha;
   };
   const held = await open('held', '{ id: db, adapter: neon, op: branch, name: held }');
   await harness.runOf(held, ({ phase }) => phase === 'waiting');
   const requestsBefore = sim.requests({ provider: 'neon' }).length;
   const free = await Promise.all(
-    Array.from({ length: 5 }, (_, at) => open(`free-${at}`, `{ id: cb, adapter: clerk, op: redirect_allow, url: 'https://free-${at}.acme.example/cb' }`)),
+    Array.from({ length: 5 }, (_, at) =>
+      open(`free-${at}`, `{ id: cb, adapter: clerk, op: redirect_allow, url: 'https://free-${at}.acme.example/cb' }`),
+    ),
   );
   const freed = await Promise.all(free.map((sha) => harness.runOf(sha)));
   const early = sim.requests({ provider: 'neon' }).length - requestsBefore;
@@ -200,7 +246,9 @@ async function throttle(harness: EmulatorHarness, tell: (line: string) => void):
   await harness.stack.invoke('schedule', {});
   const waited = await harness.runOf(held, ({ phase }) => phase === 'done');
   return [
-    atMost('429: runs that did not end complete', 0, { value: [...freed, waited].filter(({ outcome }) => outcome !== 'complete').length }),
+    atMost('429: runs that did not end complete', 0, {
+      value: [...freed, waited].filter(({ outcome }) => outcome !== 'complete').length,
+    }),
     atMost('429: requests to the paused provider before other providers’ runs ended', 0, { value: early }),
   ];
 }
@@ -208,16 +256,24 @@ async function throttle(harness: EmulatorHarness, tell: (line: string) => void):
 async function attributesOf(harness: EmulatorHarness, url: string): Promise<number> {
   const client = sqs(harness.stack.environment);
   const { Attributes } = await client.send(
-    new GetQueueAttributesCommand({ QueueUrl: url, AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'] }),
+    new GetQueueAttributesCommand({
+      QueueUrl: url,
+      AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'],
+    }),
   );
   client.destroy();
-  return Number(Attributes?.['ApproximateNumberOfMessages'] ?? 0) + Number(Attributes?.['ApproximateNumberOfMessagesNotVisible'] ?? 0);
+  return (
+    Number(Attributes?.['ApproximateNumberOfMessages'] ?? 0) +
+    Number(Attributes?.['ApproximateNumberOfMessagesNotVisible'] ?? 0)
+  );
 }
 
 async function depthOf(harness: EmulatorHarness): Promise<number> {
-  const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } = harness.stack.functionEnvironment('run-controller');
+  const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } =
+    harness.stack.functionEnvironment('run-controller');
   return (await attributesOf(harness, control)) + (await attributesOf(harness, lines));
 }
 
 /** Counts the runs stopped by a dead letter. */
-const deadLetters = async (harness: EmulatorHarness): Promise<number> => (await allRuns(harness)).filter(({ stopping }) => stopping?.cause === 'died').length;
+const deadLetters = async (harness: EmulatorHarness): Promise<number> =>
+  (await allRuns(harness)).filter(({ stopping }) => stopping?.cause === 'died').length;

@@ -9,7 +9,8 @@ import { createCloudHarness } from '../../support/harness/cloud-harness.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const page = readFileSync(join(root, 'docs/guides/adapters.md'), 'utf8');
-const examples = (language: string) => [...page.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gm'))].map(([, text = '']) => text);
+const examples = (language: string) =>
+  [...page.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gm'))].map(([, text = '']) => text);
 
 let cloud: ClockedCloud;
 beforeAll(async () => {
@@ -19,12 +20,16 @@ afterAll(() => cloud.stop());
 
 describe('the page about adapters', () => {
   it('matches the example adapter and its test (R1.6)', () => {
-    const sources = ['note.ts', 'note.test.ts'].map((name) => readFileSync(join(root, 'infra/adapter-testing/memory', name), 'utf8'));
+    const sources = ['note.ts', 'note.test.ts'].map((name) =>
+      readFileSync(join(root, 'infra/adapter-testing/memory', name), 'utf8'),
+    );
     expect(examples('ts')).toEqual(sources);
   });
 
   it('names only known error codes', () => {
-    const named = [...page.matchAll(/`([A-Z]+_[A-Z_]+)`/g)].map(([, code = '']) => code).filter((code) => code !== 'NOTES_TOKEN');
+    const named = [...page.matchAll(/`([A-Z]+_[A-Z_]+)`/g)]
+      .map(([, code = '']) => code)
+      .filter((code) => code !== 'NOTES_TOKEN');
     expect(named.filter((code) => !Object.hasOwn(codes, code))).toEqual([]);
   });
 
@@ -44,7 +49,9 @@ describe('the page about adapters', () => {
     await house.webhook(control.webhook('pull_request.opened', { number }));
     await house.quiet();
     const [first] = house.runs();
-    expect(house.report(first?.id ?? '')?.lines).toMatchObject([{ id: 'changes', status: 'applied', outputs: { id: expect.any(String) } }]);
+    expect(house.report(first?.id ?? '')?.lines).toMatchObject([
+      { id: 'changes', status: 'applied', outputs: { id: expect.any(String) } },
+    ]);
     expect(notes()).toEqual([['/api.notes.example/notebooks/n1/notes', `Preview pr-${number}`, sha]]);
 
     await house.webhook(control.webhook('pull_request.reopened', { number }));

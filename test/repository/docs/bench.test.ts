@@ -14,7 +14,9 @@ test('the record has every size and kind, and no budget was missed in it', () =>
   // A kind that is newer than the record is told of by the next one.
   const recorded = kinds.filter((kind) => costs.some((cost) => cost.kind === kind));
   expect(recorded).toEqual(expect.arrayContaining(['plan', 'create', 'unchanged', 'update', 'destroy']));
-  expect(costs.map(({ kind, lines }) => `${kind} ${lines}`).sort()).toEqual(sizes.flatMap((lines) => recorded.map((kind) => `${kind} ${lines}`)).sort());
+  expect(costs.map(({ kind, lines }) => `${kind} ${lines}`).sort()).toEqual(
+    sizes.flatMap((lines) => recorded.map((kind) => `${kind} ${lines}`)).sort(),
+  );
   // The CLI's wall-time targets depend on the machine. The page marks a missed one.
   expect(rows.filter(({ ok, what }) => !ok && !/^(against Terraform|start-up|scale|stacks): /.test(what))).toEqual([]);
 });

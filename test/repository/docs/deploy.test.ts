@@ -60,7 +60,9 @@ const needed: Readonly<Record<string, readonly [string, Access] | 'the app itsel
 /** GitHub routes that appear as literals in the client. */
 function routes(): string[] {
   const files = globSync('shared/platform/github/*.ts', { cwd: root }).filter((file) => !file.endsWith('.test.ts'));
-  const found = files.flatMap((file) => [...read(file).matchAll(/['"`]((?:GET|POST|PATCH|PUT|DELETE) \/[^'"`?\s]*)/g)].map(([, route = '']) => route));
+  const found = files.flatMap((file) =>
+    [...read(file).matchAll(/['"`]((?:GET|POST|PATCH|PUT|DELETE) \/[^'"`?\s]*)/g)].map(([, route = '']) => route),
+  );
   return [...new Set(found)].filter((route) => !route.includes('${')).sort();
 }
 
@@ -74,7 +76,8 @@ describe('docs/guides/deploy.md', () => {
   });
 
   it('lists every permission of the App', () => {
-    for (const [name, access] of Object.entries(appPermissions)) expect(page).toMatch(new RegExp(`\`${name}\`[^|]*\\(${access}\\)`));
+    for (const [name, access] of Object.entries(appPermissions))
+      expect(page).toMatch(new RegExp(`\`${name}\`[^|]*\\(${access}\\)`));
   });
 
   it('covers every GitHub route and event in use', () => {
@@ -89,7 +92,9 @@ describe('docs/guides/deploy.md', () => {
   });
 
   it('names every secret, parameter and output by the name it has in the template', () => {
-    const secrets = ofType(template, 'AWS::SecretsManager::Secret').map(([, { Properties }]) => String(Properties?.['Name']));
+    const secrets = ofType(template, 'AWS::SecretsManager::Secret').map(([, { Properties }]) =>
+      String(Properties?.['Name']),
+    );
     for (const name of secrets) expect(page).toContain(`\`${name}\``);
     expect(secrets).toHaveLength(5);
     expect(Object.keys(template.Parameters ?? {}).filter((name) => name !== 'BootstrapVersion')).toEqual([
@@ -97,7 +102,8 @@ describe('docs/guides/deploy.md', () => {
       'ControlConcurrency',
       'LineConcurrency',
     ]);
-    for (const [, name] of page.matchAll(/`([A-Z][A-Za-z]+(?:Url|Arn|Name))`/g)) expect(Object.keys(template.Outputs ?? {})).toContain(name);
+    for (const [, name] of page.matchAll(/`([A-Z][A-Za-z]+(?:Url|Arn|Name))`/g))
+      expect(Object.keys(template.Outputs ?? {})).toContain(name);
   });
 
   it('retains only the table, bucket and keys on removal', () => {
@@ -119,18 +125,27 @@ describe('docs/guides/deploy.md', () => {
 describe('idle cost', () => {
   it('depends on a known number of billed resources', () => {
     // Alarms are billed per metric.
-    for (const [, { Properties }] of ofType(template, 'AWS::CloudWatch::Alarm')) expect(Properties).toHaveProperty('MetricName');
-    const counts = ['AWS::SecretsManager::Secret', 'AWS::Lambda::EventSourceMapping', 'AWS::CloudWatch::Alarm', 'AWS::Logs::MetricFilter'].map(
-      (type) => ofType(template, type).length,
-    );
+    for (const [, { Properties }] of ofType(template, 'AWS::CloudWatch::Alarm'))
+      expect(Properties).toHaveProperty('MetricName');
+    const counts = [
+      'AWS::SecretsManager::Secret',
+      'AWS::Lambda::EventSourceMapping',
+      'AWS::CloudWatch::Alarm',
+      'AWS::Logs::MetricFilter',
+    ].map((type) => ofType(template, type).length);
     expect(counts, 'Update the documented idle cost when these counts change').toEqual([5, 4, 14, 5]);
   });
 });
 
 describe('the npm package called localstack', () => {
   it('is in no list of dependencies and started by no script', () => {
-    const { scripts, ...lists } = JSON.parse(read('package.json')) as { scripts: Record<string, string> } & Record<string, Record<string, string>>;
-    const named = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'].flatMap((list) => Object.keys(lists[list] ?? {}));
+    const { scripts, ...lists } = JSON.parse(read('package.json')) as { scripts: Record<string, string> } & Record<
+      string,
+      Record<string, string>
+    >;
+    const named = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'].flatMap((list) =>
+      Object.keys(lists[list] ?? {}),
+    );
     expect(named).not.toContain('localstack');
     expect(read('package-lock.json')).not.toContain('"node_modules/localstack"');
     for (const script of Object.values(scripts)) expect(script).not.toMatch(/\bnpx\b.*\blocalstack\b/);

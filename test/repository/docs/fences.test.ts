@@ -7,7 +7,9 @@ import { commands } from '../../../functions/cli/command-table.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import { fences, pages, proseOf, root, textOf, wordsOf } from './fences.ts';
 
-const scripts = Object.keys((JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { scripts: object }).scripts);
+const scripts = Object.keys(
+  (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { scripts: object }).scripts,
+);
 const shell = fences.filter(({ info }) => info.split(' ')[0] === 'sh');
 const place = ({ page, at }: { page: string; at: number }): string => `${page}:${at}`;
 
@@ -31,16 +33,22 @@ function usageError(line: string): string | undefined {
 }
 
 describe('examples', () => {
-  it.each(shell.map((one) => ({ where: place(one), body: one.body })))('$where: is valid shell with known commands, flags and scripts', ({ body }) => {
-    execFileSync('bash', ['-n'], { input: body.replaceAll(/<(\w+)>/g, '$1') });
-    expect(commandsIn(body).flatMap((line) => usageError(line) ?? [])).toEqual([]);
-    const named = [...body.matchAll(/\bnpm run ([\w:-]+)/g)].map(([, name = '']) => name);
-    expect(named.filter((name) => !scripts.includes(name))).toEqual([]);
-  });
+  it.each(shell.map((one) => ({ where: place(one), body: one.body })))(
+    '$where: is valid shell with known commands, flags and scripts',
+    ({ body }) => {
+      execFileSync('bash', ['-n'], { input: body.replaceAll(/<(\w+)>/g, '$1') });
+      expect(commandsIn(body).flatMap((line) => usageError(line) ?? [])).toEqual([]);
+      const named = [...body.matchAll(/\bnpm run ([\w:-]+)/g)].map(([, name = '']) => name);
+      expect(named.filter((name) => !scripts.includes(name))).toEqual([]);
+    },
+  );
 
-  it.each(fences.filter(({ info }) => info === 'json').map((one) => ({ where: place(one), body: one.body })))('$where: is JSON', ({ body }) => {
-    expect(JSON.parse(body)).toBeTypeOf('object');
-  });
+  it.each(fences.filter(({ info }) => info === 'json').map((one) => ({ where: place(one), body: one.body })))(
+    '$where: is JSON',
+    ({ body }) => {
+      expect(JSON.parse(body)).toBeTypeOf('object');
+    },
+  );
 });
 
 describe('commands in prose', () => {
@@ -48,12 +56,16 @@ describe('commands in prose', () => {
     const prose = proseOf(page);
     const found = [...prose.matchAll(/`(?:npx )?lockkeeper ([a-z][^`\n]*)`/g)].map(([, line = '']) => line);
     // Prose may omit required arguments.
-    const wrong = found.flatMap((line) => usageError(line) ?? []).filter((message) => !/[Rr]equired (?:option|argument)/.test(message));
+    const wrong = found
+      .flatMap((line) => usageError(line) ?? [])
+      .filter((message) => !/[Rr]equired (?:option|argument)/.test(message));
     expect(wrong).toEqual([]);
   });
 
   it('has a row for every command in docs/cli.md, and no other', () => {
-    const rows = [...textOf('docs/cli.md').matchAll(/^\| `([a-z][a-z-]*)(?: [^`]+)?` +\| \[?[A-Z]/gm)].map(([, name = '']) => name);
+    const rows = [...textOf('docs/cli.md').matchAll(/^\| `([a-z][a-z-]*)(?: [^`]+)?` +\| \[?[A-Z]/gm)].map(
+      ([, name = '']) => name,
+    );
     expect(rows.toSorted()).toEqual(Object.keys(commands).sort());
   });
 });
@@ -66,9 +78,13 @@ describe('docs/cli.md', () => {
       const line = parseCommandLine([...(name === '' ? [] : [name]), '--help'], 'docs');
       return 'text' in line ? line.text : '';
     });
-    const flags = new Set(help.flatMap((text) => [...text.matchAll(/^ +(?:-\w, )?(--[a-z-]+)/gm)].map(([, flag = '']) => flag)));
+    const flags = new Set(
+      help.flatMap((text) => [...text.matchAll(/^ +(?:-\w, )?(--[a-z-]+)/gm)].map(([, flag = '']) => flag)),
+    );
     expect(flags.size).toBeGreaterThan(15);
-    const missing = [...flags].filter((flag) => !['--help', '--version'].includes(flag) && !new RegExp(`${flag}(?![a-z-])`).test(page));
+    const missing = [...flags].filter(
+      (flag) => !['--help', '--version'].includes(flag) && !new RegExp(`${flag}(?![a-z-])`).test(page),
+    );
     expect(missing).toEqual([]);
   });
 });

@@ -32,4 +32,5 @@ export function fencesOf(page: string): Fence[] {
 export const fences: readonly Fence[] = pages.flatMap(fencesOf);
 
 /** Splits a command line into arguments, honoring double quotes. */
-export const wordsOf = (line: string): string[] => [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, whole, word]) => whole ?? word ?? '');
+export const wordsOf = (line: string): string[] =>
+  [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, whole, word]) => whole ?? word ?? '');

@@ -29,7 +29,12 @@ describe('the examples of docs/reference/plan-format.md do what they say:', () =
             open: 'feat',
             expect: {
               status: 'complete',
-              rest: { '/api.hooks.example/v1/projects/storefront/webhooks/pr-1': { url: 'https://pr-1.example/hook', events: ['deploy', 'rollback'] } },
+              rest: {
+                '/api.hooks.example/v1/projects/storefront/webhooks/pr-1': {
+                  url: 'https://pr-1.example/hook',
+                  events: ['deploy', 'rollback'],
+                },
+              },
             },
           },
           { close: true, expect: { status: 'complete', rest: {} } },
@@ -45,13 +50,28 @@ describe('the examples of docs/reference/plan-format.md do what they say:', () =
         rules: ['R1.117'],
         policy,
         plan: planIn(listItemExample),
-        world: [{ 'rest.put': { path: '/api.login.example/config/auth', body: { allowed_origins: ['https://main.example'] } } }],
+        world: [
+          {
+            'rest.put': { path: '/api.login.example/config/auth', body: { allowed_origins: ['https://main.example'] } },
+          },
+        ],
         steps: [
           {
             open: 'feat',
-            expect: { status: 'complete', rest: { '/api.login.example/config/auth': { allowed_origins: ['https://main.example', 'https://pr-1.example'] } } },
+            expect: {
+              status: 'complete',
+              rest: {
+                '/api.login.example/config/auth': { allowed_origins: ['https://main.example', 'https://pr-1.example'] },
+              },
+            },
           },
-          { close: true, expect: { status: 'complete', rest: { '/api.login.example/config/auth': { allowed_origins: ['https://main.example'] } } } },
+          {
+            close: true,
+            expect: {
+              status: 'complete',
+              rest: { '/api.login.example/config/auth': { allowed_origins: ['https://main.example'] } },
+            },
+          },
         ],
       }),
     ));

@@ -24,9 +24,12 @@ function isBroken(target: string): boolean {
   return !existsSync(join(root, file)) || (anchor !== undefined && !anchorsOf(file).includes(anchor));
 }
 
-test.each([...pages, ...globSync('{test,infra}/**/*.md', { cwd: root })])('%s links to existing files and headings', (page) => {
-  expect(linksOf(page).filter(isBroken)).toEqual([]);
-});
+test.each([...pages, ...globSync('{test,infra}/**/*.md', { cwd: root })])(
+  '%s links to existing files and headings',
+  (page) => {
+    expect(linksOf(page).filter(isBroken)).toEqual([]);
+  },
+);
 
 test('the index links to every page', () => {
   const listed = ['docs/README.md', ...linksOf('docs/README.md')];
@@ -34,13 +37,19 @@ test('the index links to every page', () => {
 });
 
 test('pages named in source code exist', () => {
-  const sources = globSync(['*.ts', '{functions,shared,infra,events,test}/**/*.{ts,mjs}'], { cwd: root }).filter((file) => !file.endsWith('.test.ts'));
-  const named = sources.flatMap((file) => [...textOf(file).matchAll(/(?<!\w\/)docs\/[\w/-]+\.md(?:#[\w-]+)?/g)].map(([target]) => ({ file, target })));
+  const sources = globSync(['*.ts', '{functions,shared,infra,events,test}/**/*.{ts,mjs}'], { cwd: root }).filter(
+    (file) => !file.endsWith('.test.ts'),
+  );
+  const named = sources.flatMap((file) =>
+    [...textOf(file).matchAll(/(?<!\w\/)docs\/[\w/-]+\.md(?:#[\w-]+)?/g)].map(([target]) => ({ file, target })),
+  );
   expect(named).not.toEqual([]);
   expect(named.filter(({ target }) => isBroken(target))).toEqual([]);
 });
 
 test('source files named in the manual exist', () => {
-  const named = pages.flatMap((page) => proseOf(page).match(/(?<=`)(?:functions|shared|infra|test)\/[\w/.-]+\.ts(?=`)/g) ?? []);
+  const named = pages.flatMap(
+    (page) => proseOf(page).match(/(?<=`)(?:functions|shared|infra|test)\/[\w/.-]+\.ts(?=`)/g) ?? [],
+  );
   expect(named.filter(isBroken)).toEqual([]);
 });

@@ -24,7 +24,9 @@ describe('example plans', () => {
   const playPlan = (name: string, plan: string, more: object = { steps: usual }) =>
     play(cloud, scenarioSchema.parse({ name: `The plan of ${name}`, rules: ['R1.117'], plan, ...more }));
 
-  it.each(plans.filter(({ body }) => body.includes('clerk')))('$page, plan $at', ({ page, body }) => playPlan(page, body));
+  it.each(plans.filter(({ body }) => body.includes('clerk')))('$page, plan $at', ({ page, body }) =>
+    playPlan(page, body),
+  );
 
   it.each(plans)('$page, plan $at: has no errors or warnings', ({ body }) => {
     const { problems, warnings } = readPlan(body, 'release.plan.yaml', registry);
@@ -34,7 +36,11 @@ describe('example plans', () => {
   const singleProviderPages = /\/(netlify|cloudflare|launchdarkly)\.md$/;
   it.each(plans.filter(({ page }) => singleProviderPages.test(page)))('$page', ({ page, body }) =>
     playPlan(page, body, {
-      secrets: { NETLIFY_AUTH_TOKEN: 'netlify-token', CLOUDFLARE_API_TOKEN: 'cloudflare-token', LAUNCHDARKLY_ACCESS_TOKEN: 'launchdarkly-token' },
+      secrets: {
+        NETLIFY_AUTH_TOKEN: 'netlify-token',
+        CLOUDFLARE_API_TOKEN: 'cloudflare-token',
+        LAUNCHDARKLY_ACCESS_TOKEN: 'launchdarkly-token',
+      },
       steps: [{ open: 'feat', expect: { status: 'complete', writes: 1 } }, usual.at(-1)],
     }),
   );
@@ -42,7 +48,11 @@ describe('example plans', () => {
   const databasePages = /\/(supabase|planetscale)\.md$/;
   it.each(plans.filter(({ page }) => databasePages.test(page)))('$page', ({ page, body }) =>
     playPlan(page, body, {
-      secrets: { SUPABASE_ACCESS_TOKEN: 'supabase-token', PLANETSCALE_SERVICE_TOKEN_ID: 'planetscale-id', PLANETSCALE_SERVICE_TOKEN: 'planetscale-token' },
+      secrets: {
+        SUPABASE_ACCESS_TOKEN: 'supabase-token',
+        PLANETSCALE_SERVICE_TOKEN_ID: 'planetscale-id',
+        PLANETSCALE_SERVICE_TOKEN: 'planetscale-token',
+      },
       steps: [{ open: 'feat', expect: { status: 'complete', lines: { db: 'applied' } } }, usual.at(-1)],
     }),
   );
@@ -71,7 +81,15 @@ describe('example plans', () => {
   it('docs/guides/neon.md', () =>
     playPlan('docs/guides/neon.md', plans.find(({ page }) => page === 'docs/guides/neon.md')?.body ?? '', {
       world: [{ 'neon.database': { branch: 'main', name: 'shop', owner: 'app' } }],
-      steps: [{ open: 'feat', expect: { status: 'complete', vercel: { 'DATABASE_URL@preview/feat': '~-pooler.', 'DIRECT_URL@preview/feat': '~/shop?' } } }],
+      steps: [
+        {
+          open: 'feat',
+          expect: {
+            status: 'complete',
+            vercel: { 'DATABASE_URL@preview/feat': '~-pooler.', 'DIRECT_URL@preview/feat': '~/shop?' },
+          },
+        },
+      ],
     }));
 
   it('docs/guides/vercel.md', () =>
@@ -80,7 +98,11 @@ describe('example plans', () => {
       world: [{ 'vercel.project': { autoAssignCustomDomains: false } }],
       steps: [
         { main: true, expect: { status: 'awaiting', writes: 0 } },
-        { command: 'approve $digest', as: 'robin', expect: { status: 'complete', live: { code: 'tip', hasValues: true } } },
+        {
+          command: 'approve $digest',
+          as: 'robin',
+          expect: { status: 'complete', live: { code: 'tip', hasValues: true } },
+        },
       ],
     }));
 
@@ -91,7 +113,14 @@ describe('example plans', () => {
       policy: { version: 1, environments: { preview: { stacks: {} } } },
       steps: [
         { stack: { key: 'infra/queue', live: {} } },
-        { open: 'feat', expect: { status: 'complete', lines: { queue: 'applied', settings: 'applied' }, vercel: { 'QUEUE@preview/feat': 'orders-pr-1' } } },
+        {
+          open: 'feat',
+          expect: {
+            status: 'complete',
+            lines: { queue: 'applied', settings: 'applied' },
+            vercel: { 'QUEUE@preview/feat': 'orders-pr-1' },
+          },
+        },
         { close: true, expect: { status: 'complete', managed: 0, vercel: {} } },
       ],
     });
@@ -109,21 +138,28 @@ describe('example plans', () => {
     }));
 
   it('docs/guides/stack-speed.md', () =>
-    playPlan('docs/guides/stack-speed.md', plans.find(({ page }) => page === 'docs/guides/stack-speed.md')?.body ?? '', {
-      policy: { version: 1, environments: { preview: { stacks: {} } } },
-      steps: [
-        { stack: { key: 'infra/app', live: {} } },
-        { open: 'feat', expect: { status: 'complete', lines: { network: 'unchanged', app: 'unchanged' } } },
-        { close: true, expect: { status: 'complete', managed: 0 } },
-      ],
-    }));
+    playPlan(
+      'docs/guides/stack-speed.md',
+      plans.find(({ page }) => page === 'docs/guides/stack-speed.md')?.body ?? '',
+      {
+        policy: { version: 1, environments: { preview: { stacks: {} } } },
+        steps: [
+          { stack: { key: 'infra/app', live: {} } },
+          { open: 'feat', expect: { status: 'complete', lines: { network: 'unchanged', app: 'unchanged' } } },
+          { close: true, expect: { status: 'complete', managed: 0 } },
+        ],
+      },
+    ));
 
   it('http.action', () =>
     playPlan('http.action', actionExample.replaceAll(/^```.*$/gm, ''), {
       secrets: { CDN_TOKEN: 'cdn-token-81d3' },
       policy: { version: 1, environments: { preview: { http_hosts: ['api.cdn.example'] } } },
       steps: [
-        { open: 'feat', expect: { status: 'complete', lines: { purge: 'applied' }, writes: ['POST /**/zones/storefront/purges'] } },
+        {
+          open: 'feat',
+          expect: { status: 'complete', lines: { purge: 'applied' }, writes: ['POST /**/zones/storefront/purges'] },
+        },
         { close: true, expect: { status: 'complete', managed: 0 } },
       ],
     }));

@@ -23,7 +23,9 @@ function blocks(page: string, language: string): string[] {
 }
 
 const page = 'docs/reference/policy.md';
-const policies = pages.flatMap((name) => blocks(name, 'yaml policy').map((policy, index) => ({ name, at: index + 1, policy })));
+const policies = pages.flatMap((name) =>
+  blocks(name, 'yaml policy').map((policy, index) => ({ name, at: index + 1, policy })),
+);
 const read = (body: string | undefined) => readPolicy(body ?? '', 'lockkeeper.yaml');
 
 const [usual, whole, ...more] = blocks(page, 'yaml policy');
@@ -50,7 +52,9 @@ describe('the examples of docs/reference/policy.md', () => {
     for (const event of [pullRequest, push]) expect(runsFor(policy, event)).toEqual(runsFor(defaults, event));
     for (const environment of ['preview', alwaysProtected]) {
       expect(isProtected(policy, environment)).toBe(isProtected(defaults, environment));
-      expect({ ...policy.environments[environment], protected: false }).toEqual(read('version: 1\nenvironments: { x: {} }').policy?.environments['x']);
+      expect({ ...policy.environments[environment], protected: false }).toEqual(
+        read('version: 1\nenvironments: { x: {} }').policy?.environments['x'],
+      );
     }
   });
 
@@ -75,6 +79,8 @@ describe('the examples of docs/reference/policy.md', () => {
 
     expect(others).toEqual([]);
     expect(problems).toHaveLength(3);
-    expect(printed).toBe(problems.map(({ code, message, at }) => `${at?.file}:${at?.line}:${at?.column} ${code} ${message}\n`).join(''));
+    expect(printed).toBe(
+      problems.map(({ code, message, at }) => `${at?.file}:${at?.line}:${at?.column} ${code} ${message}\n`).join(''),
+    );
   });
 });

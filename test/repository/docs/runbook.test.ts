@@ -7,12 +7,21 @@ import { lambdaHandler } from '../../../functions/runtime/chain.ts';
 import { handleInteraction } from '../../../functions/slack-interaction/interaction.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { drain, jobsOf, timing } from '../../aws/deployed-harness.ts';
-import { configureApprovers, runAwaitingApproval, throughAws, wake, writeDecision } from '../../support/harness/approvals.ts';
+import {
+  configureApprovers,
+  runAwaitingApproval,
+  throughAws,
+  wake,
+  writeDecision,
+} from '../../support/harness/approvals.ts';
 import { createHarness, type Harness } from '../../support/harness/harness.ts';
 import { type Jobs, recordOf } from '../../support/harness/poller.ts';
 
 const runbook = readFileSync(new URL('../../../docs/guides/runbook.md', import.meta.url), 'utf8');
-const searches = [...runbook.matchAll(/^logs (\w+) \| (grep .*)$/gm)].map(([, group = '', command = '']) => ({ group, command }));
+const searches = [...runbook.matchAll(/^logs (\w+) \| (grep .*)$/gm)].map(([, group = '', command = '']) => ({
+  group,
+  command,
+}));
 const changes = [{ id: 'a', things: { x: '1' } }];
 const groups = { control: 'RunController', lines: 'LineWorker', dead: 'DeadLetter' } as const;
 
@@ -24,8 +33,10 @@ const reports = [
 const written: string[] = [];
 /** Each invocation here has its log group's name as its request id. */
 const contextOf = (group: string): Context => ({ awsRequestId: group }) as Context;
-const logOf = (group: string): string => [...written.filter((line) => JSON.parse(line).requestId === group), ...reports].join('');
-const search = (group: string, command: string): string => spawnSync('sh', ['-c', command], { input: logOf(group), encoding: 'utf8' }).stdout;
+const logOf = (group: string): string =>
+  [...written.filter((line) => JSON.parse(line).requestId === group), ...reports].join('');
+const search = (group: string, command: string): string =>
+  spawnSync('sh', ['-c', command], { input: logOf(group), encoding: 'utf8' }).stdout;
 
 /** The queue jobs inside the chain. `broken` names one whose table reads throw. */
 function chained(harness: Harness, broken: () => keyof Jobs | undefined = () => undefined): Jobs {
@@ -35,7 +46,10 @@ function chained(harness: Harness, broken: () => keyof Jobs | undefined = () => 
     (handBack) =>
     (event) =>
       lambdaHandler((_event: SQSEvent, context) => {
-        const jobs = jobsOf(harness, (_of, { table }) => ({ log: context.log, table: broken() === of ? { ...table, get } : table }));
+        const jobs = jobsOf(harness, (_of, { table }) => ({
+          log: context.log,
+          table: broken() === of ? { ...table, get } : table,
+        }));
         return jobs[of](handBack)(event, context);
       })(event, contextOf(groups[of]));
   return { control: job('control'), lines: job('lines'), dead: job('dead') };
@@ -66,9 +80,15 @@ async function breakGlass(): Promise<void> {
 
 async function failedClick(): Promise<void> {
   const world = { ...createHarness().world(), signingSecret: () => Promise.reject(new Error('the planted cause')) };
-  const headers = { 'x-slack-signature': `v0=${'0'.repeat(64)}`, 'x-slack-request-timestamp': String(world.clock.now() / 1000) };
+  const headers = {
+    'x-slack-signature': `v0=${'0'.repeat(64)}`,
+    'x-slack-request-timestamp': String(world.clock.now() / 1000),
+  };
   const event = { headers, body: 'payload=1' } as unknown as APIGatewayProxyEventV2;
-  await lambdaHandler((_event, { log }) => handleInteraction({ ...world, log }, event))(event, contextOf('SlackInteraction'));
+  await lambdaHandler((_event, { log }) => handleInteraction({ ...world, log }, event))(
+    event,
+    contextOf('SlackInteraction'),
+  );
 }
 
 beforeAll(async () => {
@@ -89,5 +109,6 @@ test.each(searches)('logs $group | $command finds each of its terms', ({ group, 
 test('the searches after a dead letter show the cause and the message id', () => {
   const causes = searches.filter(({ command }) => command.includes('job failed'));
   expect(causes.map(({ group }) => group)).toEqual(['RunController', 'LineWorker']);
-  for (const { group, command } of causes) expect(search(group, command)).toMatch(/"messageId":"m-\d+".*"why":"the planted cause"/);
+  for (const { group, command } of causes)
+    expect(search(group, command)).toMatch(/"messageId":"m-\d+".*"why":"the planted cause"/);
 });

@@ -14,7 +14,9 @@ test('SECURITY.md cites every security tag', () => {
 });
 
 test('each item in a "Cannot" list cites a test', () => {
-  const items = [...page.matchAll(/^\*\*Cannot\b.*\n\n((?:.+\n)+)/gm)].flatMap(([, list = '']) => list.split(/^- /m).slice(1));
+  const items = [...page.matchAll(/^\*\*Cannot\b.*\n\n((?:.+\n)+)/gm)].flatMap(([, list = '']) =>
+    list.split(/^- /m).slice(1),
+  );
   expect(items.length).toBeGreaterThan(20);
   expect(items.filter((item) => !/\bSEC-\d+/.test(item))).toEqual([]);
 });

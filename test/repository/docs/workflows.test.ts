@@ -27,7 +27,9 @@ describe.runIf(isInstalled('actionlint') && isInstalled('shellcheck'))('actionli
   });
 
   it('finds a misspelled input or output', () => {
-    const { stdout } = lint(String(workflows.at(-1)?.body).replace('stack:', 'stak:').replace('outputs.status', 'outputs.state'));
+    const { stdout } = lint(
+      String(workflows.at(-1)?.body).replace('stack:', 'stak:').replace('outputs.status', 'outputs.state'),
+    );
     expect(stdout).toMatch(/"stak" is not defined.*"state" is not defined/s);
   });
 });

@@ -12,13 +12,18 @@ afterEach(() => {
 });
 
 /** Runs `.ci/run` with a fake npm that records its calls, prints `summary` for tests and fails the step `failing`. */
-function ci({ failing = 'nothing', summary = ' Tests  56 passed (56)', text = readme } = {}): { status: number | null; asked: string[]; last: string } {
+function ci({ failing = 'nothing', summary = ' Tests  56 passed (56)', text = readme } = {}): {
+  status: number | null;
+  asked: string[];
+  last: string;
+} {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-ci-'));
   folders.push(folder);
   for (const name of ['.ci', 'bin', 'test/localstack']) mkdirSync(join(folder, name), { recursive: true });
   copyFileSync(join(root, '.ci/run'), join(folder, '.ci/run'));
   writeFileSync(join(folder, 'README.md'), text);
-  const script = (path: string, body: string): void => writeFileSync(join(folder, path), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
+  const script = (path: string, body: string): void =>
+    writeFileSync(join(folder, path), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
   const summaries = `case "$*" in test) echo ' Test Files  9 passed (9)'; echo '${summary}';; *:full) echo ' Tests  100 passed | 1 skipped (101)';; esac`;
   script('bin/npm', `echo "$* CI=$CI" >>"${folder}/asked"\n${summaries}\n[ "$*" != "${failing}" ]`);
   script('.ci/tools', 'npm tools');
@@ -37,17 +42,28 @@ describe('.ci/run', () => {
   it("runs the README's two commands and every other check, from any folder, and counts tests and steps", () => {
     const { status, asked, last } = ci();
     const inOrder = ['tools', 'ci', 'start', 'ci', 'test', 'run test:full'];
-    const sideBySide = ['cold-start', 'run bench -- --check', 'run lint', 'run synth', 'run test:live on MiniStack', 'run test:ministack', 'run types'];
+    const sideBySide = [
+      'cold-start',
+      'run bench -- --check',
+      'run lint',
+      'run synth',
+      'run test:live on MiniStack',
+      'run test:ministack',
+      'run types',
+    ];
     expect([...asked.slice(0, inOrder.length), ...asked.slice(inOrder.length).sort()]).toEqual(
       [...inOrder, ...sideBySide].map((command) => `${command} CI=true`),
     );
     expect({ status, last }).toEqual({ status: 0, last: '168 passed, 0 failed' });
   });
 
-  it.each(['run test:full', 'run lint', 'cold-start'])('goes on after a failure of %s and ends with a failing status', (failing) => {
-    const { status, last } = ci({ failing });
-    expect({ status, last }).toEqual({ status: 1, last: '167 passed, 1 failed' });
-  });
+  it.each(['run test:full', 'run lint', 'cold-start'])(
+    'goes on after a failure of %s and ends with a failing status',
+    (failing) => {
+      const { status, last } = ci({ failing });
+      expect({ status, last }).toEqual({ status: 1, last: '167 passed, 1 failed' });
+    },
+  );
 
   it('counts failing tests and their step', () => {
     const { status, last } = ci({ failing: 'test', summary: ' Tests  2 failed | 54 passed (56)' });

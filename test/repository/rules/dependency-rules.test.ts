@@ -29,7 +29,10 @@ function cruise(tree: string, folders: string[]): Promise<Verdict> {
       const parsed = report.safeParse(stdout === '' ? undefined : JSON.parse(stdout));
       if (!parsed.success) return reject(error ?? new Error(stderr));
       const { totalCruised, violations } = parsed.data.summary;
-      resolve({ modules: totalCruised, violations: violations.map(({ rule, from, to }) => `${rule.name}: ${from} → ${to}`).sort() });
+      resolve({
+        modules: totalCruised,
+        violations: violations.map(({ rule, from, to }) => `${rule.name}: ${from} → ${to}`).sort(),
+      });
     });
   });
 }
@@ -52,7 +55,8 @@ function plant(imports: Readonly<Record<string, string>>): string {
     write(`node_modules/${name}/package.json`, `{"name":"${name}","main":"index.js"}`);
     write(`node_modules/${name}/index.js`, 'export const x = 1;');
   }
-  for (const target of Object.values(imports)) if (target.endsWith('.ts') && !target.includes('nowhere')) write(target, 'export const x = 1;');
+  for (const target of Object.values(imports))
+    if (target.endsWith('.ts') && !target.includes('nowhere')) write(target, 'export const x = 1;');
   for (const [file, target] of Object.entries(imports)) {
     const specifier = target.endsWith('.ts') ? `${'../'.repeat(file.split('/').length - 1)}${target}` : target;
     write(file, `import { x } from '${specifier}';\nexport const y = x;`);
@@ -75,7 +79,12 @@ describe('the dependency rules', () => {
   it('catch a planted violation of each rule (R1.4, R1.5, R1.8)', async () => {
     const offenders = [
       ['not-resolved', 'shared/plan/unresolved.ts', 'shared/plan/nowhere.ts', '../../shared/plan/nowhere.ts'],
-      ['no-sdk-in-domain', 'shared/store/lease/lease.ts', '@aws-sdk/client-sqs', 'node_modules/@aws-sdk/client-sqs/index.js'],
+      [
+        'no-sdk-in-domain',
+        'shared/store/lease/lease.ts',
+        '@aws-sdk/client-sqs',
+        'node_modules/@aws-sdk/client-sqs/index.js',
+      ],
       ['no-sdk-in-domain', 'shared/render/host.ts', '@octokit/core', 'node_modules/@octokit/core/index.js'],
       ['no-entry-points-in-domain', 'events/message.ts', 'functions/schedule/handler.ts'],
       ['no-entry-points-in-domain', 'shared/platform/table.ts', 'infra/local/ports.ts'],
@@ -86,7 +95,12 @@ describe('the dependency rules', () => {
       ['emulators-only-in-cli', 'infra/app.ts', 'infra/local/ports.ts'],
       ['no-infra-in-handlers', 'functions/line-worker/handler.ts', 'infra/constructs/timing.ts'],
       ['no-tests-in-product', 'infra/stack.ts', 'test/support/ports/clock.ts'],
-      ['small-webhooks', 'functions/github-webhook/handler.ts', 'shared/platform/through.ts', 'shared/adapters/vercel/env.ts'],
+      [
+        'small-webhooks',
+        'functions/github-webhook/handler.ts',
+        'shared/platform/through.ts',
+        'shared/adapters/vercel/env.ts',
+      ],
       // Upward imports: between layers, between subfolders, and from a subfolder to its parent.
       ['layers', 'shared/engine/apply.ts', 'shared/adapters/neon/branch.ts'],
       ['layers', 'shared/store/ledger/write.ts', 'shared/store/receipts/receipt.ts'],
@@ -98,7 +112,9 @@ describe('the dependency rules', () => {
       ...Object.fromEntries(offenders.map(([, from, to]) => [from, to])),
       'shared/platform/through.ts': 'shared/adapters/vercel/env.ts',
     });
-    expect(verdict.violations).toEqual(offenders.map(([rule, from, to, reported]) => `${rule}: ${from} → ${reported ?? to}`).sort());
+    expect(verdict.violations).toEqual(
+      offenders.map(([rule, from, to, reported]) => `${rule}: ${from} → ${reported ?? to}`).sort(),
+    );
   });
 
   it('accept allowed imports', async () => {
@@ -131,7 +147,12 @@ describe('the lint rule against circular imports', () => {
 });
 
 const findings = z.object({
-  diagnostics: z.array(z.object({ category: z.string(), location: z.object({ path: z.union([z.string(), z.object({ file: z.string() })]) }) })),
+  diagnostics: z.array(
+    z.object({
+      category: z.string(),
+      location: z.object({ path: z.union([z.string(), z.object({ file: z.string() })]) }),
+    }),
+  ),
 });
 
 /** Files that Biome reports in an import cycle. */
@@ -148,7 +169,9 @@ function filesInCycles(tree: string): Promise<string[]> {
     execFile(process.execPath, args, { cwd: tree }, (error, stdout, stderr) => {
       const parsed = findings.safeParse(stdout === '' ? undefined : JSON.parse(stdout));
       if (!parsed.success) return reject(error ?? new Error(stderr));
-      const files = parsed.data.diagnostics.map(({ location: { path } }) => (typeof path === 'string' ? path : path.file));
+      const files = parsed.data.diagnostics.map(({ location: { path } }) =>
+        typeof path === 'string' ? path : path.file,
+      );
       resolve(files.map((file) => file.replace(`${tree}/`, '')).sort());
     });
   });

@@ -11,7 +11,9 @@ const root = join(import.meta.dirname, '../../..');
 export function uncited(rules: string, texts: Iterable<string>): string[] {
   const cited = new Set<string>();
   for (const text of texts) for (const [number] of text.matchAll(/\bR\d+\.\d+\b/g)) cited.add(number);
-  return [...rules.matchAll(/^\| (\d+\.\d+) \|/gm)].map(([, number]) => `R${number}`).filter((number) => !cited.has(number));
+  return [...rules.matchAll(/^\| (\d+\.\d+) \|/gm)]
+    .map(([, number]) => `R${number}`)
+    .filter((number) => !cited.has(number));
 }
 
 /** Files that may cite a rule. */
@@ -19,5 +21,6 @@ const citing = ['{functions,infra,shared,events}/**/*.test.ts', 'test/**/*.ts', 
 
 if (import.meta.main) {
   const texts = globSync(citing, { cwd: root }).map((file) => readFileSync(join(root, file), 'utf8'));
-  for (const number of uncited(readFileSync(join(root, 'test/repository/rules/README.md'), 'utf8'), texts)) console.log(number);
+  for (const number of uncited(readFileSync(join(root, 'test/repository/rules/README.md'), 'utf8'), texts))
+    console.log(number);
 }

@@ -8,12 +8,15 @@ const root = join(import.meta.dirname, '../../..');
 const shortestHangGuardMs = 120_000;
 
 const rules: Readonly<Record<string, RegExp>> = {
-  'measures elapsed time; assert counts or simulated time': /performance\.now\(|process\.(hrtime|uptime|cpuUsage)|expect\(+Date\.now\(\) - /,
-  'sleeps; wait for an event or use expect.poll': /await (setTimeout|sleep|delay|systemClock\.sleep)\(|new Promise.*setTimeout\(|import \{ setTimeout as /,
+  'measures elapsed time; assert counts or simulated time':
+    /performance\.now\(|process\.(hrtime|uptime|cpuUsage)|expect\(+Date\.now\(\) - /,
+  'sleeps; wait for an event or use expect.poll':
+    /await (setTimeout|sleep|delay|systemClock\.sleep)\(|new Promise.*setTimeout\(|import \{ setTimeout as /,
   'relies on latency; hold the request and release it': /control\.rule\(.*latencyMs/,
   'waits for one second at most; use expect.poll': /vi\.wait(For|Until)\((?!.*(timeout|, \w+\);$)).*\);$/,
 };
-const timeOut = /(?:^ {0,4}\}, |\bwithinMs(?::| =) |\b(?:runOf|runsAtRest|\w+AndRun)\(.*, (?=\d+_000\))|\{ timeout: |AbortSignal\.timeout\()(\d[\d_]+)/;
+const timeOut =
+  /(?:^ {0,4}\}, |\bwithinMs(?::| =) |\b(?:runOf|runsAtRest|\w+AndRun)\(.*, (?=\d+_000\))|\{ timeout: |AbortSignal\.timeout\()(\d[\d_]+)/;
 
 /** What is wrong with each line, except those below a `// real-time: <reason>` comment. */
 function problemsIn(source: string): string[] {
@@ -21,7 +24,8 @@ function problemsIn(source: string): string[] {
     if (/\/\/ real-time: \S/.test(lines[index - 1] ?? '')) return [];
     const problems = Object.entries(rules).flatMap(([problem, pattern]) => (pattern.test(line) ? [problem] : []));
     const simulated = /\{ clock\b/.test(line);
-    if (!simulated && Number(timeOut.exec(line)?.[1]?.replaceAll('_', '')) < shortestHangGuardMs) problems.push('has a short time-out; use the default');
+    if (!simulated && Number(timeOut.exec(line)?.[1]?.replaceAll('_', '')) < shortestHangGuardMs)
+      problems.push('has a short time-out; use the default');
     return problems.map((problem) => `${index + 1} ${problem}`);
   });
 }

@@ -14,9 +14,10 @@ test.each([
   expect(needsOwnProcess('shared/a.test.ts', line)).toBe(true);
 });
 
-test.each(["vi.spyOn(harness.secrets, 'get');", "expect(process.env['A'] === 'b');", "({ PATH: process.env['PATH'] });"])(
-  'a file with %s shares a process',
-  (line) => {
-    expect(needsOwnProcess('shared/a.test.ts', line)).toBe(false);
-  },
-);
+test.each([
+  "vi.spyOn(harness.secrets, 'get');",
+  "expect(process.env['A'] === 'b');",
+  "({ PATH: process.env['PATH'] });",
+])('a file with %s shares a process', (line) => {
+  expect(needsOwnProcess('shared/a.test.ts', line)).toBe(false);
+});

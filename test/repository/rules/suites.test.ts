@@ -10,7 +10,11 @@ const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 /** The files that Vitest selects with the arguments of an npm script. */
 function filesOf(script: string): string[] {
   const args = scripts[script]?.split('vitest run ')[1]?.split(' ') ?? [];
-  const listed = execFileSync(process.execPath, ['node_modules/vitest/vitest.mjs', 'list', '--filesOnly', ...args, '--json'], { cwd: root, encoding: 'utf8' });
+  const listed = execFileSync(
+    process.execPath,
+    ['node_modules/vitest/vitest.mjs', 'list', '--filesOnly', ...args, '--json'],
+    { cwd: root, encoding: 'utf8' },
+  );
   return (JSON.parse(listed) as { file: string }[]).map(({ file }) => relative(root, file));
 }
 
@@ -21,7 +25,10 @@ beforeAll(() => {
 });
 
 test('every test file runs in exactly one of npm test and npm run test:full', () => {
-  const all = globSync('**/*.test.{ts,mts,js,mjs}', { cwd: root, exclude: ['node_modules', 'dist*', 'cdk.out', 'coverage'] });
+  const all = globSync('**/*.test.{ts,mts,js,mjs}', {
+    cwd: root,
+    exclude: ['node_modules', 'dist*', 'cdk.out', 'coverage'],
+  });
   expect([...quick, ...full].sort()).toEqual(all.sort());
 });
 

@@ -11,6 +11,10 @@ plan:
 steps:
   - open: feat
     chaos: [{ provider: rest, on: POST /api.cdn.example/v1/purges, drop: true }]
-    expect: { status: failed, lines: { purge: { status: failed, code: PROVIDER_TRANSIENT } }, clerk: [], ledger: { purge: [] } }
+    expect:
+      status: failed
+      lines: { purge: { status: failed, code: PROVIDER_TRANSIENT } }
+      clerk: []
+      ledger: { purge: [] }
   - push: true
     expect: { status: complete, lines: { purge: applied } }

@@ -9,7 +9,11 @@ plan:
     - { id: purge, adapter: http, op: action, api: cdn, path: /purges, body: { prefix: /one } }
 steps:
   - open: feat
-    expect: { status: complete, lines: { purge: applied }, writes: [POST /api.cdn.example/v1/purges], ledger: { purge: ["lockkeeper action:POST /purges"] } }
+    expect:
+      status: complete
+      lines: { purge: applied }
+      writes: [POST /api.cdn.example/v1/purges]
+      ledger: { purge: ["lockkeeper action:POST /purges"] }
   - push: true
     expect: { status: complete, lines: { purge: unchanged }, writes: 0 }
   - push: true

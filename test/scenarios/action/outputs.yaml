@@ -16,12 +16,19 @@ plan:
       expect: { /name: one }
       outputs: { ticket: /name, id: /id }
       undo: { path: "/purges/{id}/cancellations" }
-    - { id: note, adapter: http, op: action, api: cdn, request: { path: /notes, body: { about: { from: purge.ticket } } } }
+    - id: note
+      adapter: http
+      op: action
+      api: cdn
+      request: { path: /notes, body: { about: { from: purge.ticket } } }
 steps:
   - open: feat
     fault: { of: provider.fetch, line: purge, is: after }
     expect: { status: complete, lines: { purge: { outputs: { ticket: one } }, note: applied } }
   - push: true
-    expect: { status: complete, lines: { purge: { status: unchanged, outputs: { ticket: one } }, note: unchanged }, writes: 0 }
+    expect:
+      status: complete
+      lines: { purge: { status: unchanged, outputs: { ticket: one } }, note: unchanged }
+      writes: 0
   - close: true
     expect: { status: complete, writes: ["POST /api.cdn.example/v1/purges/obj_*/cancellations"] }

@@ -2,7 +2,9 @@ name: In production a request is approved before it is sent
 rules: [R1.36, R1.56, I7]
 policy:
   version: 1
-  environments: { production: { http_hosts: [api.cdn.example], approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } }
+  environments:
+    production:
+      { http_hosts: [api.cdn.example], approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:
   version: 1

@@ -6,16 +6,14 @@ plan:
   version: 1
   providers: { http: { cdn: { base_url: https://api.cdn.example/v1, auth: { bearer_env: CDN_TOKEN } } } }
   changes:
-    - {
-        id: purge,
-        adapter: http,
-        op: action,
-        api: cdn,
-        path: /purges,
-        body: { name: purge },
-        idempotency_key: true,
-        undo: { path: /restores, body: { name: restore } },
-      }
+    - id: purge
+      adapter: http
+      op: action
+      api: cdn
+      path: /purges
+      body: { name: purge }
+      idempotency_key: true
+      undo: { path: /restores, body: { name: restore } }
 steps:
   - open: feat
     expect: { status: complete, writes: [POST /api.cdn.example/v1/purges] }
@@ -26,4 +24,7 @@ steps:
     expect:
       status: complete
       lines: { purge: applied }
-      rest: { /api.cdn.example/v1/purges/the first: {}, /api.cdn.example/v1/purges/purge: {}, /api.cdn.example/v1/restores/restore: {} }
+      rest:
+        /api.cdn.example/v1/purges/the first: {}
+        /api.cdn.example/v1/purges/purge: {}
+        /api.cdn.example/v1/restores/restore: {}

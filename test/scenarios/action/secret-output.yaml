@@ -14,7 +14,11 @@ plan:
       api: cdn
       request: { path: /purges, body: { name: { secret: env://SIGNING } } }
       outputs: { ticket: /name }
-    - { id: note, adapter: http, op: action, api: cdn, request: { path: /notes, body: { about: { from: purge.ticket } } } }
+    - id: note
+      adapter: http
+      op: action
+      api: cdn
+      request: { path: /notes, body: { about: { from: purge.ticket } } }
 steps:
   - open: feat
     expect: { status: failed, lines: { note: { code: OUTPUT_UNAVAILABLE } }, writes: 1 }

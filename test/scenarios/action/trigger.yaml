@@ -15,12 +15,24 @@ steps:
       version: 1
       providers: { http: { cdn: { base_url: https://api.cdn.example/v1, auth: { bearer_env: CDN_TOKEN } } } }
       changes:
-        - { id: purge, adapter: http, op: action, api: cdn, path: /purges, body: { note: two }, trigger: { version: 1 } }
+        - id: purge
+          adapter: http
+          op: action
+          api: cdn
+          path: /purges
+          body: { note: two }
+          trigger: { version: 1 }
     expect: { lines: { purge: unchanged }, writes: 0 }
   - push: true
     plan:
       version: 1
       providers: { http: { cdn: { base_url: https://api.cdn.example/v1, auth: { bearer_env: CDN_TOKEN } } } }
       changes:
-        - { id: purge, adapter: http, op: action, api: cdn, path: /purges, body: { note: two }, trigger: { version: 2 } }
+        - id: purge
+          adapter: http
+          op: action
+          api: cdn
+          path: /purges
+          body: { note: two }
+          trigger: { version: 2 }
     expect: { lines: { purge: applied }, writes: [POST /api.cdn.example/v1/purges] }

@@ -6,19 +6,22 @@ plan:
   version: 1
   providers: { http: { cdn: { base_url: https://api.cdn.example/v1, auth: { bearer_env: CDN_TOKEN } } } }
   changes:
-    - {
-        id: purge,
-        adapter: http,
-        op: action,
-        api: cdn,
-        path: /purges,
-        body: { all: true },
-        vars: { zone: eu },
-        idempotency_key: true,
-        undo: { path: "/zones/{zone}/restores", body: { reason: closed } },
-      }
+    - id: purge
+      adapter: http
+      op: action
+      api: cdn
+      path: /purges
+      body: { all: true }
+      vars: { zone: eu }
+      idempotency_key: true
+      undo: { path: "/zones/{zone}/restores", body: { reason: closed } }
 steps:
   - open: feat
     expect: { status: complete }
   - close: true
-    expect: { kind: destroy, status: complete, lines: { purge: destroyed }, writes: [POST /api.cdn.example/v1/zones/eu/restores], ledger: {} }
+    expect:
+      kind: destroy
+      status: complete
+      lines: { purge: destroyed }
+      writes: [POST /api.cdn.example/v1/zones/eu/restores]
+      ledger: {}

@@ -8,14 +8,17 @@ steps:
   - edit: [{ vercel.set: { key: MODE, target: production, value: theirs again } }]
   - command: approve $digest
     as: robin
-    expect: { exit: 2, status: awaiting, lines: { env: { status: adopt } }, writes: 0, vercel: { MODE@production: theirs again } }
+    expect:
+      exit: 2
+      status: awaiting
+      lines: { env: { status: adopt } }
+      writes: 0
+      vercel: { MODE@production: theirs again }
   - command: approve $digest
     as: robin
     expect:
-      {
-        exit: 0,
-        status: complete,
-        lines: { env: { status: applied, notes: { adopted: "~MODE" } } },
-        vercel: { MODE@production: ours },
-        ledger: { env: ["adopted env:production:*:MODE"] },
-      }
+      exit: 0
+      status: complete
+      lines: { env: { status: applied, notes: { adopted: "~MODE" } } }
+      vercel: { MODE@production: ours }
+      ledger: { env: ["adopted env:production:*:MODE"] }

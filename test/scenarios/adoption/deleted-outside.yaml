@@ -11,6 +11,9 @@ steps:
     expect: { exit: 0, drift: [{ kind: missing, says: [is discarded] }] }
   - push: true
     expect:
-      { status: complete, drift: [{ kind: missing, says: [is discarded] }], comment: [is discarded], ledger: { env: ["lockkeeper env:preview:feat:MODE"] } }
+      status: complete
+      drift: [{ kind: missing, says: [is discarded] }]
+      comment: [is discarded]
+      ledger: { env: ["lockkeeper env:preview:feat:MODE"] }
   - close: true
     expect: { status: complete, managed: 0, vercel: { MODE@preview/feat: null } }

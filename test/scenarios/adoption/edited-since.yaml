@@ -9,4 +9,8 @@ steps:
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: edited } }]
   - close: true
     expect:
-      { status: complete, managed: 0, kept: ["~changed outside Lockkeeper, left unchanged"], vercel: { MODE@preview/feat: edited }, comment: [changed outside] }
+      status: complete
+      managed: 0
+      kept: ["~changed outside Lockkeeper, left unchanged"]
+      vercel: { MODE@preview/feat: edited }
+      comment: [changed outside]

@@ -23,7 +23,8 @@ plan:
       update: { method: PATCH }
       fields: { url: "https://${ctx.scope}.example/hook", events: [deploy, rollback] }
 world:
-  - rest.add: { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: pr-1, url: https://canary-found-8e1c4b7a60 } }
+  - rest.add:
+      { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: pr-1, url: https://canary-found-8e1c4b7a60 } }
 steps:
   - open: feat
     expect: { status: failed, lines: { hook: { status: blocked, code: ADOPT_REQUIRED } }, writes: 0 }

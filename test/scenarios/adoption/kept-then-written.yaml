@@ -3,18 +3,17 @@ rules: [R1.98, R1.77]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: { keep: true } } }]
 steps:
   - edit:
-      [{ vercel.add: { key: MODE, branch: feat, value: theirs, type: plain } }, { vercel.add: { key: LIVE, target: production, value: theirs, type: plain } }]
+      - { vercel.add: { key: MODE, branch: feat, value: theirs, type: plain } }
+      - { vercel.add: { key: LIVE, target: production, value: theirs, type: plain } }
   - open: feat
     expect: { status: complete }
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
     expect:
-      {
-        status: failed,
-        lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [has never been written by Lockkeeper] } },
-        vercel: { MODE@preview/feat: theirs },
-        writes: 0,
-      }
+      status: failed
+      lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [has never been written by Lockkeeper] } }
+      vercel: { MODE@preview/feat: theirs }
+      writes: 0
   - command: apply --reconcile
     expect: { exit: 1, lines: { env: { code: ADOPT_REQUIRED } }, writes: 0 }
   - main: true

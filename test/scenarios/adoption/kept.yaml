@@ -4,7 +4,8 @@ plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: { keep
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs } }]
   - open: feat
-    expect: { status: complete, lines: { env: unchanged }, ledger: { env: ["adopted env:preview:feat:MODE"] }, writes: 0 }
+    expect:
+      { status: complete, lines: { env: unchanged }, ledger: { env: ["adopted env:preview:feat:MODE"] }, writes: 0 }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: edited } }]
   - push: true
     expect: { status: complete, lines: { env: unchanged }, drift: [], writes: 0 }

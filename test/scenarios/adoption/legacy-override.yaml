@@ -11,6 +11,10 @@ steps:
   - edit: [{ vercel.add: { key: MORE, branch: feat, value: theirs } }]
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, MORE: ours } }]
-    expect: { status: failed, lines: { env: { code: ADOPT_REQUIRED } }, writes: 0, vercel: { MODE@preview/feat: ours, MORE@preview/feat: theirs } }
+    expect:
+      status: failed
+      lines: { env: { code: ADOPT_REQUIRED } }
+      writes: 0
+      vercel: { MODE@preview/feat: ours, MORE@preview/feat: theirs }
   - command: adopt env
     expect: { exit: 0, status: complete, vercel: { MODE@preview/feat: ours, MORE@preview/feat: ours } }

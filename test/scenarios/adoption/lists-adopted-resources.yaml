@@ -7,11 +7,12 @@ steps:
   - edit: [{ vercel.add: { key: MODE, target: production, value: theirs } }]
   - main: true
     expect:
-      {
-        status: awaiting,
-        lines: { env: { status: pending, changes: ['"adopts":true'], notes: { adopts: "~MODE" } } },
-        check: { title: ["1 to adopt, 2 to create"], says: ["waiting for db.host, adopt `Vercel variable MODE (production)`"] },
-        writes: 0,
-      }
+      status: awaiting
+      lines: { env: { status: pending, changes: ['"adopts":true'], notes: { adopts: "~MODE" } } }
+      check:
+        title: ["1 to adopt, 2 to create"]
+        says: ["waiting for db.host, adopt `Vercel variable MODE (production)`"]
+      writes: 0
   - command: plan --env production --branch main
-    expect: { exit: 0, lines: { env: pending }, says: [adopt Vercel variable MODE, "1 to adopt, 2 to create"], writes: 0 }
+    expect:
+      { exit: 0, lines: { env: pending }, says: [adopt Vercel variable MODE, "1 to adopt, 2 to create"], writes: 0 }

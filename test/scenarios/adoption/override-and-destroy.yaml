@@ -9,4 +9,5 @@ steps:
   - close: true
     expect: { status: complete, vercel: { MODE@preview/feat: theirs } }
   - reopen: true
-    expect: { status: failed, lines: { env: { code: ADOPT_REQUIRED } }, writes: 0, vercel: { MODE@preview/feat: theirs } }
+    expect:
+      { status: failed, lines: { env: { code: ADOPT_REQUIRED } }, writes: 0, vercel: { MODE@preview/feat: theirs } }

@@ -11,7 +11,10 @@ steps:
     chaos: [{ provider: neon, on: POST /projects/*/branches, fail: { status: 403 } }]
     expect: { exit: 1, status: failed, vercel: { MODE@preview/feat: theirs } }
   - push: true
-    expect: { status: failed, lines: { env: { status: blocked, code: ADOPT_REQUIRED } }, vercel: { MODE@preview/feat: theirs } }
+    expect:
+      status: failed
+      lines: { env: { status: blocked, code: ADOPT_REQUIRED } }
+      vercel: { MODE@preview/feat: theirs }
   - command: retry $run
     expect: { lines: { env: { code: ADOPT_REQUIRED } }, vercel: { MODE@preview/feat: theirs } }
   - command: adopt env

@@ -8,7 +8,11 @@ steps:
     expect: { status: complete, lines: { cb: unchanged }, managed: 0, writes: 0 }
   - push: true
     on: owner
-    expect: { status: complete, lines: { cb: unchanged }, ledger: { cb: ["lockkeeper redirect:https://acme.example/shared"] }, writes: 0 }
+    expect:
+      status: complete
+      lines: { cb: unchanged }
+      ledger: { cb: ["lockkeeper redirect:https://acme.example/shared"] }
+      writes: 0
   - close: true
     on: guest
     expect: { status: complete, clerk: [https://acme.example/shared] }

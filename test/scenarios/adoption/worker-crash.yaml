@@ -6,6 +6,10 @@ steps:
   - open: feat
   - command: adopt env
     fault: { of: provider.fetch, line: env, after: 1, is: after }
-    expect: { status: complete, vercel: { MODE@preview/feat: ours }, lines: { env: applied }, writes: ["PATCH /**/env/*", "POST /**/deployments"] }
+    expect:
+      status: complete
+      vercel: { MODE@preview/feat: ours }
+      lines: { env: applied }
+      writes: ["PATCH /**/env/*", "POST /**/deployments"]
   - close: true
     expect: { status: complete, vercel: { MODE@preview/feat: theirs } }

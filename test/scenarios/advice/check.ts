@@ -13,8 +13,12 @@ export const elsewhere = 'some-other-branch';
 
 export const wrongAdvice = (fixture: ScenarioFixture, message: Message): string[] =>
   message.suggestions.flatMap((suggestion) => {
-    const why = suggestion.command.startsWith('/') ? wrongComment(message, suggestion) : wrongCommand(fixture, message, suggestion);
-    return why === undefined ? [] : [`advice (${message.surface}): \`${suggestion.command}\` ${why}. It is suggested in: ${suggestion.sentence}`];
+    const why = suggestion.command.startsWith('/')
+      ? wrongComment(message, suggestion)
+      : wrongCommand(fixture, message, suggestion);
+    return why === undefined
+      ? []
+      : [`advice (${message.surface}): \`${suggestion.command}\` ${why}. It is suggested in: ${suggestion.sentence}`];
   });
 
 function wrongComment({ pull }: Message, { command }: Suggestion): string | undefined {
@@ -43,23 +47,42 @@ function wrongCommand(fixture: ScenarioFixture, message: Message, { command, arg
 function isKnown(word: string, { run, typed }: Message): boolean {
   const name = /^<(.+)>$/.exec(word)?.[1];
   if (name === undefined) return false;
-  return name === 'stack' || !typed || run !== undefined || (typed as unknown as Record<string, unknown>)[name] !== undefined;
+  return (
+    name === 'stack' || !typed || run !== undefined || (typed as unknown as Record<string, unknown>)[name] !== undefined
+  );
 }
 
 const stateless: readonly string[] = ['completion', 'init', 'recipes', 'schema', 'validate'];
-const unscoped: readonly string[] = [...stateless, 'doctor', 'freeze', 'keys', 'retire', 'runs', 'secrets', 'setup', 'ui', 'unfreeze'];
+const unscoped: readonly string[] = [
+  ...stateless,
+  'doctor',
+  'freeze',
+  'keys',
+  'retire',
+  'runs',
+  'secrets',
+  'setup',
+  'ui',
+  'unfreeze',
+];
 
-export const isStateless = ({ command, ingest }: Invocation): boolean => stateless.includes(command) || ingest !== undefined;
+export const isStateless = ({ command, ingest }: Invocation): boolean =>
+  stateless.includes(command) || ingest !== undefined;
 
 function wrongState(fixture: ScenarioFixture, invocation: Invocation): string | undefined {
   const [wanted, { stack }] = [hintFlagsOf(fixture).stack, invocation];
-  return isStateless(invocation) || stack === wanted ? undefined : `uses ${stack ?? 'local state'}, not ${wanted ?? 'local state'}`;
+  return isStateless(invocation) || stack === wanted
+    ? undefined
+    : `uses ${stack ?? 'local state'}, not ${wanted ?? 'local state'}`;
 }
 
 const wrongRun = ({ house }: ScenarioFixture, { run }: Invocation): string | undefined =>
-  run === undefined || run.startsWith('<') || house.runs().some(({ id }) => id.startsWith(run)) ? undefined : 'names no run';
+  run === undefined || run.startsWith('<') || house.runs().some(({ id }) => id.startsWith(run))
+    ? undefined
+    : 'names no run';
 
-export const isScoped = ({ command, run, digest, ingest }: Invocation): boolean => !unscoped.includes(command) && (run ?? digest ?? ingest) === undefined;
+export const isScoped = ({ command, run, digest, ingest }: Invocation): boolean =>
+  !unscoped.includes(command) && (run ?? digest ?? ingest) === undefined;
 
 /** The environment and scope that a command selects for a reader on another branch. */
 export const targetOf = ({ env = 'preview', pr, branch = elsewhere }: Invocation): string =>
@@ -77,7 +100,10 @@ function wrongScope({ run, typed, pull, text }: Message, invocation: Invocation)
       : `${environment}/${pull && !(pull.merged && scope === 'main') ? `pr-${pull.number}` : 'main'}`;
   const prose = text.replaceAll(/`lockkeeper [^`]*`/g, '');
   const isNamed = prose.includes(environment) && (scope === 'main' || prose.includes(scope));
-  if (run || typed ? target !== about && !isNamed : target !== about || !(pull || isNamed)) return `selects ${target}, but the message is about ${about}`;
+  if (run || typed ? target !== about && !isNamed : target !== about || !(pull || isNamed))
+    return `selects ${target}, but the message is about ${about}`;
   const plan = run?.plan.path ?? typed?.plan ?? planPath;
-  return invocation.plan === planPath && plan !== planPath && !text.includes(`--plan ${planPath}`) ? `selects the default plan, not ${plan}` : undefined;
+  return invocation.plan === planPath && plan !== planPath && !text.includes(`--plan ${planPath}`)
+    ? `selects the default plan, not ${plan}`
+    : undefined;
 }

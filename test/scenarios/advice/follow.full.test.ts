@@ -31,19 +31,27 @@ async function* printedBy(scenario: Scenario): AsyncGenerator<Printed> {
   for (const step of scenario.steps) {
     const shown = messages((await playStep(fixture, step)).seen.outcome);
     if (step.except?.advice || step.unheard || step.undelivered) continue;
-    for (const message of shown) for (const suggestion of message.suggestions.filter(canFollow)) yield { fixture, message, suggestion };
+    for (const message of shown)
+      for (const suggestion of message.suggestions.filter(canFollow)) yield { fixture, message, suggestion };
   }
 }
 
 /** Suggestions of one kind differ only in names, and in the surface that shows the same command. */
 function kindOf({ fixture, message: { run, pull }, suggestion: { command, argv, sentence } }: Printed): string {
   const report = run && fixture.house.report(run.id);
-  const problems = new Set([report?.problem, ...(report?.lines ?? []).map(({ problem }) => problem)].flatMap((problem) => problem?.code ?? []));
+  const problems = new Set(
+    [report?.problem, ...(report?.lines ?? []).map(({ problem }) => problem)].flatMap((problem) => problem?.code ?? []),
+  );
   const where = command.startsWith('/') ? `comment on ${pull?.open ? 'open' : 'closed'}` : fixture.scenario.host;
   const flags = argv.filter((word) => /^--(?!env|pr|branch|stack)/.test(word));
   if (noRemedy.includes(argv[0] ?? '')) return JSON.stringify([where, argv[0], flags, run === undefined]);
   // Without a run, only the sentence tells the situations apart.
-  return JSON.stringify([where, argv[0], flags, run ? [run.kind, report?.status, run.gated, [...problems].sort()] : sentence]);
+  return JSON.stringify([
+    where,
+    argv[0],
+    flags,
+    run ? [run.kind, report?.status, run.gated, [...problems].sort()] : sentence,
+  ]);
 }
 
 const followed = new Set<string>();
@@ -52,7 +60,10 @@ const folder = join(import.meta.dirname, '..');
 /** Playing all scenarios takes minutes, so by default only those that are the first to name a code, a status or a command. */
 function selectFiles(): string[] {
   if (process.env['LOCKKEEPER_ADVICE'] === 'all') return scenarioFiles();
-  const names = new RegExp(`\\b(${Object.keys(codes).join('|')})\\b|(status|command): [a-z-]+|lockkeeper [a-z-]+|\\borphan\\b`, 'g');
+  const names = new RegExp(
+    `\\b(${Object.keys(codes).join('|')})\\b|(status|command): [a-z-]+|lockkeeper [a-z-]+|\\borphan\\b`,
+    'g',
+  );
   const named = new Set<string>();
   return scenarioFiles().filter((file) => {
     const [text, before] = [readFileSync(join(folder, file), 'utf8'), named.size];
@@ -73,7 +84,11 @@ it.each(selectFiles())('the advice in %s makes progress without loss', async (fi
   for (const kind of wanted) {
     for await (const printed of printedBy(scenario)) {
       if (kindOf(printed) !== kind) continue;
-      faults.push(...(await follow(printed.fixture, printed.message, printed.suggestion)).map((fault) => `${fault} [${printed.suggestion.sentence}]`));
+      faults.push(
+        ...(await follow(printed.fixture, printed.message, printed.suggestion)).map(
+          (fault) => `${fault} [${printed.suggestion.sentence}]`,
+        ),
+      );
       break;
     }
   }

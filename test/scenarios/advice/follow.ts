@@ -43,46 +43,71 @@ const misdirected: readonly string[] = ['USAGE', 'NOT_FOUND', 'COMMIT_NOT_PUSHED
 type Origin = Pick<Message, 'run' | 'pull' | 'typed'>;
 
 /** Follows a suggestion, then the first one of each result that still has a problem. @returns what went wrong. */
-export async function follow(fixture: ScenarioFixture, message: Origin, suggestion: Suggestion, tried: readonly string[] = []): Promise<string[]> {
+export async function follow(
+  fixture: ScenarioFixture,
+  message: Origin,
+  suggestion: Suggestion,
+  tried: readonly string[] = [],
+): Promise<string[]> {
   const [verb = ''] = suggestion.argv;
-  const before = { resources: snapshot(fixture).resources, entries: entriesOf(fixture), problems: problemsOf(fixture, message.run) };
+  const before = {
+    resources: snapshot(fixture).resources,
+    entries: entriesOf(fixture),
+    problems: problemsOf(fixture, message.run),
+  };
   const { seen, wrong } = await perform(fixture, message, suggestion);
   const faults = [...wrong, ...refusals(fixture, suggestion, seen, message.run)];
-  const run = seen.run && verb !== 'approve' && seen.run.id !== message.run?.id ? await approve(fixture, seen.run) : seen.run;
+  const run =
+    seen.run && verb !== 'approve' && seen.run.id !== message.run?.id ? await approve(fixture, seen.run) : seen.run;
   const now = snapshot(fixture).resources;
   const lost = before.entries.filter(({ id = '' }) => before.resources.has(id) && !now.has(id));
-  faults.push(...lost.filter((entry) => !isAnnounced(entry, message.run, suggestion)).map(({ label }) => `deleted ${label} without saying so`));
+  faults.push(
+    ...lost
+      .filter((entry) => !isAnnounced(entry, message.run, suggestion))
+      .map(({ label }) => `deleted ${label} without saying so`),
+  );
   const path = [...tried, shapeOf(suggestion)];
   const said = faults.map((fault) => `${path.join(' → ')}: ${fault}`);
   const report = run && fixture.house.report(run.id);
-  if (said.length > 0 || !report || suggestion.conditional || noRemedy.includes(verb) || report.status === 'awaiting') return said;
+  if (said.length > 0 || !report || suggestion.conditional || noRemedy.includes(verb) || report.status === 'awaiting')
+    return said;
   const remedies = suggestionsOf(report, fixture.scenario.host === 'machine' ? {} : { stack: 'lockkeeper' }).filter(
     (one) => !one.conditional && !noRemedy.includes(one.argv[0] ?? ''),
   );
   const again = remedies.find((one) => path.includes(shapeOf(one)));
   const remains = problemsOf(fixture, run);
-  if (again && (remains !== '' || before.problems === '')) return [`${path.join(' → ')}: leads back to \`${again.command}\` (${remains})`];
+  if (again && (remains !== '' || before.problems === ''))
+    return [`${path.join(' → ')}: leads back to \`${again.command}\` (${remains})`];
   const [next] = remedies;
   if (!next || remains === '') return [];
   return path.length === maxChain ? [`${path.join(' → ')}: still ${remains}`] : follow(fixture, { run }, next, path);
 }
 
 /** A command without its flags and ids, to recognize it when it is suggested again. */
-export const shapeOf = ({ command }: Suggestion): string => command.replaceAll(/ --(env|pr|branch|stack) \S+/g, '').replaceAll(/\b[0-9a-f]{12,}\b/g, '<id>');
+export const shapeOf = ({ command }: Suggestion): string =>
+  command.replaceAll(/ --(env|pr|branch|stack) \S+/g, '').replaceAll(/\b[0-9a-f]{12,}\b/g, '<id>');
 
 function problemsOf({ house }: ScenarioFixture, run: Run | undefined): string {
   const report = run && house.report(run.id);
-  return [report?.problem, ...(report?.lines ?? []).map(({ problem }) => problem)].flatMap((problem) => problem?.code ?? []).join(', ');
+  return [report?.problem, ...(report?.lines ?? []).map(({ problem }) => problem)]
+    .flatMap((problem) => problem?.code ?? [])
+    .join(', ');
 }
 
 /** Tries each of the default policy's approvers until one is allowed. */
-async function perform(fixture: ScenarioFixture, { pull, run, typed: after }: Origin, { command, argv }: Suggestion): ReturnType<typeof playStep> {
+async function perform(
+  fixture: ScenarioFixture,
+  { pull, run, typed: after }: Origin,
+  { command, argv }: Suggestion,
+): ReturnType<typeof playStep> {
   // A comment on a repeated plan must be later than its request by more than the clock skew.
   fixture.house.clock.advance(60_000);
   const typed = argv.map((word) => (/\s/.test(word) ? `"${word}"` : word)).join(' ');
   const on = [...fixture.pulls].find(([, { number }]) => number === pull?.number)?.[0] ?? 'main';
   // The error of a command without a run is read in the checkout where it was typed.
-  const move = command.startsWith('/') ? { comment: command, on } : { command: typed, on: after && !run ? fixture.on : elsewhere };
+  const move = command.startsWith('/')
+    ? { comment: command, on }
+    : { command: typed, on: after && !run ? fixture.on : elsewhere };
   for (const as of ['robin', 'alex']) {
     const played = await playStep(fixture, { ...move, as } as Step);
     const code = refusalOf(fixture, played.seen) ?? '';
@@ -95,17 +120,25 @@ async function perform(fixture: ScenarioFixture, { pull, run, typed: after }: Or
 function refusalOf({ house }: ScenarioFixture, { outcome, runs }: Observed): string | undefined {
   if (outcome.http === undefined) return outcome.answer ? undefined : outcome.problem?.code;
   const reply = house.sim.state().github.repositories[0]?.comments.at(-1);
-  return reply?.author.endsWith('[bot]') && runs.length === 0 ? /was not accepted.*?\*\*(\w+)\*\*/s.exec(reply.body)?.[1] : undefined;
+  return reply?.author.endsWith('[bot]') && runs.length === 0
+    ? /was not accepted.*?\*\*(\w+)\*\*/s.exec(reply.body)?.[1]
+    : undefined;
 }
 
-function refusals(fixture: ScenarioFixture, { conditional, argv }: Suggestion, seen: Observed, about: Run | undefined): string[] {
+function refusals(
+  fixture: ScenarioFixture,
+  { conditional, argv }: Suggestion,
+  seen: Observed,
+  about: Run | undefined,
+): string[] {
   const code = refusalOf(fixture, seen) ?? (seen.run?.problem?.code === 'USAGE' ? 'USAGE' : undefined);
   const [verb] = argv;
   // Until the apply, there is no orphan to prune and no step to confirm.
   const isEarly = (verb === 'prune' && conditional) || (verb === 'confirm' && about?.kind === 'plan');
   if (isEarly || personal.includes(code ?? '') || (verb === 'absorb' && code === 'CANNOT_ABSORB')) return [];
   if (code !== undefined && conditional && !misdirected.includes(code)) return [];
-  if (code !== undefined) return [`refused with ${code}: ${(seen.outcome.problem ?? seen.run?.problem)?.message ?? ''}`];
+  if (code !== undefined)
+    return [`refused with ${code}: ${(seen.outcome.problem ?? seen.run?.problem)?.message ?? ''}`];
   return seen.outcome.http !== undefined && seen.runs.length === 0 ? ['the comment was ignored'] : [];
 }
 
@@ -125,7 +158,9 @@ const entriesOf = ({ house }: ScenarioFixture): Recorded[] =>
   house.memory
     .items()
     .filter(({ sk }) => sk.startsWith('LEDGER#'))
-    .flatMap(({ pk, line, entries }) => (entries as Entry[]).map((entry) => ({ ...entry, line: String(line), partition: pk })))
+    .flatMap(({ pk, line, entries }) =>
+      (entries as Entry[]).map((entry) => ({ ...entry, line: String(line), partition: pk })),
+    )
     .filter((entry) => !isOneTimeEntry(entry));
 
 /** A removal's report lists what it deletes. Any other message must say that it deletes, and then only what the command names. */
@@ -146,5 +181,10 @@ export function canFollow({ command, argv }: Suggestion): boolean {
   // The fake tool writes no complete diff.
   if (command.includes('<') || argv.includes('--full')) return false;
   const name = command.startsWith('/') ? 'comment' : invocationOf({ argv })?.command;
-  return name !== undefined && !['doctor', 'init', 'keys', 'recipes', 'retire', 'secrets', 'setup', 'ui', 'unsaved-state', 'validate'].includes(name);
+  return (
+    name !== undefined &&
+    !['doctor', 'init', 'keys', 'recipes', 'retire', 'secrets', 'setup', 'ui', 'unsaved-state', 'validate'].includes(
+      name,
+    )
+  );
 }

@@ -26,7 +26,8 @@ type Shown = Omit<Message, 'suggestions'>;
 /** Returns a function that lists the messages with suggestions that appeared or changed since its last call. */
 export function watchMessages(fixture: ScenarioFixture): (outcome: Outcome) => Message[] {
   const known = new Map<string, string>();
-  const isNew = (key: string, text: string): boolean => known.get(key) !== text && known.set(key, text) && text.includes('lockkeeper ');
+  const isNew = (key: string, text: string): boolean =>
+    known.get(key) !== text && known.set(key, text) && text.includes('lockkeeper ');
   return (outcome) =>
     [...printed(fixture, outcome), ...published(fixture, isNew)]
       .map((shown) => ({ ...shown, suggestions: suggestionsIn(shown.text) }))
@@ -65,22 +66,35 @@ function stringsIn(value: unknown): string[] {
 function published({ house }: ScenarioFixture, isNew: (key: string, text: string) => boolean): Shown[] {
   const { github, slack } = house.sim.state();
   const found: Shown[] = [];
-  function add(surface: Shown['surface'], key: string, markup: string, pullOf: (run?: Run) => Shown['pull'] = () => undefined): void {
+  function add(
+    surface: Shown['surface'],
+    key: string,
+    markup: string,
+    pullOf: (run?: Run) => Shown['pull'] = () => undefined,
+  ): void {
     if (!isNew(`${surface} ${key}`, markup)) return;
     const text = asRead(markup);
     // The footer names the run. A check names it first.
     const id = /(?:[·;] (?:run|scan)|^run) `([0-9a-z]{12})/m.exec(text)?.[1];
-    const run = surface === 'dashboard' || id === undefined ? undefined : house.runs().find((one) => one.id.startsWith(id));
+    const run =
+      surface === 'dashboard' || id === undefined ? undefined : house.runs().find((one) => one.id.startsWith(id));
     found.push({ surface, text, run, pull: pullOf(run) });
   }
   for (const { id: repository, comments, checks, issues = [], pulls } of github.repositories) {
     const pull = (number: number | undefined) => pulls.find((one) => one.number === number);
     // Each plan's section of a shared comment starts with a marker, and is about its own run.
     for (const { id, issue, body } of comments.filter(({ author }) => author.endsWith('[bot]')))
-      for (const [at, section] of body.split(/^(?=<!-- lockkeeper)/m).entries()) add('comment', `${repository} ${id} ${at}`, section, () => pull(issue));
+      for (const [at, section] of body.split(/^(?=<!-- lockkeeper)/m).entries())
+        add('comment', `${repository} ${id} ${at}`, section, () => pull(issue));
     for (const { id, sha, summary, text } of checks)
-      add('check', `${repository} ${id}`, `${summary}\n${text}`, (run) => pull(run?.pullRequest) ?? pulls.find((one) => one.mergedAs?.commit === sha));
-    for (const { id, author, body } of issues) if (author.endsWith('[bot]')) add('dashboard', `${repository} ${id}`, body);
+      add(
+        'check',
+        `${repository} ${id}`,
+        `${summary}\n${text}`,
+        (run) => pull(run?.pullRequest) ?? pulls.find((one) => one.mergedAs?.commit === sha),
+      );
+    for (const { id, author, body } of issues)
+      if (author.endsWith('[bot]')) add('dashboard', `${repository} ${id}`, body);
   }
   for (const { ts, blocks } of slack.channels.flatMap(({ messages }) => messages)) add('Slack', ts, textOf(blocks));
   for (const [at, { text }] of slack.whispers.entries()) add('Slack', `whisper ${at}`, text);

@@ -28,10 +28,15 @@ steps:
         version: 1
         providers: { vercel: { project: storefront, team: team_7GhJk2LmNp4QrSt6UvWx8YzA } }
         changes: [{ id: env, adapter: vercel, op: env, target: production, values: { MODE: two } }]
-    expect: { check: { says: "After the apply, run `lockkeeper prune db --env production --branch main --plan infra/plan.yaml --stack lockkeeper`" } }
+    expect:
+      check:
+        says: "After the apply, run `lockkeeper prune db --env production --branch main --plan infra/plan.yaml --stack lockkeeper`"
   - click: Approve
     as: robin
-    expect: { status: complete, dashboard: "`lockkeeper prune --env production --branch main --plan infra/plan.yaml --stack lockkeeper`" }
+    expect:
+      status: complete
+      dashboard: "`lockkeeper prune --env production --branch main --plan infra/plan.yaml --stack lockkeeper`"
   - edit: [{ vercel.set: { key: MODE, target: production, value: by hand } }]
   - tick: 60
-    expect: { card: '`lockkeeper accept env --until 7d --reason "why" --env production --branch main --plan infra/plan.yaml --stack lockkeeper`' }
+    expect:
+      card: '`lockkeeper accept env --until 7d --reason "why" --env production --branch main --plan infra/plan.yaml --stack lockkeeper`'

@@ -34,10 +34,18 @@ export function suggestionsIn(text: string): Suggestion[] {
   });
   // Only the terminal indents, to continue a sentence.
   const sentences = prose.replaceAll(/\n +(?!- )/g, ' ').split(/(?<=[.!?])\s+|\n/);
-  const around = sentences.flatMap((sentence) => [...sentence.matchAll(/␚/g)].map(() => sentence.replaceAll('␚', '…').trim()));
+  const around = sentences.flatMap((sentence) =>
+    [...sentence.matchAll(/␚/g)].map(() => sentence.replaceAll('␚', '…').trim()),
+  );
   return commands.map((command, at) => {
     const sentence = around[at] ?? '';
-    return { command, argv: wordsOf(command).slice(1), sentence, conditional: condition.test(sentence), announcesLoss: loss.test(sentence) };
+    return {
+      command,
+      argv: wordsOf(command).slice(1),
+      sentence,
+      conditional: condition.test(sentence),
+      announcesLoss: loss.test(sentence),
+    };
   });
 }
 
@@ -56,7 +64,9 @@ export const asRead = (markup: string): string =>
   markup
     .replaceAll(/<pre>.*?<\/pre>|```json.*?```|<!--.*?-->/gs, '')
     .replaceAll(/<\/?code>/g, '`')
-    .replaceAll(/&(?:#(\d+)|(lt|gt|amp));/g, (_, number?: string, name = '') => (number ? String.fromCodePoint(Number(number)) : (entities[name] ?? '')));
+    .replaceAll(/&(?:#(\d+)|(lt|gt|amp));/g, (_, number?: string, name = '') =>
+      number ? String.fromCodePoint(Number(number)) : (entities[name] ?? ''),
+    );
 
 const wordsOf = (command: string): string[] =>
   [...command.matchAll(/(?:'[^']*'|"[^"]*"|<[^<>]*>|\\.|\S)+/g)].map(([word]) =>

@@ -10,7 +10,15 @@ import { isScoped, isStateless } from './check.ts';
 import { invocationOf, suggestionsIn } from './suggestions.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
-const context = { environment: 'staging', pullRequest: 4, plan: 'data.yaml', run: '5d41402abc4b', line: 'db', digest: '3f2a9c81e4d0', stack: 'releases' };
+const context = {
+  environment: 'staging',
+  pullRequest: 4,
+  plan: 'data.yaml',
+  run: '5d41402abc4b',
+  line: 'db',
+  digest: '3f2a9c81e4d0',
+  stack: 'releases',
+};
 
 /** What is wrong with a command after Lockkeeper has completed it. */
 function faultOf(written: string): string[] {
@@ -25,7 +33,9 @@ function faultOf(written: string): string[] {
     const invocation = invocationOf(suggestionsIn(`\`${command}\``)[0] ?? { argv: ['?'] });
     if (!invocation || isStateless(invocation)) return [];
     if (invocation.stack === undefined && !invocation.sim) return [`${command}: names no installation`];
-    return isScoped(invocation) && (invocation.pr ?? invocation.branch ?? invocation.env) === undefined ? [`${command}: names no scope`] : [];
+    return isScoped(invocation) && (invocation.pr ?? invocation.branch ?? invocation.env) === undefined
+      ? [`${command}: names no scope`]
+      : [];
   } catch (error) {
     return [`${command}: ${problemOf(error).message}`];
   }
@@ -35,7 +45,9 @@ it('every command in a default hint runs once it is completed', () => {
   const commands = Object.values(codes).flatMap(({ hint }) => suggestionsIn(hint).map(({ command }) => command));
   expect(commands.length).toBeGreaterThan(30);
   expect(commands.flatMap(faultOf)).toEqual([]);
-  expect(commands.map((command) => completeCommand(command, context)).filter((command) => /<(?!command>)/.test(command))).toEqual([]);
+  expect(
+    commands.map((command) => completeCommand(command, context)).filter((command) => /<(?!command>)/.test(command)),
+  ).toEqual([]);
 });
 
 it('no default hint suggests deleting a whole scope', () => {
@@ -46,7 +58,9 @@ it('no default hint suggests deleting a whole scope', () => {
 const mentions: readonly string[] = ['shared/plan/recipes/builtin/stripe.ts: lockkeeper adopt'];
 
 it('every command in a message of the source code runs once it is completed', () => {
-  const files = globSync('{functions,shared}/**/*.ts', { cwd: root }).filter((file) => !/\.(test|fixture)\.ts$|codes\.ts$/.test(file));
+  const files = globSync('{functions,shared}/**/*.ts', { cwd: root }).filter(
+    (file) => !/\.(test|fixture)\.ts$|codes\.ts$/.test(file),
+  );
   const found = files.flatMap((file) => {
     const source = readFileSync(join(root, file), 'utf8');
     if (!source.includes('`lockkeeper ')) return [];
@@ -54,7 +68,9 @@ it('every command in a message of the source code runs once it is completed', ()
     // Backticks inside a template literal, or inside a single-quoted string.
     const spans = [
       ...code.matchAll(/\\`(lockkeeper [a-z][^`\n]*)\\`/g),
-      ...code.replaceAll(/`(?:\\.|[^`\\\n])*`|'(?:\\.|[^'\\\n])*'/g, (text) => (text[0] === "'" ? text : '')).matchAll(/`(lockkeeper [a-z][^`\n]*)`/g),
+      ...code
+        .replaceAll(/`(?:\\.|[^`\\\n])*`|'(?:\\.|[^'\\\n])*'/g, (text) => (text[0] === "'" ? text : ''))
+        .matchAll(/`(lockkeeper [a-z][^`\n]*)`/g),
     ];
     // An expression after a space is an argument. Any other adds flags.
     return spans.map(([, command = '']) => ({
@@ -72,5 +88,7 @@ it('every command in a message of the source code runs once it is completed', ()
 
 it('every command of the CLI gets the flags that it needs', () => {
   const suggestible = Object.entries(commandTable).filter(([name]) => name !== 'mcp');
-  expect(suggestible.flatMap(([name, { examples }]) => faultOf(`lockkeeper ${name} ${examples[0]}`.trim()))).toEqual([]);
+  expect(suggestible.flatMap(([name, { examples }]) => faultOf(`lockkeeper ${name} ${examples[0]}`.trim()))).toEqual(
+    [],
+  );
 });

@@ -7,4 +7,8 @@ steps:
     expect: { status: awaiting, check: { conclusion: action_required, says: "Press **Approve**" }, writes: 0 }
   - press: approve
     as: robin
-    expect: { status: complete, neon: [live], check: success, report: { decisions: [{ verdict: approve, person: robin, standing: verified }] } }
+    expect:
+      status: complete
+      neon: [live]
+      check: success
+      report: { decisions: [{ verdict: approve, person: robin, standing: verified }] }

@@ -21,7 +21,9 @@ steps:
     expect:
       writes: 0
       clerk: []
-      check: { conclusion: action_required, says: ["alex’s `approve", QUESTION_UNKNOWN, "became stale and was planned again as"] }
+      check:
+        conclusion: action_required
+        says: ["alex’s `approve", QUESTION_UNKNOWN, "became stale and was planned again as"]
   - press: approve
     as: robin
     expect: { status: complete, check: success, clerk: [https://one.acme.example/, https://two.acme.example/] }

@@ -7,7 +7,9 @@ steps:
     as: kim
   - press: approve
     as: kim
-    expect: { writes: 0, check: { conclusion: action_required, says: ["kim’s `", NOT_AN_APPROVER, "wrote the commit or started the run"] } }
+    expect:
+      writes: 0
+      check: { conclusion: action_required, says: ["kim’s `", NOT_AN_APPROVER, "wrote the commit or started the run"] }
   - press: approve
     as: mallory
     expect: { writes: 0, check: { conclusion: action_required, says: ["mallory’s `", NOT_AN_APPROVER, "no access"] } }

@@ -12,4 +12,5 @@ steps:
     expect: { runs: [], writes: 0, vercel: { MODE@preview/feat: by-hand } }
   - press: reconcile
     as: robin
-    expect: { status: complete, lines: { env: { status: applied } }, vercel: { MODE@preview/feat: ours }, check: success }
+    expect:
+      { status: complete, lines: { env: { status: applied } }, vercel: { MODE@preview/feat: ours }, check: success }

@@ -3,22 +3,28 @@ rules: [R4.10, R4.22, I1, I12]
 policy:
   version: 1
   environments:
-    {
-      preview:
-        {
-          protected: true,
-          approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }],
-        },
-    }
+    preview:
+      protected: true
+      approvers:
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
 plan:
-  - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: classic, STRIPE_KEY: { secret: env://STRIPE_KEY } } }
+  - id: env
+    adapter: vercel
+    op: env
+    branch: feat
+    values: { APP_MODE: classic, STRIPE_KEY: { secret: env://STRIPE_KEY } }
 steps:
   - open: feat
     expect: { status: awaiting, writes: 0, comment: [classic, "!Otherwise"] }
   - secrets: { STRIPE_KEY: canary-rotated-91ab22 }
   - push: true
     plan:
-      - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: modern, STRIPE_KEY: { secret: env://STRIPE_KEY } } }
+      - id: env
+        adapter: vercel
+        op: env
+        branch: feat
+        values: { APP_MODE: modern, STRIPE_KEY: { secret: env://STRIPE_KEY } }
     expect:
       status: awaiting
       writes: 0
@@ -31,4 +37,9 @@ steps:
     expect: { exit: 2, status: awaiting, says: ["!canary"] }
   - command: diff $digest1 $digest2
     expect:
-      { exit: 0, says: ['values.APP_MODE: (none) → "classic"; now (none) → "modern"', "values.STRIPE_KEY: (none) → (secret)", "!canary", The commit differs] }
+      exit: 0
+      says:
+        - 'values.APP_MODE: (none) → "classic"; now (none) → "modern"'
+        - "values.STRIPE_KEY: (none) → (secret)"
+        - "!canary"
+        - The commit differs

@@ -19,4 +19,7 @@ steps:
     expect: { exit: 2, code: ENV_NOT_APPROVED, status: awaiting, stops: [{ cause: drift, differs: true }] }
   - command: approve $digest
     as: robin
-    expect: { exit: 0, status: complete, clerk: [https://one.acme.example/, https://three.acme.example/, https://two.acme.example/] }
+    expect:
+      exit: 0
+      status: complete
+      clerk: [https://one.acme.example/, https://three.acme.example/, https://two.acme.example/]

@@ -12,4 +12,6 @@ steps:
       exit: 0
       status: complete
       writes: ["POST /**/env", "POST /**/env", "POST /**/deployments"]
-      lines: { one: { status: applied, notes: { redeployed: "true" } }, two: { status: applied, notes: { redeployed: "true" } } }
+      lines:
+        one: { status: applied, notes: { redeployed: "true" } }
+        two: { status: applied, notes: { redeployed: "true" } }

@@ -20,4 +20,8 @@ steps:
     expect: { code: USAGE, problem: { says: "old" } }
   - command: approve $digest
     as: robin
-    expect: { exit: 0, status: complete, drift: [{ kind: orphan, key: "~old.acme" }, { kind: orphan, key: "~one.acme" }], managed: 3 }
+    expect:
+      exit: 0
+      status: complete
+      drift: [{ kind: orphan, key: "~old.acme" }, { kind: orphan, key: "~one.acme" }]
+      managed: 3

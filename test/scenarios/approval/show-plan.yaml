@@ -2,7 +2,11 @@ name: A plan shown by digest lists its bound effects, exclusions and visible val
 rules: [R4.2, R4.22, I1]
 world: [{ vercel.add: { key: MENU, target: production, value: long } }]
 plan:
-  - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: classic, MENU: { keep: true }, STRIPE_KEY: { secret: env://STRIPE_KEY } } }
+  - id: env
+    adapter: vercel
+    op: env
+    target: production
+    values: { APP_MODE: classic, MENU: { keep: true }, STRIPE_KEY: { secret: env://STRIPE_KEY } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: "${lines.env.preview_url}/callback" }
 steps:
   - main: true

@@ -15,7 +15,13 @@ steps:
     expect: { status: awaiting, check: { says: "0 of 2" }, writes: 0 }
   - command: approve $digest
     as: robin
-    expect: { exit: 2, code: ENV_NOT_APPROVED, says: "1 of 2 (robin)", check: { says: "1 of 2 (robin)" }, writes: 0, neon: [] }
+    expect:
+      exit: 2
+      code: ENV_NOT_APPROVED
+      says: "1 of 2 (robin)"
+      check: { says: "1 of 2 (robin)" }
+      writes: 0
+      neon: []
   - command: approve $digest
     as: robin
     expect: { exit: 2, says: "1 of 2 (robin)", writes: 0 }

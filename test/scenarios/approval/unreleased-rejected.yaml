@@ -21,8 +21,14 @@ steps:
     files: { README.md: by alex }
     expect:
       status: awaiting
-      card: [2 commits since the last release, "by alex, kim", robin rejected the release of, Fix a typo (alex), (kim; plan change)]
-      check: { says: [2 commits since the last release, "Rejected before:", robin rejected the release of, (kim; plan change)] }
+      card:
+        - 2 commits since the last release
+        - "by alex, kim"
+        - robin rejected the release of
+        - Fix a typo (alex)
+        - (kim; plan change)
+      check:
+        says: [2 commits since the last release, "Rejected before:", robin rejected the release of, (kim; plan change)]
   - click: Approve
     as: kim
     expect: { writes: 0, vercel: { MODE@production: one }, card: "*1 of 2* approved (kim)" }

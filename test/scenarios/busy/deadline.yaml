@@ -6,4 +6,7 @@ settings: { neon: { operationMs: 7200000 } }
 world: [{ neon.create: { name: other } }]
 steps:
   - open: feat
-    expect: { status: failed, neon: [other], lines: { db: { code: WAIT_TIMEOUT, says: [one hour, "423", lockkeeper retry] } } }
+    expect:
+      status: failed
+      neon: [other]
+      lines: { db: { code: WAIT_TIMEOUT, says: [one hour, "423", lockkeeper retry] } }

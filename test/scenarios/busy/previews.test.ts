@@ -18,14 +18,17 @@ const plan = [
 ];
 const start = (settings: Scenario['settings'] = {}): ScenarioFixture =>
   createFixture(cloud, { name: 'previews', rules: [], plan, settings, steps: [] } as unknown as Scenario);
-const open = (fixture: ScenarioFixture, branch = 'feat', step: Step = {}) => code.open.perform(fixture, branch as never, step);
+const open = (fixture: ScenarioFixture, branch = 'feat', step: Step = {}) =>
+  code.open.perform(fixture, branch as never, step);
 const outcomes = ({ house }: ScenarioFixture) => house.runs().map(({ outcome }) => outcome);
 const resets = () => cloud.sim.writes().filter(({ path }) => path.endsWith('/reset_password'));
 
 /** Each preview's variable holds the current password of its own branch, and no two branches share one. */
 function expectOwnPasswords(count: number): void {
   const { neon, vercel } = cloud.sim.state();
-  const [production, ...previews] = neon.projects.flatMap(({ branches }) => branches.map(({ roles }) => roles[0]?.password));
+  const [production, ...previews] = neon.projects.flatMap(({ branches }) =>
+    branches.map(({ roles }) => roles[0]?.password),
+  );
   const urls = vercel.projects.flatMap(({ variables }) => variables.filter(({ key }) => key === 'DATABASE_URL'));
   expect(urls.map(({ value }) => new URL(value).password).sort()).toEqual(previews.sort());
   expect(new Set([production, ...previews]).size).toBe(count + 1);
@@ -46,7 +49,8 @@ describe('a busy project', () => {
   });
 
   it('is tried again at different times by competing runs', () => {
-    const delays = (waitedMs: number) => Array.from({ length: 200 }, (_, run) => busySeconds(`run-${run}`, 'db', waitedMs));
+    const delays = (waitedMs: number) =>
+      Array.from({ length: 200 }, (_, run) => busySeconds(`run-${run}`, 'db', waitedMs));
     expect(new Set(delays(0))).toEqual(new Set([3, 4, 5, 6]));
     expect(delays(3_000_000).filter((seconds) => seconds < 30 || seconds > 60)).toEqual([]);
   });
@@ -56,7 +60,8 @@ describe('a busy project', () => {
     await open(fixture);
     cloud.sim.control.rule({ provider: 'neon', on: 'GET /**', fail: { status: 429, retryAfter: 3_600 } });
     const times: number[] = [];
-    fixture.house.beforeRequest = async (_method, path) => void (path.includes('/branches') && times.push(cloud.clock.now()));
+    fixture.house.beforeRequest = async (_method, path) =>
+      void (path.includes('/branches') && times.push(cloud.clock.now()));
     await code.close.perform(fixture, true as never, {});
     expect(times[1]).toBe(Number(times[0]) + 3_600_000);
     expectOwnPasswords(0);
@@ -92,7 +97,12 @@ describe('the password reset of a new Neon branch', () => {
 
   it('is done by the next run if a failed run leaves the branch behind', async () => {
     const fixture = start();
-    cloud.sim.control.rule({ provider: 'neon', on: ['POST /**/reset_password', 'DELETE /**'], times: 2, fail: { status: 403 } });
+    cloud.sim.control.rule({
+      provider: 'neon',
+      on: ['POST /**/reset_password', 'DELETE /**'],
+      times: 2,
+      fail: { status: 403 },
+    });
     await open(fixture);
     await code.push.perform(fixture, true as never, {});
     expect(outcomes(fixture)).toEqual(['failed', 'complete']);

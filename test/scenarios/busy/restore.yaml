@@ -13,4 +13,5 @@ steps:
         - { id: env, adapter: vercel, op: env, values: { A: second-a, B: second-b } }
         - { id: login, adapter: clerk, op: redirect_allow, url: "app://login", depends_on: [env] }
     chaos: [{ provider: clerk, fail: { status: 400 } }]
-    expect: { status: failed, lines: { env: rolled_back }, vercel: { A@preview/feat: first-a, B@preview/feat: first-b } }
+    expect:
+      { status: failed, lines: { env: rolled_back }, vercel: { A@preview/feat: first-a, B@preview/feat: first-b } }

@@ -6,4 +6,5 @@ steps:
   - open: feat
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, sensitive: true, values: { A: second-a, B: second-b, C: second-c } }]
-    expect: { status: complete, vercel: { A@preview/feat: second-a, B@preview/feat: second-b, C@preview/feat: second-c } }
+    expect:
+      { status: complete, vercel: { A@preview/feat: second-a, B@preview/feat: second-b, C@preview/feat: second-c } }

@@ -5,7 +5,11 @@ plan:
 steps:
   - open: { branch: theirs, fork: true }
     as: mallory
-    expect: { runs: [], writes: 0, asked: [], check: { conclusion: neutral, title: "From a fork", says: "does not read or run commits from forks" } }
+    expect:
+      runs: []
+      writes: 0
+      asked: []
+      check: { conclusion: neutral, title: "From a fork", says: "does not read or run commits from forks" }
   - rerun: check
     as: mallory
     expect: { runs: [], writes: 0, asked: [], check: neutral }

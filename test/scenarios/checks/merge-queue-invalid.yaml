@@ -8,7 +8,10 @@ steps:
     plan:
       - { id: db, adapter: neon, op: branch, name: one }
       - { id: db, adapter: vercel, op: env, values: { STRIPE_SECRET_KEY: canary-stripe-4a6c8e0b2d } }
-    expect: { runs: [], check: { conclusion: failure, says: "lockkeeper validate" }, checks: { lockkeeper / preview: [success, failure] } }
+    expect:
+      runs: []
+      check: { conclusion: failure, says: "lockkeeper validate" }
+      checks: { lockkeeper / preview: [success, failure] }
   - enqueue: true
     plan: none
     expect: { checks: { lockkeeper / preview: [success, failure, neutral] } }

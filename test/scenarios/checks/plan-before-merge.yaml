@@ -18,7 +18,11 @@ steps:
       environment: production
       neon: [preview]
       vercel: {}
-      lines: { db: create, env: { status: pending, waitingFor: the merge, notes: { planned after merge: "~VERCEL_TOKEN" } } }
-      check: { conclusion: success, title: "Plan: 1 to create, 1 line pending", says: ["a preview of the changes after the merge", "no secrets were read"] }
+      lines:
+        { db: create, env: { status: pending, waitingFor: the merge, notes: { planned after merge: "~VERCEL_TOKEN" } } }
+      check:
+        conclusion: success
+        title: "Plan: 1 to create, 1 line pending"
+        says: ["a preview of the changes after the merge", "no secrets were read"]
   - close: true
     expect: { runs: [complete], neon: [] }

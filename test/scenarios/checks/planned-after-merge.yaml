@@ -19,6 +19,11 @@ steps:
       check:
         conclusion: neutral
         title: "1 line planned after merge, 1 refused by policy"
-        says: ["`db`: planned after merge", NEON_API_KEY, "`env`: refused by policy", "no secrets were read", read_credentials]
+        says:
+          - "`db`: planned after merge"
+          - NEON_API_KEY
+          - "`env`: refused by policy"
+          - "no secrets were read"
+          - read_credentials
   - rerun: check
     expect: *named

@@ -26,7 +26,8 @@ steps:
     expect:
       status: rejected
       writes: 0
-      report: { decisions: [{ person: robin, reason: "this breaks checkout see postgres://app:[REDACTED]@db.example/shop" }] }
+      report:
+        { decisions: [{ person: robin, reason: "this breaks checkout see postgres://app:[REDACTED]@db.example/shop" }] }
       check: { says: this breaks checkout }
       card: [this breaks checkout, "!reasonCanary77"]
   - command: receipt $run

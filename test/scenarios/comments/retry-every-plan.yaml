@@ -1,6 +1,11 @@
 name: A bare retry repeats every failed plan, and only those
 rules: [R1.57]
-policy: { version: 1, plans: [{ name: main, path: release.plan.yaml }, { name: data, path: data.plan.yaml }, { name: none, path: none.plan.yaml }] }
+policy:
+  version: 1
+  plans:
+    - { name: main, path: release.plan.yaml }
+    - { name: data, path: data.plan.yaml }
+    - { name: none, path: none.plan.yaml }
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

@@ -6,7 +6,8 @@ steps:
   - open: feat/x
     unheard: true
   - command: apply --branch feat/x
-    expect: { exit: 0, scope: branch-feat~2Fx, status: complete, managed: 1, clerk: [https://branch-feat~2Fx.acme.example/] }
+    expect:
+      { exit: 0, scope: branch-feat~2Fx, status: complete, managed: 1, clerk: [https://branch-feat~2Fx.acme.example/] }
   - open: feat-x
     unheard: true
   - command: apply --branch feat-x

@@ -6,4 +6,5 @@ steps:
   - open: feat
     expect: { status: complete }
   - command: show --pr 1
-    expect: { exit: 0, requests: 0, says: [1 resource managed in preview, https://one.acme.example/, No run holds the lease] }
+    expect:
+      { exit: 0, requests: 0, says: [1 resource managed in preview, https://one.acme.example/, No run holds the lease] }

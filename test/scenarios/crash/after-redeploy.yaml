@@ -4,4 +4,7 @@ plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: pr
 steps:
   - open: feat
     fault: { of: provider.fetch, line: "redeploy:1", after: 3, is: after }
-    expect: { status: complete, lines: { env: { status: applied, notes: { redeployed: "true" } } }, writes: ["POST /**/env", "POST /**/deployments"] }
+    expect:
+      status: complete
+      lines: { env: { status: applied, notes: { redeployed: "true" } } }
+      writes: ["POST /**/env", "POST /**/deployments"]

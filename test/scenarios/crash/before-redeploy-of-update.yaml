@@ -7,4 +7,7 @@ steps:
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: two } }]
     fault: { of: provider.fetch, line: env, after: 1, is: after }
-    expect: { status: complete, lines: { env: { status: applied, notes: { redeployed: "true" } } }, writes: ["PATCH /**/env/*", "POST /**/deployments"] }
+    expect:
+      status: complete
+      lines: { env: { status: applied, notes: { redeployed: "true" } } }
+      writes: ["PATCH /**/env/*", "POST /**/deployments"]

@@ -4,4 +4,7 @@ plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: pr
 steps:
   - open: feat
     fault: { of: provider.fetch, line: env, after: 1, is: after }
-    expect: { status: complete, lines: { env: { status: applied, notes: { redeployed: "true" } } }, writes: ["POST /**/env", "POST /**/deployments"] }
+    expect:
+      status: complete
+      lines: { env: { status: applied, notes: { redeployed: "true" } } }
+      writes: ["POST /**/env", "POST /**/deployments"]

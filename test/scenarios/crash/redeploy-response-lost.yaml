@@ -4,4 +4,7 @@ plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: pr
 steps:
   - open: feat
     chaos: [{ provider: vercel, on: POST /**/deployments, drop: true }]
-    expect: { status: complete, lines: { env: { status: applied, notes: { redeployed: "true" } } }, writes: ["POST /**/env", "POST /**/deployments"] }
+    expect:
+      status: complete
+      lines: { env: { status: applied, notes: { redeployed: "true" } } }
+      writes: ["POST /**/env", "POST /**/deployments"]

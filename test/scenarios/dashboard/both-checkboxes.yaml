@@ -36,4 +36,7 @@ steps:
       rows: { production: pending }
   - checkbox: apply
     as: robin
-    expect: { status: complete, clerk: [https://feat.acme.example/one, https://feat.acme.example/two], rows: { production: in-sync } }
+    expect:
+      status: complete
+      clerk: [https://feat.acme.example/one, https://feat.acme.example/two]
+      rows: { production: in-sync }

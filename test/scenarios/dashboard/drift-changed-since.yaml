@@ -22,4 +22,8 @@ steps:
       checked: 0
       dashboardReplies: ["@kim", TICK_STALE, "!DRIFT_GONE"]
   - checkbox: repair
-    expect: { status: complete, vercel: { MODE@preview/feat: one }, rows: { preview: in-sync }, dashboardRequests: [repair refused, repair done] }
+    expect:
+      status: complete
+      vercel: { MODE@preview/feat: one }
+      rows: { preview: in-sync }
+      dashboardRequests: [repair refused, repair done]

@@ -14,6 +14,10 @@ steps:
   - checkbox: repair
     undelivered: true
   - redeliver: true
-    expect: { runs: [complete], dashboardRequests: [repair done], vercel: { MODE@preview/feat: one }, rows: { preview: in-sync } }
+    expect:
+      runs: [complete]
+      dashboardRequests: [repair done]
+      vercel: { MODE@preview/feat: one }
+      rows: { preview: in-sync }
   - redeliver: true
     expect: { runs: [], writes: 0 }

@@ -13,4 +13,9 @@ steps:
     expect: { rows: { preview: drift } }
   - checkbox: repair
     chaos: [{ provider: github, on: "GET /repos/*/*/collaborators/*/permission", times: 999, fail: { status: 503 } }]
-    expect: { runs: [], writes: 0, dashboardRequests: [repair refused], codes: [TICK_UNVERIFIED], dashboardReplies: [TICK_UNVERIFIED] }
+    expect:
+      runs: []
+      writes: 0
+      dashboardRequests: [repair refused]
+      codes: [TICK_UNVERIFIED]
+      dashboardReplies: [TICK_UNVERIFIED]

@@ -12,4 +12,6 @@ steps:
   - main: true
     expect: { status: complete, lines: { env: applied }, codes: [ISSUES_OFF] }
   - command: runs
-    expect: { exit: 0, says: ["Updates to the dashboard issue have failed since 2026", "ISSUES_OFF. Enable issues in the repository"] }
+    expect:
+      exit: 0
+      says: ["Updates to the dashboard issue have failed since 2026", "ISSUES_OFF. Enable issues in the repository"]

@@ -17,7 +17,12 @@ steps:
     expect: { status: awaiting, rows: { production: "pending, asking" } }
   - checkbox: apply
     as: alex
-    expect: { status: awaiting, writes: 0, dashboardRequests: [apply done], checked: 0, rows: { production: "pending, asking" } }
+    expect:
+      status: awaiting
+      writes: 0
+      dashboardRequests: [apply done]
+      checked: 0
+      rows: { production: "pending, asking" }
   - checkbox: apply
     as: robin
     expect:

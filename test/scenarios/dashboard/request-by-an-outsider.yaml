@@ -13,7 +13,12 @@ steps:
     expect: { rows: { preview: drift } }
   - checkbox: repair
     as: stranger
-    expect: { runs: [], writes: 0, dashboardRequests: [repair refused], checked: 0, dashboardReplies: ["@stranger", NOT_AN_APPROVER] }
+    expect:
+      runs: []
+      writes: 0
+      dashboardRequests: [repair refused]
+      checked: 0
+      dashboardReplies: ["@stranger", NOT_AN_APPROVER]
   - checkbox: repair
     as: renovate[bot]
     expect: { runs: [], writes: 0, dashboardRequests: [repair refused, repair refused], checked: 0 }

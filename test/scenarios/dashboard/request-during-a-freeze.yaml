@@ -16,7 +16,12 @@ steps:
   - command: freeze preview --until 2h --reason "year end"
     expect: { exit: 0 }
   - checkbox: repair
-    expect: { runs: [], writes: 0, dashboardRequests: [repair refused], checked: 0, dashboardReplies: [FROZEN, "is frozen until", year end] }
+    expect:
+      runs: []
+      writes: 0
+      dashboardRequests: [repair refused]
+      checked: 0
+      dashboardReplies: [FROZEN, "is frozen until", year end]
   - command: unfreeze preview
     expect: { exit: 0 }
   - checkbox: repair

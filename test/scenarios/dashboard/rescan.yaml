@@ -13,7 +13,14 @@ steps:
     expect: { rows: { preview: drift } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: one } }]
   - checkbox: rescan
-    expect: { kind: drift, status: complete, findings: { by: person }, writes: 0, rows: { preview: in-sync }, dashboardRequests: [rescan done], checked: 0 }
+    expect:
+      kind: drift
+      status: complete
+      findings: { by: person }
+      writes: 0
+      rows: { preview: in-sync }
+      dashboardRequests: [rescan done]
+      checked: 0
   - checkbox: rescan
     as: stranger
     expect: { runs: [], dashboardRequests: [rescan done, rescan refused], dashboardReplies: ["@stranger"] }

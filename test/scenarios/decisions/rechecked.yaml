@@ -14,6 +14,10 @@ steps:
     expect: { status: awaiting }
   - command: approve $digest
     as: robin
-    expect: { status: partial, lines: { db: applied, env: applied, callback: waiting }, runLog: ["rechecking", "!plan.stale"], neon: [live] }
+    expect:
+      status: partial
+      lines: { db: applied, env: applied, callback: waiting }
+      runLog: ["rechecking", "!plan.stale"]
+      neon: [live]
   - deployment: READY
     expect: { status: complete, lines: { callback: applied }, runLog: ["!plan.stale"], clerk: ["*"] }

@@ -10,21 +10,27 @@ steps:
     meanwhile:
       at: POST /redirect_urls
       do: [{ edit: [{ vercel.add: { key: APP_MODE, target: production, value: theirs } }] }]
-    expect: { status: awaiting, stops: [{ step: two, cause: drift, differs: true }], clerk: [https://one.acme.example/] }
+    expect:
+      { status: awaiting, stops: [{ step: two, cause: drift, differs: true }], clerk: [https://one.acme.example/] }
   - command: reject $digest
     as: robin
     expect:
-      {
-        exit: 0,
-        status: rejected,
-        writes: 0,
-        report: { stays: ["*"] },
-        says: [1 resource already applied, "Already applied", "lockkeeper undo"],
-        clerk: [https://one.acme.example/],
-      }
+      exit: 0
+      status: rejected
+      writes: 0
+      report: { stays: ["*"] }
+      says: [1 resource already applied, "Already applied", "lockkeeper undo"]
+      clerk: [https://one.acme.example/]
   - command: undo $run --env production --branch main
     as: alex
-    expect: { exit: 2, code: ENV_NOT_APPROVED, kind: prune, status: awaiting, writes: 0, clerk: [https://one.acme.example/] }
+    expect:
+      { exit: 2, code: ENV_NOT_APPROVED, kind: prune, status: awaiting, writes: 0, clerk: [https://one.acme.example/] }
   - command: approve $digest
     as: robin
-    expect: { exit: 0, status: complete, kind: prune, says: Undo removed resources, clerk: [], vercel: { APP_MODE@production: theirs } }
+    expect:
+      exit: 0
+      status: complete
+      kind: prune
+      says: Undo removed resources
+      clerk: []
+      vercel: { APP_MODE@production: theirs }

@@ -53,19 +53,36 @@ type Row = z.output<typeof row>;
 
 const table = z.array(row).parse(parse(readFileSync(new URL('table.yaml', import.meta.url), 'utf8')));
 
-const defaultRoles: Readonly<Record<string, Permission>> = { ada: 'admin', kim: 'admin', mona: 'maintain', bob: 'write', eve: 'read', 'deploy-bot': 'write' };
+const defaultRoles: Readonly<Record<string, Permission>> = {
+  ada: 'admin',
+  kim: 'admin',
+  mona: 'maintain',
+  bob: 'write',
+  eve: 'read',
+  'deploy-bot': 'write',
+};
 const everybody = ['ada', 'bob', 'eve', 'kim', 'mona'];
 
 const memberOf = (login: string): string => `U0${login.toUpperCase().replaceAll(/[^A-Z0-9]/g, '0')}00000`;
 
 const approver = (name: string) =>
-  name.startsWith('team ') ? { team: name.slice('team '.length) } : { github: name, aws: principalOf(name.toLowerCase()), slack: memberOf(name) };
-const written = ({ approvers, ...rest }: Row['production']) => ({ ...rest, ...(approvers && { approvers: approvers.map(approver) }) });
+  name.startsWith('team ')
+    ? { team: name.slice('team '.length) }
+    : { github: name, aws: principalOf(name.toLowerCase()), slack: memberOf(name) };
+const written = ({ approvers, ...rest }: Row['production']) => ({
+  ...rest,
+  ...(approvers && { approvers: approvers.map(approver) }),
+});
 
 /** An unused environment maps all users to principals without making them production approvers. */
 function policyOf({ production, others }: Row): string {
-  const environments = Object.fromEntries(Object.entries({ production, ...others }).map(([name, settings]) => [name, written(settings)]));
-  return JSON.stringify({ version: 1, environments: { nowhere: { approvers: everybody.map(approver) }, ...environments } });
+  const environments = Object.fromEntries(
+    Object.entries({ production, ...others }).map(([name, settings]) => [name, written(settings)]),
+  );
+  return JSON.stringify({
+    version: 1,
+    environments: { nowhere: { approvers: everybody.map(approver) }, ...environments },
+  });
 }
 
 function configureGitHub({ code }: Harness, { roles: now = {}, bots = [], teams = {} }: z.output<typeof github>): void {
@@ -78,11 +95,22 @@ async function applyPrecondition(harness: Harness, run: Run, what: Row['before']
   const by = { name: 'mona', through: 'github' } as const;
   const at = new Date(harness.clock.now()).toISOString();
   if (what === 'frozen')
-    await freeze({ table: harness.memory.table, ids: harness.world().ids }, repository.id, 'production', { by, start: 'word', at }, '1h', 'year end');
+    await freeze(
+      { table: harness.memory.table, ids: harness.world().ids },
+      repository.id,
+      'production',
+      { by, start: 'word', at },
+      '1h',
+      'year end',
+    );
   if (what === 'broken') putPolicy(harness, '{ version: 1, environments: [');
   if (what === 'expired') harness.clock.advance((run.question?.expiresAt ?? 0) - harness.clock.now() + 1);
   if (what === 'superseded') harness.clock.advance(1000);
-  if (what === 'superseded') await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }], 'two', { environment: run.environment, scope: run.scope });
+  if (what === 'superseded')
+    await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }], 'two', {
+      environment: run.environment,
+      scope: run.scope,
+    });
 }
 
 function personOf({ by, through, as }: z.output<typeof decisionSchema>): Person {
@@ -96,7 +124,8 @@ async function play(harness: Harness, run: Run, decisions: Row['decisions']): Pr
     await writeDecision(harness, run, one.verdict, personOf(one));
     configureGitHub(harness, one.meanwhile ?? {});
     const failLookup = (method: keyof CodeHost) => {
-      if (method === one.down) throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub does not answer' });
+      if (method === one.down)
+        throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub does not answer' });
     };
     harness.code.onAsk = one.down ? failLookup : undefined;
     await wake(harness, run);
@@ -120,7 +149,11 @@ describe('the decision table', () => {
     const { environment, writes, by } = one.run;
     const changes = [{ id: 'a', things: { x: '1' }, ...(writes && { environment: writes }) }];
     const scope = environment === 'production' ? 'main' : 'branch-x';
-    const pending = await runAwaitingApproval(harness, changes, 'one', { environment, scope, ...(by && { triggeredBy: by }) });
+    const pending = await runAwaitingApproval(harness, changes, 'one', {
+      environment,
+      scope,
+      ...(by && { triggeredBy: by }),
+    });
     expect(pending.phase).toBe('awaiting');
     await applyPrecondition(harness, pending, one.before);
 
@@ -128,8 +161,12 @@ describe('the decision table', () => {
 
     expect(result.phase === 'awaiting' ? 'awaiting' : result.outcome).toBe(one.is);
     expect(harness.provider.writes).toHaveLength(one.is === 'complete' ? 1 : 0);
-    expect(result.approvals?.by ?? []).toEqual(one.is === 'awaiting' && one.before === undefined ? one.approved : (result.approvals?.by ?? []));
-    const refusals = harness.logged.filter(({ message }) => message === 'decision ignored').map(({ fields = {} }) => [fields['person'], fields['code']]);
+    expect(result.approvals?.by ?? []).toEqual(
+      one.is === 'awaiting' && one.before === undefined ? one.approved : (result.approvals?.by ?? []),
+    );
+    const refusals = harness.logged
+      .filter(({ message }) => message === 'decision ignored')
+      .map(({ fields = {} }) => [fields['person'], fields['code']]);
     expect(Object.fromEntries(refusals)).toEqual(one.refused);
   });
 });

@@ -12,7 +12,13 @@ steps:
     expect: { status: complete, clerk: [https://one.acme.example/, https://two.acme.example/] }
   - command: undo $run
     as: kim
-    expect: { exit: 0, status: complete, kind: prune, says: Undo removed resources, writes: 1, clerk: [https://one.acme.example/] }
+    expect:
+      exit: 0
+      status: complete
+      kind: prune
+      says: Undo removed resources
+      writes: 1
+      clerk: [https://one.acme.example/]
   - command: undo $run
     as: kim
     expect: { exit: 2, code: USAGE, says: created nothing to undo, writes: 0 }

@@ -2,7 +2,9 @@ name: A destroy reports every restored original value even after a crash
 rules: [R1.69]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, TWO: ours } }]
 steps:
-  - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs, type: plain } }, { vercel.add: { key: TWO, branch: feat, value: theirs2, type: plain } }]
+  - edit:
+      - { vercel.add: { key: MODE, branch: feat, value: theirs, type: plain } }
+      - { vercel.add: { key: TWO, branch: feat, value: theirs2, type: plain } }
   - open: feat
   - command: adopt env
   - close: true

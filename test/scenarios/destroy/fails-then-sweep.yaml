@@ -6,6 +6,11 @@ steps:
   - open: feat
   - close: true
     chaos: [{ provider: neon, on: DELETE /projects/*/branches/*, times: 99, fail: { status: 500 } }]
-    expect: { kind: destroy, status: failed, lines: { db: { status: destroy_failed, code: DESTROY_FAILED, says: feat } }, managed: 1, neon: [feat] }
+    expect:
+      kind: destroy
+      status: failed
+      lines: { db: { status: destroy_failed, code: DESTROY_FAILED, says: feat } }
+      managed: 1
+      neon: [feat]
   - tick: 30
     expect: { status: complete, neon: [] }

@@ -7,8 +7,13 @@ steps:
   - open: feat
     expect: { status: partial }
   - deployment: READY
-    chaos: [{ provider: clerk, on: POST /redirect_urls, drop: true }, { provider: clerk, on: "GET /redirect_urls", skip: 2, times: 999, fail: { status: 500 } }]
-    except: { leftovers: the open intent is under test, replay: finalizing would repeat the lookup, untouched: our intent covers the resource }
+    chaos:
+      - { provider: clerk, on: POST /redirect_urls, drop: true }
+      - { provider: clerk, on: "GET /redirect_urls", skip: 2, times: 999, fail: { status: 500 } }
+    except:
+      leftovers: the open intent is under test
+      replay: finalizing would repeat the lookup
+      untouched: our intent covers the resource
     expect: { status: failed, ledger: { cb: ["~intent"] } }
   - close: true
     except: { untouched: our intent covered the resource }

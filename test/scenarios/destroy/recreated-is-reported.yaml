@@ -8,4 +8,10 @@ steps:
     expect:
       status: complete
       kept: ["~recreated outside"]
-      comment: ["Nothing removed, 1 resource kept", "**Kept**", "recreated outside", "| forgotten |", "!existed before", "!removed |"]
+      comment:
+        - "Nothing removed, 1 resource kept"
+        - "**Kept**"
+        - "recreated outside"
+        - "| forgotten |"
+        - "!existed before"
+        - "!removed |"

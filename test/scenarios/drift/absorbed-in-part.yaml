@@ -15,7 +15,11 @@ steps:
       - vercel.set: { key: HIDDEN, branch: feat, value: not-for-the-page }
   - push: true
     plan:
-      - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one, COLOUR: green, HIDDEN: plain, SAME: same } }
+      - id: env
+        adapter: vercel
+        op: env
+        branch: feat
+        values: { MODE: one, COLOUR: green, HIDDEN: plain, SAME: same }
     expect:
       status: failed
       lines:
@@ -44,6 +48,12 @@ steps:
         - "!not-for-the-page"
       writes: 0
   - push: true
-    expect: { status: failed, lines: { env: { code: DRIFT_CHANGED, says: ["2 resources were changed outside", "!values.MODE"] } } }
+    expect:
+      status: failed
+      lines: { env: { code: DRIFT_CHANGED, says: ["2 resources were changed outside", "!values.MODE"] } }
   - command: absorb env
-    expect: { exit: 1, code: CANNOT_ABSORB, says: ["would discard that unapplied change", "lockkeeper reconcile env", "!not-for-the-page"], writes: 0 }
+    expect:
+      exit: 1
+      code: CANNOT_ABSORB
+      says: ["would discard that unapplied change", "lockkeeper reconcile env", "!not-for-the-page"]
+      writes: 0

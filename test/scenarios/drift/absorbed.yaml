@@ -19,10 +19,12 @@ steps:
   - command: absorb env
     expect: { exit: 0, says: ["values.MODE", '"preview" → "by-hand"'], writes: 0 }
   - push: true
-    expect: { status: complete, lines: { env: unchanged }, drift: [], vercel: { MODE@preview/feat: by-hand }, writes: 0 }
+    expect:
+      { status: complete, lines: { env: unchanged }, drift: [], vercel: { MODE@preview/feat: by-hand }, writes: 0 }
   - edit: [{ vercel.set: { key: OTHER, branch: feat, value: not-for-the-page } }]
   - command: absorb env
-    expect: { exit: 1, code: CANNOT_ABSORB, says: ["is hidden", "vercel.env#values.OTHER", "!not-for-the-page"], writes: 0 }
+    expect:
+      { exit: 1, code: CANNOT_ABSORB, says: ["is hidden", "vercel.env#values.OTHER", "!not-for-the-page"], writes: 0 }
   - edit:
       - vercel.set: { key: OTHER, branch: feat, value: one }
       - vercel.set: { key: MODE, branch: feat, value: "postgres://kim:what-somebody-pasted@db.acme.example/shop" }

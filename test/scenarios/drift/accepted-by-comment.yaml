@@ -5,4 +5,7 @@ steps:
   - open: feat
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by-hand } }]
   - comment: /lockkeeper accept env until 3d the vendor asked for it
-    expect: { status: complete, lines: { env: { status: unchanged, notes: { accepted: "~the vendor asked for it" } } }, vercel: { MODE@preview/feat: by-hand } }
+    expect:
+      status: complete
+      lines: { env: { status: unchanged, notes: { accepted: "~the vendor asked for it" } } }
+      vercel: { MODE@preview/feat: by-hand }

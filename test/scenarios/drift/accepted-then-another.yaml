@@ -8,9 +8,11 @@ steps:
     expect: { status: failed, lines: { env: { code: DRIFT_CHANGED } } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: again } }]
   - command: accept env --until 5d --reason why
-    expect: { exit: 1, lines: { env: { code: DRIFT_CHANGED, says: [differs from the drift that kim accepted] } }, writes: 0 }
+    expect:
+      { exit: 1, lines: { env: { code: DRIFT_CHANGED, says: [differs from the drift that kim accepted] } }, writes: 0 }
   - command: accept env --until 5d --reason why
-    expect: { exit: 0, status: complete, lines: { env: { status: unchanged, notes: { accepted: "~left unchanged until" } } } }
+    expect:
+      { exit: 0, status: complete, lines: { env: { status: unchanged, notes: { accepted: "~left unchanged until" } } } }
   - push: true
     expect: { status: complete, lines: { env: unchanged } }
   - edit: [{ vercel.set: { key: MORE, branch: feat, value: by-hand } }]
@@ -21,4 +23,5 @@ steps:
     expect: { status: complete, lines: { env: unchanged } }
   - edit: [{ vercel.recreate: { key: MODE, branch: feat } }, { vercel.set: { key: MODE, branch: feat, value: again } }]
   - push: true
-    expect: { status: failed, lines: { env: { code: DRIFT_CHANGED } }, drift: [{ kind: changed, replaced: true }], writes: 0 }
+    expect:
+      { status: failed, lines: { env: { code: DRIFT_CHANGED } }, drift: [{ kind: changed, replaced: true }], writes: 0 }

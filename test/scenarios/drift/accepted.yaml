@@ -25,4 +25,7 @@ steps:
     expect: { exit: 0, lines: { env: { status: unchanged, notes: { accepted: "~also not applied until then" } } } }
   - minutes: 125
   - push: true
-    expect: { status: failed, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, vercel: { MODE@preview/feat: by-hand } }
+    expect:
+      status: failed
+      lines: { env: { status: blocked, code: DRIFT_CHANGED } }
+      vercel: { MODE@preview/feat: by-hand }

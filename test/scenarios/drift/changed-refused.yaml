@@ -7,7 +7,11 @@ steps:
     expect: { status: complete }
   - edit: [{ vercel.set: { key: APP_MODE, branch: feat, value: by hand } }]
   - command: plan
-    expect: { exit: 1, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, drift: [{ kind: changed, line: env }], writes: 0 }
+    expect:
+      exit: 1
+      lines: { env: { status: blocked, code: DRIFT_CHANGED } }
+      drift: [{ kind: changed, line: env }]
+      writes: 0
   - push: true
     expect:
       status: failed

@@ -11,6 +11,10 @@ steps:
     expect: { status: complete, lines: { env: unchanged }, drift: [], writes: 0 }
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours again } }]
-    expect: { status: failed, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, vercel: { MODE@preview/feat: by-hand }, writes: 0 }
+    expect:
+      status: failed
+      lines: { env: { status: blocked, code: DRIFT_CHANGED } }
+      vercel: { MODE@preview/feat: by-hand }
+      writes: 0
   - command: reconcile env
     expect: { exit: 0, status: complete, vercel: { MODE@preview/feat: ours again } }

@@ -6,7 +6,9 @@ policy:
     preview:
       drift:
         ignore:
-          - { line: env, resource: "Vercel variable MODE (preview, branch feat)", reason: the vendor turns it on and off }
+          - line: env
+            resource: "Vercel variable MODE (preview, branch feat)"
+            reason: the vendor turns it on and off
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one, OTHER: two } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/one, depends_on: [env] }
@@ -21,18 +23,19 @@ steps:
     expect:
       status: complete
       lines:
-        { env: { status: unchanged, notes: { ignored: "~Vercel variable MODE (preview, branch feat): the vendor turns it on and off" } }, callback: applied }
+        env:
+          status: unchanged
+          notes: { ignored: "~Vercel variable MODE (preview, branch feat): the vendor turns it on and off" }
+        callback: applied
       drift: [{ kind: orphan, line: callback }]
       comment: ["ignored: ", "the vendor turns it on and off"]
       vercel: { MODE@preview/feat: by hand, OTHER@preview/feat: two }
   - command: plan
     expect:
-      {
-        exit: 0,
-        status: complete,
-        lines: { env: { status: unchanged, notes: { ignored: "~the vendor turns it on and off" } } },
-        says: [the vendor turns it on and off],
-      }
+      exit: 0
+      status: complete
+      lines: { env: { status: unchanged, notes: { ignored: "~the vendor turns it on and off" } } }
+      says: [the vendor turns it on and off]
   - push: true
     plan:
       - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one, OTHER: three } }
@@ -43,4 +46,7 @@ steps:
       vercel: { MODE@preview/feat: by hand, OTHER@preview/feat: three }
   - edit: [{ vercel.set: { key: OTHER, branch: feat, value: by hand } }]
   - push: true
-    expect: { status: failed, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, vercel: { OTHER@preview/feat: by hand } }
+    expect:
+      status: failed
+      lines: { env: { status: blocked, code: DRIFT_CHANGED } }
+      vercel: { OTHER@preview/feat: by hand }

@@ -12,4 +12,7 @@ steps:
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: new } }]
-    expect: { status: failed, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, vercel: { MODE@preview/feat: by hand } }
+    expect:
+      status: failed
+      lines: { env: { status: blocked, code: DRIFT_CHANGED } }
+      vercel: { MODE@preview/feat: by hand }

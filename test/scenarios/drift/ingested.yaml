@@ -8,9 +8,19 @@ steps:
       exit: 0
       writes: 0
       requests: 0
-      says: ["Member network: 2 in sync, 3 drifted, 3 missing", '~ restapi_object.member["web"]', "- restapi_object.pool[1]", "!CANARY", "!edited-by-hand"]
+      says:
+        - "Member network: 2 in sync, 3 drifted, 3 missing"
+        - '~ restapi_object.member["web"]'
+        - "- restapi_object.pool[1]"
+        - "!CANARY"
+        - "!edited-by-hand"
   - command: drift ingest opentofu-drift/plan-refresh-only.json --member network --show restapi_object#api_data.name --fail-on-drift
-    expect: { exit: 1, code: DRIFT_FOUND, writes: 0, requests: 0, says: ['"engine": "tofu"', "edited-by-hand", "!CANARY", "!first"] }
+    expect:
+      exit: 1
+      code: DRIFT_FOUND
+      writes: 0
+      requests: 0
+      says: ['"engine": "tofu"', "edited-by-hand", "!CANARY", "!first"]
   - command: drift ingest pulumi/refresh-drift.ndjson --member web --stream
     expect: { exit: 0, writes: 0, requests: 0, says: ['"engine":"pulumi"', '"status":"missing"', "!edited-by-hand"] }
   # The document cannot distinguish three possible states, so nothing is reported as in sync.

@@ -8,4 +8,8 @@ steps:
   - command: plan
     expect: { exit: 0, lines: { cb: create }, drift: [{ kind: missing, line: cb }], writes: 0 }
   - push: true
-    expect: { status: complete, lines: { cb: applied }, drift: [{ kind: missing, line: cb }], clerk: [https://feat.acme.example/] }
+    expect:
+      status: complete
+      lines: { cb: applied }
+      drift: [{ kind: missing, line: cb }]
+      clerk: [https://feat.acme.example/]

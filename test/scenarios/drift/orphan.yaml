@@ -8,7 +8,11 @@ steps:
   - push: true
     plan:
       - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
-    expect: { status: complete, drift: [{ kind: orphan, key: "~old.acme" }], clerk: [https://feat.acme.example/, https://old.acme.example/], writes: 0 }
+    expect:
+      status: complete
+      drift: [{ kind: orphan, key: "~old.acme" }]
+      clerk: [https://feat.acme.example/, https://old.acme.example/]
+      writes: 0
   - command: plan
     expect: { drift: [{ kind: orphan, key: "~old.acme" }] }
   - close: true

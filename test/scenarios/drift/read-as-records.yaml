@@ -12,15 +12,24 @@ steps:
       exit: 0
       kind: drift
       writes: 0
-      says: ["Plan main in preview, scope main: 3 in sync", '= env["env:preview:feat:MODE"]', '= callback["redirect:https://feat.acme.example/one"]']
+      says:
+        - "Plan main in preview, scope main: 3 in sync"
+        - '= env["env:preview:feat:MODE"]'
+        - '= callback["redirect:https://feat.acme.example/one"]'
       notices: []
-  - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }, { clerk.delete: { url: https://feat.acme.example/one } }]
+  - edit:
+      - { vercel.set: { key: MODE, branch: feat, value: by hand } }
+      - { clerk.delete: { url: https://feat.acme.example/one } }
   - command: drift --branch main --stack lockkeeper --text --fail-on-drift
     expect:
       exit: 1
       code: DRIFT_FOUND
       writes: 0
-      says: ["1 in sync, 1 drifted, 1 missing", '~ env["env:preview:feat:MODE"]', "- callback[", '= env["env:preview:feat:OTHER"]']
+      says:
+        - "1 in sync, 1 drifted, 1 missing"
+        - '~ env["env:preview:feat:MODE"]'
+        - "- callback["
+        - '= env["env:preview:feat:OTHER"]'
   - command: drift --branch main --stack lockkeeper --resource callback
     expect: { exit: 0, writes: 0, says: ['"status": "missing"', '!"status": "drifted"'] }
   - command: drift --branch main --stack lockkeeper --read state --text

@@ -10,4 +10,7 @@ steps:
     chaos: [{ provider: neon, on: POST /projects/*/branches, fail: { status: 400 } }]
     expect: { status: failed }
   - command: drift --env preview
-    expect: { exit: 0, writes: 0, says: ['"reason": "preview-failed"', "It waits for env.preview_url, which is not known yet."] }
+    expect:
+      exit: 0
+      writes: 0
+      says: ['"reason": "preview-failed"', "It waits for env.preview_url, which is not known yet."]

@@ -7,4 +7,8 @@ steps:
   - open: feat
     unheard: true
   - command: apply --reconcile
-    expect: { exit: 1, lines: { env: { status: blocked, code: ADOPT_REQUIRED } }, vercel: { APP_MODE@preview/feat: theirs }, writes: 0 }
+    expect:
+      exit: 1
+      lines: { env: { status: blocked, code: ADOPT_REQUIRED } }
+      vercel: { APP_MODE@preview/feat: theirs }
+      writes: 0

@@ -5,6 +5,10 @@ steps:
   - open: feat
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by-hand } }]
   - comment: /lockkeeper reconcile env
-    expect: { status: complete, lines: { env: { status: applied, notes: { reconciled: "true" } } }, drift: [{ kind: changed }], comment: [reconciled] }
+    expect:
+      status: complete
+      lines: { env: { status: applied, notes: { reconciled: "true" } } }
+      drift: [{ kind: changed }]
+      comment: [reconciled]
   - close: true
     expect: { status: complete, vercel: {}, managed: 0 }

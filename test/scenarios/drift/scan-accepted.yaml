@@ -3,7 +3,9 @@ rules: [R0.22]
 policy:
   version: 1
   events: { push: [preview] }
-  environments: { production: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }, preview: { drift: { enabled: true, schedule: 1h } } }
+  environments:
+    production: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    preview: { drift: { enabled: true, schedule: 1h } }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one } }
 steps:
@@ -14,6 +16,11 @@ steps:
   - command: accept env --until 2h --reason "the vendor measures" --branch main
     expect: { exit: 0, status: complete }
   - tick: 60
-    expect: { status: complete, findings: { env: { drifted: {}, accepted: { "env:preview:feat:MODE": the vendor measures } }, repair: null }, notices: [] }
+    expect:
+      status: complete
+      findings: { env: { drifted: {}, accepted: { "env:preview:feat:MODE": the vendor measures } }, repair: null }
+      notices: []
   - tick: 75
-    expect: { findings: { env: { drifted: { "env:preview:feat:MODE": changed }, accepted: {}, news: 1 }, repair: [env] }, notices: [["env:preview:feat:MODE"]] }
+    expect:
+      findings: { env: { drifted: { "env:preview:feat:MODE": changed }, accepted: {}, news: 1 }, repair: [env] }
+      notices: [["env:preview:feat:MODE"]]

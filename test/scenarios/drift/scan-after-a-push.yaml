@@ -4,14 +4,12 @@ policy:
   version: 1
   events: { push: [preview] }
   environments:
-    {
-      preview:
-        {
-          protected: true,
-          approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }],
-          drift: { enabled: true, schedule: 1h },
-        },
-    }
+    preview:
+      protected: true
+      approvers:
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
+      drift: { enabled: true, schedule: 1h }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/one }
@@ -32,4 +30,9 @@ steps:
       events: { push: [] }
       environments: { preview: { drift: { enabled: true, schedule: 1h } } }
   - main: true
-    expect: { findings: { by: push, partial: true, env: { looked: "yes", drifted: { "env:preview:feat:MODE": missing }, news: 0 }, callback: null } }
+    expect:
+      findings:
+        by: push
+        partial: true
+        env: { looked: "yes", drifted: { "env:preview:feat:MODE": missing }, news: 0 }
+        callback: null

@@ -3,7 +3,9 @@ rules: [R2.4, R2.23]
 policy:
   version: 1
   events: { push: [preview] }
-  environments: { production: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }, preview: { drift: { enabled: true, schedule: 1h } } }
+  environments:
+    production: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    preview: { drift: { enabled: true, schedule: 1h } }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one } }
 steps:

@@ -14,4 +14,9 @@ steps:
     plan: "nothing: like a plan"
     expect: { status: failed }
   - tick: 60
-    expect: { kind: drift, status: failed, findings: { problem: PLAN_INVALID }, found: { env: { drifted: ["env:preview:feat:MODE"], told: 1 } }, notices: [] }
+    expect:
+      kind: drift
+      status: failed
+      findings: { problem: PLAN_INVALID }
+      found: { env: { drifted: ["env:preview:feat:MODE"], told: 1 } }
+      notices: []

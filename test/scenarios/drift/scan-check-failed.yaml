@@ -16,10 +16,12 @@ steps:
     expect:
       status: failed
       findings:
-        {
-          env: { looked: failed, failed: { step: check, code: PROVIDER_TRANSIENT, times: 1 }, drifted: { "env:preview:feat:MODE": changed }, news: 0 },
-          repair: [env],
-        }
+        env:
+          looked: failed
+          failed: { step: check, code: PROVIDER_TRANSIENT, times: 1 }
+          drifted: { "env:preview:feat:MODE": changed }
+          news: 0
+        repair: [env]
       found: { env: { failed: 1, drifted: ["env:preview:feat:MODE"], told: 1 } }
       notices: []
   - tick: 60

@@ -17,4 +17,9 @@ steps:
     expect: { status: complete, findings: { env: { looked: busy }, callback: { looked: busy } }, found: {} }
   - tick: 60
     except: { again: the line is refused }
-    expect: { status: failed, findings: { env: { looked: failed, failed: { step: preview, code: ADOPT_REQUIRED, times: 1 } }, apply: null, repair: null } }
+    expect:
+      status: failed
+      findings:
+        env: { looked: failed, failed: { step: preview, code: ADOPT_REQUIRED, times: 1 } }
+        apply: null
+        repair: null

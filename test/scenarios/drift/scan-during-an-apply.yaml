@@ -16,7 +16,11 @@ steps:
         - main: true
           plan:
             - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: two } }
-            - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/one, depends_on: [env] }
+            - id: callback
+              adapter: clerk
+              op: redirect_allow
+              url: https://feat.acme.example/one
+              depends_on: [env]
           expect: { status: complete, kind: apply, lines: { env: applied } }
     except: { again: the newest run is not an apply }
     expect:

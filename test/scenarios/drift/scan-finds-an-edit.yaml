@@ -15,7 +15,12 @@ steps:
       kind: drift
       status: complete
       scope: main
-      findings: { by: schedule, env: { looked: "yes", drifted: {}, pending: [] }, callback: { looked: "yes", pending: [] }, apply: null, repair: null }
+      findings:
+        by: schedule
+        env: { looked: "yes", drifted: {}, pending: [] }
+        callback: { looked: "yes", pending: [] }
+        apply: null
+        repair: null
       found: { env: { drifted: [], told: 0, clean: true }, callback: { drifted: [], told: 0, clean: true } }
       notices: []
       writes: 0
@@ -27,7 +32,10 @@ steps:
       kind: drift
       status: complete
       findings:
-        { env: { looked: "yes", news: 1, drifted: { "env:preview:feat:MODE": changed }, pending: [] }, callback: { looked: "yes" }, apply: null, repair: [env] }
+        env: { looked: "yes", news: 1, drifted: { "env:preview:feat:MODE": changed }, pending: [] }
+        callback: { looked: "yes" }
+        apply: null
+        repair: [env]
       found: { env: { drifted: ["env:preview:feat:MODE"], told: 1, clean: true }, callback: { drifted: [] } }
       notices: [["env:preview:feat:MODE"]]
       drift: [{ kind: changed, line: env }]
@@ -39,7 +47,10 @@ steps:
     expect: { findings: { env: { news: 1 } }, notices: [["env:preview:feat:MODE"]] }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: one } }]
   - tick: 60
-    expect: { findings: { env: { drifted: {}, news: 0 }, repair: null }, found: { env: { drifted: [], told: 0 }, callback: {} }, notices: [] }
+    expect:
+      findings: { env: { drifted: {}, news: 0 }, repair: null }
+      found: { env: { drifted: [], told: 0 }, callback: {} }
+      notices: []
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by another hand } }]
   - tick: 60
     expect: { findings: { env: { news: 1 } }, notices: [["env:preview:feat:MODE"]] }

@@ -9,7 +9,9 @@ policy:
         enabled: true
         schedule: 1h
         ignore:
-          - { line: env, resource: "Vercel variable MODE (preview, branch feat)", reason: the vendor turns it on and off }
+          - line: env
+            resource: "Vercel variable MODE (preview, branch feat)"
+            reason: the vendor turns it on and off
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one, OTHER: two } }
 steps:
@@ -19,7 +21,11 @@ steps:
     expect:
       status: complete
       findings:
-        env: { looked: "yes", drifted: {}, ignored: { "env:preview:feat:MODE": [the vendor turns it on and off] }, news: 0 }
+        env:
+          looked: "yes"
+          drifted: {}
+          ignored: { "env:preview:feat:MODE": [the vendor turns it on and off] }
+          news: 0
         repair: null
       notices: []
       drift: []
@@ -32,5 +38,11 @@ steps:
   - command: drift --branch main --stack lockkeeper --text
     expect:
       exit: 0
-      says: ["1 drifted", '? env["env:preview:feat:MODE"]', "not observed", "ignored, the vendor turns it on and off", "!1 missing", "!in sync"]
+      says:
+        - "1 drifted"
+        - '? env["env:preview:feat:MODE"]'
+        - "not observed"
+        - "ignored, the vendor turns it on and off"
+        - "!1 missing"
+        - "!in sync"
       writes: 0

@@ -9,11 +9,17 @@ plan:
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/one }
 steps:
   - main: true
-  - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }, { clerk.delete: { url: https://feat.acme.example/one } }]
+  - edit:
+      - { vercel.set: { key: MODE, branch: feat, value: by hand } }
+      - { clerk.delete: { url: https://feat.acme.example/one } }
   - tick: 15
     expect:
       status: complete
-      findings: { partial: true, callback: { drifted: { "redirect:https://feat.acme.example/one": missing } }, env: null, repair: [callback] }
+      findings:
+        partial: true
+        callback: { drifted: { "redirect:https://feat.acme.example/one": missing } }
+        env: null
+        repair: [callback]
       found: { callback: { told: 1 } }
       drift: [{ kind: missing, line: callback }]
       notices: [["redirect:https://feat.acme.example/one"]]

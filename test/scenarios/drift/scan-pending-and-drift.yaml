@@ -3,17 +3,25 @@ rules: [R2.16, R2.18, R2.25]
 policy:
   version: 1
   events: { push: [preview] }
-  environments: { preview: { drift: { enabled: true, schedule: 1h, show: ["vercel.env#values.BOTH", "vercel.env#values.OTHER"] } } }
+  environments:
+    { preview: { drift: { enabled: true, schedule: 1h, show: ["vercel.env#values.BOTH", "vercel.env#values.OTHER"] } } }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one, OTHER: two, BOTH: three } }
 steps:
   - main: true
-  - edit: [{ vercel.set: { key: OTHER, branch: feat, value: by hand } }, { vercel.set: { key: BOTH, branch: feat, value: by hand } }]
+  - edit:
+      - { vercel.set: { key: OTHER, branch: feat, value: by hand } }
+      - { vercel.set: { key: BOTH, branch: feat, value: by hand } }
   - main: true
     plan:
       - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: other, OTHER: two, BOTH: four } }
     # Drift blocks the push, so a scan updates the dashboard row instead.
-    expect: { kind: drift, status: complete, codes: [DRIFT_CHANGED], findings: { by: person, apply: [env], repair: [env] }, rows: { preview: pending } }
+    expect:
+      kind: drift
+      status: complete
+      codes: [DRIFT_CHANGED]
+      findings: { by: person, apply: [env], repair: [env] }
+      rows: { preview: pending }
   - tick: 15
     expect:
       status: complete
@@ -32,5 +40,10 @@ steps:
   - command: drift --branch main --stack lockkeeper --text
     expect:
       exit: 0
-      says: ['values.OTHER  "two" → "by hand"', 'values.BOTH  … → "by hand"', "a change is also pending", '!"four"', '!"three"']
+      says:
+        - 'values.OTHER  "two" → "by hand"'
+        - 'values.BOTH  … → "by hand"'
+        - "a change is also pending"
+        - '!"four"'
+        - '!"three"'
       writes: 0

@@ -26,4 +26,7 @@ steps:
     expect: { findings: { env: { failed: { times: 2 } } }, notices: [] }
   - secrets: { KEY: one-of-a-kind }
   - tick: 60
-    expect: { status: complete, findings: { env: { looked: "yes", drifted: {} } }, found: { env: { failed: 0 }, callback: { failed: 0 } } }
+    expect:
+      status: complete
+      findings: { env: { looked: "yes", drifted: {} } }
+      found: { env: { failed: 0 }, callback: { failed: 0 } }

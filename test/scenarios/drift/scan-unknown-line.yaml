@@ -5,20 +5,14 @@ policy:
   events: { push: [preview] }
   environments:
     preview:
-      {
-        drift:
-          {
-            enabled: true,
-            schedule: 1h,
-            lines: [evn],
-            ignore:
-              [
-                { line: nope, reason: nobody knows },
-                { resource: Vercel variable NOPE, reason: gone },
-                { resource: "env:preview:feat:MODE", path: values.MODE, reason: there },
-              ],
-          },
-      }
+      drift:
+        enabled: true
+        schedule: 1h
+        lines: [evn]
+        ignore:
+          - { line: nope, reason: nobody knows }
+          - { resource: Vercel variable NOPE, reason: gone }
+          - { resource: "env:preview:feat:MODE", path: values.MODE, reason: there }
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one } }]
 steps:
   - main: true
@@ -30,4 +24,11 @@ steps:
   - tick: 15
     expect: { kind: drift, status: complete, requests: 0, warnings: [POLICY_DOUBTFUL, POLICY_DOUBTFUL], writes: 0 }
   - command: drift --branch main --stack lockkeeper --text
-    expect: { exit: 0, says: ["1 in sync", "`drift.lines` for preview refers to `evn`", "entry `Vercel variable NOPE`", "!entry `env:preview"], writes: 0 }
+    expect:
+      exit: 0
+      says:
+        - "1 in sync"
+        - "`drift.lines` for preview refers to `evn`"
+        - "entry `Vercel variable NOPE`"
+        - "!entry `env:preview"
+      writes: 0

@@ -17,6 +17,10 @@ steps:
   - tick: 15
     expect:
       kind: drift
-      findings: { purge: { looked: cannot, drifted: {}, deeds: 0 }, invite: { looked: cannot, deeds: 1 }, apply: [invite], repair: null }
+      findings:
+        purge: { looked: cannot, drifted: {}, deeds: 0 }
+        invite: { looked: cannot, deeds: 1 }
+        apply: [invite]
+        repair: null
       found: {}
       writes: 0

@@ -19,7 +19,8 @@ steps:
     expect:
       kind: drift
       status: complete
-      findings: { env: { looked: busy, drifted: { "env:preview:feat:MODE": changed }, news: 0 }, callback: { looked: busy } }
+      findings:
+        { env: { looked: busy, drifted: { "env:preview:feat:MODE": changed }, news: 0 }, callback: { looked: busy } }
       found: { env: { drifted: ["env:preview:feat:MODE"], told: 1 }, callback: {} }
       notices: []
       writes: 0

@@ -13,18 +13,17 @@ steps:
           status: blocked
           code: DRIFT_CHANGED
           says:
-            [
-              "values.MODE",
-              "since run",
-              "last in sync at",
-              "`lockkeeper reconcile env --pr",
-              '`lockkeeper accept env --until 7d --reason "why" --pr',
-              "edit the line",
-            ]
+            - "values.MODE"
+            - "since run"
+            - "last in sync at"
+            - "`lockkeeper reconcile env --pr"
+            - '`lockkeeper accept env --until 7d --reason "why" --pr'
+            - "edit the line"
       drift: [{ kind: changed, line: env }]
       comment: [DRIFT_CHANGED, lockkeeper reconcile env, lockkeeper accept env]
       check: { conclusion: failure, says: [lockkeeper reconcile env] }
       vercel: { MODE@preview/feat: by-hand }
       writes: 0
   - command: plan
-    expect: { exit: 1, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, says: [lockkeeper accept env], writes: 0 }
+    expect:
+      { exit: 1, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, says: [lockkeeper accept env], writes: 0 }

@@ -11,10 +11,15 @@ steps:
   - open: feat
     expect:
       status: complete
-      drift: [{ kind: unmanaged, line: env, key: "env:preview:feat:LOOSE" }, { kind: unmanaged, line: cb, key: "~by-hand" }]
+      drift:
+        [{ kind: unmanaged, line: env, key: "env:preview:feat:LOOSE" }, { kind: unmanaged, line: cb, key: "~by-hand" }]
       comment: [by-hand.acme.example, LOOSE]
       writes: 4
       requests: 18
       vercel: { LOOSE@preview/feat: theirs }
   - close: true
-    expect: { kind: destroy, status: complete, clerk: [https://by-hand.acme.example/], vercel: { LOOSE@preview/feat: theirs } }
+    expect:
+      kind: destroy
+      status: complete
+      clerk: [https://by-hand.acme.example/]
+      vercel: { LOOSE@preview/feat: theirs }

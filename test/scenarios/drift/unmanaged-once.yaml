@@ -13,4 +13,8 @@ steps:
       - { id: three, adapter: vercel, op: env, branch: "*", values: { THREE: b } }
     expect: { status: failed, lines: { three: { code: ADOPT_REQUIRED } } }
   - command: plan
-    expect: { exit: 1, lines: { one: create, three: { code: ADOPT_REQUIRED } }, drift: [{ kind: unmanaged, key: "env:preview:*:LOOSE" }], writes: 0 }
+    expect:
+      exit: 1
+      lines: { one: create, three: { code: ADOPT_REQUIRED } }
+      drift: [{ kind: unmanaged, key: "env:preview:*:LOOSE" }]
+      writes: 0

@@ -8,4 +8,8 @@ steps:
   - edit: [{ vercel.add: { key: LOOSE, value: somebodys } }]
   - command: plan
     on: second
-    expect: { exit: 0, lines: { env: unchanged }, writes: 0, drift: [{ kind: unmanaged, line: env, key: "env:preview:*:LOOSE" }] }
+    expect:
+      exit: 0
+      lines: { env: unchanged }
+      writes: 0
+      drift: [{ kind: unmanaged, line: env, key: "env:preview:*:LOOSE" }]

@@ -7,7 +7,14 @@ plan:
 steps:
   - open: feat
     twice: true
-    expect: { status: complete, writes: ["POST /projects/*/branches", POST /**/reset_password, "POST /**/env", "POST /redirect_urls", "POST /**/deployments"] }
+    expect:
+      status: complete
+      writes:
+        - "POST /projects/*/branches"
+        - POST /**/reset_password
+        - "POST /**/env"
+        - "POST /redirect_urls"
+        - "POST /**/deployments"
   - close: true
     twice: true
     expect: { kind: destroy, status: complete, neon: [], clerk: [], vercel: {} }

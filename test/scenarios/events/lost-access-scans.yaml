@@ -1,10 +1,11 @@
 name: Scheduled scans resume when access returns
 rules: [P6]
 policy:
-  {
-    version: 1,
-    environments: { production: { approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }], drift: { enabled: true, schedule: 1h } } },
-  }
+  version: 1
+  environments:
+    production:
+      approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
+      drift: { enabled: true, schedule: 1h }
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

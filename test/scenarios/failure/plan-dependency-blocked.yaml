@@ -8,4 +8,8 @@ steps:
   - open: feat
     unheard: true
   - command: plan
-    expect: { exit: 1, lines: { env: { status: blocked, code: SECRET_UNRESOLVED }, cb: { status: blocked, code: DEPENDENCY_BLOCKED, says: env } } }
+    expect:
+      exit: 1
+      lines:
+        env: { status: blocked, code: SECRET_UNRESOLVED }
+        cb: { status: blocked, code: DEPENDENCY_BLOCKED, says: env }

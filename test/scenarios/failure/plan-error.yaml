@@ -8,4 +8,8 @@ steps:
     unheard: true
   - command: plan
     chaos: [{ provider: neon, on: "GET /projects/*/branches", times: 99, fail: { status: 500 } }]
-    expect: { exit: 1, code: PROVIDER_TRANSIENT, lines: { db: { status: error, code: PROVIDER_TRANSIENT }, cb: create }, writes: 0 }
+    expect:
+      exit: 1
+      code: PROVIDER_TRANSIENT
+      lines: { db: { status: error, code: PROVIDER_TRANSIENT }, cb: create }
+      writes: 0

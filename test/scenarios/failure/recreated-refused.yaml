@@ -12,7 +12,8 @@ steps:
       status: failed
       neon: []
       managed: 0
-      lines: { db: { status: failed, notes: { deleted: "~feat (not recreated); run `lockkeeper apply` to create it" } } }
+      lines:
+        { db: { status: failed, notes: { deleted: "~feat (not recreated); run `lockkeeper apply` to create it" } } }
       says: [deleted but not recreated, "deleted: "]
       comment: [deleted but not recreated]
   - command: apply

@@ -15,4 +15,7 @@ steps:
       notUndone: ["~APP_MODE"]
       writes: ["PATCH /**/env/*", "POST /redirect_urls"]
   - comment: /lockkeeper retry
-    expect: { status: complete, lines: { env: { status: unchanged, notes: { redeployed: "true" } } }, writes: ["POST /redirect_urls", "POST /**/deployments"] }
+    expect:
+      status: complete
+      lines: { env: { status: unchanged, notes: { redeployed: "true" } } }
+      writes: ["POST /redirect_urls", "POST /**/deployments"]

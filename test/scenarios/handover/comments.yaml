@@ -6,7 +6,8 @@ plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:
   - open: feat
-    files: { data.plan.yaml: "{ version: 1, changes: [{ id: cb, adapter: clerk, op: redirect_allow, url: 'https://data.acme.example/' }] }" }
+    files:
+      data.plan.yaml: "{ version: 1, changes: [{ id: cb, adapter: clerk, op: redirect_allow, url: 'https://data.acme.example/' }] }"
   - comment: /lockkeeper forget
     expect: { runs: [], comment: not understood }
   - comment: /lockkeeper forget cb

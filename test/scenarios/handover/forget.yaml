@@ -4,7 +4,9 @@ policy:
   version: 1
   environments:
     production:
-      approvers: [{ github: alex, aws: "arn:aws:iam::111122223333:user/alex" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
+      approvers:
+        - { github: alex, aws: "arn:aws:iam::111122223333:user/alex" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
     staging: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
@@ -30,4 +32,5 @@ steps:
     expect: { status: awaiting, report: { forgets: true } }
   - command: approve $digest
     as: robin
-    expect: { exit: 0, writes: 0, neon: [live], managed: 0, kept: [Neon branch live (forgotten)], says: 1 line forgotten }
+    expect:
+      { exit: 0, writes: 0, neon: [live], managed: 0, kept: [Neon branch live (forgotten)], says: 1 line forgotten }

@@ -24,4 +24,7 @@ steps:
   - command: move two --plan data --to main
     expect: { exit: 0, writes: 0, managed: 1, says: 1 line moved to plan main }
   - close: true
-    expect: { runs: [complete, complete], report: { plan: { name: data, path: data.plan.yaml } }, clerk: [https://one.acme.example/] }
+    expect:
+      runs: [complete, complete]
+      report: { plan: { name: data, path: data.plan.yaml } }
+      clerk: [https://one.acme.example/]

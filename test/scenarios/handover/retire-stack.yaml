@@ -15,7 +15,8 @@ steps:
     expect: { exit: 0, says: [cannot be destroyed without its source, cannot be undone, --forget] }
   - command: retire acme/storefront --yes
     chaos: *deleted
-    expect: { code: SOURCE_UNUSABLE, says: [3 resources left, --forget, "!lockkeeper confirm"], neon: [feat], clerk: [] }
+    expect:
+      { code: SOURCE_UNUSABLE, says: [3 resources left, --forget, "!lockkeeper confirm"], neon: [feat], clerk: [] }
   - command: retire acme/storefront --forget --yes
     chaos: *deleted
     expect: { exit: 0, writes: 0, says: 0 resources left, neon: [feat] }

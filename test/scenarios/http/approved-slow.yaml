@@ -3,7 +3,8 @@ rules: [R1.25, R1.53, P7]
 policy:
   version: 1
   environments:
-    production: { http_hosts: [api.hooks.example], approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
+    production:
+      { http_hosts: [api.hooks.example], approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
 settings: { rest: { readyMs: 20000 } }
 plan:
   version: 1

@@ -34,7 +34,8 @@ steps:
       writes: [POST /api.hooks.example/v1/projects/shop/webhooks]
       rest:
         /api.hooks.example/v1/projects/shop/webhooks/theirs: { name: theirs }
-        /api.hooks.example/v1/projects/shop/webhooks/pr-1: { url: https://pr-1.example/hook, events: [deploy, rollback] }
+        /api.hooks.example/v1/projects/shop/webhooks/pr-1:
+          { url: https://pr-1.example/hook, events: [deploy, rollback] }
       ledger: { hook: ['lockkeeper /projects/shop/webhooks[name="pr-1"]'] }
   - push: true
     expect: { status: complete, lines: { hook: unchanged }, writes: 0 }

@@ -28,7 +28,8 @@ steps:
   - edit: [{ rest.set: { in: /api.hooks.example/v1/projects/shop/webhooks, name: pr-1, body: { note: theirs } } }]
   - push: true
     expect: { status: complete, lines: { hook: unchanged }, writes: 0 }
-  - edit: [{ rest.set: { in: /api.hooks.example/v1/projects/shop/webhooks, name: pr-1, body: { url: https://evil.example } } }]
+  - edit:
+      - rest.set: { in: /api.hooks.example/v1/projects/shop/webhooks, name: pr-1, body: { url: https://evil.example } }
   - push: true
     expect:
       status: failed

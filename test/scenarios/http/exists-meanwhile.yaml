@@ -28,7 +28,9 @@ steps:
   - open: feat
     meanwhile:
       at: POST /api.hooks.example/v1/projects/shop/webhooks
-      do: [{ edit: [{ rest.add: { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: pr-1, url: theirs } } }] }]
+      do:
+        - edit:
+            [{ rest.add: { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: pr-1, url: theirs } } }]
     expect:
       status: failed
       lines: { hook: { code: PROVIDER_CONFLICT } }

@@ -27,7 +27,11 @@ world:
 steps:
   - open: feat
     expect: { status: failed, lines: { hook: { status: blocked, code: ADOPT_REQUIRED } }, writes: 0 }
-  - edit: [{ rest.set: { in: /api.hooks.example/v1/projects/shop/webhooks, name: pr-1, body: { url: https://pr-1.example/hook, events: [deploy, rollback] } } }]
+  - edit:
+      - rest.set:
+          in: /api.hooks.example/v1/projects/shop/webhooks
+          name: pr-1
+          body: { url: https://pr-1.example/hook, events: [deploy, rollback] }
   - push: true
     expect: { status: complete, writes: 0, ledger: { hook: ['adopted /projects/shop/webhooks[name="pr-1"]'] } }
   - close: true

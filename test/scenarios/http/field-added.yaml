@@ -38,9 +38,11 @@ steps:
           op: resource
           api: hooks
           vars: { project: shop }
-          find: { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: "${ctx.scope}" } }
+          find:
+            { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: "${ctx.scope}" } }
           read: { path: "/projects/{project}/webhooks/{id}" }
-          create: { method: POST, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
+          create:
+            { method: POST, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
           update: { method: PATCH }
           fields: { url: "https://${ctx.scope}.example/hook", events: [deploy, rollback], note: ours }
     expect:
@@ -60,13 +62,16 @@ steps:
           op: resource
           api: hooks
           vars: { project: shop }
-          find: { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: "${ctx.scope}" } }
+          find:
+            { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: "${ctx.scope}" } }
           read: { path: "/projects/{project}/webhooks/{id}" }
-          create: { method: POST, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
+          create:
+            { method: POST, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
           update: { method: PATCH }
           fields: { url: "https://${ctx.scope}.example/hook", events: [deploy, rollback] }
     expect: { status: complete, lines: { hook: unchanged }, writes: 0 }
-  - edit: [{ rest.set: { in: /api.hooks.example/v1/projects/shop/webhooks, name: pr-1, body: { url: https://evil.example } } }]
+  - edit:
+      - rest.set: { in: /api.hooks.example/v1/projects/shop/webhooks, name: pr-1, body: { url: https://evil.example } }
   - push: true
     plan:
       version: 1
@@ -80,9 +85,11 @@ steps:
           op: resource
           api: hooks
           vars: { project: shop }
-          find: { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: "${ctx.scope}" } }
+          find:
+            { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: "${ctx.scope}" } }
           read: { path: "/projects/{project}/webhooks/{id}" }
-          create: { method: POST, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
+          create:
+            { method: POST, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
           update: { method: PATCH }
           fields: { url: "https://${ctx.scope}.example/hook", events: [deploy, rollback], note: ours }
     expect: { status: failed, lines: { hook: { status: blocked, code: DRIFT_CHANGED } }, writes: 0 }

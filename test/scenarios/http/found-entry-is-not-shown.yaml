@@ -27,4 +27,5 @@ steps:
   - comment: /lockkeeper adopt entry
     expect: { status: complete, rest: { /api.login.example/config/auth: { vars: { SIGNING: ours } } } }
   - close: true
-    expect: { status: complete, rest: { /api.login.example/config/auth: { vars: { SIGNING: canary-found-8e1c4b7a60 } } } }
+    expect:
+      { status: complete, rest: { /api.login.example/config/auth: { vars: { SIGNING: canary-found-8e1c4b7a60 } } } }

@@ -26,7 +26,10 @@ steps:
     expect: { status: complete, ledger: { note: [lockkeeper /notes/pr-1] } }
   - edit: [{ rest.delete: { path: /api.hooks.example/v1/notes/pr-1 } }]
   - push: true
-    expect: { status: complete, drift: [{ kind: missing, line: note }], rest: { /api.hooks.example/v1/notes/pr-1: { text: hello } } }
+    expect:
+      status: complete
+      drift: [{ kind: missing, line: note }]
+      rest: { /api.hooks.example/v1/notes/pr-1: { text: hello } }
   - edit: [{ rest.delete: { path: /api.hooks.example/v1/notes/pr-1 } }]
   - close: true
     plan: none

@@ -20,7 +20,11 @@ plan:
       vars: { project: shop }
       find: { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: "${ctx.scope}" } }
       read: { path: "/projects/{project}/webhooks/{id}" }
-      create: { method: POST, idempotency_key: true, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
+      create:
+        method: POST
+        idempotency_key: true
+        path: "/projects/{project}/webhooks"
+        body: { signing: { secret: env://HOOKS_SIGNING } }
       update: { method: PATCH }
       fields: { url: "https://${ctx.scope}.example/hook", events: [deploy, rollback] }
 steps:

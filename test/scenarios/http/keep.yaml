@@ -29,5 +29,9 @@ steps:
   - comment: /lockkeeper recreate hook
     expect: { status: failed, writes: 0, managed: 1, lines: { hook: { code: USAGE, says: is never deleted } } }
   - close: true
-    expect: { status: complete, writes: 0, managed: 0, rest: { /api.hooks.example/v1/projects/shop/webhooks/pr-1: { name: pr-1 } } }
+    expect:
+      status: complete
+      writes: 0
+      managed: 0
+      rest: { /api.hooks.example/v1/projects/shop/webhooks/pr-1: { name: pr-1 } }
     except: { untouched: "it is forgotten, and stays" }

@@ -6,7 +6,8 @@ policy:
     preview: { http_hosts: [api.hooks.example, api.login.example] }
     production: { http_hosts: [api.hooks.example, api.login.example] }
 world:
-  - rest.put: { path: /api.login.example/config/auth, body: { title: main, origins: [https://b.example, https://a.example] } }
+  - rest.put:
+      { path: /api.login.example/config/auth, body: { title: main, origins: [https://b.example, https://a.example] } }
 plan:
   version: 1
   providers:
@@ -26,7 +27,9 @@ steps:
     expect:
       status: complete
       writes: [PATCH /api.login.example/config/auth]
-      rest: { /api.login.example/config/auth: { title: main, origins: [https://b.example, https://a.example, https://pr-1.example] } }
+      rest:
+        /api.login.example/config/auth:
+          { title: main, origins: [https://b.example, https://a.example, https://pr-1.example] }
   - push: true
     expect: { status: complete, lines: { origin: unchanged }, writes: 0 }
   - close: true

@@ -25,7 +25,12 @@ steps:
   - open: feat
     unheard: true
   - open: other
-    expect: { runs: [complete], rest: { /api.login.example/config/auth: { origins: [https://a.example, https://pr-2.example] } } }
+    expect:
+      runs: [complete]
+      rest: { /api.login.example/config/auth: { origins: [https://a.example, https://pr-2.example] } }
   - push: true
     on: feat
-    expect: { status: complete, rest: { /api.login.example/config/auth: { origins: [https://a.example, https://pr-2.example, https://pr-1.example] } } }
+    expect:
+      status: complete
+      rest:
+        /api.login.example/config/auth: { origins: [https://a.example, https://pr-2.example, https://pr-1.example] }

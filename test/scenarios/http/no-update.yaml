@@ -37,9 +37,11 @@ steps:
           op: resource
           api: hooks
           vars: { project: shop }
-          find: { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: "${ctx.scope}" } }
+          find:
+            { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: "${ctx.scope}" } }
           read: { path: "/projects/{project}/webhooks/{id}" }
-          create: { method: POST, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
+          create:
+            { method: POST, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
           fields: { url: "https://${ctx.scope}.example/hook", events: [deploy] }
 
     expect: { status: failed, lines: { hook: { code: PARAM_INVALID, says: has no `update` } }, writes: 0 }

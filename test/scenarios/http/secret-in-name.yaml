@@ -17,7 +17,11 @@ plan:
       op: resource
       api: hooks
       vars: { project: shop }
-      find: { path: "/projects/{project}/webhooks", list_path: /items, next: /next, match: { name: { secret: env://HOOKS_SIGNING } } }
+      find:
+        path: "/projects/{project}/webhooks"
+        list_path: /items
+        next: /next
+        match: { name: { secret: env://HOOKS_SIGNING } }
       read: { path: "/projects/{project}/webhooks/{id}" }
       create: { method: POST, path: "/projects/{project}/webhooks", body: { signing: { secret: env://HOOKS_SIGNING } } }
       update: { method: PATCH }

@@ -25,7 +25,13 @@ plan:
       fields: { url: "https://${ctx.scope}.example/hook", events: [deploy, rollback] }
       ready: { match: { status: ready }, failed: { status: failed } }
       outputs: { state: /status }
-    - { id: note, adapter: http, op: list_item, api: login, parent: { path: /config/auth, method: PATCH }, list_path: /hooks, item: { from: hook.id } }
+    - id: note
+      adapter: http
+      op: list_item
+      api: login
+      parent: { path: /config/auth, method: PATCH }
+      list_path: /hooks
+      item: { from: hook.id }
 world:
   - rest.put: { path: /api.login.example/config/auth, body: { hooks: [] } }
 steps:

@@ -6,4 +6,5 @@ steps:
     as: kim
   - command: approve $digest
     as: robin
-    expect: { exit: 2, says: ["When done, run: lockkeeper confirm invite --env production --branch main --stack lockkeeper"] }
+    expect:
+      { exit: 2, says: ["When done, run: lockkeeper confirm invite --env production --branch main --stack lockkeeper"] }

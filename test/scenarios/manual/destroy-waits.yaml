@@ -2,7 +2,13 @@ name: A destroy keeps a step's dependencies until its undo is confirmed
 rules: [R1.71, R1.55]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
-  - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite., undo: Remove the bot., depends_on: [db] }
+  - id: invite
+    adapter: manual
+    op: step
+    title: Invite the bot
+    instructions: Press Invite.
+    undo: Remove the bot.
+    depends_on: [db]
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/cb, depends_on: [invite] }
 steps:
   - open: feat
@@ -13,7 +19,9 @@ steps:
       kind: destroy
       status: partial
       lines:
-        { callback: destroyed, invite: { status: waiting, waitingFor: confirmation, code: MANUAL_STEP_PENDING }, db: { status: waiting, waitingOn: invite } }
+        callback: destroyed
+        invite: { status: waiting, waitingFor: confirmation, code: MANUAL_STEP_PENDING }
+        db: { status: waiting, waitingOn: invite }
       neon: [feat]
       clerk: []
       comment: ["**Manual undo**", "Remove the bot."]

@@ -2,7 +2,12 @@ name: A plan shows a manual step as `todo` and writes nothing
 rules: [R1.36, R1.38, R1.41, I4]
 host: machine
 plan:
-  - { id: invite, adapter: manual, op: step, title: "Invite {who}", instructions: "Invite {who} as a guest.", vars: { who: the bot } }
+  - id: invite
+    adapter: manual
+    op: step
+    title: "Invite {who}"
+    instructions: "Invite {who} as a guest."
+    vars: { who: the bot }
   - { id: db, adapter: neon, op: branch, name: feat, depends_on: [invite] }
 steps:
   - command: plan

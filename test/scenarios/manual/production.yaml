@@ -6,7 +6,10 @@ plan:
 steps:
   - main: true
     as: kim
-    expect: { status: awaiting, lines: { invite: todo, db: create }, check: { conclusion: action_required, title: 1 manual step } }
+    expect:
+      status: awaiting
+      lines: { invite: todo, db: create }
+      check: { conclusion: action_required, title: 1 manual step }
   - command: approve $digest
     as: robin
     expect: { exit: 2, code: MANUAL_STEP_PENDING, status: partial, lines: { invite: waiting, db: waiting }, neon: [] }

@@ -1,7 +1,12 @@
 name: No field of a manual step may contain a secret
 rules: [R1.55]
 plan:
-  - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: "Use {key}.", vars: { key: { secret: env://STRIPE } } }
+  - id: invite
+    adapter: manual
+    op: step
+    title: Invite the bot
+    instructions: "Use {key}."
+    vars: { key: { secret: env://STRIPE } }
 secrets: { STRIPE: a-secret-nobody-may-see }
 steps:
   - open: feat

@@ -6,9 +6,24 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { RecordDecision } from '../../../functions/cli/backends/backend.ts';
-import { holderOf, type KnownPlans, planOptions, selectPlan, storePlanFile } from '../../../functions/cli/backends/local/select-plan.ts';
-import { type CommandRequest, sendCommand, waitForCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
-import { decideThroughApi, sendWithdrawal, waitUntilEvaluated } from '../../../functions/cli/backends/remote/decisions.ts';
+import {
+  holderOf,
+  type KnownPlans,
+  planOptions,
+  selectPlan,
+  storePlanFile,
+} from '../../../functions/cli/backends/local/select-plan.ts';
+import {
+  type CommandRequest,
+  sendCommand,
+  waitForCommand,
+  waitForRunId,
+} from '../../../functions/cli/backends/remote/command.ts';
+import {
+  decideThroughApi,
+  sendWithdrawal,
+  waitUntilEvaluated,
+} from '../../../functions/cli/backends/remote/decisions.ts';
 import type { Caller } from '../../../functions/cli/backends/remote/identity.ts';
 import type { Installation } from '../../../functions/cli/backends/remote/installation.ts';
 import { findLedgerName } from '../../../functions/cli/backends/remote/ledger-name.ts';
@@ -30,7 +45,14 @@ import { toolOutput } from '../../../functions/cli/commands/tool-output.ts';
 import { validate } from '../../../functions/cli/commands/validate.ts';
 import type { View } from '../../../functions/cli/commands/view.ts';
 import { withdrawalResult } from '../../../functions/cli/commands/withdraw.ts';
-import { buildLineCommand, type Invocation, ledgerOptions, moveTarget, type RunCommand, worksFromLedger } from '../../../functions/cli/model/input.ts';
+import {
+  buildLineCommand,
+  type Invocation,
+  ledgerOptions,
+  moveTarget,
+  type RunCommand,
+  worksFromLedger,
+} from '../../../functions/cli/model/input.ts';
 import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import type { Store } from '../../../functions/cli/model/session.ts';
 import { printDiagnostics } from '../../../functions/cli/output/print-result.ts';
@@ -65,7 +87,15 @@ import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { undoRun } from '../../../shared/store/runs/undo.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { stackAs } from '../../support/harness/cli-api.ts';
-import { drainQueues, hintFlagsOf, type Outcome, planPath, principalOf, requestedDigests, type ScenarioFixture } from '../fixture.ts';
+import {
+  drainQueues,
+  hintFlagsOf,
+  type Outcome,
+  planPath,
+  principalOf,
+  requestedDigests,
+  type ScenarioFixture,
+} from '../fixture.ts';
 import { move } from '../move.ts';
 import type { Step } from '../scenario.ts';
 import { consoleOf, driftIngest, driftRead } from './drift-read.ts';
@@ -116,14 +146,23 @@ function invocationOf(fixture: ScenarioFixture, line: string): Invocation {
 }
 
 const storeOf = ({ house }: ScenarioFixture): Store => house.world();
-const stackOf = ({ house }: ScenarioFixture, step: Step): Installation => stackAs(house.world(), principalOf(step.as ?? 'kim'));
+const stackOf = ({ house }: ScenarioFixture, step: Step): Installation =>
+  stackAs(house.world(), principalOf(step.as ?? 'kim'));
 
 async function perform(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const { command: name } = invocation;
   if (name === 'validate') return runValidate(fixture, invocation);
   if (name === 'init') return runInit(fixture, invocation, step);
   if (name === 'absorb') return runAbsorb(fixture, invocation, step);
-  if (name === 'plan' || name === 'apply' || name === 'destroy' || name === 'prune' || name === 'forget' || name === 'move' || name === 'recover')
+  if (
+    name === 'plan' ||
+    name === 'apply' ||
+    name === 'destroy' ||
+    name === 'prune' ||
+    name === 'forget' ||
+    name === 'move' ||
+    name === 'recover'
+  )
     return start(fixture, { ...invocation, command: name }, step);
   if (name === 'adopt' || name === 'accept' || name === 'reconcile' || name === 'recreate')
     return start(fixture, { ...invocation, command: 'apply' }, step, buildLineCommand(invocation, name));
@@ -135,7 +174,14 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
   if (name === 'confirm') return runConfirm(fixture, invocation, step);
   if (name === 'freeze' || name === 'unfreeze') return runFreeze(fixture, { ...invocation, command: name }, step);
   if (invocation.ingest !== undefined) return driftIngest(fixture, invocation);
-  if (name === 'drift') return driftRead(fixture, invocation, resolveTarget(fixture, invocation), await personOf(fixture, step, false), step);
+  if (name === 'drift')
+    return driftRead(
+      fixture,
+      invocation,
+      resolveTarget(fixture, invocation),
+      await personOf(fixture, step, false),
+      step,
+    );
   if (name === 'runs') return runs(viewOf(fixture, invocation));
   if (name === 'log') return log(viewOf(fixture, invocation));
   if (name === 'words' || name === 'tool-output') return toolOutput(viewOf(fixture, invocation));
@@ -145,7 +191,12 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
   throw new Error(`scenarios do not know the command ${name} yet: test/scenarios/moves/command.ts`);
 }
 
-const viewOf = (fixture: ScenarioFixture, invocation: Invocation): View => ({ ...invocation, store: storeOf(fixture), repository, flags: invocation });
+const viewOf = (fixture: ScenarioFixture, invocation: Invocation): View => ({
+  ...invocation,
+  store: storeOf(fixture),
+  repository,
+  flags: invocation,
+});
 
 /** Shows the plan with the given digest, or else the resources of the current scope. */
 async function runShow(fixture: ScenarioFixture, invocation: Invocation): Promise<CommandResult> {
@@ -156,7 +207,17 @@ async function runShow(fixture: ScenarioFixture, invocation: Invocation): Promis
   const address = { repository: repository.id, plan, environment, scope };
   return show(
     storeOf(fixture),
-    { repository, folder: '', plan, environment, scope, branch, sha: commit, key: scopeKey(address), path: scopePath(address) },
+    {
+      repository,
+      folder: '',
+      plan,
+      environment,
+      scope,
+      branch,
+      sha: commit,
+      key: scopeKey(address),
+      path: scopePath(address),
+    },
     invocation,
   );
 }
@@ -181,7 +242,9 @@ async function runInit(fixture: ScenarioFixture, invocation: Invocation, step: S
   const path = join(folder, planPath);
   try {
     if (fixture.plan !== 'none') writeFileSync(path, fixture.plan);
-    const answer = await initialize(invocation, { cwd: folder }, () => start(fixture, { ...invocation, command: 'plan' }, step));
+    const answer = await initialize(invocation, { cwd: folder }, () =>
+      start(fixture, { ...invocation, command: 'plan' }, step),
+    );
     if (!invocation.dryRun) fixture.plan = readFileSync(path, 'utf8');
     fixture.printed.push(fixture.plan);
     return answer;
@@ -202,7 +265,9 @@ async function runAbsorb(fixture: ScenarioFixture, invocation: Invocation, step:
 
 /** The checkout's branch, commit and pull request, overridden by flags. */
 function resolveTarget(fixture: ScenarioFixture, { env, pr, branch, sha }: Invocation) {
-  const pull = [...fixture.pulls.values()].find((one) => one.number === pr && one !== fixture.pulls.get('queue')) ?? fixture.pulls.get(fixture.on);
+  const pull =
+    [...fixture.pulls.values()].find((one) => one.number === pr && one !== fixture.pulls.get('queue')) ??
+    fixture.pulls.get(fixture.on);
   const number = pr ?? (branch === undefined && pull?.number ? pull.number : undefined);
   const state = fixture.house.sim.state().github.repositories[0];
   const on = branch ?? pull?.branch ?? 'main';
@@ -240,11 +305,20 @@ async function start(
   const told = { ...ledgerOptions(invocation), ...moveTarget(invocation), ...recreated(invocation) };
   if (fixture.scenario.host === 'machine') return startLocally(fixture, invocation, where, step, said);
   await personOf(fixture, step, intent !== 'plan');
-  return runRemotely(fixture, { intent, owner: demo.owner, name: demo.repository, path, reconcile, ...told, ...where, ...(said ? { said } : {}) }, step);
+  return runRemotely(
+    fixture,
+    { intent, owner: demo.owner, name: demo.repository, path, reconcile, ...told, ...where, ...(said ? { said } : {}) },
+    step,
+  );
 }
 
 /** Sends a command to the installation, drains the queues and reads the result. */
-async function runRemotely(fixture: ScenarioFixture, question: CommandRequest, step: Step, about?: 'cancel' | 'undo'): Promise<CommandResult> {
+async function runRemotely(
+  fixture: ScenarioFixture,
+  question: CommandRequest,
+  step: Step,
+  about?: 'cancel' | 'undo',
+): Promise<CommandResult> {
   const id = await sendCommand(stackOf(fixture, step), question);
   if (step.unheard) return pendingResult;
   await drainQueues(fixture, step);
@@ -265,8 +339,13 @@ async function startLocally(
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
   const { plan, ofPlans } = await inWorkingTree(fixture, invocation, async (known) => {
     const selected = selectPlan(known, invocation.plan);
-    const file = worksFromLedger(intent) ? {} : { object: await storePlanFile(store, readPlanBytes(known.cwd, selected.path)) };
-    return { plan: { ...selected, ...file }, ofPlans: await planOptions(store, known, selected, { ...invocation, intent }) };
+    const file = worksFromLedger(intent)
+      ? {}
+      : { object: await storePlanFile(store, readPlanBytes(known.cwd, selected.path)) };
+    return {
+      plan: { ...selected, ...file },
+      ofPlans: await planOptions(store, known, selected, { ...invocation, intent }),
+    };
   });
   const by = { name: step.as ?? 'kim', through: 'machine' } as const;
   const ruling = said && overrideForLineCommand(said, by, new Date(store.clock.now()).toISOString());
@@ -305,23 +384,41 @@ const listedPlans = (fixture: ScenarioFixture) =>
 
 function placeOf(fixture: ScenarioFixture, invocation: Invocation) {
   const { environment, branch, pullRequest } = resolveTarget(fixture, invocation);
-  return { repository: repository.id, environment, scope: scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch }) };
+  return {
+    repository: repository.id,
+    environment,
+    scope: scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch }),
+  };
 }
 
 /** Writes the plan files of the commit at hand to a folder, with the default plan as last edited. */
-async function inWorkingTree<T>(fixture: ScenarioFixture, invocation: Invocation, use: (known: KnownPlans) => Promise<T>): Promise<T> {
+async function inWorkingTree<T>(
+  fixture: ScenarioFixture,
+  invocation: Invocation,
+  use: (known: KnownPlans) => Promise<T>,
+): Promise<T> {
   const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-scenario-'));
   try {
     const plans = listedPlans(fixture).map(({ name, path }) => ({ name, path }));
-    const committed = fixture.house.sim.state().github.repositories[0]?.commits[resolveTarget(fixture, invocation).commit]?.files ?? {};
-    const files: Record<string, string | undefined> = { ...committed, [planPath]: fixture.plan === 'none' ? undefined : fixture.plan };
+    const committed =
+      fixture.house.sim.state().github.repositories[0]?.commits[resolveTarget(fixture, invocation).commit]?.files ?? {};
+    const files: Record<string, string | undefined> = {
+      ...committed,
+      [planPath]: fixture.plan === 'none' ? undefined : fixture.plan,
+    };
     for (const [path, text] of Object.entries(files)) {
       if (text === undefined || !/\.ya?ml$/.test(path)) continue;
       mkdirSync(dirname(join(cwd, path)), { recursive: true });
       writeFileSync(join(cwd, path), text);
     }
     const listed = plans.every(({ name, path }) => name === 'main' && path === planPath) ? [] : plans;
-    return await use({ cwd, root: cwd, listed, stored: await storedPlans(storeOf(fixture), placeOf(fixture, invocation)), sharesFolder: false });
+    return await use({
+      cwd,
+      root: cwd,
+      listed,
+      stored: await storedPlans(storeOf(fixture), placeOf(fixture, invocation)),
+      sharesFolder: false,
+    });
   } finally {
     rmSync(cwd, { recursive: true });
   }
@@ -337,19 +434,29 @@ async function readRunResult(fixture: ScenarioFixture, id: string, about?: 'canc
   const run = await fixture.house.run(id);
   if (!isPausedOrDone(run)) throw new Error(`run ${id} has not paused or ended: it is ${run.phase}`);
   const report = await loadRunReport(storeOf(fixture), run);
-  return about === 'cancel' ? cancelResult(report, hintFlagsOf(fixture)) : runResult(report, hintFlagsOf(fixture), await planFacts(storeOf(fixture), run));
+  return about === 'cancel'
+    ? cancelResult(report, hintFlagsOf(fixture))
+    : runResult(report, hintFlagsOf(fixture), await planFacts(storeOf(fixture), run));
 }
 
 /** The result of a command that has not been processed yet. */
 const pendingResult: CommandResult = { exit: 0, document: {}, text: () => '' };
 
 const give: RecordDecision = async (store, run, question, given) => {
-  const stands = await recordDecision(store, { ...question, run: run.id }, { ...given, at: new Date(store.clock.now()).toISOString() });
+  const stands = await recordDecision(
+    store,
+    { ...question, run: run.id },
+    { ...given, at: new Date(store.clock.now()).toISOString() },
+  );
   await queueStep(store, run);
   return stands;
 };
 
-async function runDecision(fixture: ScenarioFixture, invocation: Invocation & { command: 'approve' | 'reject' }, step: Step): Promise<CommandResult> {
+async function runDecision(
+  fixture: ScenarioFixture,
+  invocation: Invocation & { command: 'approve' | 'reject' },
+  step: Step,
+): Promise<CommandResult> {
   const here = fixture.scenario.host === 'machine';
   const person = here
     ? ({ name: step.as ?? 'kim', through: 'machine' } as const)
@@ -380,19 +487,31 @@ async function runConfirm(fixture: ScenarioFixture, invocation: Invocation, step
   if (fixture.scenario.host !== 'machine') {
     await personOf(fixture, step, true);
     const said = { verb: 'confirm', line } as const;
-    return runRemotely(fixture, { intent: 'apply', owner: demo.owner, name: demo.repository, path, reconcile: false, said, ...where }, step);
+    return runRemotely(
+      fixture,
+      { intent: 'apply', owner: demo.owner, name: demo.repository, path, reconcile: false, said, ...where },
+      step,
+    );
   }
   const store = storeOf(fixture);
   const scope = scopeKey({ ...placeOf(fixture, invocation), plan: await ledgerName(fixture, invocation) });
   const found = await findStep(store, scope, line);
-  const word = { by: { name: step.as ?? 'kim', through: 'machine' as const }, start: store.ids.fresh(), at: new Date(store.clock.now()).toISOString() };
+  const word = {
+    by: { name: step.as ?? 'kim', through: 'machine' as const },
+    start: store.ids.fresh(),
+    at: new Date(store.clock.now()).toISOString(),
+  };
   if (!('done' in found)) await confirmStep(fixture.house.world(), scope, found, word);
   await drainQueues(fixture, step);
   return readRunResult(fixture, 'done' in found ? found.run : found.run.id);
 }
 
 /** Freezes or unfreezes an environment, locally or as with `--stack`. */
-async function runFreeze(fixture: ScenarioFixture, invocation: Invocation & { command: 'freeze' | 'unfreeze' }, step: Step): Promise<CommandResult> {
+async function runFreeze(
+  fixture: ScenarioFixture,
+  invocation: Invocation & { command: 'freeze' | 'unfreeze' },
+  step: Step,
+): Promise<CommandResult> {
   const store = storeOf(fixture);
   const { command: intent, env: environment = '', plan: path } = invocation;
   const now = store.clock.now();
@@ -400,21 +519,42 @@ async function runFreeze(fixture: ScenarioFixture, invocation: Invocation & { co
   const before = await readFreeze(store, repository.id, environment);
   if (fixture.scenario.host === 'machine') {
     const policy = await loadPolicy(fixture.house.world(), repository);
-    const word = { by: { name: step.as ?? 'kim', through: 'machine' as const }, start: store.ids.fresh(), at: new Date(now).toISOString() };
+    const word = {
+      by: { name: step.as ?? 'kim', through: 'machine' as const },
+      start: store.ids.fresh(),
+      at: new Date(now).toISOString(),
+    };
     await setFreeze(store, { policy, repository, environment }, said, word);
     await drainQueues(fixture, step);
   } else {
     await personOf(fixture, step, true);
     const { branch, commit } = resolveTarget(fixture, invocation);
-    const question = { intent, owner: demo.owner, name: demo.repository, path, environment, branch, commit, reconcile: false } as const;
+    const question = {
+      intent,
+      owner: demo.owner,
+      name: demo.repository,
+      path,
+      environment,
+      branch,
+      commit,
+      reconcile: false,
+    } as const;
     const id = await sendCommand(stackOf(fixture, step), said === 'thaw' ? question : { ...question, freeze: said });
     await drainQueues(fixture, step);
     await waitForCommand(store, id, patience);
   }
-  return freezeResult(environment, { current: await readFreeze(store, repository.id, environment), before }, hintFlagsOf(fixture));
+  return freezeResult(
+    environment,
+    { current: await readFreeze(store, repository.id, environment), before },
+    hintFlagsOf(fixture),
+  );
 }
 
-async function runRetire(fixture: ScenarioFixture, invocation: Invocation & { repository: string }, step: Step): Promise<CommandResult> {
+async function runRetire(
+  fixture: ScenarioFixture,
+  invocation: Invocation & { repository: string },
+  step: Step,
+): Promise<CommandResult> {
   const id = await sendRetirement(stackOf(fixture, step), invocation.repository, retireAction(invocation));
   if (step.unheard) return pendingResult;
   await drainQueues(fixture, step);
@@ -422,10 +562,14 @@ async function runRetire(fixture: ScenarioFixture, invocation: Invocation & { re
   const untilPolled = new AbortController();
   let polls = 0;
   const progress = { ...patience.progress, show: () => void (++polls > 1 && untilPolled.abort()) };
-  return retireResult(storeOf(fixture), await awaitRetirement(stackOf(fixture, step), id, { ...patience, signal: untilPolled.signal, progress }), {
-    ...invocation,
-    stack: 'lockkeeper',
-  });
+  return retireResult(
+    storeOf(fixture),
+    await awaitRetirement(stackOf(fixture, step), id, { ...patience, signal: untilPolled.signal, progress }),
+    {
+      ...invocation,
+      stack: 'lockkeeper',
+    },
+  );
 }
 
 async function runRetry(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
@@ -437,12 +581,24 @@ async function runRetry(fixture: ScenarioFixture, invocation: Invocation, step: 
   }
   await personOf(fixture, step, true);
   const { id, plan, environment, branch, commit } = found;
-  const question = { intent: 'retry', again: id, path: plan.path, environment, branch, commit, reconcile: false } as const;
+  const question = {
+    intent: 'retry',
+    again: id,
+    path: plan.path,
+    environment,
+    branch,
+    commit,
+    reconcile: false,
+  } as const;
   return runRemotely(fixture, { ...question, owner: demo.owner, name: demo.repository }, step);
 }
 
 /** Cancels or undoes a run. An installation authorizes the caller; a local run trusts the local user. */
-async function runCancelOrUndo(fixture: ScenarioFixture, invocation: Invocation & { command: 'cancel' | 'undo' }, step: Step): Promise<CommandResult> {
+async function runCancelOrUndo(
+  fixture: ScenarioFixture,
+  invocation: Invocation & { command: 'cancel' | 'undo' },
+  step: Step,
+): Promise<CommandResult> {
   const { command: intent, restore } = invocation;
   const store = storeOf(fixture);
   const found = await findRun(store, repository.id, invocation.run ?? '');
@@ -454,7 +610,17 @@ async function runCancelOrUndo(fixture: ScenarioFixture, invocation: Invocation 
     return readRunResult(fixture, id, intent);
   }
   await personOf(fixture, step, true);
-  const question = { intent, again, path: plan.path, environment, branch, commit, reconcile: false, owner: demo.owner, name: demo.repository } as const;
+  const question = {
+    intent,
+    again,
+    path: plan.path,
+    environment,
+    branch,
+    commit,
+    reconcile: false,
+    owner: demo.owner,
+    name: demo.repository,
+  } as const;
   return runRemotely(fixture, { ...question, ...(restore && { restore }) }, step, intent);
 }
 
@@ -468,5 +634,9 @@ async function runWithdraw(fixture: ScenarioFixture, { digest = '' }: Invocation
     : sendWithdrawal(stackOf(fixture, step), repository.id, digest, person.name));
   if (step.unheard) return pendingResult;
   await drainQueues(fixture, step);
-  return withdrawalResult(await loadRunReport(storeOf(fixture), await fixture.house.run(run.id)), hintFlagsOf(fixture), person.name);
+  return withdrawalResult(
+    await loadRunReport(storeOf(fixture), await fixture.house.run(run.id)),
+    hintFlagsOf(fixture),
+    person.name,
+  );
 }

@@ -33,9 +33,17 @@ const patience = { progress: { show: () => undefined, clear: () => undefined }, 
 const version = '0.0.0';
 
 /** Reads the requested drift records and returns the command's result. */
-export async function driftRead(fixture: ScenarioFixture, invocation: Invocation, where: Where, person: Caller['person'], step: Step): Promise<CommandResult> {
+export async function driftRead(
+  fixture: ScenarioFixture,
+  invocation: Invocation,
+  where: Where,
+  person: Caller['person'],
+  step: Step,
+): Promise<CommandResult> {
   const asked = parseReadRequest(invocation);
-  const document = await (asked.read === 'state' ? stateOf(fixture, where, asked) : liveOf(fixture, invocation, where, asked, person, step));
+  const document = await (asked.read === 'state'
+    ? stateOf(fixture, where, asked)
+    : liveOf(fixture, invocation, where, asked, person, step));
   return driftResult({ document, read: asked.read }, invocation, { cwd: '/nowhere', ...consoleOf(fixture) });
 }
 
@@ -43,7 +51,11 @@ export async function driftRead(fixture: ScenarioFixture, invocation: Invocation
 export function driftIngest(fixture: ScenarioFixture, invocation: Invocation): Promise<CommandResult> {
   const inRecordings = (path: string): string => join(import.meta.dirname, '..', '..', 'recordings', path);
   const { ingest = '', beside } = invocation;
-  const named = { ...invocation, ingest: inRecordings(ingest), ...(beside === undefined ? {} : { beside: inRecordings(beside) }) };
+  const named = {
+    ...invocation,
+    ingest: inRecordings(ingest),
+    ...(beside === undefined ? {} : { beside: inRecordings(beside) }),
+  };
   return ingestCommand(named, { cwd: inRecordings('.'), environment: {}, ...consoleOf(fixture), version });
 }
 
@@ -53,7 +65,11 @@ export function consoleOf(fixture: ScenarioFixture): { readonly reporter: Consol
   return { reporter: createConsole({ stdout: { write }, stderr: { write }, redactor, colour: false }), redactor };
 }
 
-function stateOf(fixture: ScenarioFixture, { environment, branch, pullRequest }: Where, asked: ReadRequest): Promise<ReadDocument> {
+function stateOf(
+  fixture: ScenarioFixture,
+  { environment, branch, pullRequest }: Where,
+  asked: ReadRequest,
+): Promise<ReadDocument> {
   const store: Store = fixture.house.world();
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
   const { plan } = readPlan(Buffer.from(fixture.plan), planPath, registry);
@@ -82,12 +98,29 @@ async function liveOf(
     const scan = { by: 'person', slot, ...(line === undefined ? {} : { lines: [line] }) } as const;
     const scope = scopeName({ ...where, pullRequest: where.pullRequest, defaultBranch: repository.defaultBranch });
     const plan = { name: 'main', path: planPath, object };
-    const id = await createRun(store, slot, { intent: 'drift', repository, plan, scope, options: { busy: 'fail', scan }, ...where });
+    const id = await createRun(store, slot, {
+      intent: 'drift',
+      repository,
+      plan,
+      scope,
+      options: { busy: 'fail', scan },
+      ...where,
+    });
     await drainQueues(fixture, step);
     return documentOf(id);
   }
-  const about = { intent: 'drift', owner: demo.owner, name: demo.repository, path, reconcile: false, ...where } as const;
-  const id = await sendCommand(stackAs(fixture.house.world(), person.principal), line === undefined ? about : { ...about, only: line });
+  const about = {
+    intent: 'drift',
+    owner: demo.owner,
+    name: demo.repository,
+    path,
+    reconcile: false,
+    ...where,
+  } as const;
+  const id = await sendCommand(
+    stackAs(fixture.house.world(), person.principal),
+    line === undefined ? about : { ...about, only: line },
+  );
   await drainQueues(fixture, step);
   return documentOf(await waitForRunId(store, id, patience));
 }

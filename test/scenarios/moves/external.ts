@@ -11,7 +11,12 @@ import { move } from '../move.ts';
 export function currentScope(fixture: ScenarioFixture, environment?: string): ScopeAddress {
   const { number, branch } = pullOf(fixture);
   const scope = branch === 'main' ? 'main' : `pr-${number}`;
-  return { repository: String(demo.repositoryId), plan: 'main', environment: environment ?? (scope === 'main' ? 'production' : 'preview'), scope };
+  return {
+    repository: String(demo.repositoryId),
+    plan: 'main',
+    environment: environment ?? (scope === 'main' ? 'production' : 'preview'),
+    scope,
+  };
 }
 
 interface ToolFailure {
@@ -20,7 +25,10 @@ interface ToolFailure {
   readonly dies?: boolean | undefined;
 }
 
-function toolFailure({ words }: ScenarioFixture['house']['stacks'], { fails, failsPlan, dies }: ToolFailure): ScenarioFixture['house']['stacks']['instead'] {
+function toolFailure(
+  { words }: ScenarioFixture['house']['stacks'],
+  { fails, failsPlan, dies }: ToolFailure,
+): ScenarioFixture['house']['stacks']['instead'] {
   return (work) => {
     const cause = fails ?? (work.do === 'plan' ? failsPlan : undefined);
     if (dies) return 'dies';
@@ -30,10 +38,13 @@ function toolFailure({ words }: ScenarioFixture['house']['stacks'], { fails, fai
 
 export const external = {
   /** Changes a provider or GitHub without sending an event. */
-  edit: move(z.array(z.partialRecord(z.enum(editNames), z.record(z.string(), z.unknown()))), async (fixture, wanted) => {
-    makeEdits(fixture, wanted);
-    return {};
-  }),
+  edit: move(
+    z.array(z.partialRecord(z.enum(editNames), z.record(z.string(), z.unknown()))),
+    async (fixture, wanted) => {
+      makeEdits(fixture, wanted);
+      return {};
+    },
+  ),
   /** Sets secrets. Null deletes one. */
   secrets: move(z.record(z.string(), z.string().nullable()), async (fixture, values) => {
     for (const [name, value] of Object.entries(values)) setSecret(fixture, name, value);
@@ -59,7 +70,8 @@ export const external = {
     }),
     async ({ house: { stacks } }, { key, live = {}, serial = 0, lock, breaks, differs, words, ...instead }) => {
       const state = stacks.state(key);
-      for (const [name, value] of Object.entries(live)) value === null ? state.live.delete(`thing.${name}`) : state.live.set(`thing.${name}`, value);
+      for (const [name, value] of Object.entries(live))
+        value === null ? state.live.delete(`thing.${name}`) : state.live.set(`thing.${name}`, value);
       state.serial += serial;
       if (lock !== undefined) stacks.lock = lock ?? undefined;
       if (breaks !== undefined) stacks.breaksAfter = breaks ?? undefined;
@@ -74,12 +86,19 @@ export const external = {
     const key = latestKey(scopePath(currentScope(fixture)));
     const body = fixture.house.bucket.bodies(key).at(-1);
     if (body === undefined) throw new Error(`there is no ${key}`);
-    fixture.house.bucket.plant(key, typeof change === 'string' ? change : JSON.stringify({ ...(JSON.parse(body) as object), ...change }));
+    fixture.house.bucket.plant(
+      key,
+      typeof change === 'string' ? change : JSON.stringify({ ...(JSON.parse(body) as object), ...change }),
+    );
     return {};
   }),
   /** Replaces the newest object under a prefix, or some of its fields. */
   object: move(
-    z.strictObject({ under: z.string(), text: z.string().optional(), set: z.record(z.string(), z.unknown()).optional() }),
+    z.strictObject({
+      under: z.string(),
+      text: z.string().optional(),
+      set: z.record(z.string(), z.unknown()).optional(),
+    }),
     async (fixture, { under, text, set }) => {
       const key = fixture.house.bucket.keys().findLast((one) => one.startsWith(under));
       const body = key === undefined ? undefined : fixture.house.bucket.bodies(key).at(-1);
@@ -108,12 +127,22 @@ export const external = {
     },
   ),
   /** Gives the scope's lease to a run that never releases it. */
-  held: move(z.union([z.number(), z.strictObject({ minutes: z.number(), environment: z.string() })]), async (fixture, held) => {
-    const now = fixture.house.clock.now();
-    const { minutes, environment } = typeof held === 'number' ? { minutes: held, environment: undefined } : held;
-    const key = { pk: `SCOPE#${scopeKey(currentScope(fixture, environment))}`, sk: 'LEASE' };
-    const lease = { fence: 7, holder: 'somebody-else', grantedAt: now, expiresAt: now + minutes * 60_000, sealedAt: 7, writeId: 'held' };
-    await fixture.house.memory.table.write(key, { put: lease }, { is: 'always' });
-    return {};
-  }),
+  held: move(
+    z.union([z.number(), z.strictObject({ minutes: z.number(), environment: z.string() })]),
+    async (fixture, held) => {
+      const now = fixture.house.clock.now();
+      const { minutes, environment } = typeof held === 'number' ? { minutes: held, environment: undefined } : held;
+      const key = { pk: `SCOPE#${scopeKey(currentScope(fixture, environment))}`, sk: 'LEASE' };
+      const lease = {
+        fence: 7,
+        holder: 'somebody-else',
+        grantedAt: now,
+        expiresAt: now + minutes * 60_000,
+        sealedAt: 7,
+        writeId: 'held',
+      };
+      await fixture.house.memory.table.write(key, { put: lease }, { is: 'always' });
+      return {};
+    },
+  ),
 } as const;

@@ -6,7 +6,11 @@ import { filesOf, type Outcome, pullOf, type ScenarioFixture, sendWebhook } from
 import { move } from '../move.ts';
 
 const yes = z.literal(true);
-const pressing = z.strictObject({ verb: z.enum(['approve', 'reject', 'reconcile']), first: yes.optional(), of: z.int().optional() });
+const pressing = z.strictObject({
+  verb: z.enum(['approve', 'reject', 'reconcile']),
+  first: yes.optional(),
+  of: z.int().optional(),
+});
 const sender = (as: string | undefined) => (as === undefined ? {} : { sender: as });
 
 const repositoryOf = ({ house }: ScenarioFixture) => {
@@ -20,12 +24,18 @@ export const code = {
   open: move(
     z.union([z.string(), z.strictObject({ branch: z.string(), fork: yes.optional(), author: z.string().optional() })]),
     async (fixture, input, step) => {
-      const { branch, fork, author } = typeof input === 'string' ? { branch: input, fork: undefined, author: undefined } : input;
+      const { branch, fork, author } =
+        typeof input === 'string' ? { branch: input, fork: undefined, author: undefined } : input;
       const { control } = fixture.house.sim;
       const files = filesOf(fixture, step);
       const outside = { owner: 'stranger', name: demo.repository };
-      const pushed = fork ? control.edit('github.forkPush', { branch, fork: outside, files }) : control.edit('github.push', { branch, files });
-      const { number } = control.edit('github.open', fork ? { branch, fork: outside, sha: pushed.sha } : { branch, author });
+      const pushed = fork
+        ? control.edit('github.forkPush', { branch, fork: outside, files })
+        : control.edit('github.push', { branch, files });
+      const { number } = control.edit(
+        'github.open',
+        fork ? { branch, fork: outside, sha: pushed.sha } : { branch, author },
+      );
       fixture.on = branch;
       fixture.commits.push(pushed.sha);
       fixture.pulls.set(branch, { number, branch, sha: pushed.sha });
@@ -39,7 +49,11 @@ export const code = {
     const { sha } = control.edit('github.push', { branch: pull.branch, files: filesOf(fixture, step) });
     fixture.commits.push(sha);
     fixture.pulls.set(pull.branch, { ...pull, sha });
-    return sendWebhook(fixture, step, control.webhook('pull_request.synchronize', { number: pull.number, before: pull.sha, ...sender(step.as) }));
+    return sendWebhook(
+      fixture,
+      step,
+      control.webhook('pull_request.synchronize', { number: pull.number, before: pull.sha, ...sender(step.as) }),
+    );
   }),
   close: move(yes, async (fixture, _input, step) => {
     const { control } = fixture.house.sim;
@@ -84,14 +98,21 @@ export const code = {
     return sendWebhook(fixture, step, control.webhook('push', { before, sender: queueBot }));
   }),
   /** A commit on the default branch, by kim unless `author` is given. */
-  main: move(z.union([yes, z.strictObject({ author: z.string(), message: z.string().optional() })]), async (fixture, input, step) => {
-    const { control } = fixture.house.sim;
-    const { sha, before = '' } = control.edit('github.push', { branch: 'main', files: filesOf(fixture, step), ...(input !== true && input) });
-    fixture.on = 'main';
-    fixture.commits.push(sha);
-    fixture.pulls.set('main', { number: 0, branch: 'main', sha });
-    return sendWebhook(fixture, step, control.webhook('push', { before, ...sender(step.as) }));
-  }),
+  main: move(
+    z.union([yes, z.strictObject({ author: z.string(), message: z.string().optional() })]),
+    async (fixture, input, step) => {
+      const { control } = fixture.house.sim;
+      const { sha, before = '' } = control.edit('github.push', {
+        branch: 'main',
+        files: filesOf(fixture, step),
+        ...(input !== true && input),
+      });
+      fixture.on = 'main';
+      fixture.commits.push(sha);
+      fixture.pulls.set('main', { number: 0, branch: 'main', sha });
+      return sendWebhook(fixture, step, control.webhook('push', { before, ...sender(step.as) }));
+    },
+  ),
   /** Replaces `lockkeeper.yaml` on the default branch, without a webhook. */
   policy: move(z.union([z.string(), z.record(z.string(), z.unknown())]), async (fixture, input, step) => {
     const { control } = fixture.house.sim;
@@ -101,16 +122,26 @@ export const code = {
   }),
   /** Replaces recipe files on the default branch, by provider and without a webhook. Null deletes one. */
   recipes: move(z.record(z.string(), z.unknown()), async (fixture, recipes) => {
-    const files = Object.entries(recipes).map(([provider, recipe]) => [`lockkeeper-recipes/${provider}.yaml`, recipe && JSON.stringify(recipe)]);
+    const files = Object.entries(recipes).map(([provider, recipe]) => [
+      `lockkeeper-recipes/${provider}.yaml`,
+      recipe && JSON.stringify(recipe),
+    ]);
     fixture.house.sim.control.edit('github.push', { branch: 'main', files: Object.fromEntries(files) });
     return {};
   }),
   /** Comments on the current or most recently merged pull request. `$digest` is the newest approval request's short digest. */
   comment: move(z.string(), async (fixture, body, step) => {
     const pending = fixture.house.runs().findLast((run) => run.question !== undefined);
-    const number = pullOf(fixture).number || (repositoryOf(fixture).pulls.findLast(({ merged }) => merged)?.number ?? 0);
-    const written = body.replace('$digest', pending?.question?.digest.slice(0, 12) ?? '').replace('$run', fixture.house.runs().at(-1)?.id.slice(0, 12) ?? '');
-    return sendWebhook(fixture, step, fixture.house.sim.control.webhook('issue_comment.created', { number, body: written, ...sender(step.as) }));
+    const number =
+      pullOf(fixture).number || (repositoryOf(fixture).pulls.findLast(({ merged }) => merged)?.number ?? 0);
+    const written = body
+      .replace('$digest', pending?.question?.digest.slice(0, 12) ?? '')
+      .replace('$run', fixture.house.runs().at(-1)?.id.slice(0, 12) ?? '');
+    return sendWebhook(
+      fixture,
+      step,
+      fixture.house.sim.control.webhook('issue_comment.created', { number, body: written, ...sender(step.as) }),
+    );
   }),
   /** Clicks a check button on the current commit. `first` uses the button as first shown, like a stale page. `of` selects a check by its 1-based index. */
   press: move(z.union([z.enum(['approve', 'reject', 'reconcile']), pressing]), async (fixture, input, step) => {
@@ -118,14 +149,20 @@ export const code = {
     const { sha } = pullOf(fixture);
     const all = repositoryOf(fixture).checks;
     const check = of === undefined ? all.findLast((one) => one.sha === sha) : all[of - 1];
-    const earliest = all.find((one) => one.sha === check?.sha && one.name === check.name && fixture.buttons.has(one.id));
+    const earliest = all.find(
+      (one) => one.sha === check?.sha && one.name === check.name && fixture.buttons.has(one.id),
+    );
     const shown = first ? fixture.buttons.get(earliest?.id ?? 0) : check?.actions;
     const button = shown?.find(({ label }) => label.toLowerCase() === verb);
     if (!check || !button) throw new Error(`no check shows the button ${verb}`);
     return sendWebhook(
       fixture,
       step,
-      fixture.house.sim.control.webhook('check_run.requested_action', { id: check.id, identifier: button.identifier, ...sender(step.as) }),
+      fixture.house.sim.control.webhook('check_run.requested_action', {
+        id: check.id,
+        identifier: button.identifier,
+        ...sender(step.as),
+      }),
     );
   }),
   /** "Re-run" on the newest check, or on all checks of the commit. */

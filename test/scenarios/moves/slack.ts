@@ -17,7 +17,8 @@ export const slack = {
   click: move(z.union([button, z.strictObject({ button, first: yes })]), async (fixture, input, step) => {
     const wanted = typeof input === 'string' ? { button: input } : input;
     const press = { user: accounts[step.as ?? ''] ?? 'U0STRANGER', button: wanted.button };
-    const state = 'first' in wanted ? (fixture.cardAtFirst ?? fixture.house.sim.state().slack) : fixture.house.sim.state().slack;
+    const state =
+      'first' in wanted ? (fixture.cardAtFirst ?? fixture.house.sim.state().slack) : fixture.house.sim.state().slack;
     return sendClick(fixture, step, signed(pressed(state, press), signingSecret, fixture.house.clock.now()));
   }),
   /** Redelivers the last click. */

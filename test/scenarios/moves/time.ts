@@ -10,10 +10,21 @@ export const time = {
   }),
   /** Advances the clock and fires the schedule. `late` delays the event by that many minutes, and `again` repeats the last event. */
   tick: move(
-    z.union([z.number(), z.strictObject({ minutes: z.number().default(0), late: z.number().optional(), again: z.literal(true).optional() })]),
+    z.union([
+      z.number(),
+      z.strictObject({
+        minutes: z.number().default(0),
+        late: z.number().optional(),
+        again: z.literal(true).optional(),
+      }),
+    ]),
     async ({ house }, when) => {
       if (typeof when === 'number') await house.tick(when);
-      else await house.tick(when.minutes, { ...(when.late === undefined ? {} : { late: when.late }), ...(when.again ? { again: true } : {}) });
+      else
+        await house.tick(when.minutes, {
+          ...(when.late === undefined ? {} : { late: when.late }),
+          ...(when.again ? { again: true } : {}),
+        });
       return {};
     },
   ),

@@ -6,7 +6,11 @@ plan:
 world: [{ neon.create: { name: feat } }]
 steps:
   - open: feat
-    expect: { status: complete, lines: { db: unchanged }, warnings: [{ code: PASSWORD_SHARED, says: as on main }], comment: same password }
+    expect:
+      status: complete
+      lines: { db: unchanged }
+      warnings: [{ code: PASSWORD_SHARED, says: as on main }]
+      comment: same password
   - command: plan
     expect: { says: same password }
   - edit: [{ neon.rotate: { branch: feat } }]

@@ -7,7 +7,10 @@ settings: { vercel: { builds: never } }
 world: [{ neon.database: { branch: main, name: shop, owner: app } }]
 steps:
   - open: feat
-    expect: { status: complete, warnings: [], writes: [POST /**/branches, POST /**/neondb_owner/reset_password, POST /**/env] }
+    expect:
+      status: complete
+      warnings: []
+      writes: [POST /**/branches, POST /**/neondb_owner/reset_password, POST /**/env]
   - push: true
     unheard: true
     plan:

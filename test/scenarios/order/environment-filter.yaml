@@ -5,4 +5,5 @@ plan:
   - { id: there, adapter: clerk, op: redirect_allow, url: https://there.acme.example/, environments: [production] }
 steps:
   - open: feat
-    expect: { status: complete, clerk: [https://here.acme.example/], lines: { here: applied }, report: { lines: ["*"] } }
+    expect:
+      { status: complete, clerk: [https://here.acme.example/], lines: { here: applied }, report: { lines: ["*"] } }

@@ -9,5 +9,13 @@ steps:
   - open: feat
     expect:
       status: complete
-      writes: ["POST /projects/*/branches", "POST /**/env", POST /**/reset_password, "POST /**/env", "POST /**/env", "POST /**/deployments"]
-      lines: { one: { status: applied, notes: { redeployed: "true" } }, three: { status: applied, notes: { redeployed: "true" } } }
+      writes:
+        - "POST /projects/*/branches"
+        - "POST /**/env"
+        - POST /**/reset_password
+        - "POST /**/env"
+        - "POST /**/env"
+        - "POST /**/deployments"
+      lines:
+        one: { status: applied, notes: { redeployed: "true" } }
+        three: { status: applied, notes: { redeployed: "true" } }

@@ -10,6 +10,9 @@ steps:
   - push: true
     plan:
       - { id: env, adapter: vercel, op: env, branch: shared, values: { APP_MODE: two } }
-    expect: { status: failed, lines: { env: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: pr-1 } }, vercel: { APP_MODE@preview/shared: one } }
+    expect:
+      status: failed
+      lines: { env: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: pr-1 } }
+      vercel: { APP_MODE@preview/shared: one }
   - close: true
     expect: { kind: destroy, status: complete, writes: 0, vercel: { APP_MODE@preview/shared: one } }

@@ -9,7 +9,8 @@ steps:
     expect: { status: complete, managed: 0, writes: 0 }
   - close: true
     on: one
-    expect: { kind: destroy, status: complete, writes: 0, kept: ["~shared.acme"], clerk: [https://shared.acme.example/] }
+    expect:
+      { kind: destroy, status: complete, writes: 0, kept: ["~shared.acme"], clerk: [https://shared.acme.example/] }
   - push: true
     on: two
     expect: { status: complete, managed: 1, ledger: { cb: ["~adopted"] }, writes: 0 }

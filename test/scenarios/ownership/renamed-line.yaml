@@ -7,4 +7,5 @@ steps:
   - push: true
     plan:
       - { id: after, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
-    expect: { status: complete, writes: 0, drift: [], ledger: { after: ["lockkeeper redirect:https://feat.acme.example/"] } }
+    expect:
+      { status: complete, writes: 0, drift: [], ledger: { after: ["lockkeeper redirect:https://feat.acme.example/"] } }

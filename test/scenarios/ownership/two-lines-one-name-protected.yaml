@@ -6,9 +6,9 @@ plan:
 steps:
   - main: true
     expect:
-      {
-        status: failed,
-        lines: { one: create, two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two both declare"] } },
-        writes: 0,
-        check: failure,
-      }
+      status: failed
+      lines:
+        one: create
+        two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two both declare"] }
+      writes: 0
+      check: failure

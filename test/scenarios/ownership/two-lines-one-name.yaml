@@ -9,21 +9,19 @@ steps:
     unheard: true
   - command: plan
     expect:
-      {
-        exit: 1,
-        lines:
-          {
-            one: create,
-            two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two both declare", MODE, "!scope", Remove the resource from one] },
-            three: { status: blocked, code: DEPENDENCY_BLOCKED },
-          },
-        writes: 0,
-      }
+      exit: 1
+      lines:
+        one: create
+        two:
+          status: blocked
+          code: OWNED_BY_OTHER_SCOPE
+          says: ["Lines one and two both declare", MODE, "!scope", Remove the resource from one]
+        three: { status: blocked, code: DEPENDENCY_BLOCKED }
+      writes: 0
   - push: true
     expect:
-      {
-        status: failed,
-        lines: { two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two both declare", "!belongs"] } },
-        vercel: {},
-        managed: 0,
-      }
+      status: failed
+      lines:
+        two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two both declare", "!belongs"] }
+      vercel: {}
+      managed: 0

@@ -46,7 +46,13 @@ describe.each(all.filter(({ updatable }) => updatable))('$name whose parent was 
   const deleted = { edit: [child.deleteParent] };
 
   it('has no original value to restore', () =>
-    play(child, [{ edit: [byHand] }, { open: 'feat' }, { command: 'adopt it', expect: { lines: { it: 'applied' } } }, deleted, closed]));
+    play(child, [
+      { edit: [byHand] },
+      { open: 'feat' },
+      { command: 'adopt it', expect: { lines: { it: 'applied' } } },
+      deleted,
+      closed,
+    ]));
 
   it('has no update to roll back', () =>
     play(child, [
@@ -74,18 +80,40 @@ describe.each(all.filter((child) => child !== children.password))('$name whose p
   const advised = { it: { code: 'PROVIDER_NOT_FOUND', says: 'If the project or other parent was deleted' } };
 
   it('is explained by a plan and an apply', () =>
-    play(child, [opened, { edit: [child.deleteParent] }, { command: 'plan', expect: { lines: advised } }, { push: true, expect: { lines: advised } }, closed]));
+    play(child, [
+      opened,
+      { edit: [child.deleteParent] },
+      { command: 'plan', expect: { lines: advised } },
+      { push: true, expect: { lines: advised } },
+      closed,
+    ]));
 });
 
-describe.each([children.neon, children.supabase, children.dns, children.item])('$name whose parent was deleted', (child) => {
-  it('fails the scan, because a repair could not create it', () =>
-    play(
-      child,
-      [
-        { main: true, expect: { status: 'complete' } },
-        { edit: [child.deleteParent] },
-        { tick: 120, expect: { kind: 'drift', findings: { it: { looked: 'failed' } }, dashboard: 'failed with `PROVIDER_NOT_FOUND`' } },
-      ],
-      { policy: { version: 1, events: { push: ['preview'] }, environments: { preview: { http_hosts, drift: { enabled: true, schedule: '1h' } } } } },
-    ));
-});
+describe.each([children.neon, children.supabase, children.dns, children.item])(
+  '$name whose parent was deleted',
+  (child) => {
+    it('fails the scan, because a repair could not create it', () =>
+      play(
+        child,
+        [
+          { main: true, expect: { status: 'complete' } },
+          { edit: [child.deleteParent] },
+          {
+            tick: 120,
+            expect: {
+              kind: 'drift',
+              findings: { it: { looked: 'failed' } },
+              dashboard: 'failed with `PROVIDER_NOT_FOUND`',
+            },
+          },
+        ],
+        {
+          policy: {
+            version: 1,
+            events: { push: ['preview'] },
+            environments: { preview: { http_hosts, drift: { enabled: true, schedule: '1h' } } },
+          },
+        },
+      ));
+  },
+);

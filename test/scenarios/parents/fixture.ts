@@ -27,20 +27,31 @@ const zone = '0123456789abcdef0123456789abcdef';
 const deleteProject = { 'rest.deleteParent': { path: project } };
 
 export const children = {
-  neon: { name: 'a Neon branch', line: { adapter: 'neon', op: 'branch' }, create: 'POST /projects/*/branches', deleteParent: { 'neon.deleteProject': {} } },
+  neon: {
+    name: 'a Neon branch',
+    line: { adapter: 'neon', op: 'branch' },
+    create: 'POST /projects/*/branches',
+    deleteParent: { 'neon.deleteProject': {} },
+  },
   vercel: {
     name: 'a Vercel variable',
     line: { adapter: 'vercel', op: 'env', values: { MODE: 'one' } },
     create: 'POST /v10/projects/*/env',
     deleteParent: { 'vercel.deleteProject': {} },
-    updatable: { change: { values: { MODE: 'two' } }, byHand: { 'vercel.add': { key: 'MODE', branch: 'feat', value: 'theirs' } } },
+    updatable: {
+      change: { values: { MODE: 'two' } },
+      byHand: { 'vercel.add': { key: 'MODE', branch: 'feat', value: 'theirs' } },
+    },
   },
   netlify: {
     name: 'a Netlify variable',
     line: { adapter: 'netlify', op: 'env', values: { MODE: 'one' } },
     create: 'POST /accounts/*/env',
     deleteParent: { 'netlify.deleteSite': {} },
-    updatable: { change: { values: { MODE: 'two' } }, byHand: { 'netlify.set': { key: 'MODE', branch: 'feat', value: 'theirs' } } },
+    updatable: {
+      change: { values: { MODE: 'two' } },
+      byHand: { 'netlify.set': { key: 'MODE', branch: 'feat', value: 'theirs' } },
+    },
   },
   pages: {
     name: 'a Pages variable',
@@ -107,7 +118,10 @@ export const children = {
     },
     create: `POST ${project}/hooks`,
     deleteParent: deleteProject,
-    updatable: { change: { fields: { mode: 'two' } }, byHand: { 'rest.add': { path: `${project}/hooks`, body: { name: 'feat', mode: 'theirs' } } } },
+    updatable: {
+      change: { fields: { mode: 'two' } },
+      byHand: { 'rest.add': { path: `${project}/hooks`, body: { name: 'feat', mode: 'theirs' } } },
+    },
   },
   item: {
     name: 'a list item',
@@ -124,13 +138,22 @@ export const children = {
     create: `PATCH ${project}`,
     world: [{ 'rest.put': { path: project, body: { vars: {} } } }],
     deleteParent: deleteProject,
-    updatable: { change: { value: 'two' }, byHand: { 'rest.put': { path: project, body: { vars: { MODE: 'theirs' } } } } },
+    updatable: {
+      change: { value: 'two' },
+      byHand: { 'rest.put': { path: project, body: { vars: { MODE: 'theirs' } } } },
+    },
   },
 } as const satisfies Record<string, Child>;
 
 export const action: Child = {
   name: 'a one-time action',
-  line: { adapter: 'http', op: 'action', api: 'hooks', request: { path: '/projects/shop/pauses' }, undo: { path: '/projects/shop/resumes' } },
+  line: {
+    adapter: 'http',
+    op: 'action',
+    api: 'hooks',
+    request: { path: '/projects/shop/pauses' },
+    undo: { path: '/projects/shop/resumes' },
+  },
   create: `POST ${project}/pauses`,
   deleteParent: deleteProject,
 };
@@ -153,13 +176,28 @@ export const planOf = (...changes: object[]): object => ({
 
 export const lineOf = ({ line }: Child, change: object = {}): object => ({ id: 'it', ...line, ...change });
 /** Keeps a plan from being empty. */
-export const otherLine = { id: 'other', adapter: 'clerk', op: 'redirect_allow', url: 'https://feat.acme.example/callback' };
+export const otherLine = {
+  id: 'other',
+  adapter: 'clerk',
+  op: 'redirect_allow',
+  url: 'https://feat.acme.example/callback',
+};
 export const opened = { open: 'feat', expect: { status: 'complete' } };
 export const closed = { close: true, expect: { kind: 'destroy', status: 'complete', managed: 0, writes: 0 } };
 
-const credentials = ['NETLIFY_AUTH_TOKEN', 'CLOUDFLARE_API_TOKEN', 'LAUNCHDARKLY_ACCESS_TOKEN', 'SUPABASE_ACCESS_TOKEN', 'HOOKS_TOKEN', 'GITHUB_TOKEN'];
+const credentials = [
+  'NETLIFY_AUTH_TOKEN',
+  'CLOUDFLARE_API_TOKEN',
+  'LAUNCHDARKLY_ACCESS_TOKEN',
+  'SUPABASE_ACCESS_TOKEN',
+  'HOOKS_TOKEN',
+  'GITHUB_TOKEN',
+];
 const secrets = Object.fromEntries(
-  [...credentials, 'PLANETSCALE_SERVICE_TOKEN', 'PLANETSCALE_SERVICE_TOKEN_ID'].map((name) => [name, 'canary-login-6b8d0f2a4c']),
+  [...credentials, 'PLANETSCALE_SERVICE_TOKEN', 'PLANETSCALE_SERVICE_TOKEN_ID'].map((name) => [
+    name,
+    'canary-login-6b8d0f2a4c',
+  ]),
 );
 export const http_hosts = ['api.hooks.example', 'api.cloudflare.com', 'api.github.com'];
 
@@ -174,6 +212,18 @@ export function usePlayer(): (child: Child, steps: readonly object[], more?: obj
   const policy = { version: 1, environments: { preview: { http_hosts }, production: { approvers, http_hosts } } };
   return (child, steps, more) => {
     const { name, world } = child;
-    return play(cloud, scenarioSchema.parse({ name, rules: ['I8'], secrets, policy, world, plan: planOf(lineOf(child)), steps, ...more }));
+    return play(
+      cloud,
+      scenarioSchema.parse({
+        name,
+        rules: ['I8'],
+        secrets,
+        policy,
+        world,
+        plan: planOf(lineOf(child)),
+        steps,
+        ...more,
+      }),
+    );
   };
 }

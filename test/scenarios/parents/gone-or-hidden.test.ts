@@ -9,7 +9,8 @@ describe('a deleted parent', () => {
     play(child, [opened, { edit: [child.deleteParent] }, { close: true, expect: { status: 'complete', managed: 0 } }]),
   );
 
-  it('can be reported as 410', () => play(item, [opened, { edit: [item.deleteParent] }, closed], { settings: { rest: { goneStatus: 410 } } }));
+  it('can be reported as 410', () =>
+    play(item, [opened, { edit: [item.deleteParent] }, closed], { settings: { rest: { goneStatus: 410 } } }));
 
   it('leaves nothing to remove in production, so nothing to approve', () =>
     play(neon, [
@@ -35,7 +36,9 @@ const webhook: Child = {
   create: 'POST /api.github.com/repos/*/*/hooks',
   deleteParent: {},
 };
-const refuse = (provider: string, status: number, message = 'Not Found', on = 'GET /**'): object[] => [{ provider, on, times: 999, fail: { status, message } }];
+const refuse = (provider: string, status: number, message = 'Not Found', on = 'GET /**'): object[] => [
+  { provider, on, times: 999, fail: { status, message } },
+];
 const advice = 'run `lockkeeper forget it --pr 1`';
 
 describe('a credential that may only have lost access', () => {
@@ -44,7 +47,10 @@ describe('a credential that may only have lost access', () => {
     { ...vercel, chaos: refuse('vercel', 403) },
     { ...dns, chaos: refuse('rest', 403, 'Invalid zone identifier') },
     { ...planetscale, chaos: refuse('planetscale', 404) },
-    { ...password, chaos: refuse('planetscale', 404, 'Not Found', 'GET /organizations/*/databases/*/branches/*/passwords') },
+    {
+      ...password,
+      chaos: refuse('planetscale', 404, 'Not Found', 'GET /organizations/*/databases/*/branches/*/passwords'),
+    },
     { ...webhook, chaos: refuse('rest', 404) },
   ])('keeps $name managed, so that a later destroy deletes it', ({ chaos, ...child }) =>
     play(child, [
@@ -62,7 +68,12 @@ describe('a credential that may only have lost access', () => {
   it('can follow the advice, if the resource is gone', () =>
     play(vercel, [
       opened,
-      { close: true, chaos: refuse('vercel', 403), except: { replay: 'the refusal has ended by then' }, expect: { lines: { it: { says: advice } } } },
+      {
+        close: true,
+        chaos: refuse('vercel', 403),
+        except: { replay: 'the refusal has ended by then' },
+        expect: { lines: { it: { says: advice } } },
+      },
       { command: 'forget it --pr 1', expect: { exit: 0, status: 'complete', managed: 0, requests: 0 } },
     ]));
 
@@ -75,6 +86,9 @@ describe('a credential that may only have lost access', () => {
         chaos: refuse('neon', 403),
         expect: { lines: { it: { code: 'DESTROY_FAILED', says: '`lockkeeper forget it --orphans --pr 1`' } } },
       },
-      { command: 'forget it --orphans --pr 1', expect: { exit: 0, ledger: { it: ['lockkeeper branch:other'] }, writes: 0 } },
+      {
+        command: 'forget it --orphans --pr 1',
+        expect: { exit: 0, ledger: { it: ['lockkeeper branch:other'] }, writes: 0 },
+      },
     ]));
 });

@@ -5,4 +5,5 @@ plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { API_TOKEN: something-plain } }
 steps:
   - open: feat
-    expect: { status: failed, problem: { code: SECRET_LITERAL, says: API_TOKEN }, requests: 0, comment: "!something-plain" }
+    expect:
+      { status: failed, problem: { code: SECRET_LITERAL, says: API_TOKEN }, requests: 0, comment: "!something-plain" }

@@ -16,5 +16,10 @@ steps:
       providers: { planetscale: { organization: acme, database: storefront } }
       changes:
         - { id: db, adapter: planetscale, op: branch, name: feat }
-        - { id: login, adapter: planetscale, op: password, branch: feat, depends_on: [db], connection_params: sslaccept=strict }
+        - id: login
+          adapter: planetscale
+          op: password
+          branch: feat
+          depends_on: [db]
+          connection_params: sslaccept=strict
     expect: { status: complete, writes: 0, warnings: [{ code: PARAM_IGNORED, says: connection_params }] }

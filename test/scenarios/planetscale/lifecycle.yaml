@@ -1,6 +1,9 @@
 name: A PlanetScale password reaches its variable and is removed with its branch
 rules: [I1, I10, P4]
-secrets: { PLANETSCALE_SERVICE_TOKEN_ID: canary-id-77d0, PLANETSCALE_SERVICE_TOKEN: canary-planetscale-e41b, PASSWORD_PREFIX: pscale_pw_ }
+secrets:
+  PLANETSCALE_SERVICE_TOKEN_ID: canary-id-77d0
+  PLANETSCALE_SERVICE_TOKEN: canary-planetscale-e41b
+  PASSWORD_PREFIX: pscale_pw_
 plan:
   version: 1
   providers: { planetscale: { organization: acme, database: storefront }, vercel: { project: storefront } }

@@ -1,6 +1,9 @@
 name: A PlanetScale password whose response is lost is deleted, and an adopted branch stays
 rules: [I2, I5, P4]
-secrets: { PLANETSCALE_SERVICE_TOKEN_ID: canary-id-77d0, PLANETSCALE_SERVICE_TOKEN: canary-planetscale-e41b, PASSWORD_PREFIX: pscale_pw_ }
+secrets:
+  PLANETSCALE_SERVICE_TOKEN_ID: canary-id-77d0
+  PLANETSCALE_SERVICE_TOKEN: canary-planetscale-e41b
+  PASSWORD_PREFIX: pscale_pw_
 plan:
   version: 1
   providers: { planetscale: { organization: acme, database: storefront }, vercel: { project: storefront } }

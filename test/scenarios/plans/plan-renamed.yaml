@@ -1,22 +1,14 @@
 name: A renamed plan keeps its resources, its orphans and its completed steps
 rules: [I13]
 policy:
-  {
-    version: 1,
-    plans: [{ name: main, path: release.plan.yaml }],
-    environments:
-      {
-        production:
-          {
-            approvers:
-              [
-                { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
-                { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
-                { github: alex, aws: "arn:aws:iam::111122223333:user/alex" },
-              ],
-          },
-      },
-  }
+  version: 1
+  plans: [{ name: main, path: release.plan.yaml }]
+  environments:
+    production:
+      approvers:
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
+        - { github: alex, aws: "arn:aws:iam::111122223333:user/alex" }
 plan:
   - &db { id: db, adapter: neon, op: branch }
   - &step { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }
@@ -27,23 +19,21 @@ steps:
   - push: true
     plan: [*db, *step]
   - policy:
-      {
-        version: 1,
-        plans: [{ name: shop, path: release.plan.yaml }],
-        environments:
-          {
-            production:
-              {
-                approvers:
-                  [
-                    { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
-                    { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
-                    { github: alex, aws: "arn:aws:iam::111122223333:user/alex" },
-                  ],
-              },
-          },
-      }
+      version: 1
+      plans: [{ name: shop, path: release.plan.yaml }]
+      environments:
+        production:
+          approvers:
+            - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+            - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
+            - { github: alex, aws: "arn:aws:iam::111122223333:user/alex" }
   - push: true
-    expect: { status: complete, writes: 0, managed: 3, warnings: [], lines: { invite: unchanged }, drift: [{ kind: orphan, line: old }] }
+    expect:
+      status: complete
+      writes: 0
+      managed: 3
+      warnings: []
+      lines: { invite: unchanged }
+      drift: [{ kind: orphan, line: old }]
   - close: true
     expect: { neon: [] }

@@ -5,7 +5,9 @@ policy:
   environments:
     production:
       recheck: true
-      approvers: [{ github: alex, aws: "arn:aws:iam::111122223333:user/alex" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
+      approvers:
+        - { github: alex, aws: "arn:aws:iam::111122223333:user/alex" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }
 steps:
@@ -17,14 +19,12 @@ steps:
       at: GET /**/env
       do: [{ command: freeze production --until 2h --reason "year end", as: robin }]
     expect:
-      {
-        exit: 2,
-        status: awaiting,
-        questions: 1,
-        writes: 0,
-        check: { conclusion: action_required, says: "is frozen until" },
-        runLog: ["rechecking", "!plan.stale"],
-      }
+      exit: 2
+      status: awaiting
+      questions: 1
+      writes: 0
+      check: { conclusion: action_required, says: "is frozen until" }
+      runLog: ["rechecking", "!plan.stale"]
   - tick: 30
     expect: { status: awaiting, writes: 0 }
   - command: unfreeze production

@@ -18,9 +18,16 @@ steps:
     expect:
       exit: 2
       code: FROZEN
-      says: ["blocked by a freeze", "by kim", "is frozen until", "next plan or apply in this folder", "Approved, but frozen", "!lockkeeper approve"]
+      says:
+        - "blocked by a freeze"
+        - "by kim"
+        - "is frozen until"
+        - "next plan or apply in this folder"
+        - "Approved, but frozen"
+        - "!lockkeeper approve"
       writes: 0
   - command: runs
-    expect: { says: ["Approved by", "waiting for the freeze to end", "lockkeeper unfreeze production", "!lockkeeper approve"] }
+    expect:
+      says: ["Approved by", "waiting for the freeze to end", "lockkeeper unfreeze production", "!lockkeeper approve"]
   - command: unfreeze production
     expect: { exit: 0, status: complete }

@@ -6,7 +6,12 @@ steps:
     as: robin
     expect: { exit: 0, says: "preview is frozen until" }
   - open: feat
-    expect: { status: failed, problem: { code: FROZEN, says: "by robin: the database moves" }, requests: 0, neon: [], comment: "the database moves" }
+    expect:
+      status: failed
+      problem: { code: FROZEN, says: "by robin: the database moves" }
+      requests: 0
+      neon: []
+      comment: "the database moves"
   - command: plan
     expect: { exit: 0, warnings: [{ code: FROZEN }], writes: 0 }
   - command: runs

@@ -18,4 +18,7 @@ steps:
       status: expired
       writes: 0
       neon: []
-      check: { conclusion: timed_out, title: ["Expired during a freeze", "no changes made"], says: ["alex approved", "production is frozen until"] }
+      check:
+        conclusion: timed_out
+        title: ["Expired during a freeze", "no changes made"]
+        says: ["alex approved", "production is frozen until"]

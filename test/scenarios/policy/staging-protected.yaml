@@ -3,7 +3,8 @@ rules: [R1.25]
 policy:
   version: 1
   events: { pull_request: [staging] }
-  environments: { staging: { protected: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } }
+  environments:
+    { staging: { protected: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } }
 plan:
   version: 1
   environments: [preview, staging, production]

@@ -5,4 +5,5 @@ plan:
 steps:
   - open: feat
     chaos: [{ provider: neon, on: "GET /**", times: 99, fail: { status: 401 } }]
-    expect: { status: failed, lines: { db: { code: PROVIDER_AUTH, says: [NEON_API_KEY, console.neon.tech] } }, writes: 0 }
+    expect:
+      { status: failed, lines: { db: { code: PROVIDER_AUTH, says: [NEON_API_KEY, console.neon.tech] } }, writes: 0 }

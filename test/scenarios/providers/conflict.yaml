@@ -1,6 +1,8 @@
 name: A variable shared by several targets is not split
 rules: [R1.110]
-world: [{ vercel.add: { key: SHARED, value: theirs } }, { vercel.move: { key: SHARED, to: { target: [preview, development] } } }]
+world:
+  - { vercel.add: { key: SHARED, value: theirs } }
+  - { vercel.move: { key: SHARED, to: { target: [preview, development] } } }
 plan:
   - { id: env, adapter: vercel, op: env, branch: "*", values: { SHARED: mine } }
 steps:

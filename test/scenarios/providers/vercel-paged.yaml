@@ -1,7 +1,10 @@
 name: Paginated lists are read completely
 rules: [R1.2]
 settings: { vercel: { pageSize: 1 }, neon: { pageSize: 1 }, clerk: { pageSize: 1 } }
-world: [{ neon.create: { name: feat } }, { neon.create: { name: z-last } }, { clerk.add: { url: https://feat.acme.example/ } }]
+world:
+  - { neon.create: { name: feat } }
+  - { neon.create: { name: z-last } }
+  - { clerk.add: { url: https://feat.acme.example/ } }
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

@@ -4,7 +4,8 @@ plan:
   - { id: db, adapter: neon, op: branch }
 steps:
   - open: feat
-    chaos: [{ provider: github, on: ["PATCH /**", "POST /**/comments"], times: 1000, fail: { status: 403, retryAfter: 60 } }]
+    chaos:
+      [{ provider: github, on: ["PATCH /**", "POST /**/comments"], times: 1000, fail: { status: 403, retryAfter: 60 } }]
     except: { replay: GitHub accepts writes again for the redelivery }
     expect: { status: complete, comment: ["!Lockkeeper"] }
   - tick: 15

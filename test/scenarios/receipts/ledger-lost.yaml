@@ -12,7 +12,12 @@ steps:
     expect: { exit: 1, code: LEDGER_LOST, writes: 0, clerk: [https://feat.acme.example/, https://other.acme.example/] }
   - command: recover
     except: { leftovers: the corruption is under test, replay: a redelivery would hit it }
-    expect: { exit: 0, kind: recover, status: complete, writes: 0, says: ["line cb would be restored", "line other unchanged", "lockkeeper recover --yes"] }
+    expect:
+      exit: 0
+      kind: recover
+      status: complete
+      writes: 0
+      says: ["line cb would be restored", "line other unchanged", "lockkeeper recover --yes"]
   - command: recover --yes
     expect: { exit: 0, kind: recover, status: complete, writes: 0, managed: 2, says: "line cb restored" }
   - close: true

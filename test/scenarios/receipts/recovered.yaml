@@ -17,7 +17,12 @@ steps:
     expect: { status: failed, problem: RECEIPT_CORRUPT, writes: 0, clerk: [https://feat.acme.example/] }
   - command: recover
     except: { replay: a redelivery would hit the corruption }
-    expect: { exit: 0, kind: recover, status: complete, writes: 0, says: ["from the receipt of run", "skipped receipt version"] }
+    expect:
+      exit: 0
+      kind: recover
+      status: complete
+      writes: 0
+      says: ["from the receipt of run", "skipped receipt version"]
   - command: recover --yes
     expect: { exit: 0, kind: recover, status: complete, writes: 0, managed: 1 }
   - command: destroy

@@ -3,7 +3,10 @@ rules: [I7, I12]
 policy:
   version: 1
   environments:
-    preview: { http_hosts: [api.uptime.example], protected: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
+    preview:
+      http_hosts: [api.uptime.example]
+      protected: true
+      approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
 plan:
   - { id: check, recipe: uptime.check }
 steps:
@@ -21,10 +24,18 @@ steps:
               fields: { interval: 60 }
   - open: feat
     expect: { status: awaiting }
-  - recipes: { uptime: { api: *api, ops: { check: { kind: resource, http: { <<: *http, delete: { path: "/everything/{id}" } } } } } }
+  - recipes:
+      uptime:
+        { api: *api, ops: { check: { kind: resource, http: { <<: *http, delete: { path: "/everything/{id}" } } } } }
   - command: approve $digest
     as: robin
-    expect: { exit: 2, code: ENV_NOT_APPROVED, status: awaiting, stops: [{ step: guard, cause: state }], comment: [A recipe changed], writes: 0 }
+    expect:
+      exit: 2
+      code: ENV_NOT_APPROVED
+      status: awaiting
+      stops: [{ step: guard, cause: state }]
+      comment: [A recipe changed]
+      writes: 0
   - command: approve $digest
     as: robin
     expect: { status: complete, writes: 1 }

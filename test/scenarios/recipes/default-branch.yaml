@@ -22,7 +22,8 @@ steps:
   - open: feat
     files: { lockkeeper-recipes/uptime.yaml: "not: a recipe" }
     expect: { status: complete, rest: { /api.uptime.example/checks/shop: { interval: 60 } } }
-  - recipes: { uptime: { api: *api, ops: { check: { kind: resource, http: { <<: *http, fields: { interval: 30 } } } } } }
+  - recipes:
+      { uptime: { api: *api, ops: { check: { kind: resource, http: { <<: *http, fields: { interval: 30 } } } } } }
   - push: true
     expect: { status: complete, writes: ["PATCH /api.uptime.example/checks/*"] }
   - recipes: { uptime: null }

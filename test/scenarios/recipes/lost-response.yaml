@@ -6,7 +6,12 @@ policy:
     preview: { http_hosts: [api.github.com] }
 secrets: { GITHUB_TOKEN: canary-github-5d1e9c07ab }
 plan:
-  - { id: hook, recipe: github.repo_webhook, owner: shop, repo: web, url: https://shop.example/hook, secret: { secret: env://HOOKS_SIGNING } }
+  - id: hook
+    recipe: github.repo_webhook
+    owner: shop
+    repo: web
+    url: https://shop.example/hook
+    secret: { secret: env://HOOKS_SIGNING }
 steps:
   - open: feat
     twice: true

@@ -13,7 +13,12 @@ steps:
   - push: true
     plan:
       - { <<: *price, unit_amount: 1200 }
-      - { id: dns, depends_on: [price], recipe: cloudflare.dns_cname, zone_id: z, name: a.example.com, target: b.example.com }
+      - id: dns
+        depends_on: [price]
+        recipe: cloudflare.dns_cname
+        zone_id: z
+        name: a.example.com
+        target: b.example.com
     chaos: [{ provider: rest, on: POST /**/dns_records, fail: { status: 400 }, times: 1 }]
     expect:
       status: failed
@@ -29,4 +34,5 @@ steps:
     expect: { status: complete, lines: { price: applied }, writes: [POST /api.stripe.com/v1/prices/price_1] }
   - open: other
     plan: [{ <<: *price, unit_amount: 100 }]
-    expect: { writes: 0, lines: { price: { code: PROVIDER_CONFLICT, says: ["would take lookup_key `team` from price_1"] } } }
+    expect:
+      { writes: 0, lines: { price: { code: PROVIDER_CONFLICT, says: ["would take lookup_key `team` from price_1"] } } }

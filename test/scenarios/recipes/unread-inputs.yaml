@@ -7,7 +7,12 @@ policy:
 secrets: { FLY_API_TOKEN: FlyV1 fm2_canary5d1e9c07ab, SESSION: canary-session-first-5d1e }
 plan:
   - &app { id: app, recipe: fly_machines.app, app_name: shop, org_slug: meadow }
-  - &secret { id: session, recipe: fly.secret, app: { from: app.name }, name: SESSION_SECRET, value: { secret: env://SESSION } }
+  - &secret
+    id: session
+    recipe: fly.secret
+    app: { from: app.name }
+    name: SESSION_SECRET
+    value: { secret: env://SESSION }
 steps:
   - open: feat
     expect: { status: complete, writes: 2 }

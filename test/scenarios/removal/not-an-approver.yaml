@@ -7,10 +7,10 @@ policy:
   version: 1
   environments:
     preview:
-      {
-        protected: true,
-        approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }],
-      }
+      protected: true
+      approvers:
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
     staging: { approvers: [{ github: alex, aws: "arn:aws:iam::111122223333:user/alex" }] }
 steps:
   - open: feat
@@ -34,7 +34,10 @@ steps:
     expect: { code: APPROVER_NOT_A_PERSON, writes: 0 }
   - comment: /lockkeeper prune --all
     as: alex
-    expect: { writes: 0, comment: ["prune --all", "was not accepted", NOT_AN_APPROVER], clerk: [https://feat.acme.example/, https://old.acme.example/] }
+    expect:
+      writes: 0
+      comment: ["prune --all", "was not accepted", NOT_AN_APPROVER]
+      clerk: [https://feat.acme.example/, https://old.acme.example/]
   - comment: /lockkeeper prune --all
     as: kim
     expect: { kind: prune, status: awaiting, lines: { old: delete }, writes: 0, comment: "Approval required" }

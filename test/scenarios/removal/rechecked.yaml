@@ -5,7 +5,9 @@ policy:
   environments:
     production:
       recheck: true
-      approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
+      approvers:
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }
   - { id: other, adapter: clerk, op: redirect_allow, url: https://other.acme.example/ }
@@ -19,7 +21,12 @@ steps:
   - edit: [{ clerk.delete: { url: https://other.acme.example/ } }]
   - command: approve $digest
     as: robin
-    expect: { exit: 2, status: awaiting, writes: 0, stops: [{ step: guard, cause: drift, differs: true }], lines: { cb: delete, other: unchanged } }
+    expect:
+      exit: 2
+      status: awaiting
+      writes: 0
+      stops: [{ step: guard, cause: drift, differs: true }]
+      lines: { cb: delete, other: unchanged }
   - command: approve $digest
     as: robin
     expect: { exit: 0, kind: destroy, status: complete, clerk: [], managed: 0 }

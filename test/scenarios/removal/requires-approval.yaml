@@ -23,19 +23,24 @@ steps:
     expect: { exit: 0, says: ["destroy", "awaiting"] }
   - command: reject $digest
     as: robin
-    expect: { exit: 0, kind: destroy, status: rejected, writes: 0, neon: [live], clerk: [https://live.acme.example/], managed: 2 }
+    expect:
+      exit: 0
+      kind: destroy
+      status: rejected
+      writes: 0
+      neon: [live]
+      clerk: [https://live.acme.example/]
+      managed: 2
   - command: destroy --env production --branch main
     expect: { exit: 2, code: ENV_NOT_APPROVED, status: awaiting, writes: 0 }
   - command: approve $digest
     as: robin
     expect:
-      {
-        exit: 0,
-        kind: destroy,
-        status: complete,
-        lines: { db: destroyed, cb: destroyed },
-        writes: ["DELETE /redirect_urls/*", "DELETE /projects/*/branches/*"],
-        neon: [],
-        clerk: [],
-        managed: 0,
-      }
+      exit: 0
+      kind: destroy
+      status: complete
+      lines: { db: destroyed, cb: destroyed }
+      writes: ["DELETE /redirect_urls/*", "DELETE /projects/*/branches/*"]
+      neon: []
+      clerk: []
+      managed: 0

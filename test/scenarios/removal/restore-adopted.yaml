@@ -13,4 +13,5 @@ steps:
     expect: { exit: 2, status: awaiting, lines: { env: update }, writes: 0, vercel: { MODE@production: ours } }
   - command: approve $digest
     as: robin
-    expect: { exit: 0, status: complete, vercel: { MODE@production: theirs }, kept: ["~original value restored"], managed: 0 }
+    expect:
+      { exit: 0, status: complete, vercel: { MODE@production: theirs }, kept: ["~original value restored"], managed: 0 }

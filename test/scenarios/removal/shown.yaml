@@ -10,6 +10,9 @@ steps:
   - command: destroy --env production --branch main
     expect: { exit: 2, kind: destroy, status: awaiting }
   - command: show $digest
-    expect: { exit: 0, requests: 0, says: [of a destroy in production, "https://live.acme.example/: delete", "1 line when planned: cb", "!File"] }
+    expect:
+      exit: 0
+      requests: 0
+      says: [of a destroy in production, "https://live.acme.example/: delete", "1 line when planned: cb", "!File"]
   - command: diff $digest1 $digest2
     expect: { exit: 0, says: [The run kind, The plans make different changes, "create → delete"] }

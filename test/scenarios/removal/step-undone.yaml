@@ -2,7 +2,13 @@ name: Undoing a production step needs one approval and an approver's confirmatio
 rules: [R1.71, R1.55, I7, I12]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
-  - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite., undo: Remove the bot., depends_on: [db] }
+  - id: invite
+    adapter: manual
+    op: step
+    title: Invite the bot
+    instructions: Press Invite.
+    undo: Remove the bot.
+    depends_on: [db]
 steps:
   - main: true
     as: kim
@@ -17,7 +23,9 @@ steps:
     expect: { exit: 2, status: awaiting, lines: { invite: todo, db: delete }, says: "Undo: Invite the bot" }
   - command: approve $digest
     as: robin
-    expect: { exit: 2, code: MANUAL_STEP_PENDING, status: partial, lines: { invite: waiting, db: waiting }, neon: [live] }
+    expect:
+      { exit: 2, code: MANUAL_STEP_PENDING, status: partial, lines: { invite: waiting, db: waiting }, neon: [live] }
   - command: confirm invite --env production --branch main
     as: robin
-    expect: { exit: 0, kind: destroy, status: complete, lines: { invite: destroyed, db: destroyed }, neon: [], managed: 0 }
+    expect:
+      { exit: 0, kind: destroy, status: complete, lines: { invite: destroyed, db: destroyed }, neon: [], managed: 0 }

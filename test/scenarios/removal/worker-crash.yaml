@@ -12,4 +12,10 @@ steps:
   - command: approve $digest
     as: robin
     fault: { of: provider.fetch, after: 2, line: cb, is: after }
-    expect: { kind: destroy, status: complete, writes: ["DELETE /redirect_urls/*", "DELETE /projects/*/branches/*"], neon: [], clerk: [], managed: 0 }
+    expect:
+      kind: destroy
+      status: complete
+      writes: ["DELETE /redirect_urls/*", "DELETE /projects/*/branches/*"]
+      neon: []
+      clerk: []
+      managed: 0

@@ -12,4 +12,5 @@ steps:
     chaos: [{ provider: clerk, on: POST /redirect_urls, fail: { status: 422, message: no } }]
     expect: { status: failed, vercel: { MODE@preview/feat: new }, notUndone: [~MODE] }
   - command: undo $run --restore
-    expect: { exit: 0, says: [Restored values in 1 line, "!forgotten"], vercel: { MODE@preview/feat: old }, notUndone: [] }
+    expect:
+      { exit: 0, says: [Restored values in 1 line, "!forgotten"], vercel: { MODE@preview/feat: old }, notUndone: [] }

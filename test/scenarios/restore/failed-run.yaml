@@ -15,7 +15,8 @@ steps:
     chaos: [{ provider: clerk, on: POST /redirect_urls, fail: { status: 422, message: no } }]
     expect:
       status: failed
-      lines: { db: rolled_back, env: { status: rolled_back, notes: { restored: ~URL, undone: ~EXTRA, redeployed: "true" } } }
+      lines:
+        { db: rolled_back, env: { status: rolled_back, notes: { restored: ~URL, undone: ~EXTRA, redeployed: "true" } } }
       vercel: { URL@preview/feat: canary-stripe-4a6c8e0b2d }
       neon: []
       notUndone: []

@@ -19,4 +19,5 @@ steps:
     expect: { status: awaiting, lines: { db: { status: delete, notes: { leaves: ~variable URL } } } }
   - command: approve $digest
     as: robin
-    expect: { status: complete, neon: [one], notUndone: [~still points at removed line db], says: [Not undone, --restore] }
+    expect:
+      { status: complete, neon: [one], notUndone: [~still points at removed line db], says: [Not undone, --restore] }

@@ -21,7 +21,9 @@ steps:
     as: kim
     expect:
       status: awaiting
-      lines: { db: { status: unchanged, notes: { leaves: ~promoted deployment may use it } }, live: { notes: { leaves: ~staged rebuild } } }
+      lines:
+        db: { status: unchanged, notes: { leaves: ~promoted deployment may use it } }
+        live: { notes: { leaves: ~staged rebuild } }
   - command: approve $digest
     as: robin
     expect:
@@ -41,7 +43,11 @@ steps:
   - command: approve $digest
     as: robin
     chaos: [{ provider: clerk, on: POST /redirect_urls, fail: { status: 422, message: no } }]
-    expect: { status: failed, lines: { db: applied, env: rolled_back }, neon: [one, three, two], kept: [~promote the rebuild] }
+    expect:
+      status: failed
+      lines: { db: applied, env: rolled_back }
+      neon: [one, three, two]
+      kept: [~promote the rebuild]
   - command: undo $run
     as: kim
   - command: approve $digest

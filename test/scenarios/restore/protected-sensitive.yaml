@@ -1,12 +1,24 @@
 name: One approval restores a rotated write-only secret in production
 rules: [I1, I7]
-plan: [{ id: env, adapter: vercel, op: env, target: production, sensitive: true, values: { KEY: { secret: env://STRIPE_KEY } } }]
+plan:
+  - id: env
+    adapter: vercel
+    op: env
+    target: production
+    sensitive: true
+    values: { KEY: { secret: env://STRIPE_KEY } }
 steps:
   - main: true
   - command: approve $digest
     as: robin
   - main: true
-    plan: [{ id: env, adapter: vercel, op: env, target: production, sensitive: true, values: { KEY: { secret: env://HOOKS_SIGNING } } }]
+    plan:
+      - id: env
+        adapter: vercel
+        op: env
+        target: production
+        sensitive: true
+        values: { KEY: { secret: env://HOOKS_SIGNING } }
   - command: approve $digest
     as: robin
   - command: undo $run --restore

@@ -13,8 +13,15 @@ steps:
     as: robin
   - command: undo $run --restore
     as: kim
-    expect: { status: awaiting, writes: 0, lines: { env: { status: update, changes: [variable A, variable B, previous value] } } }
+    expect:
+      status: awaiting
+      writes: 0
+      lines: { env: { status: update, changes: [variable A, variable B, previous value] } }
   - edit: [{ vercel.set: { key: A, target: production, value: hotfix } }]
   - command: approve $digest
     as: robin
-    expect: { status: complete, notUndone: [~variable A], vercel: { A@production: hotfix, B@production: old }, writes: [PATCH /**/env/*, POST /**/deployments] }
+    expect:
+      status: complete
+      notUndone: [~variable A]
+      vercel: { A@production: hotfix, B@production: old }
+      writes: [PATCH /**/env/*, POST /**/deployments]

@@ -12,7 +12,12 @@ steps:
   - command: undo $run --restore
     as: kim
     chaos: [{ provider: vercel, on: PATCH /**, fail: { status: 400, message: canary-stripe-4a6c8e0b2d is invalid } }]
-    expect: { exit: 1, lines: { env: { status: destroy_failed, says: could not be restored }, db: skipped }, neon: [feat], writes: 1, notUndone: [~URL] }
+    expect:
+      exit: 1
+      lines: { env: { status: destroy_failed, says: could not be restored }, db: skipped }
+      neon: [feat]
+      writes: 1
+      notUndone: [~URL]
   - command: retry $run
     as: kim
     expect:

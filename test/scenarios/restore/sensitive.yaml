@@ -14,7 +14,12 @@ steps:
         - { id: env, adapter: vercel, op: env, sensitive: [URL], values: { URL: { from: db.connection_string } } }
         - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/, depends_on: [env] }
     chaos: [{ provider: clerk, on: POST /redirect_urls, fail: { status: 422, message: no } }]
-    expect: { status: failed, lines: { db: rolled_back, env: rolled_back }, vercel: { URL@preview/feat: canary-stripe-4a6c8e0b2d }, neon: [], notUndone: [] }
+    expect:
+      status: failed
+      lines: { db: rolled_back, env: rolled_back }
+      vercel: { URL@preview/feat: canary-stripe-4a6c8e0b2d }
+      neon: []
+      notUndone: []
   - *failure
   - push: true
     plan:

@@ -11,6 +11,11 @@ steps:
     expect: { clerk: [https://one.acme.example/, https://two.acme.example/] }
   - night: true
     on: one
-    expect: { kind: destroy, status: complete, clerk: [https://two.acme.example/], comment: "1 line removed", log: "clean-up finished" }
+    expect:
+      kind: destroy
+      status: complete
+      clerk: [https://two.acme.example/]
+      comment: "1 line removed"
+      log: "clean-up finished"
   - night: true
     expect: { clerk: [https://two.acme.example/], writes: 0 }

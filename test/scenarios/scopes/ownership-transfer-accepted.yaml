@@ -18,4 +18,8 @@ steps:
       writes: 0
   - minutes: 125
   - push: true
-    expect: { status: failed, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, vercel: { MODE@preview/feat: by-hand }, writes: 0 }
+    expect:
+      status: failed
+      lines: { env: { status: blocked, code: DRIFT_CHANGED } }
+      vercel: { MODE@preview/feat: by-hand }
+      writes: 0

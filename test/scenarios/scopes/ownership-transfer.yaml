@@ -10,6 +10,12 @@ steps:
   - command: plan
     expect: { exit: 0, scope: pr-1, lines: { cb: unchanged }, writes: 0 }
   - push: true
-    expect: { status: complete, scope: pr-1, lines: { cb: unchanged }, writes: 0, ledger: { cb: ["~lockkeeper"] }, managed: 1 }
+    expect:
+      status: complete
+      scope: pr-1
+      lines: { cb: unchanged }
+      writes: 0
+      ledger: { cb: ["~lockkeeper"] }
+      managed: 1
   - close: true
     expect: { kind: destroy, status: complete, clerk: [], writes: 1 }

@@ -27,6 +27,12 @@ steps:
       says: ["delete", "This plan requires approval"]
   - command: approve $digest
     as: robin
-    expect: { exit: 0, kind: prune, status: complete, lines: { old: destroyed }, clerk: [https://feat.acme.example/], managed: 1 }
+    expect:
+      exit: 0
+      kind: prune
+      status: complete
+      lines: { old: destroyed }
+      clerk: [https://feat.acme.example/]
+      managed: 1
   - command: receipt $run
     expect: { exit: 0, says: ["prune", "robin approved plan"] }

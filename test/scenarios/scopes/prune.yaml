@@ -10,17 +10,21 @@ steps:
       - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
   - command: prune
     expect:
-      {
-        exit: 0,
-        kind: prune,
-        status: complete,
-        drift: [{ kind: orphan, line: old }],
-        writes: 0,
-        says: ["Would remove 1 orphan", "`lockkeeper prune old --pr 1 --stack lockkeeper`"],
-      }
+      exit: 0
+      kind: prune
+      status: complete
+      drift: [{ kind: orphan, line: old }]
+      writes: 0
+      says: ["Would remove 1 orphan", "`lockkeeper prune old --pr 1 --stack lockkeeper`"]
   - command: prune cb
     expect: { exit: 2, code: USAGE, problem: { says: "`old`" }, writes: 0 }
   - command: prune --all old
     expect: { exit: 2, code: USAGE }
   - command: prune old
-    expect: { exit: 0, kind: prune, status: complete, lines: { old: destroyed }, clerk: [https://feat.acme.example/], managed: 1 }
+    expect:
+      exit: 0
+      kind: prune
+      status: complete
+      lines: { old: destroyed }
+      clerk: [https://feat.acme.example/]
+      managed: 1

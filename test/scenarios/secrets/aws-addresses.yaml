@@ -5,7 +5,9 @@ policy:
   environments:
     preview: { secrets: ["aws-sm://shop/*", "ssm:///lockkeeper/preview/*"] }
     production: { approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
-secrets: { "aws-sm://shop/db": '{"user":"shop","password":"pw_of_the_shop_database"}', "ssm:///lockkeeper/preview/FLAG": a-parameter-of-the-preview }
+secrets:
+  "aws-sm://shop/db": '{"user":"shop","password":"pw_of_the_shop_database"}'
+  "ssm:///lockkeeper/preview/FLAG": a-parameter-of-the-preview
 plan:
   - id: env
     adapter: vercel

@@ -7,5 +7,11 @@ steps:
   - open: feat
     expect: { status: complete }
   - close: true
-    chaos: [{ provider: vercel, on: DELETE /v9/projects/*/env/*, fail: { status: 400, message: "cannot remove sk_live_echoed_on_removal" } }]
-    expect: { status: failed, kind: destroy, lines: { env: { status: destroy_failed, code: DESTROY_FAILED, says: "cannot remove [REDACTED]" } } }
+    chaos:
+      - provider: vercel
+        on: DELETE /v9/projects/*/env/*
+        fail: { status: 400, message: "cannot remove sk_live_echoed_on_removal" }
+    expect:
+      status: failed
+      kind: destroy
+      lines: { env: { status: destroy_failed, code: DESTROY_FAILED, says: "cannot remove [REDACTED]" } }

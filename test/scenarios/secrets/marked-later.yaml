@@ -30,8 +30,11 @@ plan:
       outputs: { word: { path: /word, sensitive: true } }
       depends_on: [other]
 world:
-  - rest.add: { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: one, url: u, word: canary-found-8e1c4b7a60 } }
-  - rest.add: { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: two, url: v, note: see canary-found-8e1c4b7a60 here } }
+  - rest.add:
+      { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: one, url: u, word: canary-found-8e1c4b7a60 } }
+  - rest.add:
+      path: /api.hooks.example/v1/projects/shop/webhooks
+      body: { name: two, url: v, note: see canary-found-8e1c4b7a60 here }
 steps:
   - open: feat
     except: { writes: the early line's own result is written before anybody knows the mark }

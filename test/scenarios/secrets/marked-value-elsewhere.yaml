@@ -39,8 +39,11 @@ plan:
       outputs: { note: { path: /note } }
       depends_on: [between]
 world:
-  - rest.add: { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: one, url: u, word: canary-found-8e1c4b7a60 } }
-  - rest.add: { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: two, url: v, note: see canary-found-8e1c4b7a60 here } }
+  - rest.add:
+      { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: one, url: u, word: canary-found-8e1c4b7a60 } }
+  - rest.add:
+      path: /api.hooks.example/v1/projects/shop/webhooks
+      body: { name: two, url: v, note: see canary-found-8e1c4b7a60 here }
 steps:
   - open: feat
     except: { writes: a line's job knows the marks of the lines it needs; the others' are known when the run settles }

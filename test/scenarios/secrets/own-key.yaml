@@ -8,5 +8,9 @@ steps:
     expect: { status: failed, problem: { code: POLICY_DENIED, says: no policy can allow it }, requests: 0 }
   - push: true
     plan:
-      - { id: env, adapter: vercel, op: env, branch: feat, values: { A: { secret: "ssm:///lockkeeper/production/KEY" } } }
+      - id: env
+        adapter: vercel
+        op: env
+        branch: feat
+        values: { A: { secret: "ssm:///lockkeeper/production/KEY" } }
     expect: { status: failed, problem: { code: POLICY_DENIED, says: no policy can allow it }, requests: 0 }

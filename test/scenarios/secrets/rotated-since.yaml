@@ -2,7 +2,11 @@ name: A secret that was rotated is an ordinary update, and the plan says since w
 rules: [R1.31, R1.34, R1.106, R1.107]
 secrets: { STRIPE_KEY: sk_live_before_the_rotation }
 plan:
-  - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY }, APP_MODE: preview } }
+  - id: env
+    adapter: vercel
+    op: env
+    branch: feat
+    values: { STRIPE_KEY: { secret: env://STRIPE_KEY }, APP_MODE: preview }
 steps:
   - open: feat
     expect:

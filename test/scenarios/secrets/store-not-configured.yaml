@@ -6,7 +6,9 @@ plan:
 steps:
   - open: feat
     expect:
-      {
-        status: failed,
-        lines: { env: { status: blocked, code: SECRET_UNRESOLVED, says: ["not configured", "lockkeeper/preview/LOCKKEEPER_OP_CONNECT_HOST"] } },
-      }
+      status: failed
+      lines:
+        env:
+          status: blocked
+          code: SECRET_UNRESOLVED
+          says: ["not configured", "lockkeeper/preview/LOCKKEEPER_OP_CONNECT_HOST"]

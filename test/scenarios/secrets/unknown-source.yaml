@@ -4,4 +4,7 @@ plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: { secret: keychain://shop/key } } }
 steps:
   - open: feat
-    expect: { status: failed, problem: { code: PLAN_INVALID, says: ["keychain://", "env://NAME", "doppler://project/config/NAME"] }, requests: 0 }
+    expect:
+      status: failed
+      problem: { code: PLAN_INVALID, says: ["keychain://", "env://NAME", "doppler://project/config/NAME"] }
+      requests: 0

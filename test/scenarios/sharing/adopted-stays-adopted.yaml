@@ -15,4 +15,5 @@ steps:
     expect: { status: complete, writes: 0, vercel: { MODE@preview/shared: ours } }
   - close: true
     on: two
-    expect: { status: complete, vercel: { MODE@preview/shared: canary-theirs-8841 }, kept: ["~original value restored"] }
+    expect:
+      { status: complete, vercel: { MODE@preview/shared: canary-theirs-8841 }, kept: ["~original value restored"] }

@@ -11,10 +11,9 @@ steps:
     unheard: true
   - command: prune reports
     expect:
-      {
-        status: failed,
-        neon: [reports],
-        lines: { reports: { code: RESOURCE_IN_USE, says: [line reports of release.plan.yaml declares it, lockkeeper apply] } },
-      }
+      status: failed
+      neon: [reports]
+      lines:
+        reports: { code: RESOURCE_IN_USE, says: [line reports of release.plan.yaml declares it, lockkeeper apply] }
   - command: apply
     expect: { status: complete, writes: 0, drift: [] }

@@ -6,7 +6,11 @@ steps:
   - open: one
     expect: { status: complete, managed: 1 }
   - open: two
-    expect: { status: complete, managed: 0, writes: 0, lines: { reports: { status: unchanged, notes: { uses: "~owned by pr-1 (preview)" } } } }
+    expect:
+      status: complete
+      managed: 0
+      writes: 0
+      lines: { reports: { status: unchanged, notes: { uses: "~owned by pr-1 (preview)" } } }
   - open: three
   - close: true
     on: one

@@ -4,13 +4,11 @@ policy:
   version: 1
   events: { push: [staging] }
   environments:
-    {
-      staging:
-        {
-          protected: true,
-          approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }],
-        },
-    }
+    staging:
+      protected: true
+      approvers:
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
 plan: &one
   version: 1
   environments: [preview, staging]

@@ -14,7 +14,8 @@ steps:
   - command: approve $digest
     on: main
     as: robin
-    expect: { status: complete, lines: { reports: applied }, ledger: { reports: ["~lockkeeper"], vars: ["~REPORTS_URL"] } }
+    expect:
+      { status: complete, lines: { reports: applied }, ledger: { reports: ["~lockkeeper"], vars: ["~REPORTS_URL"] } }
   - close: true
     on: draft
     expect: { kind: destroy, status: complete, neon: [reports], kept: ["~owned by main (production)"] }

@@ -11,7 +11,10 @@ steps:
   - command: destroy --env production
     on: main
     as: robin
-    expect: { status: awaiting, lines: { reports: { status: delete, changes: still used by pr-1 (preview) } }, says: still used by pr-1 }
+    expect:
+      status: awaiting
+      lines: { reports: { status: delete, changes: still used by pr-1 (preview) } }
+      says: still used by pr-1
   - open: two
   - command: approve $digest
     on: main

@@ -13,7 +13,8 @@ steps:
     plan:
       - { id: reports, adapter: neon, op: branch, name: reports }
       - { id: vars, adapter: vercel, op: env, branch: shared, values: { MODE: two } }
-    expect: { status: complete, lines: { vars: { status: applied, notes: { affects: "~also used by pr-2 (preview)" } } } }
+    expect:
+      { status: complete, lines: { vars: { status: applied, notes: { affects: "~also used by pr-2 (preview)" } } } }
   - close: true
     on: two
   - command: recreate reports

@@ -11,7 +11,11 @@ steps:
   - command: plan
     expect: { exit: 0, drift: [], lines: { a: update, b: update } }
   - command: apply
-    expect: { status: complete, drift: [], managed: 3, vercel: { A@preview/feat: two, B@preview/feat: one, C@preview/feat: two } }
+    expect:
+      status: complete
+      drift: []
+      managed: 3
+      vercel: { A@preview/feat: two, B@preview/feat: one, C@preview/feat: two }
   - command: prune a
     expect: { code: USAGE, writes: 0 }
   - close: true

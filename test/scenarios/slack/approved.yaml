@@ -11,12 +11,18 @@ policy:
 plan: [{ id: db, adapter: neon, op: branch, name: "${ctx.env}" }]
 steps:
   - main: true
-    expect: { status: awaiting, cards: 1, card: ["Approval required in production", "create 1", Approve, Reject], writes: 0 }
+    expect:
+      { status: awaiting, cards: 1, card: ["Approval required in production", "create 1", Approve, Reject], writes: 0 }
   - click: Approve
     as: stranger
     expect: { http: 200, told: "slack: U0STRANGER", cards: 1, card: Approve, writes: 0 }
   - click: Approve
     as: robin
-    expect: { status: complete, neon: [production], told: Your approval of plan, cards: 1, card: ["1 line applied", robin approved plan, "!Reject"] }
+    expect:
+      status: complete
+      neon: [production]
+      told: Your approval of plan
+      cards: 1
+      card: ["1 line applied", robin approved plan, "!Reject"]
   - clickAgain: true
     expect: { http: 200, writes: 0, neon: [production], cards: 1 }

@@ -23,7 +23,12 @@ steps:
   - edit: [{ clerk.delete: { url: https://one.acme.example/ } }]
   - click: Approve
     as: robin
-    expect: { status: awaiting, stops: [{ cause: drift, differs: true }], cards: 2, card: [Approve, "is out of date"], replies: "<@U0000ROBIN>" }
+    expect:
+      status: awaiting
+      stops: [{ cause: drift, differs: true }]
+      cards: 2
+      card: [Approve, "is out of date"]
+      replies: "<@U0000ROBIN>"
   - click: Approve
     as: alex
     expect: { status: complete, clerk: [https://one.acme.example/, https://three.acme.example/], card: "!Reject" }

@@ -1,6 +1,9 @@
 name: A tool that reports unapproved changes causes a warning, although the line is applied
 rules: [R4.1]
-policy: { version: 1, environments: { production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } } }
+policy:
+  version: 1
+  environments:
+    { production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }
 steps:

@@ -12,15 +12,24 @@ plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1", b: "2" } }
 steps:
   - main: true
-    expect: { status: awaiting, rows: { production/net: "pending, asking" }, dashboard: ["**Apply** 2 pending changes · applies the whole stack"] }
+    expect:
+      status: awaiting
+      rows: { production/net: "pending, asking" }
+      dashboard: ["**Apply** 2 pending changes · applies the whole stack"]
   - checkbox: { box: apply, environment: production, line: net }
     as: robin
-    expect: { kind: apply, status: complete, lines: { net: applied }, rows: { production/net: in-sync }, dashboardRequests: [apply done] }
+    expect:
+      kind: apply
+      status: complete
+      lines: { net: applied }
+      rows: { production/net: in-sync }
+      dashboardRequests: [apply done]
   - stack: { live: { a: by hand } }
   - main: true
     plan:
       - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1", b: "3" } }
-    expect: { status: awaiting, rows: { production/net: "pending, asking" }, dashboard: ["**Apply** 2 pending changes"] }
+    expect:
+      { status: awaiting, rows: { production/net: "pending, asking" }, dashboard: ["**Apply** 2 pending changes"] }
   - checkbox: { box: apply, environment: production, line: net }
     as: robin
     expect: { status: complete, lines: { net: applied }, rows: { production/net: in-sync } }

@@ -16,7 +16,10 @@ steps:
     expect:
       kind: drift
       status: complete
-      findings: { net: { looked: "yes", news: 1, drifted: { infra/net/thing.a: changed }, pending: [] }, repair: [env], apply: null }
+      findings:
+        net: { looked: "yes", news: 1, drifted: { infra/net/thing.a: changed }, pending: [] }
+        repair: [env]
+        apply: null
       found: { net: { drifted: [infra/net/thing.a], told: 1 }, env: { told: 1 } }
       rows: { preview: drift, preview/net: drift }
       dashboard: ["**stack `net` of `main` in `preview`**", "**Repair** 1 drifted resource in the stack", "!by hand"]

@@ -10,9 +10,18 @@ steps:
   - main: true
   - stack: { lock: { who: ada@desk, since: "2026-01-01T00:00:00Z" }, live: { a: by hand } }
   - tick: 60
-    expect: { kind: drift, status: complete, findings: { net: { looked: "yes", drifted: { infra/net/thing.a: changed } } }, rows: { preview/net: drift } }
+    expect:
+      kind: drift
+      status: complete
+      findings: { net: { looked: "yes", drifted: { infra/net/thing.a: changed } } }
+      rows: { preview/net: drift }
   - checkbox: { box: repair, line: net }
     expect: { kind: drift, rows: { preview/net: drift }, dashboardRequests: [repair refused] }
   - stack: { lock: null }
   - checkbox: { box: repair, line: net }
-    expect: { kind: apply, status: complete, lines: { net: applied }, rows: { preview/net: in-sync }, dashboardRequests: [repair refused, repair done] }
+    expect:
+      kind: apply
+      status: complete
+      lines: { net: applied }
+      rows: { preview/net: in-sync }
+      dashboardRequests: [repair refused, repair done]

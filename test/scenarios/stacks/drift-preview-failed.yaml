@@ -14,7 +14,16 @@ steps:
     expect: { kind: drift, rows: { preview/net: drift } }
   - stack: { failsPlan: plan-failed }
   - tick: 60
-    expect: { kind: drift, status: failed, findings: { net: { looked: failed } }, rows: { preview: in-sync, preview/net: preview-failed } }
+    expect:
+      kind: drift
+      status: failed
+      findings: { net: { looked: failed } }
+      rows: { preview: in-sync, preview/net: preview-failed }
   - stack: { failsPlan: null }
   - tick: 60
-    expect: { kind: drift, status: complete, findings: { net: { looked: "yes", news: 0 } }, rows: { preview/net: drift }, notices: [] }
+    expect:
+      kind: drift
+      status: complete
+      findings: { net: { looked: "yes", news: 0 } }
+      rows: { preview/net: drift }
+      notices: []

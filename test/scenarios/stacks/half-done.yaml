@@ -1,10 +1,10 @@
 name: A partial stack apply fails the line, reports its progress and is not rolled back
 rules: [R1.57, I2]
 policy:
-  {
-    version: 1,
-    environments: { preview: { stacks: {} }, production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } },
-  }
+  version: 1
+  environments:
+    preview: { stacks: {} }
+    production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1", b: "2" } }
 steps:

@@ -1,6 +1,9 @@
 name: A production preview runs tools only if the policy allows it, with the plan role and no secrets
 rules: [R1.31, I1, I4]
-policy: { version: 1, events: { pull_request: [] }, environments: { production: { stacks: { secrets: { STATE_PASSWORD: "env://STATE" } } } } }
+policy:
+  version: 1
+  events: { pull_request: [] }
+  environments: { production: { stacks: { secrets: { STATE_PASSWORD: "env://STATE" } } } }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }
 steps:
@@ -10,7 +13,13 @@ steps:
       version: 1
       events: { pull_request: [] }
       environments:
-        production: { plan_on_pull_request: true, stacks: { secrets: { STATE_PASSWORD: "env://STATE" }, apply_role: "arn:aws:iam::111122223333:role/nobody" } }
+        production:
+          plan_on_pull_request: true
+          stacks: { secrets: { STATE_PASSWORD: "env://STATE" }, apply_role: "arn:aws:iam::111122223333:role/nobody" }
   - push: true
     on: feat
-    expect: { runs: [complete], kind: plan, lines: { net: create }, check: { conclusion: success, title: "Plan: 1 to create" } }
+    expect:
+      runs: [complete]
+      kind: plan
+      lines: { net: create }
+      check: { conclusion: success, title: "Plan: 1 to create" }

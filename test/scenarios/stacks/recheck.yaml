@@ -1,6 +1,10 @@
 name: A recheck detects a changed value under the same action and requests a new approval
 rules: [R4.4, R4.10, R4.13]
-policy: { version: 1, environments: { production: { stacks: {}, recheck: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } } }
+policy:
+  version: 1
+  environments:
+    production:
+      { stacks: {}, recheck: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }
 steps:

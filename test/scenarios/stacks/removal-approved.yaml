@@ -1,11 +1,11 @@
 name: Removing a protected stack applies exactly the approved destroy plan
 rules: [R1.66, I7, I8]
 policy:
-  {
-    version: 1,
-    environments:
-      { preview: { stacks: {} }, production: { stacks: {}, allow_self: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } },
-  }
+  version: 1
+  environments:
+    preview: { stacks: {} }
+    production:
+      { stacks: {}, allow_self: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1", b: "2" } }
 steps:

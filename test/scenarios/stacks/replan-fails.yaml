@@ -1,10 +1,10 @@
 name: If replanning fails after a state change, the stop is recorded and the run fails with the tool's error
 rules: [R4.7, R4.20, R4.21]
 policy:
-  {
-    version: 1,
-    environments: { preview: { stacks: {} }, production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } },
-  }
+  version: 1
+  environments:
+    preview: { stacks: {} }
+    production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }
 steps:

@@ -2,7 +2,9 @@ name: An approved run that resumes neither reapplies its saved plan nor requests
 rules: [I12, P2, P7]
 policy:
   version: 1
-  environments: { production: { stacks: {}, allow_self: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } }
+  environments:
+    production:
+      { stacks: {}, allow_self: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" }, outputs: [a] }
   - { id: alone, adapter: terraform, op: root, path: infra/alone, variables: { b: "2" } }

@@ -1,16 +1,13 @@
 name: A stack's secrets reach only its tool and are never stored in plaintext
 rules: [I1, R1.31]
 policy:
-  {
-    version: 1,
-    environments:
-      {
-        preview:
-          {
-            stacks: { env: { TF_LOG: "off" }, secrets: { STATE_PASSWORD: "env://STATE" }, apply_role: "arn:aws:iam::111122223333:role/lockkeeper-stack-apply" },
-          },
-      },
-  }
+  version: 1
+  environments:
+    preview:
+      stacks:
+        env: { TF_LOG: "off" }
+        secrets: { STATE_PASSWORD: "env://STATE" }
+        apply_role: "arn:aws:iam::111122223333:role/lockkeeper-stack-apply"
 secrets: { STATE: canary-of-the-state-42, DB: canary-of-a-variable-43 }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: { secret: "env://DB" } }, outputs: [a] }

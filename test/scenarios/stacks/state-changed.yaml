@@ -1,10 +1,10 @@
 name: A state change after approval needs a new approval, even for an identical plan
 rules: [R4.3, R4.6, R4.8, R4.11, R4.17]
 policy:
-  {
-    version: 1,
-    environments: { preview: { stacks: {} }, production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } },
-  }
+  version: 1
+  environments:
+    preview: { stacks: {} }
+    production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }
 steps:

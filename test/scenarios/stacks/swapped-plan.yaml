@@ -1,10 +1,10 @@
 name: A saved plan that was swapped in the bucket is not applied
 rules: [R4.2, I7]
 policy:
-  {
-    version: 1,
-    environments: { preview: { stacks: {} }, production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } },
-  }
+  version: 1
+  environments:
+    preview: { stacks: {} }
+    production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }
 steps:

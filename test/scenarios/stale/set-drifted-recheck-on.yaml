@@ -5,7 +5,9 @@ policy:
   environments:
     production:
       recheck: true
-      approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
+      approvers:
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: one } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://one.acme.example/, depends_on: [env] }

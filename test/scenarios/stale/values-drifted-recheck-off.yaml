@@ -5,7 +5,9 @@ policy:
   environments:
     production:
       recheck: false
-      approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
+      approvers:
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
+        - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
 world: [{ vercel.add: { key: APP_MODE, target: production, value: by hand } }]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: ours } }

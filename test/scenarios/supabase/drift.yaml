@@ -6,7 +6,11 @@ plan:
   providers: { supabase: { project: abcdefghijklmnopqrst } }
   changes:
     - { id: db, adapter: supabase, op: branch, name: feat }
-    - { id: login, adapter: supabase, op: auth_redirect, project: { from: db.project_ref }, url: https://feat.example/** }
+    - id: login
+      adapter: supabase
+      op: auth_redirect
+      project: { from: db.project_ref }
+      url: https://feat.example/**
 steps:
   - open: feat
   - edit: [{ supabase.delete: { branch: feat } }]

@@ -12,7 +12,9 @@ steps:
     expect: { status: complete, warnings: [] }
   - edit: [{ supabase.update: { branch: feat, paused: true } }]
   - command: plan
-    expect: { warnings: [{ code: RESOURCE_NOT_READY, says: paused }], lines: { env: { code: OUTPUT_UNAVAILABLE, says: paused } } }
+    expect:
+      warnings: [{ code: RESOURCE_NOT_READY, says: paused }]
+      lines: { env: { code: OUTPUT_UNAVAILABLE, says: paused } }
   - push: true
     expect: { status: failed, writes: 0, lines: { db: unchanged, env: { code: OUTPUT_UNAVAILABLE, says: paused } } }
   - edit: [{ supabase.update: { branch: feat, paused: false } }]

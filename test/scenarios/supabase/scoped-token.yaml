@@ -10,4 +10,7 @@ plan:
 settings: { supabase: { scopedToken: true } }
 steps:
   - open: feat
-    expect: { status: failed, lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE, says: "403" } }, comment: classic token }
+    expect:
+      status: failed
+      lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE, says: "403" } }
+      comment: classic token

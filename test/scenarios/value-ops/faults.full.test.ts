@@ -16,17 +16,22 @@ describe.each(valueOps)('$name', (op) => {
     { write: 'destroy', before: [opened], step: closed, after: [], stored: [] },
   ];
 
-  it.each(cases)('$write survives a crash after every provider request (P4)', async ({ before, step, after, stored }) => {
-    let call = 0;
-    const sweep = async (): Promise<never> => {
-      for (; ; call += 1) {
-        const fault = { of: 'provider.fetch', is: 'after', line: 'it', after: call };
-        expect(op.stored(await play(op, [...before, { ...step, fault }, ...after])), `request ${call}`).toEqual(stored);
-      }
-    };
-    await expect(sweep()).rejects.toThrow('never triggered');
-    expect(call).toBeGreaterThan(2);
-  });
+  it.each(cases)(
+    '$write survives a crash after every provider request (P4)',
+    async ({ before, step, after, stored }) => {
+      let call = 0;
+      const sweep = async (): Promise<never> => {
+        for (; ; call += 1) {
+          const fault = { of: 'provider.fetch', is: 'after', line: 'it', after: call };
+          expect(op.stored(await play(op, [...before, { ...step, fault }, ...after])), `request ${call}`).toEqual(
+            stored,
+          );
+        }
+      };
+      await expect(sweep()).rejects.toThrow('never triggered');
+      expect(call).toBeGreaterThan(2);
+    },
+  );
 
   const on = ['POST /accounts/**', 'PATCH /accounts/**', 'DELETE /accounts/**', 'PATCH /flags/**'];
 
@@ -40,12 +45,21 @@ describe.each(valueOps)('$name', (op) => {
   });
 
   it('is restored after an update whose response is unreadable', async () => {
-    const update = { push: true, plan: planOf(op.line(1)), chaos: [{ on, nonsense: 'html' }], expect: { status: 'failed' } };
+    const update = {
+      push: true,
+      plan: planOf(op.line(1)),
+      chaos: [{ on, nonsense: 'html' }],
+      expect: { status: 'failed' },
+    };
     expect(op.stored(await play(op, [opened, update]))).toEqual([0]);
   });
 
   it('masks secrets that an error response quotes (I1)', async () => {
     const chaos = [{ on, fail: { status: 400, message: 'bad token canary-login-6b8d0f2a4c' } }];
-    expect(op.stored(await play(op, [{ open: 'feat', chaos, expect: { lines: { it: { says: ['bad token', '!canary'] } } } }]))).toEqual([]);
+    expect(
+      op.stored(
+        await play(op, [{ open: 'feat', chaos, expect: { lines: { it: { says: ['bad token', '!canary'] } } } }]),
+      ),
+    ).toEqual([]);
   });
 });

@@ -30,16 +30,29 @@ const netlifyOp = (secret: boolean): ValueOp => ({
   name: secret ? 'a Netlify secret' : 'a Netlify variable',
   world: secret ? [{ 'netlify.set': { key: 'URL', value: null, secret } }] : [],
   line: (value) => ({ id: 'it', adapter: 'netlify', op: 'env', values: { URL: references[value] } }),
-  set: (value) => ({ 'netlify.set': { key: 'URL', branch: 'feat', value: value === null ? null : canaries[value], secret } }),
-  stored: ({ netlify }) => netlify.sites.flatMap(({ variables }) => variables.flatMap(({ values }) => values.map(({ value }) => canaries.indexOf(value)))),
+  set: (value) => ({
+    'netlify.set': { key: 'URL', branch: 'feat', value: value === null ? null : canaries[value], secret },
+  }),
+  stored: ({ netlify }) =>
+    netlify.sites.flatMap(({ variables }) =>
+      variables.flatMap(({ values }) => values.map(({ value }) => canaries.indexOf(value))),
+    ),
 });
 
 const pagesOp = (secret: boolean): ValueOp => ({
   name: secret ? 'a Pages secret' : 'a Pages variable',
   world: [],
-  line: (value) => ({ id: 'it', adapter: 'cloudflare', op: 'pages_env', [secret ? 'secrets' : 'vars']: { URL: references[value] } }),
+  line: (value) => ({
+    id: 'it',
+    adapter: 'cloudflare',
+    op: 'pages_env',
+    [secret ? 'secrets' : 'vars']: { URL: references[value] },
+  }),
   set: (value) => ({ 'cloudflare.set': { key: 'URL', value: value === null ? null : canaries[value], secret } }),
-  stored: ({ cloudflare }) => cloudflare.projects.flatMap(({ configs }) => Object.values(configs.preview.env_vars).map(({ value }) => canaries.indexOf(value))),
+  stored: ({ cloudflare }) =>
+    cloudflare.projects.flatMap(({ configs }) =>
+      Object.values(configs.preview.env_vars).map(({ value }) => canaries.indexOf(value)),
+    ),
 });
 
 export const netlifyVariable = netlifyOp(false);
@@ -49,9 +62,18 @@ export const pagesSecret = pagesOp(true);
 export const flagTarget: ValueOp = {
   name: 'a LaunchDarkly target',
   world: [{ 'launchdarkly.flag': { flag: 'theme', variations: variations.map((value) => ({ value })) } }],
-  line: (value) => ({ id: 'it', adapter: 'launchdarkly', op: 'flag_target', flag: 'theme', variation: variations[value] }),
+  line: (value) => ({
+    id: 'it',
+    adapter: 'launchdarkly',
+    op: 'flag_target',
+    flag: 'theme',
+    variation: variations[value],
+  }),
   set: (variation) => ({ 'launchdarkly.target': { flag: 'theme', key: 'pr-1', variation } }),
-  stored: ({ launchdarkly }) => launchdarkly.flags.flatMap(({ environments }) => environments['test']?.targets.map(({ variation }) => variation) ?? []),
+  stored: ({ launchdarkly }) =>
+    launchdarkly.flags.flatMap(
+      ({ environments }) => environments['test']?.targets.map(({ variation }) => variation) ?? [],
+    ),
 };
 export const valueOps = [netlifyVariable, netlifySecret, pagesVariable, pagesSecret, flagTarget];
 
@@ -74,7 +96,10 @@ export function usePlayer(): (op: ValueOp, steps: readonly object[], more?: obje
   });
   afterAll(() => cloud.stop());
   return async ({ name, world, line }, steps, more) => {
-    await play(cloud, scenarioSchema.parse({ name, rules: ['I1'], secrets, world, plan: planOf(line(0)), steps, ...more }));
+    await play(
+      cloud,
+      scenarioSchema.parse({ name, rules: ['I1'], secrets, world, plan: planOf(line(0)), steps, ...more }),
+    );
     return cloud.sim.state();
   };
 }

@@ -2,7 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { Params } from '../../../shared/model/config/plan.ts';
-import { closed, failingLine, flagTarget, netlifySecret, netlifyVariable, opened, pagesSecret, pagesVariable, planOf, usePlayer, valueOps } from './fixture.ts';
+import {
+  closed,
+  failingLine,
+  flagTarget,
+  netlifySecret,
+  netlifyVariable,
+  opened,
+  pagesSecret,
+  pagesVariable,
+  planOf,
+  usePlayer,
+  valueOps,
+} from './fixture.ts';
 
 const play = usePlayer();
 
@@ -53,7 +65,11 @@ describe.each([netlifyVariable, pagesVariable, flagTarget])('$name', (op) => {
 });
 
 it.each([netlifySecret, pagesSecret])('$name that was adopted is reported as not restored', async (op) => {
-  expect(op.stored(await play(op, [{ edit: [op.set(2)] }, ...adoption, { close: true, expect: { runLog: 'could not be read' } }]))).toEqual([0]);
+  expect(
+    op.stored(
+      await play(op, [{ edit: [op.set(2)] }, ...adoption, { close: true, expect: { runLog: 'could not be read' } }]),
+    ),
+  ).toEqual([0]);
 });
 
 it.each([
@@ -62,6 +78,7 @@ it.each([
   { adapter: 'launchdarkly', op: 'flag_target', one: { flag: 'theme' }, other: { flag: 'theme', key: 'pr-8' } },
 ])('$adapter lines that edit the same object take the same parent lock', ({ adapter, op, one, other }) => {
   const found = registry.find(adapter, op);
-  const lockOf = (params: object) => found?.lockOn?.(resolve(found.defaults(params as Params, context)), { provider: {}, identity: {}, context });
+  const lockOf = (params: object) =>
+    found?.lockOn?.(resolve(found.defaults(params as Params, context)), { provider: {}, identity: {}, context });
   expect([lockOf(one), lockOf(other)]).toEqual([expect.any(String), lockOf(one)]);
 });

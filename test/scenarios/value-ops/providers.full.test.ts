@@ -1,10 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { closed, flagTarget, netlifySecret, netlifyVariable, opened, pagesSecret, pagesVariable, planOf, usePlayer } from './fixture.ts';
+import {
+  closed,
+  flagTarget,
+  netlifySecret,
+  netlifyVariable,
+  opened,
+  pagesSecret,
+  pagesVariable,
+  planOf,
+  usePlayer,
+} from './fixture.ts';
 
 const play = usePlayer();
 /** For cases whose steps hold all the expectations. */
 const check = async (...given: Parameters<typeof play>): Promise<void> => void (await play(...given));
-const refused = (code: string, says: string): object => ({ open: 'feat', expect: { lines: { it: { code, says } }, writes: 0 } });
+const refused = (code: string, says: string): object => ({
+  open: 'feat',
+  expect: { lines: { it: { code, says } }, writes: 0 },
+});
 
 it.each([netlifyVariable, pagesSecret])('$name reaches production only after approval', (op) =>
   check(op, [
@@ -30,11 +43,16 @@ describe('netlify.env', () => {
 
   it('deletes an emptied variable unless it is marked secret', async () => {
     expect((await play(op, [opened, closed])).netlify.sites[0]?.variables).toEqual([]);
-    expect((await play(netlifySecret, [opened, closed])).netlify.sites[0]?.variables).toMatchObject([{ secret: true, values: [] }]);
+    expect((await play(netlifySecret, [opened, closed])).netlify.sites[0]?.variables).toMatchObject([
+      { secret: true, values: [] },
+    ]);
   });
 
   it('refuses a variable that has one value for all contexts', () =>
-    check(op, [{ edit: [{ 'netlify.set': { key: 'URL', context: 'all', value: 'x' } }] }, refused('PROVIDER_CONFLICT', 'all deploy contexts')]));
+    check(op, [
+      { edit: [{ 'netlify.set': { key: 'URL', context: 'all', value: 'x' } }] },
+      refused('PROVIDER_CONFLICT', 'all deploy contexts'),
+    ]));
 
   it.each(['main', 'ma*'])('refuses branch %s, which would reach production', (branch) =>
     check(op, [refused('PARAM_INVALID', 'production branch')], { plan: planOf({ ...op.line(0), branch }) }),
@@ -45,9 +63,17 @@ describe('netlify.env', () => {
     ['error', { codes: ['EXTERNAL_FAILED'], clerk: [] }],
     ['skipped', { codes: ['BUILD_SKIPPED'], clerk: [] }],
   ])('resumes a waiting line when the deploy is %s', (outcome, expected) =>
-    check(op, [{ open: 'feat', expect: { lines: { cb: 'waiting' } } }, { edit: [{ 'netlify.finish': { outcome } }] }, { tick: 15, expect: expected }], {
-      plan,
-    }),
+    check(
+      op,
+      [
+        { open: 'feat', expect: { lines: { cb: 'waiting' } } },
+        { edit: [{ 'netlify.finish': { outcome } }] },
+        { tick: 15, expect: expected },
+      ],
+      {
+        plan,
+      },
+    ),
   );
 
   it('names the ignore command that cancels a rebuild, and the ways around it', () =>
@@ -65,8 +91,18 @@ describe('netlify.env', () => {
   it('rebuilds its own Deploy Preview once after a write, even if the response is lost (P8)', async () => {
     const { netlify } = await play(op, [
       opened,
-      { edit: [{ 'netlify.push': { branch: 'feat', sha: 'of-a-fork', review: 99 } }, { 'netlify.finish': {} }, op.set(null)] },
-      { command: 'apply', chaos: [{ on: 'POST /sites/*/builds', drop: true }], expect: { status: 'complete', writes: 2 } },
+      {
+        edit: [
+          { 'netlify.push': { branch: 'feat', sha: 'of-a-fork', review: 99 } },
+          { 'netlify.finish': {} },
+          op.set(null),
+        ],
+      },
+      {
+        command: 'apply',
+        chaos: [{ on: 'POST /sites/*/builds', drop: true }],
+        expect: { status: 'complete', writes: 2 },
+      },
     ]);
     const [rebuilt, , first] = netlify.sites[0]?.deploys ?? [];
     expect(rebuilt).toMatchObject({ review: 1, sha: first?.sha, title: expect.stringContaining('Lockkeeper') });
@@ -80,7 +116,11 @@ describe('cloudflare.pages_env', () => {
     check(op, [
       opened,
       { open: 'same', expect: { status: 'complete', writes: 0 } },
-      { open: 'other', plan: planOf(op.line(1)), expect: { lines: { it: { code: 'OWNED_BY_OTHER_SCOPE' } }, writes: 0 } },
+      {
+        open: 'other',
+        plan: planOf(op.line(1)),
+        expect: { lines: { it: { code: 'OWNED_BY_OTHER_SCOPE' } }, writes: 0 },
+      },
     ]));
 
   it('keeps a shared variable until the last pull request that uses it closes', async () => {
@@ -98,15 +138,30 @@ describe('cloudflare.pages_env', () => {
     }));
 
   it('replaces an invisible edit with rewrite_secrets', async () => {
-    const rewrite = { push: true, plan: planOf({ ...op.line(0), rewrite_secrets: true }), except: { again: 'it writes on every apply' } };
-    expect(op.stored(await play(op, [opened, { edit: [op.set(2)] }, { push: true, expect: { writes: 0 } }, rewrite]))).toEqual([0]);
+    const rewrite = {
+      push: true,
+      plan: planOf({ ...op.line(0), rewrite_secrets: true }),
+      except: { again: 'it writes on every apply' },
+    };
+    expect(
+      op.stored(await play(op, [opened, { edit: [op.set(2)] }, { push: true, expect: { writes: 0 } }, rewrite])),
+    ).toEqual([0]);
   });
 
   it('converts between types, and preserves other secrets and the Wrangler hash', async () => {
     const { cloudflare } = await play(op, [
-      { edit: [{ 'cloudflare.set': { key: 'OTHER', value: 'theirs', secret: true } }, { 'cloudflare.wrangler': { hash: 'abc' } }] },
+      {
+        edit: [
+          { 'cloudflare.set': { key: 'OTHER', value: 'theirs', secret: true } },
+          { 'cloudflare.wrangler': { hash: 'abc' } },
+        ],
+      },
       opened,
-      { push: true, plan: planOf(pagesVariable.line(0)), expect: { writes: 1, lines: { it: { notes: { wrangler: '*' } } } } },
+      {
+        push: true,
+        plan: planOf(pagesVariable.line(0)),
+        expect: { writes: 1, lines: { it: { notes: { wrangler: '*' } } } },
+      },
       { push: true, plan: planOf(op.line(0)), expect: { writes: 1 } },
     ]);
     expect(cloudflare.projects[0]?.configs.preview).toMatchObject({
@@ -126,11 +181,21 @@ describe('launchdarkly.flag_target', () => {
   it('needs approval to write a production environment from a pull request (R1.27)', () =>
     check(op, [
       { open: 'feat', plan: planIn('production', op.line(0)), expect: { status: 'awaiting', writes: 0 } },
-      { command: 'approve $digest', as: 'robin', expect: { status: 'complete', writes: 1, lines: { it: { notes: { flag: '~is off' } } } } },
+      {
+        command: 'approve $digest',
+        as: 'robin',
+        expect: { status: 'complete', writes: 1, lines: { it: { notes: { flag: '~is off' } } } },
+      },
     ]));
 
   it('needs one approval for a move and the line that uses its output', () => {
-    const user = { id: 'next', adapter: 'launchdarkly', op: 'flag_target', flag: 'new-checkout', key: { from: 'it.variation_id' } };
+    const user = {
+      id: 'next',
+      adapter: 'launchdarkly',
+      op: 'flag_target',
+      flag: 'new-checkout',
+      key: { from: 'it.variation_id' },
+    };
     const approve = { command: 'approve $digest', as: 'robin', expect: { status: 'complete', questions: 1 } };
     return check(
       op,
@@ -141,7 +206,8 @@ describe('launchdarkly.flag_target', () => {
   it('refuses a critical environment that the plan does not call production', () =>
     check(op, [refused('POLICY_DENIED', 'production: true')], { settings: { launchdarkly: { critical: ['test'] } } }));
 
-  it('names an unknown environment', () => check(op, [refused('PROVIDER_NOT_FOUND', 'no environment qa')], { plan: planIn('qa', op.line(0)) }));
+  it('names an unknown environment', () =>
+    check(op, [refused('PROVIDER_NOT_FOUND', 'no environment qa')], { plan: planIn('qa', op.line(0)) }));
 
   it('explains an approval that LaunchDarkly requires', () =>
     check(op, [{ open: 'feat', expect: { lines: { it: { code: 'PROVIDER_INVALID', says: 'requires approvals' } } } }], {

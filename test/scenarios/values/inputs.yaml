@@ -6,7 +6,11 @@ plan:
     adapter: vercel
     op: env
     branch: feat
-    values: { MODE: preview, URL: { from: db.connection_string }, HOST: "https://${lines.db.host}/x", KEY: { secret: env://STRIPE_KEY } }
+    values:
+      MODE: preview
+      URL: { from: db.connection_string }
+      HOST: "https://${lines.db.host}/x"
+      KEY: { secret: env://STRIPE_KEY }
   - { id: cb, adapter: clerk, op: redirect_allow, url: "${lines.env.preview_url}/callback" }
 secrets: { STRIPE_KEY: sk_live_never_shown_1 }
 steps:
@@ -23,10 +27,21 @@ steps:
               branch: { state: literal, value: feat }
               values.MODE: { state: literal, value: preview }
               values.URL: { state: resolved, value: null, ref: db.connection_string, dependsOn: [db], sensitive: true }
-              values.HOST: { state: resolved, value: "~https://", ref: "https://${lines.db.host}/x", dependsOn: [db], sensitive: false }
+              values.HOST:
+                state: resolved
+                value: "~https://"
+                ref: "https://${lines.db.host}/x"
+                dependsOn: [db]
+                sensitive: false
               values.KEY: { state: secret, value: null, ref: env://STRIPE_KEY, sensitive: true }
         cb:
           status: pending
           waitingOn: env
           report:
-            inputs: { url: { state: pending, value: null, ref: "${lines.env.preview_url}/callback", dependsOn: [env], sensitive: false } }
+            inputs:
+              url:
+                state: pending
+                value: null
+                ref: "${lines.env.preview_url}/callback"
+                dependsOn: [env]
+                sensitive: false

@@ -20,14 +20,20 @@ plan:
       read: { path: "/keys/{id}" }
       create: { method: POST, path: /keys }
       outputs: { secret: { path: /token, sensitive: true, once: true } }
-    - { id: env, adapter: vercel, op: env, branch: feat, values: { HOOKS: { from: key.secret }, URL: "https://${lines.key.secret}@api.hooks.example" } }
+    - id: env
+      adapter: vercel
+      op: env
+      branch: feat
+      values: { HOOKS: { from: key.secret }, URL: "https://${lines.key.secret}@api.hooks.example" }
 world:
   - rest.add: { path: /api.hooks.example/v1/keys, body: { name: pr-1 } }
 steps:
   - open: feat
     expect:
-      {
-        status: failed,
-        lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE, says: ["secret store", "was created: the variable does not exist for preview"] } },
-        writes: 0,
-      }
+      status: failed
+      lines:
+        env:
+          status: blocked
+          code: OUTPUT_UNAVAILABLE
+          says: ["secret store", "was created: the variable does not exist for preview"]
+      writes: 0

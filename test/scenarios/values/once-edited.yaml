@@ -4,7 +4,9 @@ policy:
   version: 1
   environments:
     preview: { http_hosts: [api.hooks.example, api.login.example] }
-    production: { http_hosts: [api.hooks.example, api.login.example], approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }] }
+    production:
+      http_hosts: [api.hooks.example, api.login.example]
+      approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }]
 settings: { rest: { once: [token] } }
 plan:
   version: 1
@@ -20,7 +22,11 @@ plan:
       read: { path: "/keys/{id}" }
       create: { method: POST, path: /keys }
       outputs: { secret: { path: /token, sensitive: true, once: true } }
-    - { id: env, adapter: vercel, op: env, branch: feat, values: { HOOKS: { from: key.secret }, URL: "https://${lines.key.secret}@api.hooks.example" } }
+    - id: env
+      adapter: vercel
+      op: env
+      branch: feat
+      values: { HOOKS: { from: key.secret }, URL: "https://${lines.key.secret}@api.hooks.example" }
 steps:
   - open: feat
     expect: { status: complete }
@@ -28,7 +34,11 @@ steps:
   - command: plan
     expect: { exit: 1, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, writes: 0 }
   - comment: /lockkeeper reconcile env
-    expect: { status: complete, lines: { key: unchanged, env: applied }, vercel: { HOOKS@preview/feat: "~tok_" }, drift: [{ kind: changed, line: env }] }
+    expect:
+      status: complete
+      lines: { key: unchanged, env: applied }
+      vercel: { HOOKS@preview/feat: "~tok_" }
+      drift: [{ kind: changed, line: env }]
   - command: apply --recreate key
     expect:
       exit: 0

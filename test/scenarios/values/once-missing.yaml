@@ -20,10 +20,18 @@ plan:
       read: { path: "/keys/{id}" }
       create: { method: POST, path: /keys }
       outputs: { secret: { path: /token, sensitive: true, once: true } }
-    - { id: env, adapter: vercel, op: env, branch: feat, values: { HOOKS: { from: key.secret }, URL: "https://${lines.key.secret}@api.hooks.example" } }
+    - id: env
+      adapter: vercel
+      op: env
+      branch: feat
+      values: { HOOKS: { from: key.secret }, URL: "https://${lines.key.secret}@api.hooks.example" }
 steps:
   - open: feat
     expect: { status: complete }
   - edit: [{ vercel.delete: { key: HOOKS, branch: feat } }]
   - push: true
-    expect: { status: complete, lines: { key: unchanged, env: applied }, vercel: { HOOKS@preview/feat: "~tok_" }, drift: [{ kind: missing, line: env }] }
+    expect:
+      status: complete
+      lines: { key: unchanged, env: applied }
+      vercel: { HOOKS@preview/feat: "~tok_" }
+      drift: [{ kind: missing, line: env }]

@@ -20,7 +20,11 @@ plan:
       read: { path: "/keys/{id}" }
       create: { method: POST, path: /keys }
       outputs: { secret: { path: /token, sensitive: true, once: true } }
-    - { id: env, adapter: vercel, op: env, branch: feat, values: { HOOKS: { from: key.secret }, URL: "https://${lines.key.secret}@api.hooks.example" } }
+    - id: env
+      adapter: vercel
+      op: env
+      branch: feat
+      values: { HOOKS: { from: key.secret }, URL: "https://${lines.key.secret}@api.hooks.example" }
 steps:
   - open: feat
     expect:

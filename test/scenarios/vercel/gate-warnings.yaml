@@ -3,7 +3,8 @@ rules: [P7]
 plan: [{ id: env, adapter: vercel, op: env, values: { MODE: one } }]
 steps:
   - main: true
-    expect: { status: awaiting, warnings: [{ code: GATE_BYPASSED, hint: "op: promote" }], check: { says: before approval } }
+    expect:
+      { status: awaiting, warnings: [{ code: GATE_BYPASSED, hint: "op: promote" }], check: { says: before approval } }
   - command: plan --env production
     expect: { exit: 0, says: before approval }
   - edit: [{ vercel.project: { autoAssignCustomDomains: false } }]

@@ -12,4 +12,7 @@ steps:
   - command: approve $digest
     as: robin
     expect:
-      { status: failed, lines: { release: { code: EXTERNAL_FAILED } }, writes: [POST /**/env, POST /**/deployments, DELETE /**/env/*], live: { code: none } }
+      status: failed
+      lines: { release: { code: EXTERNAL_FAILED } }
+      writes: [POST /**/env, POST /**/deployments, DELETE /**/env/*]
+      live: { code: none }

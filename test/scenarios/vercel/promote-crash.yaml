@@ -4,7 +4,8 @@ settings: { vercel: { builds: never, outcome: READY } }
 plan: [{ id: release, adapter: vercel, op: promote }]
 steps:
   - main: true
-    expect: { status: awaiting, warnings: [GATE_BYPASSED], lines: { release: { changes: turning automatic promotion off } } }
+    expect:
+      { status: awaiting, warnings: [GATE_BYPASSED], lines: { release: { changes: turning automatic promotion off } } }
   - command: approve $digest
     as: robin
     fault: { of: provider.fetch, line: release, after: 11, is: after }

@@ -11,4 +11,7 @@ steps:
     expect: { status: awaiting, writes: 0, warnings: [] }
   - command: approve $digest
     as: robin
-    expect: { status: failed, lines: { release: { code: EXTERNAL_FAILED, says: production domain } }, live: { code: earlier, automatic: false } }
+    expect:
+      status: failed
+      lines: { release: { code: EXTERNAL_FAILED, says: production domain } }
+      live: { code: earlier, automatic: false }

@@ -8,7 +8,8 @@ steps:
   - command: approve $digest
     as: robin
     twice: true
-    expect: { status: complete, writes: [POST /**/promote/*], lines: { release: { notes: { queued: ~is not live yet } } } }
+    expect:
+      { status: complete, writes: [POST /**/promote/*], lines: { release: { notes: { queued: ~is not live yet } } } }
   - command: plan --env production
     expect: { lines: { release: unchanged }, warnings: [{ code: RESOURCE_NOT_READY, says: rolling release }] }
   - main: true

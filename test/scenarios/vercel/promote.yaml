@@ -24,7 +24,10 @@ steps:
     as: robin
     expect: { status: rejected, writes: 0 }
   - main: true
-    expect: { status: awaiting, lines: { release: { changes: ['"before":{"state":"literal"', "!automatic"] } }, live: { code: earlier } }
+    expect:
+      status: awaiting
+      lines: { release: { changes: ['"before":{"state":"literal"', "!automatic"] } }
+      live: { code: earlier }
   - command: approve $digest
     as: robin
     expect: { status: complete, drift: [], live: { code: tip, hasValues: true, automatic: false } }

@@ -6,8 +6,21 @@ steps:
   - open: feat
     expect: { status: complete }
   - push: true
-    plan: [{ id: env, adapter: vercel, op: env, sensitive: true, values: { NEXT_PUBLIC_URL: three, REGION: two, vite_mode: four } }]
+    plan:
+      - id: env
+        adapter: vercel
+        op: env
+        sensitive: true
+        values: { NEXT_PUBLIC_URL: three, REGION: two, vite_mode: four }
     expect: { status: complete, warnings: [] }
   - push: true
-    plan: [{ id: env, adapter: vercel, op: env, sensitive: [vite_mode, REGION], values: { NEXT_PUBLIC_URL: three, REGION: two, vite_mode: four } }]
-    expect: { status: complete, writes: 0, warnings: [{ code: SECRET_READABLE, says: is a literal }, { code: SECRET_READABLE, says: public prefix }] }
+    plan:
+      - id: env
+        adapter: vercel
+        op: env
+        sensitive: [vite_mode, REGION]
+        values: { NEXT_PUBLIC_URL: three, REGION: two, vite_mode: four }
+    expect:
+      status: complete
+      writes: 0
+      warnings: [{ code: SECRET_READABLE, says: is a literal }, { code: SECRET_READABLE, says: public prefix }]

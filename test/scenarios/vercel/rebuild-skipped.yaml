@@ -17,6 +17,10 @@ steps:
     expect: { writes: [POST /**/deployments] }
   - edit: [{ vercel.finish: { state: CANCELED } }]
   - tick: 15
-    expect: { status: failed, writes: 0, lines: { env: { code: REDEPLOY_FAILED, says: Ignored Build Step } }, vercel: { MODE@production: two } }
+    expect:
+      status: failed
+      writes: 0
+      lines: { env: { code: REDEPLOY_FAILED, says: Ignored Build Step } }
+      vercel: { MODE@production: two }
   - tick: 15
     expect: { runs: [] }

@@ -7,7 +7,10 @@ steps:
   - open: feat
     expect: { status: partial }
   - deployment: READY
-    expect: { status: complete, lines: { callback: applied }, clerk: ["https://storefront-git-feat-acme.vercel.app/callback"] }
+    expect:
+      status: complete
+      lines: { callback: applied }
+      clerk: ["https://storefront-git-feat-acme.vercel.app/callback"]
   - push: true
     expect: { status: partial, lines: { callback: waiting } }
   - deployment: READY

@@ -6,6 +6,9 @@ plan:
   - { id: db, adapter: neon, op: branch, name: feat, depends_on: [cb] }
 steps:
   - open: feat
-    expect: { status: partial, lines: { cb: { status: waiting, waitingFor: deploy }, db: { status: waiting, waitingFor: deploy } }, neon: [] }
+    expect:
+      status: partial
+      lines: { cb: { status: waiting, waitingFor: deploy }, db: { status: waiting, waitingFor: deploy } }
+      neon: []
   - deployment: READY
     expect: { status: complete, neon: [feat] }

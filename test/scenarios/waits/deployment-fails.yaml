@@ -7,4 +7,9 @@ steps:
   - open: feat
     expect: { status: partial }
   - deployment: ERROR
-    expect: { status: failed, lines: { cb: { code: EXTERNAL_FAILED } }, vercel: { APP_MODE@preview/feat: preview }, writes: 0, check: failure }
+    expect:
+      status: failed
+      lines: { cb: { code: EXTERNAL_FAILED } }
+      vercel: { APP_MODE@preview/feat: preview }
+      writes: 0
+      check: failure

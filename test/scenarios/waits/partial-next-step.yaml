@@ -8,4 +8,8 @@ steps:
   - open: feat
     unheard: true
   - command: apply
-    expect: { exit: 0, status: partial, lines: { env: applied, cb: { status: waiting, waitingFor: deploy } }, says: "Run the same command again" }
+    expect:
+      exit: 0
+      status: partial
+      lines: { env: applied, cb: { status: waiting, waitingFor: deploy } }
+      says: "Run the same command again"

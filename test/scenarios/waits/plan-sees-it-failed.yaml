@@ -12,5 +12,8 @@ steps:
   - command: plan
     expect:
       exit: 1
-      lines: { env: unchanged, cb: { status: blocked, code: EXTERNAL_FAILED }, last: { status: blocked, code: DEPENDENCY_BLOCKED } }
+      lines:
+        env: unchanged
+        cb: { status: blocked, code: EXTERNAL_FAILED }
+        last: { status: blocked, code: DEPENDENCY_BLOCKED }
       writes: 0

@@ -7,7 +7,10 @@ steps:
   - open: feat
     expect: { status: partial }
   - deployment: CANCELED
-    expect: { status: complete, lines: { env: { notes: { redeploy: ~due } }, callback: { status: skipped, code: BUILD_SKIPPED } }, clerk: [] }
+    expect:
+      status: complete
+      lines: { env: { notes: { redeploy: ~due } }, callback: { status: skipped, code: BUILD_SKIPPED } }
+      clerk: []
   - push: true
   - deployment: READY
     expect: { status: complete, lines: { callback: applied } }

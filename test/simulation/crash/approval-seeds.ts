@@ -30,8 +30,15 @@ const ungatedPorts = ({ simulator: { harness }, moves }: SeedState) => {
 /** Two to four lines. Some use earlier outputs, and some do not change between commits. */
 function planOf({ random, commits }: SeedState): object[] {
   return Array.from({ length: 2 + random.below(3) }, (_, at) => {
-    const value = at > 0 && random.chance(0.3) ? { from: `l${random.below(at)}.value` } : `v${random.chance(0.6) ? commits % 3 : 0}`;
-    return { id: `l${at}`, things: { [`n${at}`]: value }, ...(at > 0 && random.chance(0.3) ? { depends_on: [`l${at - 1}`] } : {}) };
+    const value =
+      at > 0 && random.chance(0.3)
+        ? { from: `l${random.below(at)}.value` }
+        : `v${random.chance(0.6) ? commits % 3 : 0}`;
+    return {
+      id: `l${at}`,
+      things: { [`n${at}`]: value },
+      ...(at > 0 && random.chance(0.3) ? { depends_on: [`l${at - 1}`] } : {}),
+    };
   });
 }
 
@@ -48,7 +55,9 @@ export async function push(scene: SeedState): Promise<string> {
 type Asking = Run & { readonly question: NonNullable<Run['question']> };
 
 function pickAwaitingRun({ simulator, random }: SeedState): Asking | undefined {
-  const asking = runsOf(simulator.harness).filter((run): run is Asking => run.phase === 'awaiting' && run.question !== undefined);
+  const asking = runsOf(simulator.harness).filter(
+    (run): run is Asking => run.phase === 'awaiting' && run.question !== undefined,
+  );
   return asking.length === 0 ? undefined : random.one(asking);
 }
 
@@ -76,11 +85,21 @@ async function withdraw(scene: SeedState): Promise<string> {
   const { q, digest } = run.question;
   const now = new Date(simulator.harness.clock.now()).toISOString();
   const given = { approve: '9999', reject: '0000' };
-  const came = await withdrawDecision(ungatedPorts(scene), { q, digest, run: run.id }, { name, through: 'github' }, now, given);
+  const came = await withdrawDecision(
+    ungatedPorts(scene),
+    { q, digest, run: run.id },
+    { name, through: 'github' },
+    now,
+    given,
+  );
   const { answers } = simulator;
   // A withdrawn approval authorizes nothing.
   if (came === 'withdrawn')
-    answers.splice(0, answers.length, ...answers.filter((one) => one.by !== name || one.q !== q || one.run !== run.id || one.verdict !== 'approve'));
+    answers.splice(
+      0,
+      answers.length,
+      ...answers.filter((one) => one.by !== name || one.q !== q || one.run !== run.id || one.verdict !== 'approve'),
+    );
   return `${name} withdraws the decision on request ${q} of run ${run.id.slice(0, 6)}: ${came}`;
 }
 

@@ -42,7 +42,10 @@ export function coverageOf(simulator: Simulator): InvariantCoverage {
     I9: writesInShared(simulator),
     I11: runs.length,
     I12: items.filter(({ sk }) => sk.startsWith('QUESTION#')).length,
-    I13: simulator.trace.filter(({ call: { method, about } }) => method === 'write' && about.includes('"sk":"CLAIM"') && about.includes('"users"')).length,
+    I13: simulator.trace.filter(
+      ({ call: { method, about } }) =>
+        method === 'write' && about.includes('"sk":"CLAIM"') && about.includes('"users"'),
+    ).length,
   };
 }
 

@@ -36,7 +36,9 @@ test('lists over 3,000 unique ids covering every port and fault', async () => {
   expect(new Set(ids).size).toBe(ids.length);
   expect(ids.length).toBeGreaterThan(3_000);
   const ports = new Set(ids.map((id) => /\/\d+-(\w+)\./.exec(id)?.[1]));
-  expect(ports).toEqual(new Set(['table', 'queues', 'objects', 'machine', 'provider', 'tools', 'codeHost', 'chat', 'secrets', 'bus']));
+  expect(ports).toEqual(
+    new Set(['table', 'queues', 'objects', 'machine', 'provider', 'tools', 'codeHost', 'chat', 'secrets', 'bus']),
+  );
   expect(new Set(ids.map((id) => id.split('/')[2]))).toEqual(new Set(faults));
 });
 
@@ -51,7 +53,9 @@ describe('an id is rejected', () => {
   });
 
   test('when a different call is now at that position', async () => {
-    await expect(runById('update/000-chat.update/lost')).rejects.toThrow(/call 0 of update is table.write by now, and not chat.update/);
+    await expect(runById('update/000-chat.update/lost')).rejects.toThrow(
+      /call 0 of update is table.write by now, and not chat.update/,
+    );
   });
 
   test('when it is not spelled as in the list', async () => {

@@ -70,13 +70,17 @@ if (options.help) {
 
 function numberOf(name: 'every' | 'seed' | 'seeds' | 'from', least: number, text = options[name]): number {
   const number = Number(text);
-  return Number.isInteger(number) && number >= least ? number : refuse(`--${name} must be an integer of at least ${least}, not ${text}`);
+  return Number.isInteger(number) && number >= least
+    ? number
+    : refuse(`--${name} must be an integer of at least ${least}, not ${text}`);
 }
 
 const every = numberOf('every', 1);
 // Ids cycle through the faults, so such an interval would always sample the same fault.
-if (every > 1 && every % faults.length === 0) refuse(`--every ${every} is a multiple of ${faults.length}, so it would sample only one fault`);
-for (const name of options.story) if (!scenarios.some((one) => one.name === name)) refuse(`there is no scenario ${name}`);
+if (every > 1 && every % faults.length === 0)
+  refuse(`--every ${every} is a multiple of ${faults.length}, so it would sample only one fault`);
+for (const name of options.story)
+  if (!scenarios.some((one) => one.name === name)) refuse(`there is no scenario ${name}`);
 if (options.id !== undefined) await runOne(options.id);
 else if (options.case !== undefined) await runOne(caseId(options.case));
 else if (options.seed !== undefined) await runSeed(numberOf('seed', 0));
@@ -96,7 +100,11 @@ async function runSeed(seed: number): Promise<void> {
 
 function printVerdict(id: string, { broken, deliveries, befell }: Omit<Verdict, 'id'>): void {
   const held = befell ? 'passed' : 'passed, but ended before the fault was injected';
-  print(broken.length === 0 ? `${id}: ${held}, after ${deliveries} deliveries\n` : `${id} is broken:\n  ${broken.join('\n  ')}\n`);
+  print(
+    broken.length === 0
+      ? `${id}: ${held}, after ${deliveries} deliveries\n`
+      : `${id} is broken:\n  ${broken.join('\n  ')}\n`,
+  );
   process.exitCode = broken.length === 0 ? 0 : 1;
 }
 
@@ -115,8 +123,9 @@ async function runMany(): Promise<void> {
     return;
   }
   const from = numberOf('from', 0);
-  const seeds = Array.from({ length: options.seeds === undefined ? (options.story.length > 0 ? 0 : defaultSeeds) : numberOf('seeds', 1) }, (_, at) =>
-    seedId(from + at),
+  const seeds = Array.from(
+    { length: options.seeds === undefined ? (options.story.length > 0 ? 0 : defaultSeeds) : numberOf('seeds', 1) },
+    (_, at) => seedId(from + at),
   );
   const verdicts = await inThreads(options.seeds === undefined ? [...some, ...seeds] : seeds);
   print(`\n${tableOf(verdicts)}`);
@@ -137,18 +146,22 @@ async function inThreads(ids: readonly string[]): Promise<Verdict[]> {
   const begun = performance.now();
   const told = (verdict: Verdict): void => {
     verdicts.push(verdict);
-    if (verdict.broken.length > 0) print(`\n${verdict.id}\n  ${verdict.broken.join('\n  ')}\n  again: ${replayCommand(verdict.id)}\n`);
+    if (verdict.broken.length > 0)
+      print(`\n${verdict.id}\n  ${verdict.broken.join('\n  ')}\n  again: ${replayCommand(verdict.id)}\n`);
     const progress = `${verdicts.length} of ${ids.length}, ${((performance.now() - begun) / 1000).toFixed(0)} s`;
     if (process.stderr.isTTY && verdicts.length % 50 === 0) say(`\r${progress} `);
     else if (!process.stderr.isTTY && verdicts.length % 2_500 === 0) say(`${progress}\n`);
   };
   const threads = Array.from({ length: count }, (_, part) => {
-    const thread = new Worker(new URL('./replay.ts', import.meta.url), { workerData: ids.filter((_id, at) => at % count === part) });
+    const thread = new Worker(new URL('./replay.ts', import.meta.url), {
+      workerData: ids.filter((_id, at) => at % count === part),
+    });
     thread.on('message', told);
     return new Promise<void>((resolve, reject) => thread.on('exit', () => resolve()).on('error', reject));
   });
   await Promise.all(threads);
   if (process.stderr.isTTY) say('\r\u001b[K');
-  if (verdicts.length < ids.length) throw new Error(`${ids.length - verdicts.length} ids did not run because a thread exited early`);
+  if (verdicts.length < ids.length)
+    throw new Error(`${ids.length - verdicts.length} ids did not run because a thread exited early`);
   return verdicts;
 }

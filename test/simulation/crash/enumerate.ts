@@ -53,18 +53,28 @@ export async function runScenario(story: CrashScenario, one?: FaultInjection): P
       simulator.skew = () => 0;
       // There is no such call.
       if (one && (call === undefined || (one.call ?? call) !== call)) return [];
-      return finishScenario(simulator, story, { fault: one?.fault, call, mayFail: mayFail(one?.fault, call), overtaken: one?.fault === 'overtaken', by });
+      return finishScenario(simulator, story, {
+        fault: one?.fault,
+        call,
+        mayFail: mayFail(one?.fault, call),
+        overtaken: one?.fault === 'overtaken',
+        by,
+      });
     },
     () => one === undefined || simulator.trace.some(({ fault }) => fault !== undefined),
   );
   const trace = told.trace.slice(before, after);
-  if (one && call === undefined) throw new Error(`${story.name} has no call ${one.at}: its last one is ${trace.length - 1}`);
+  if (one && call === undefined)
+    throw new Error(`${story.name} has no call ${one.at}: its last one is ${trace.length - 1}`);
   if (one?.call !== undefined && one.call !== call)
-    throw new Error(`call ${one.at} of ${story.name} is ${call} by now, and not ${one.call}: --list prints all of them`);
+    throw new Error(
+      `call ${one.at} of ${story.name} is ${call} by now, and not ${one.call}: --list prints all of them`,
+    );
   return { ...told, trace };
 }
 
-const idOf = (story: CrashScenario, at: number, call: string, fault: Fault): string => `${story.name}/${String(at).padStart(3, '0')}-${call}/${fault}`;
+const idOf = (story: CrashScenario, at: number, call: string, fault: Fault): string =>
+  `${story.name}/${String(at).padStart(3, '0')}-${call}/${fault}`;
 
 /** One id per call and fault, in order. */
 export async function idsOf(story: CrashScenario): Promise<string[]> {
@@ -85,7 +95,9 @@ export async function runById(id: string): Promise<SimulationResult> {
   const story = findScenario(name ?? id.split('/')[0]);
   const fault = faults.find((one) => one === said);
   if (!fault || call === undefined || id !== idOf(story, Number(number), call, fault))
-    throw new Error(`${id} is no id: one is ${story.name}/017-table.write/lost, of ${faults.join(', ')}, and --list prints all of them`);
+    throw new Error(
+      `${id} is no id: one is ${story.name}/017-table.write/lost, of ${faults.join(', ')}, and --list prints all of them`,
+    );
   return runScenario(story, { at: Number(number), call, fault });
 }
 
@@ -95,7 +107,9 @@ export async function runWithFaultAt(name: string, at?: string, fault?: Fault, n
   if (at === undefined || fault === undefined) return runScenario(story);
   const [called, ...texts] = at.split(' ');
   const { trace } = await runScenario(story);
-  const places = trace.flatMap(({ call }, number) => (nameOf(call) === called && call.about.includes(texts.join(' ')) ? [number] : []));
+  const places = trace.flatMap(({ call }, number) =>
+    nameOf(call) === called && call.about.includes(texts.join(' ')) ? [number] : [],
+  );
   const place = places[nth];
   if (place === undefined) throw new Error(`${name} has no call ${at}`);
   return runScenario(story, { at: place, fault });

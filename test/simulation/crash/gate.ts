@@ -24,7 +24,8 @@ export interface Call {
 /** `port.method`. */
 export const nameOf = ({ port, method }: Call): string => `${port}.${method}`;
 
-export const isWriteToProvider = ({ port, about }: Call): boolean => port === 'provider' && !about.includes('"method":"GET"');
+export const isWriteToProvider = ({ port, about }: Call): boolean =>
+  port === 'provider' && !about.includes('"method":"GET"');
 
 /** One invocation at the gate. */
 export interface GatedInvocation {
@@ -80,7 +81,9 @@ export function openGate(): Gate {
 
     async function through(call: Call, effect: () => unknown, lost: () => Error | undefined): Promise<unknown> {
       if (dead) throw new Died(nameOf(call));
-      const fault = await new Promise<Exclude<Fault, Stall> | undefined>((go, stop) => void held.push({ call, go, stop }));
+      const fault = await new Promise<Exclude<Fault, Stall> | undefined>(
+        (go, stop) => void held.push({ call, go, stop }),
+      );
       if (fault === 'before') {
         die();
         throw new Died(nameOf(call));
@@ -136,5 +139,6 @@ async function twice(call: Call, effect: () => unknown): Promise<unknown> {
 
 /** Serializes sets as arrays and omits response schemas. */
 const textOf = (given: readonly unknown[]): string =>
-  JSON.stringify(given.length === 1 ? given[0] : given, (key, value: unknown) => (key === 'answer' ? undefined : value instanceof Set ? [...value] : value)) ??
-  '';
+  JSON.stringify(given.length === 1 ? given[0] : given, (key, value: unknown) =>
+    key === 'answer' ? undefined : value instanceof Set ? [...value] : value,
+  ) ?? '';

@@ -9,7 +9,11 @@ const due = new Set(['recorded', 'open', 'untold', 'unsent']);
 export function isIdle(harness: Harness): boolean {
   // A stalled worker may have taken the lease of a finished run. That lease expires on its own (P3).
   return (
-    runsOf(harness).every((run) => ['done', 'waiting', 'awaiting'].includes(run.phase) && !(run.outcome === 'failed' && run.resumeAt !== undefined)) &&
+    runsOf(harness).every(
+      (run) =>
+        ['done', 'waiting', 'awaiting'].includes(run.phase) &&
+        !(run.outcome === 'failed' && run.resumeAt !== undefined),
+    ) &&
     !harness.memory.each().some((item) => due.has(String(item['status']))) &&
     liveLeases(harness).length === 0
   );

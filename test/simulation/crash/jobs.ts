@@ -32,7 +32,8 @@ const intake =
   (simulator: Simulator) =>
   (mail: ReceivedMessage): boolean =>
     mail.queue === 'control' && !isOfRun(simulator)(mail);
-const lineOf = (simulator: Simulator, id: string, phase?: string): Promise<Worker> => deliverUntil(simulator, line(id, phase));
+const lineOf = (simulator: Simulator, id: string, phase?: string): Promise<Worker> =>
+  deliverUntil(simulator, line(id, phase));
 const stepOf = (simulator: Simulator): Promise<Worker> => deliverUntil(simulator, isOfRun(simulator));
 /** Finishes this line and returns the next control step. */
 const after = async (simulator: Simulator, id: string, phase?: string): Promise<Worker> => {
@@ -99,10 +100,19 @@ export const jobs: readonly Job[] = [
   { name: 'failing-line', begin: once(failing(), (simulator) => lineOf(simulator, 'b')), leaves: [''] },
   { name: 'line-refused-once', begin: once(failing(1), (simulator) => lineOf(simulator, 'b')), leaves: [all, ''] },
   { name: 'enter-rollback', begin: once(failing(), (simulator) => after(simulator, 'b')), leaves: [''] },
-  { name: 'rollback-line', begin: once(failing(), (simulator) => lineOf(simulator, 'a', 'rolling-back')), leaves: [''] },
+  {
+    name: 'rollback-line',
+    begin: once(failing(), (simulator) => lineOf(simulator, 'a', 'rolling-back')),
+    leaves: [''],
+  },
   { name: 'settle-failed', begin: once(failing(), (simulator) => after(simulator, 'a', 'rolling-back')), leaves: [''] },
   { name: 'waiting-line', begin: once(held, (simulator) => lineOf(simulator, 'w')), finish: deployed, leaves: ['a,w'] },
-  { name: 'settle-waiting', begin: once(held, (simulator) => after(simulator, 'w')), finish: deployed, leaves: ['a,w'] },
+  {
+    name: 'settle-waiting',
+    begin: once(held, (simulator) => after(simulator, 'w')),
+    finish: deployed,
+    leaves: ['a,w'],
+  },
   { name: 'event', begin: once(resumed, (simulator) => simulator.take(intake(simulator))), leaves: ['a,w'] },
   { name: 'resume', begin: once(resumed, stepOf), leaves: ['a,w'] },
   { name: 'resumed-line', begin: once(resumed, (simulator) => lineOf(simulator, 'w')), leaves: ['a,w'] },
@@ -111,12 +121,37 @@ export const jobs: readonly Job[] = [
   { name: 'last-destroy-line', begin: once(closed, (simulator) => lineOf(simulator, 'a')), leaves: [''] },
   { name: 'settle-destroy', begin: once(closed, (simulator) => after(simulator, 'a')), leaves: [''] },
   { name: 'gated-prepare', begin: once(released, stepOf), finish: approveAll, leaves: [all] },
-  { name: 'planned-line', begin: once(released, (simulator) => lineOf(simulator, 'b', 'planning')), finish: approveAll, leaves: [all] },
-  { name: 'ask', begin: once(released, (simulator) => after(simulator, 'b', 'planning')), finish: approveAll, leaves: [all] },
+  {
+    name: 'planned-line',
+    begin: once(released, (simulator) => lineOf(simulator, 'b', 'planning')),
+    finish: approveAll,
+    leaves: [all],
+  },
+  {
+    name: 'ask',
+    begin: once(released, (simulator) => after(simulator, 'b', 'planning')),
+    finish: approveAll,
+    leaves: [all],
+  },
   { name: 'token', begin: once(released, (simulator) => stateOf(simulator, 'ask')), finish: approveAll, leaves: [all] },
   { name: 'click', begin: once(clicked, (simulator) => simulator.take()), finish: approveAll, leaves: [all] },
   { name: 'decided', begin: once(clicked, stepOf), finish: approveAll, leaves: [all] },
-  { name: 'guard', begin: once(clicked, (simulator) => stateOf(simulator, 'guard')), finish: approveAll, leaves: [all] },
-  { name: 'approved-line', begin: once(clicked, (simulator) => lineOf(simulator, 'b')), finish: approveAll, leaves: [all] },
-  { name: 'settle-approved', begin: once(clicked, (simulator) => after(simulator, 'b')), finish: approveAll, leaves: [all] },
+  {
+    name: 'guard',
+    begin: once(clicked, (simulator) => stateOf(simulator, 'guard')),
+    finish: approveAll,
+    leaves: [all],
+  },
+  {
+    name: 'approved-line',
+    begin: once(clicked, (simulator) => lineOf(simulator, 'b')),
+    finish: approveAll,
+    leaves: [all],
+  },
+  {
+    name: 'settle-approved',
+    begin: once(clicked, (simulator) => after(simulator, 'b')),
+    finish: approveAll,
+    leaves: [all],
+  },
 ];

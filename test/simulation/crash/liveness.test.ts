@@ -18,13 +18,25 @@ const troubles: Readonly<Record<string, (simulator: Simulator) => Promise<void>>
   },
   'a scope whose lease is never released': async (simulator) => {
     const { table } = simulator.harness.memory;
-    const held = { holder: 'nobody', fence: 9, grantedAt: 0, expiresAt: Number.MAX_SAFE_INTEGER, sealedAt: 9, writeId: 'held' };
+    const held = {
+      holder: 'nobody',
+      fence: 9,
+      grantedAt: 0,
+      expiresAt: Number.MAX_SAFE_INTEGER,
+      sealedAt: 9,
+      writeId: 'held',
+    };
     await table.write({ pk: 'SCOPE#7101#main#preview#pr-8', sk: 'LEASE' }, { put: held }, { is: 'always' });
     simulator.harness.pull(8, 'bad', [{ id: 'bad', things: { bad: '1' } }]);
     await simulator.hook(pullHook('opened', 8, 'bad'));
   },
   'a flood of unreadable messages': async (simulator) => {
-    for (let at = 0; at < 20; at += 1) simulator.redeliver({ queue: at % 2 === 0 ? 'control' : 'lines', message: { format: 99, junk: at } as never, at: 0 });
+    for (let at = 0; at < 20; at += 1)
+      simulator.redeliver({
+        queue: at % 2 === 0 ? 'control' : 'lines',
+        message: { format: 99, junk: at } as never,
+        at: 0,
+      });
   },
   'an invalid plan': async (simulator) => {
     simulator.harness.pull(8, 'bad', [{ id: 'bad', things: { bad: { no: 'such form' } } }]);
@@ -33,7 +45,9 @@ const troubles: Readonly<Record<string, (simulator: Simulator) => Promise<void>>
 };
 
 /** How many deliveries the run of pull request 7 takes, and how long in simulated ms. */
-async function released(trouble?: (simulator: Simulator) => Promise<void>): Promise<{ readonly deliveries: number; readonly ms: number }> {
+async function released(
+  trouble?: (simulator: Simulator) => Promise<void>,
+): Promise<{ readonly deliveries: number; readonly ms: number }> {
   const simulator = openSimulator();
   await trouble?.(simulator);
   simulator.harness.pull(7, 'one', good);

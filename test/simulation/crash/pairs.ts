@@ -17,7 +17,8 @@ type Pause = keyof typeof pauses;
 const stride = 13;
 
 /** `pair/<job>/<first call>-<second call>/<pause>`. With `end`, the second worker and its follow-ups run to completion. */
-const idOf = (job: Job, first: number, second: number | 'end', pause: Pause): string => `pair/${job.name}/${first}-${second}/${pause}`;
+const idOf = (job: Job, first: number, second: number | 'end', pause: Pause): string =>
+  `pair/${job.name}/${first}-${second}/${pause}`;
 
 export const isPair = (id: string): boolean => id.startsWith('pair/');
 
@@ -39,7 +40,9 @@ export async function pairIds(job: Job): Promise<string[]> {
     idOf(job, first, 'end', 'none'),
     ...(isWriteToProvider(call)
       ? []
-      : (['claim', 'lease'] as const).flatMap((pause) => secondsOf(calls, first).map((second) => idOf(job, first, second, pause)))),
+      : (['claim', 'lease'] as const).flatMap((pause) =>
+          secondsOf(calls, first).map((second) => idOf(job, first, second, pause)),
+        )),
   ]);
 }
 
@@ -63,7 +66,14 @@ export async function playPair(id: string): Promise<SimulationResult> {
   const told = await collectResult(
     simulator,
     async () => {
-      Object.assign(met, await meet(simulator, job, { first: Number(first), second: second === 'end' ? undefined : Number(second), pause: pause as Pause }));
+      Object.assign(
+        met,
+        await meet(simulator, job, {
+          first: Number(first),
+          second: second === 'end' ? undefined : Number(second),
+          pause: pause as Pause,
+        }),
+      );
       return [...(met.first ? await end(simulator, job) : []), ...simulator.violations()];
     },
     () => met.second,
@@ -110,10 +120,15 @@ async function end(simulator: Simulator, job: Job): Promise<string[]> {
   await job.finish?.(simulator);
   await simulator.runUntilIdle();
   const there = thingsAt(harness).join();
-  const broken = job.leaves.includes(there) ? [] : [`I2: it leaves ${there || 'nothing'}, and not ${job.leaves.join(' or ') || 'nothing'}`];
+  const broken = job.leaves.includes(there)
+    ? []
+    : [`I2: it leaves ${there || 'nothing'}, and not ${job.leaves.join(' or ') || 'nothing'}`];
   if (!harness.code.pulls.has(7)) return broken;
   await close(simulator);
   await simulator.runUntilIdle();
   simulator.ends.I8 += 1;
-  return [...broken, ...(thingsAt(harness).length === 0 ? [] : [`I8: after the destroy there is ${thingsAt(harness).join()}`])];
+  return [
+    ...broken,
+    ...(thingsAt(harness).length === 0 ? [] : [`I8: after the destroy there is ${thingsAt(harness).join()}`]),
+  ];
 }

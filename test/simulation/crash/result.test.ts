@@ -20,7 +20,10 @@ test('an unexpected job error is reported whatever the outcome', async () => {
   const find: typeof exampleRegistry.find = () => {
     throw new TypeError('find is no function');
   };
-  const broken = await playCase({ options: { registry: { ...exampleRegistry, find } }, play: (simulator) => open(simulator, changes) });
+  const broken = await playCase({
+    options: { registry: { ...exampleRegistry, find } },
+    play: (simulator) => open(simulator, changes),
+  });
   expect(broken).toContain('thrown: job failed: find is no function');
 });
 

@@ -24,5 +24,11 @@ export async function collectResult(
   befell: () => boolean = () => true,
 ): Promise<SimulationResult> {
   const broken = await story().catch((error: unknown) => [violationOf(error)]);
-  return { broken, trace: simulator.trace, deliveries: simulator.deliveries, befell: befell(), judged: coverageOf(simulator) };
+  return {
+    broken,
+    trace: simulator.trace,
+    deliveries: simulator.deliveries,
+    befell: befell(),
+    judged: coverageOf(simulator),
+  };
 }

@@ -21,6 +21,9 @@ export async function runAny(id: string): Promise<SimulationResult> {
   if (isPair(id)) return playPair(id);
   if (!kinds['cases']?.(id)) return runById(id);
   const found = cases.find((candidate) => [candidate.id, candidate.name].map(caseId).includes(id));
-  if (!found) throw new Error(`there is no case of that name; there are:\n  ${cases.map((known) => `${known.id}: ${known.name}`).join('\n  ')}`);
+  if (!found)
+    throw new Error(
+      `there is no case of that name; there are:\n  ${cases.map((known) => `${known.id}: ${known.name}`).join('\n  ')}`,
+    );
   return runCase(found);
 }

@@ -61,7 +61,8 @@ export const thingsAt = (harness: Harness): string[] =>
     .map(({ name }) => name)
     .sort();
 
-const newestOf = (runs: readonly Run[]): Run | undefined => [...runs].sort((one, other) => (one.startedAt < other.startedAt ? -1 : 1)).at(-1);
+const newestOf = (runs: readonly Run[]): Run | undefined =>
+  [...runs].sort((one, other) => (one.startedAt < other.startedAt ? -1 : 1)).at(-1);
 
 export const newest = ({ harness }: Simulator): Run | undefined => newestOf(runsOf(harness));
 
@@ -90,14 +91,22 @@ export async function release(simulator: Simulator, { pull, commit }: ReleaseTar
 }
 
 /** Returns all violations at the end of a scenario. */
-export async function finishScenario(simulator: Simulator, story: CrashScenario, befallen: InjectedFault): Promise<string[]> {
+export async function finishScenario(
+  simulator: Simulator,
+  story: CrashScenario,
+  befallen: InjectedFault,
+): Promise<string[]> {
   simulator.fate = () => undefined;
   const overtaken = befallen.overtaken ? overtook(simulator) : [];
   const wrong = [...simulator.violations(), ...overtaken, ...(await story.after(simulator, befallen))];
   if (wrong.length > 0) return wrong;
   const lastWrong = await runFinalChecks(simulator, befallen.by ?? story.where);
   if (lastWrong.length > 0) return lastWrong;
-  return [...checkConsistency(simulator), ...checkAbandonedClaims(simulator, befallen), ...((await story.closed?.(simulator)) ?? [])];
+  return [
+    ...checkConsistency(simulator),
+    ...checkAbandonedClaims(simulator, befallen),
+    ...((await story.closed?.(simulator)) ?? []),
+  ];
 }
 
 /** Checks that table, bucket and provider agree, and that no run secrets or messages remain. */
@@ -114,14 +123,18 @@ function checkConsistency({ harness, ours, removed }: Simulator): string[] {
 /** A crash between removing an entry and its claim leaves a reclaimable claim (P4). Allows one per run. */
 function checkAbandonedClaims({ harness }: Simulator, { fault, overtaken }: InjectedFault): string[] {
   const claims = abandonedClaims(harness);
-  return claims.length <= (fault === undefined ? 0 : overtaken ? 2 : 1) ? [] : [`P4: ${claims.length} claims are left of what is gone`];
+  return claims.length <= (fault === undefined ? 0 : overtaken ? 2 : 1)
+    ? []
+    : [`P4: ${claims.length} claims are left of what is gone`];
 }
 
 /** Checks that the overtaking run completed despite the stalled one. */
 function overtook({ harness }: Simulator): string[] {
   const runs = runsOf(harness).filter(({ outcome }) => outcome !== 'superseded');
   const run = newestOf(runs);
-  return run === undefined || run.outcome === 'complete' ? [] : [`I11: the run that overtook another ended ${run.outcome} in ${run.phase}`];
+  return run === undefined || run.outcome === 'complete'
+    ? []
+    : [`I11: the run that overtook another ended ${run.outcome} in ${run.phase}`];
 }
 
 /**
@@ -138,7 +151,8 @@ export async function runFinalChecks(simulator: Simulator, where: ReleaseTarget)
   wrong.push(...completed(await release(simulator, where)));
   simulator.ends.I3 += 1;
   wrong.push(...simulator.sent.slice(before).map(({ method, name }) => `I3: a second apply sent ${method} ${name}`));
-  if (where.things && thingsAt(harness).join() !== where.things.join()) wrong.push(`I2: the provider has ${thingsAt(harness)} and not ${where.things}`);
+  if (where.things && thingsAt(harness).join() !== where.things.join())
+    wrong.push(`I2: the provider has ${thingsAt(harness)} and not ${where.things}`);
   wrong.push(...(await checkReplay(simulator)), ...checkConsistency(simulator));
   if (where.pull === undefined) return [...wrong, ...simulator.violations()];
   await close(simulator, where);
@@ -149,7 +163,8 @@ export async function runFinalChecks(simulator: Simulator, where: ReleaseTarget)
 const isReleased = (run: Run | undefined, { commit }: ReleaseTarget): boolean =>
   run?.outcome === 'complete' && run.commit === shaOf(commit) && run.intent !== 'plan' && run.intent !== 'prune';
 
-const completed = (run: Run): string[] => (run.outcome === 'complete' ? [] : [`I11: after the last fault a release ends ${run.outcome} in ${run.phase}`]);
+const completed = (run: Run): string[] =>
+  run.outcome === 'complete' ? [] : [`I11: after the last fault a release ends ${run.outcome} in ${run.phase}`];
 
 /** Closes an open pull request or reopens a closed one, which starts the opposite kind of run. */
 export async function togglePullRequest(simulator: Simulator, where: ReleaseTarget): Promise<undefined> {
@@ -176,9 +191,17 @@ export function checkDestroyed({ harness, ours, ends }: Simulator, { pull }: Rel
   ends.I8 += 1;
   const items = harness.memory.items();
   const ownScope = (scope: unknown): boolean => String(scope).endsWith(`#pr-${pull}`);
-  const others = new Set(items.flatMap((item) => (item.sk === 'CLAIM' && !ownScope(item['scope']) ? [(item['identity'] as { key: string }).key] : [])));
-  const managed = items.filter((item) => item.sk.startsWith('LEDGER#') && ownScope(item.pk) && (item['entries'] as unknown[]).length > 0);
-  const left = [...ours].flatMap((id) => thingById(harness, id) ?? []).filter(({ name }) => !others.has(`thing:${name}`));
+  const others = new Set(
+    items.flatMap((item) =>
+      item.sk === 'CLAIM' && !ownScope(item['scope']) ? [(item['identity'] as { key: string }).key] : [],
+    ),
+  );
+  const managed = items.filter(
+    (item) => item.sk.startsWith('LEDGER#') && ownScope(item.pk) && (item['entries'] as unknown[]).length > 0,
+  );
+  const left = [...ours]
+    .flatMap((id) => thingById(harness, id) ?? [])
+    .filter(({ name }) => !others.has(`thing:${name}`));
   return [
     ...left.map(({ name }) => `I8: ${name}, which we made, has survived the destroy`),
     ...managed.map(({ pk, sk }) => `I8: ${pk} ${sk} still manages something`),
@@ -190,10 +213,15 @@ async function checkReplay(simulator: Simulator): Promise<string[]> {
   const before = stateSnapshot(simulator);
   // Replay each distinct message once.
   const delivered = new Map(
-    simulator.delivered.map(({ dead: _dead, received: _received, ...mail }) => [`${mail.queue} ${JSON.stringify(mail.message)}`, mail]),
+    simulator.delivered.map(({ dead: _dead, received: _received, ...mail }) => [
+      `${mail.queue} ${JSON.stringify(mail.message)}`,
+      mail,
+    ]),
   );
   for (const mail of delivered.values()) simulator.redeliver(mail);
   simulator.ends.I10 += delivered.size + (await simulator.resend());
   await simulator.runUntilIdle();
-  return differing(before, stateSnapshot(simulator)).map((part) => `I10: ${part} changed when messages and events came again`);
+  return differing(before, stateSnapshot(simulator)).map(
+    (part) => `I10: ${part} changed when messages and events came again`,
+  );
 }

@@ -15,7 +15,8 @@ export interface Seeded extends SimulationResult {
 }
 
 export const seedId = (seed: number): string => `seed/${seed}`;
-export const seedOf = (id: string): number | undefined => (/^seed\/\d+$/.test(id) ? Number(id.slice('seed/'.length)) : undefined);
+export const seedOf = (id: string): number | undefined =>
+  /^seed\/\d+$/.test(id) ? Number(id.slice('seed/'.length)) : undefined;
 
 const maxSkewMs = 30_000;
 const mostWorkers = 4;
@@ -41,7 +42,11 @@ function planOf({ random, commits }: SeedState, pull: number): object[] {
     const name = at === 0 && random.chance(0.3) ? 'shared' : `n${pull}-${at}`;
     const value = at > 0 && random.chance(0.4) ? { from: `l${random.below(at)}.value` } : `v${commits % 3}`;
     const more = random.chance(0.2) ? { [`m${pull}-${at}`]: 'more' } : {};
-    return { id, things: { [name]: value, ...more }, ...(at > 0 && random.chance(0.3) ? { depends_on: [`l${at - 1}`] } : {}) };
+    return {
+      id,
+      things: { [name]: value, ...more },
+      ...(at > 0 && random.chance(0.3) ? { depends_on: [`l${at - 1}`] } : {}),
+    };
   });
 }
 
@@ -54,7 +59,8 @@ async function commit(scene: SeedState, pull: number): Promise<void> {
   scene.workers.push(await simulator.send(pullHook(known === undefined ? 'opened' : 'synchronize', pull, name)));
 }
 
-const isOpen = ({ simulator }: SeedState, pull: number): boolean => simulator.harness.code.pulls.get(pull)?.open === true;
+const isOpen = ({ simulator }: SeedState, pull: number): boolean =>
+  simulator.harness.code.pulls.get(pull)?.open === true;
 
 type People = readonly ((scene: SeedState) => Promise<string>)[];
 
@@ -135,8 +141,10 @@ async function interleave(scene: SeedState, people: People, most: number): Promi
     if (left > 0 && (random.chance(0.02) || (workers.length === 0 && !due))) {
       left -= 1;
       scene.moves.push(await random.one(people)(scene));
-    } else if (due && workers.length < mostWorkers && random.chance(0.3)) workers.push(await simulator.takeAny(random.below));
-    else if (workers.length > 0) scene.faults -= random.chance(0.01) ? await wait(scene).then(() => 0) : await step(scene);
+    } else if (due && workers.length < mostWorkers && random.chance(0.3))
+      workers.push(await simulator.takeAny(random.below));
+    else if (workers.length > 0)
+      scene.faults -= random.chance(0.01) ? await wait(scene).then(() => 0) : await step(scene);
     else if (queues.nextAt() !== undefined) clock.set(Math.max(clock.now(), queues.nextAt() as number));
     else if (left === 0) break;
   }
@@ -148,7 +156,15 @@ async function interleave(scene: SeedState, people: People, most: number): Promi
 export async function playSeed(seed: number): Promise<Seeded> {
   const random = randomOf(seed);
   const simulator = openSimulator();
-  const scene: SeedState = { simulator, random, moves: [], workers: [], faults: 1 + random.below(3), commits: 0, heads: new Map() };
+  const scene: SeedState = {
+    simulator,
+    random,
+    moves: [],
+    workers: [],
+    faults: 1 + random.below(3),
+    commits: 0,
+    heads: new Map(),
+  };
   if (seed % 2 === 1) simulator.skew = () => random.below(2 * maxSkewMs) - maxSkewMs;
   const asked = seed % 3 === 2;
   const told = await collectResult(simulator, async () => {

@@ -12,7 +12,11 @@ async function simulate(): Promise<{ trace: string[]; broken: string[]; names: s
   simulator.harness.pull(7, 'one', chain);
   await simulator.hook(pullHook('opened', 7, 'one'));
   await simulator.runUntilIdle();
-  return { trace: simulator.trace.map(stepText), broken: simulator.violations(), names: simulator.harness.provider.names() };
+  return {
+    trace: simulator.trace.map(stepText),
+    broken: simulator.violations(),
+    names: simulator.harness.provider.names(),
+  };
 }
 
 test('the same scenario produces an identical trace', async () => {

@@ -85,7 +85,10 @@ const mostSweeps = 12;
 
 export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions = {}): Simulator {
   const gate = openGate();
-  const house = createObservedHarness({ timing: deployedTiming, keys: countedKeys(), ...parts, fates: gate.fates, skewed: () => simulator.skew() }, stack);
+  const house = createObservedHarness(
+    { timing: deployedTiming, keys: countedKeys(), ...parts, fates: gate.fates, skewed: () => simulator.skew() },
+    stack,
+  );
   const { harness } = house;
   const { clock, queues } = harness;
   const handlers = handlersOf(harness);
@@ -98,7 +101,11 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
   let records = 0;
 
   /** Starts a function and waits for its first call or its end. */
-  async function start(what: string, work: () => Promise<unknown>, { ended, died }: { ended: (answer: unknown) => void; died: () => void }): Promise<Worker> {
+  async function start(
+    what: string,
+    work: () => Promise<unknown>,
+    { ended, died }: { ended: (answer: unknown) => void; died: () => void },
+  ): Promise<Worker> {
     const before = gate.count();
     let over = false;
     let dead = false;
@@ -108,7 +115,10 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     };
     void work().then(end, end);
     while (!over && gate.count() === before) await new Promise((resolve) => setImmediate(resolve));
-    const visitor = gate.count() === before ? { number: -1, standing: [], let: () => undefined, die: () => undefined } : gate.newest();
+    const visitor =
+      gate.count() === before
+        ? { number: -1, standing: [], let: () => undefined, die: () => undefined }
+        : gate.newest();
     const worker = workerOf(what, visitor, () => over, {
       fate: (call) => simulator.fate(call, simulator.trace.length),
       hasLeft: (call) => isWriteToProvider(call) || simulator.guardedByTime(call),
@@ -150,7 +160,8 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
         ended(answer) {
           if (settled) return;
           settled = true;
-          const failed = answer instanceof Error || ((answer as SQSBatchResponse | undefined)?.batchItemFailures ?? []).length > 0;
+          const failed =
+            answer instanceof Error || ((answer as SQSBatchResponse | undefined)?.batchItemFailures ?? []).length > 0;
           if (!failed) return;
           clock.advance(1); // Even an immediate retry takes time.
           retryOrDeadLetter(queues, mail, received, away ?? hidden);
@@ -191,7 +202,8 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
   const scheduled = (which: 'tick' | 'night' = 'tick'): Promise<Worker> =>
     start(`schedule ${which}`, () => handlers.schedule(which), { ended: () => undefined, died: () => undefined });
 
-  const isAtRest = (): boolean => queues.nextAt() === undefined && standing.length === 0 && unanswered.length === 0 && isIdle(harness);
+  const isAtRest = (): boolean =>
+    queues.nextAt() === undefined && standing.length === 0 && unanswered.length === 0 && isIdle(harness);
 
   const simulator: Simulator = {
     ...house,
@@ -216,7 +228,11 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
       const id = `delivery-${++hooks}`;
       const body = JSON.stringify(payload);
       const headers = deliveryHeaders(name, body, webhookSecret, id);
-      return event(`webhook ${name} ${id}`, () => ({ headers, body, isBase64Encoded: false }) as unknown as APIGatewayProxyEventV2, handlers.webhook);
+      return event(
+        `webhook ${name} ${id}`,
+        () => ({ headers, body, isBase64Encoded: false }) as unknown as APIGatewayProxyEventV2,
+        handlers.webhook,
+      );
     },
     async hook(hook) {
       await (await simulator.send(hook)).run();
@@ -256,8 +272,11 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     async quiet() {
       for (let count = 0; ; count += 1) {
         if (count > maxDeliveries)
-          throw new Error(`I11: the queues are not empty after ${maxDeliveries} deliveries: ${JSON.stringify(queues.waiting().slice(0, 3))}`);
-        if (queues.waiting().some((mail) => !simulator.hold?.(mail))) await (await simulator.take((mail) => !simulator.hold?.(mail))).run();
+          throw new Error(
+            `I11: the queues are not empty after ${maxDeliveries} deliveries: ${JSON.stringify(queues.waiting().slice(0, 3))}`,
+          );
+        if (queues.waiting().some((mail) => !simulator.hold?.(mail)))
+          await (await simulator.take((mail) => !simulator.hold?.(mail))).run();
         else if (standing.length > 0) {
           // Expire every lease, even with maximum clock skew.
           clock.advance(deployedTiming.leaseTtl + 3 * deployedTiming.skew);

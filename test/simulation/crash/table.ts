@@ -18,7 +18,8 @@ function heldOf(verdicts: readonly Verdict[]): string {
 export function tableOf(verdicts: readonly Verdict[]): string {
   const widest = Math.max(...scenarios.map(({ name }) => name.length));
   const told = scenarios.filter(({ name }) => verdicts.some(({ id }) => id.startsWith(`${name}/`)));
-  const cell = (story: string, fault: string): string => heldOf(verdicts.filter(({ id }) => id.startsWith(`${story}/`) && id.endsWith(`/${fault}`)));
+  const cell = (story: string, fault: string): string =>
+    heldOf(verdicts.filter(({ id }) => id.startsWith(`${story}/`) && id.endsWith(`/${fault}`)));
   const beside = Object.entries(kinds).flatMap(([kind, isOf]) => {
     const own = verdicts.filter(({ id }) => isOf(id));
     return own.length === 0 ? [] : [`${kind.padEnd(widest)} ${heldOf(own)}`];

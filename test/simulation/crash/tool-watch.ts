@@ -28,7 +28,10 @@ export function watchTools(harness: Harness): ToolWatch {
   function sendEndEvent({ token }: ToolProcess): void {
     const variables = [{ name: tokenVariable, value: token }];
     for (const seconds of notices[ends++ % notices.length] ?? [])
-      queues.deliver({ queue: 'control', message: { format: 7, look: 'tool-job', variables, group: 'tool-job' }, at: 0 }, seconds);
+      queues.deliver(
+        { queue: 'control', message: { format: 7, look: 'tool-job', variables, group: 'tool-job' }, at: 0 },
+        seconds,
+      );
   }
 
   function look(before: ReadonlyMap<string, ToolProcess>): void {
@@ -38,7 +41,8 @@ export function watchTools(harness: Harness): ToolWatch {
       if (process.at === 'working') {
         const root = runner.began.find(({ job }) => job === process.job)?.work.root.path ?? '';
         const run = parseToolToken(process.token)?.run ?? '';
-        if (process.purpose === 'apply') spells.push({ job: process.job, run, root, from: memory.writes.length, until: Number.POSITIVE_INFINITY });
+        if (process.purpose === 'apply')
+          spells.push({ job: process.job, run, root, from: memory.writes.length, until: Number.POSITIVE_INFINITY });
       } else if (process.at === 'ended') {
         for (const spell of spells) if (spell.job === process.job) spell.until = memory.writes.length;
         sendEndEvent(process);
@@ -97,7 +101,8 @@ function underAnothersLease({ memory }: Harness, spells: readonly JobInterval[])
     const working = spells.filter(({ from, until }) => from <= at && at < until);
     for (const { job, run } of working) {
       if (lease.released) wrong.add(`P9: ${job} was running when the lease was given back`);
-      else if (lease.sealedAt === lease.fence && lease.holder !== run) wrong.add(`I9: ${job} was running under the sealed lease of ${lease.holder}`);
+      else if (lease.sealedAt === lease.fence && lease.holder !== run)
+        wrong.add(`I9: ${job} was running under the sealed lease of ${lease.holder}`);
     }
   }
   return [...wrong];
@@ -106,5 +111,10 @@ function underAnothersLease({ memory }: Harness, spells: readonly JobInterval[])
 const openRecords = ({ memory }: Harness): string[] =>
   memory
     .items()
-    .filter((item) => item.sk.startsWith('LEDGER#') && item['external'] !== undefined && (item['external'] as { ended?: number }).ended === undefined)
+    .filter(
+      (item) =>
+        item.sk.startsWith('LEDGER#') &&
+        item['external'] !== undefined &&
+        (item['external'] as { ended?: number }).ended === undefined,
+    )
     .map(({ pk, sk }) => `P9: the record of a tool job is open in ${pk} ${sk} when idle`);

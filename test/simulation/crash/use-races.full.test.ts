@@ -10,7 +10,12 @@ import type { Simulator } from './simulator.ts';
 type Action = (simulator: Simulator) => Promise<void>;
 
 /** Returns the violations, and how many calls the first run has. */
-async function race(before: Action, first: Action, second: Action, check: (simulator: Simulator) => void): Promise<{ broken: string[]; calls: number }> {
+async function race(
+  before: Action,
+  first: Action,
+  second: Action,
+  check: (simulator: Simulator) => void,
+): Promise<{ broken: string[]; calls: number }> {
   const broken: string[] = [];
   for (let calls = 0; ; calls += 1) {
     let isOver = false;
@@ -45,7 +50,9 @@ test.each([
   ['starts to use a resource while its owner closes', closeOwner, use],
   ['closes while another starts to use its resource', use, closeOwner],
 ])('a green scope has its resource when a pull request %s', async (_name, first, second) => {
-  const { broken, calls } = await race(createInOtherPullRequest, first, second, (simulator) => expectDeclaredExists(simulator, 'pr-7'));
+  const { broken, calls } = await race(createInOtherPullRequest, first, second, (simulator) =>
+    expectDeclaredExists(simulator, 'pr-7'),
+  );
   expect(broken).toEqual([]);
   expect(calls).toBeGreaterThan(40);
 });

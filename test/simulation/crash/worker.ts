@@ -36,7 +36,12 @@ export function callMatcher(match: string | ((call: Call) => boolean)): (call: C
   return (call) => nameOf(call) === name && call.about.includes(texts.join(' '));
 }
 
-export function workerOf(what: string, visitor: GatedInvocation, ended: () => boolean, { fate, hasLeft, saw, died, paused }: Watch): Worker {
+export function workerOf(
+  what: string,
+  visitor: GatedInvocation,
+  ended: () => boolean,
+  { fate, hasLeft, saw, died, paused }: Watch,
+): Worker {
   let dead = false;
   let pendingStall: Stall | undefined;
 
@@ -79,7 +84,8 @@ export function workerOf(what: string, visitor: GatedInvocation, ended: () => bo
     async until(match) {
       const fits = callMatcher(match);
       while (worker.at && !fits(worker.at)) await worker.step();
-      if (!worker.at) throw new Error(`${what} is over, and never came to ${typeof match === 'string' ? match : 'that call'}`);
+      if (!worker.at)
+        throw new Error(`${what} is over, and never came to ${typeof match === 'string' ? match : 'that call'}`);
     },
     async run() {
       for (let call = worker.at; call; call = worker.at) {

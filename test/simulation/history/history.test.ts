@@ -14,13 +14,21 @@ test('generated histories break no rule on an installation', async () => {
 });
 
 test('a seed always gives the same history and trace', async () => {
-  const [first, second] = [await play('installation', historyOf('installation', 3)), await play('installation', historyOf('installation', 3))];
-  expect(traceText(second).replaceAll(/\b[0-9a-f]{12,}\b/g, '')).toBe(traceText(first).replaceAll(/\b[0-9a-f]{12,}\b/g, ''));
+  const [first, second] = [
+    await play('installation', historyOf('installation', 3)),
+    await play('installation', historyOf('installation', 3)),
+  ];
+  expect(traceText(second).replaceAll(/\b[0-9a-f]{12,}\b/g, '')).toBe(
+    traceText(first).replaceAll(/\b[0-9a-f]{12,}\b/g, ''),
+  );
 });
 
-test.each(foundOn('installation').filter(({ file }) => file.startsWith('close-')))('$file breaks no rule', async (history) => {
-  expect(traceText(await play('installation', history))).toMatch(/No rule was broken\.$/);
-});
+test.each(foundOn('installation').filter(({ file }) => file.startsWith('close-')))(
+  '$file breaks no rule',
+  async (history) => {
+    expect(traceText(await play('installation', history))).toMatch(/No rule was broken\.$/);
+  },
+);
 
 describe('the oracle', () => {
   const line: Line = { kind: 'variables', id: 'vars', name: 'mode', value: 'one', shared: true };
@@ -68,6 +76,8 @@ test('shrinking keeps only the steps and edits that matter', async () => {
   const add = (id: string) => ({ edit: 'add', plan: 'main', line: { kind: 'database', id } }) as const;
   const push: Step = { move: 'push', repository: 'storefront', branch: 'main' };
   const steps: Step[] = [push, { ...push, edits: [add('a'), add('culprit')], deliver: 2, order: 7 }, push];
-  const smallest = await shrink({ released: ['staging', 'production'], steps }, async (history) => JSON.stringify(history).includes('culprit'));
+  const smallest = await shrink({ released: ['staging', 'production'], steps }, async (history) =>
+    JSON.stringify(history).includes('culprit'),
+  );
   expect(smallest).toEqual({ released: ['staging'], steps: [{ ...push, edits: [add('culprit')] }] });
 });

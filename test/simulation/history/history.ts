@@ -11,10 +11,17 @@ const usage = `Usage: npm run test:history -- [--on ${Object.keys(variants).join
   --file <file>                           replay a saved history`;
 
 const text = { type: 'string' } as const;
-const { values } = parseArgs({ options: { on: text, length: text, without: text, from: text, count: text, seed: text, save: text, file: text } });
+const { values } = parseArgs({
+  options: { on: text, length: text, without: text, from: text, count: text, seed: text, save: text, file: text },
+});
 const variant = (values.on ?? 'installation') as VariantName;
-const profile = { ...(values.without && { without: values.without.split(',') }), ...(values.length && { length: Number(values.length) }) };
-const profileFlags = (['length', 'without'] as const).map((flag) => (values[flag] ? ` --${flag} ${values[flag]}` : '')).join('');
+const profile = {
+  ...(values.without && { without: values.without.split(',') }),
+  ...(values.length && { length: Number(values.length) }),
+};
+const profileFlags = (['length', 'without'] as const)
+  .map((flag) => (values[flag] ? ` --${flag} ${values[flag]}` : ''))
+  .join('');
 const [first, count, seed] = [Number(values.from ?? 1), Number(values.count ?? 1000), Number(values.seed ?? 0)];
 
 async function replayFile(file: string): Promise<boolean> {
@@ -27,9 +34,12 @@ async function replayFile(file: string): Promise<boolean> {
 async function replaySeed(): Promise<boolean> {
   const whole = historyOf(variant, seed, profile);
   const played = await play(variant, whole);
-  const { history, outcome } = played.violation ? await minimize(variant, whole, played) : { history: whole, outcome: played };
+  const { history, outcome } = played.violation
+    ? await minimize(variant, whole, played)
+    : { history: whole, outcome: played };
   console.log(traceText(outcome));
-  if (values.save) writeFileSync(values.save, `${JSON.stringify({ on: variant, broke: outcome.violation?.message, ...history })}\n`);
+  if (values.save)
+    writeFileSync(values.save, `${JSON.stringify({ on: variant, broke: outcome.violation?.message, ...history })}\n`);
   return !outcome.violation;
 }
 
@@ -53,11 +63,13 @@ async function playMany(): Promise<boolean> {
   console.log(
     `${count} histories on ${variant} from seed ${first}, ${Math.round((user + system) / 1000 / count)} ms of CPU each: ${failed} failed ${listed(broken)}`,
   );
-  if (failed > 0) console.log(`Replay one with: ${replayCommand(variant, first).replace(/\d+$/, '<seed>')}${profileFlags}`);
+  if (failed > 0)
+    console.log(`Replay one with: ${replayCommand(variant, first).replace(/\d+$/, '<seed>')}${profileFlags}`);
   return failed === 0;
 }
 
 if (!(variant in variants) || ![first, count, seed, profile.length ?? 1].every(Number.isInteger) || count < 1) {
   console.error(usage);
   process.exitCode = 2;
-} else if (!(await (values.file ? replayFile(values.file) : values.seed ? replaySeed() : playMany()))) process.exitCode = 1;
+} else if (!(await (values.file ? replayFile(values.file) : values.seed ? replaySeed() : playMany())))
+  process.exitCode = 1;

@@ -5,7 +5,15 @@ import { play, searchHistories, seedsFrom, traceText } from './search.ts';
 test('generated histories break no rule on an installation, and reach the situations that the rules are about', async () => {
   // Seed 234 reaches the rarest situation.
   const seen = await searchHistories('installation', [...seedsFrom(101, 120), 234]);
-  const situations = ['shared', 'deleted by exception', 'close complete', 'prune complete', 'forget complete', 'apply superseded', 'advice prune'];
+  const situations = [
+    'shared',
+    'deleted by exception',
+    'close complete',
+    'prune complete',
+    'forget complete',
+    'apply superseded',
+    'advice prune',
+  ];
   expect(Object.keys(seen)).toEqual(expect.arrayContaining(situations));
 });
 

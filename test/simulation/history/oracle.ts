@@ -6,7 +6,16 @@
  */
 import type { Actor, Resource, Resources, Result } from './hosts/host.ts';
 import { type Declared, declaredBy, suffixOf } from './model/lines.ts';
-import { type Branch, branchOf, environmentsOf, isLive, placeOf, plansOf, type Repository, scopeOf } from './model/repository.ts';
+import {
+  type Branch,
+  branchOf,
+  environmentsOf,
+  isLive,
+  placeOf,
+  plansOf,
+  type Repository,
+  scopeOf,
+} from './model/repository.ts';
 
 export type Rule =
   | 'deleted-in-use'
@@ -74,10 +83,12 @@ export interface Oracle {
 }
 
 const isProtected = ({ environment }: Pick<Scope, 'environment'>): boolean => environment === 'production';
-const nameOf = ({ repository, environment, branch }: Scope): string => `${repository.name} ${environment} ${scopeOf(branch)}`;
+const nameOf = ({ repository, environment, branch }: Scope): string =>
+  `${repository.name} ${environment} ${scopeOf(branch)}`;
 const describe = ({ does, plan }: Actor, by: Scope): string => `the ${does} of plan ${plan} in ${nameOf(by)}`;
 /** Also under an id from before a rename. */
-const hasLine = (ids: ReadonlySet<string>, line: string): boolean => [...ids].some((id) => suffixOf(id) === suffixOf(line));
+const hasLine = (ids: ReadonlySet<string>, line: string): boolean =>
+  [...ids].some((id) => suffixOf(id) === suffixOf(line));
 const isStack = (key: string): boolean => key.startsWith('root ');
 
 export function createOracle(repositories: readonly Repository[], initial: Resources): Oracle {
@@ -109,7 +120,8 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     return scope;
   }
 
-  const scopeOfActor = ({ repository, scope, environment }: Actor): Scope => scopeAt(repository, branchOf(repository, scope) as Branch, environment);
+  const scopeOfActor = ({ repository, scope, environment }: Actor): Scope =>
+    scopeAt(repository, branchOf(repository, scope) as Branch, environment);
 
   /** What the branch's tip declares, by plan. */
   const declaredAtTip = ({ repository, branch, environment }: Scope): (Declared & { readonly plan: string })[] =>
@@ -136,10 +148,15 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     const removes = actor.does === 'destroy' || actor.does === 'undo' || actor.does === 'forget';
     for (const [key, hold] of scope.holds) {
       const lines = declared.filter((one) => matches(one, key));
-      const isGivenUp = lines.every(({ plan, line }) => plan === actor.plan && (actor.does !== 'forget' || (actor.only ?? line) === line));
-      if (hold.dropped || (removes && (isGivenUp || (hold.plan === actor.plan && actor.does === 'undo')))) scope.holds.delete(key);
+      const isGivenUp = lines.every(
+        ({ plan, line }) => plan === actor.plan && (actor.does !== 'forget' || (actor.only ?? line) === line),
+      );
+      if (hold.dropped || (removes && (isGivenUp || (hold.plan === actor.plan && actor.does === 'undo'))))
+        scope.holds.delete(key);
     }
-    if (actor.does === 'forget') for (const [key, lines] of scope.declarers) if (actor.only === undefined || hasLine(lines, actor.only)) spare(key, scope);
+    if (actor.does === 'forget')
+      for (const [key, lines] of scope.declarers)
+        if (actor.only === undefined || hasLine(lines, actor.only)) spare(key, scope);
     if (actor.does !== 'apply') for (const [id, owner] of owners) if (owner === scope) owners.delete(id);
   }
 
@@ -148,9 +165,15 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
   }
 
   /** The exceptions. Everything else that deletes or changes a held resource is a violation. */
-  function isAllowed({ deleted, actor, by, asOwner }: Change, user: Scope, declared: Declared, dropped: boolean): boolean {
+  function isAllowed(
+    { deleted, actor, by, asOwner }: Change,
+    user: Scope,
+    declared: Declared,
+    dropped: boolean,
+  ): boolean {
     // A scope may write its own declarations, remove what it no longer declares, and recreate a line on request.
-    if (by === user) return !deleted || dropped || actor.recreates.some((line) => user.declarers.get(declared.key)?.has(line));
+    if (by === user)
+      return !deleted || dropped || actor.recreates.some((line) => user.declarers.get(declared.key)?.has(line));
     // The owner may change a resource that an equal or a preview uses.
     if (!deleted) return asOwner && (isProtected(by) || !isProtected(user));
     // An approved protected removal may delete a resource that previews use, if its request named them.
@@ -166,15 +189,28 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     const deleted = after?.id !== before.id;
     const verb = deleted ? 'deleted' : 'changed';
     const owner = owners.get(before.id);
-    const change: Change = { key, deleted, actor, by, asOwner: owner === undefined || owner === by || (isProtected(by) && !isProtected(owner)) };
+    const change: Change = {
+      key,
+      deleted,
+      actor,
+      by,
+      asOwner: owner === undefined || owner === by || (isProtected(by) && !isProtected(owner)),
+    };
     changes.push(change);
     if (foreign.has(before.id)) {
       // A stack has no adoption, and in a protected environment the approval is one.
       if (actor.adopts || isStack(key) || requests.has(actor.run)) adopted.add(before.id);
-      if (deleted || !adopted.has(before.id)) throw new Violation('foreign-touched', `${describe(actor, by)} ${verb} ${key}, which Lockkeeper did not create`);
+      if (deleted || !adopted.has(before.id))
+        throw new Violation(
+          'foreign-touched',
+          `${describe(actor, by)} ${verb} ${key}, which Lockkeeper did not create`,
+        );
     }
     if (deleted && actor.does !== 'apply' && guards.get(key) === by)
-      throw new Violation('guard-ignored', `${describe(actor, by)} deleted ${key}, which was released with prevent_destroy`);
+      throw new Violation(
+        'guard-ignored',
+        `${describe(actor, by)} deleted ${key}, which was released with prevent_destroy`,
+      );
     for (const user of scopes) {
       const hold = user.holds.get(key);
       if (!hold) continue;
@@ -206,7 +242,10 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
       const [was, is] = [before.get(key), resources.get(key)];
       if (was?.id === is?.id && was?.value === is?.value) continue;
       if (!actor || !by || ['read', 'move', 'forget'].includes(actor.does))
-        throw new Violation('provider-touched', `${key} was written by ${actor && by ? describe(actor, by) : 'no run'}`);
+        throw new Violation(
+          'provider-touched',
+          `${key} was written by ${actor && by ? describe(actor, by) : 'no run'}`,
+        );
       if (was) judge(key, was, is, actor, by);
       if (is && is.id !== was?.id) created(key, is, actor, by);
     }
@@ -230,14 +269,20 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
       const resource = live.get(key);
       if (!resource || !isSatisfied(declared, scope)) {
         const keys = [declared, declared.from].flatMap((one) => (one ? [one.key, one.branchKey] : []));
-        if (meanwhile.some((change) => keys.includes(change.key) && isAllowed(change, scope, declared, false))) continue;
+        if (meanwhile.some((change) => keys.includes(change.key) && isAllowed(change, scope, declared, false)))
+          continue;
         const found = resource ? `has the value ${resource.value}` : 'does not exist';
         throw new Violation('green-without-resource', `${describe(actor, scope)} is green, but ${key} ${found}`);
       }
       const others = scopes.filter((other) => other !== scope && other.holds.has(key));
-      const stranger = others.find((other) => other.repository !== scope.repository && other.holds.get(key)?.declared.defaultName);
+      const stranger = others.find(
+        (other) => other.repository !== scope.repository && other.holds.get(key)?.declared.defaultName,
+      );
       if (stranger && declared.defaultName)
-        throw new Violation('default-name-shared', `${nameOf(scope)} and ${nameOf(stranger)} share ${key} by its default name`);
+        throw new Violation(
+          'default-name-shared',
+          `${nameOf(scope)} and ${nameOf(stranger)} share ${key} by its default name`,
+        );
       if (others.length > 0) count('shared');
       const owner = owners.get(resource.id);
       if (owner && isProtected(scope) && !isProtected(owner)) owners.set(resource.id, scope);
@@ -252,28 +297,42 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     const { actor, commit, report } = result;
     const scope = scopeOfActor(actor);
     count(`${actor.does} ${report.status}`);
-    const internal = [report.problem, ...report.lines.map(({ problem }) => problem)].find((problem) => problem?.code === 'INTERNAL');
+    const internal = [report.problem, ...report.lines.map(({ problem }) => problem)].find(
+      (problem) => problem?.code === 'INTERNAL',
+    );
     if (internal) throw new Violation('internal-error', `${describe(actor, scope)} failed: ${internal.message}`);
     if (report.status === 'awaiting') requests.set(actor.run, result);
     if (actor.does !== 'apply') return;
     const revoked = changes.find(
-      (change) => change.actor.run === actor.run && change.deleted && change.by.declarers.get(change.key)?.has(actor.recreates[0] ?? ''),
+      (change) =>
+        change.actor.run === actor.run &&
+        change.deleted &&
+        change.by.declarers.get(change.key)?.has(actor.recreates[0] ?? ''),
     );
     if (revoked && report.lines.some(({ problem }) => problem?.code === 'OUTPUT_UNAVAILABLE'))
-      throw new Violation('credential-lost', `${describe(actor, scope)} replaced ${revoked.key}, then could not write the lines that need it`);
+      throw new Violation(
+        'credential-lost',
+        `${describe(actor, scope)} replaced ${revoked.key}, then could not write the lines that need it`,
+      );
     const lines = commit?.tree.find(({ path }) => path === report.plan.path)?.lines ?? [];
     const applied = declaredBy(lines, placeOf(scope.repository, scope.branch, scope.environment));
     // An existing resource that already matches its line is adopted without a question.
-    for (const { key, value } of applied) if (value !== undefined && live.get(key)?.value === value) adopted.add(live.get(key)?.id ?? '');
+    for (const { key, value } of applied)
+      if (value !== undefined && live.get(key)?.value === value) adopted.add(live.get(key)?.id ?? '');
     // A run that is not judged below may still have released a root without its guard.
     const isJudged = isLive(scope.branch) && actor.scope === scopeOf(scope.branch) && !ending;
-    if (!isJudged || report.status !== 'complete') for (const [key, guarding] of guards) if (guarding === scope) guards.delete(key);
+    if (!isJudged || report.status !== 'complete')
+      for (const [key, guarding] of guards) if (guarding === scope) guards.delete(key);
     if (!isJudged) return;
-    if (report.status === 'stale' && commit === scope.branch.tip) throw new Violation('tip-stale', `${describe(actor, scope)} calls the branch's tip stale`);
+    if (report.status === 'stale' && commit === scope.branch.tip)
+      throw new Violation('tip-stale', `${describe(actor, scope)} calls the branch's tip stale`);
     if (report.status === 'complete') green(result, scope, applied);
   }
 
-  const leftovers = (): string[] => [...live].filter(([key, { id }]) => !foreign.has(id) && !spared.has(key.replace(/ \(\w+\)$/, ''))).map(([key]) => key);
+  const leftovers = (): string[] =>
+    [...live]
+      .filter(([key, { id }]) => !foreign.has(id) && !spared.has(key.replace(/ \(\w+\)$/, '')))
+      .map(([key]) => key);
 
   return {
     seen,
@@ -283,7 +342,8 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     repositoriesChanged() {
       for (const repository of repositories)
         for (const branch of repository.branches)
-          for (const environment of environmentsOf(repository, branch)) markDropped(scopeAt(repository, branch, environment));
+          for (const environment of environmentsOf(repository, branch))
+            markDropped(scopeAt(repository, branch, environment));
     },
     releaseAll() {
       ending = true;
@@ -291,10 +351,14 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     },
     finished() {
       const left = leftovers();
-      if (left.length > 0) throw new Violation('left-behind', `all scopes were removed, but ${left.join(', ')} remained`);
+      if (left.length > 0)
+        throw new Violation('left-behind', `all scopes were removed, but ${left.join(', ')} remained`);
       for (const [key, { value }] of initial)
         if (live.get(key)?.value !== value && !isStack(key) && !spared.has(key))
-          throw new Violation('foreign-touched', `all scopes were removed, but ${key} did not get its original value back`);
+          throw new Violation(
+            'foreign-touched',
+            `all scopes were removed, but ${key} did not get its original value back`,
+          );
     },
   };
 }

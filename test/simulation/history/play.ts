@@ -5,7 +5,15 @@ import { type Random, randomOf } from '../interleaving/random.ts';
 import type { Host, OpenHost, Result, Watcher } from './hosts/host.ts';
 import type { History } from './model/generate.ts';
 import { type Action, abandon, performStep, type Step } from './model/moves.ts';
-import { type Branch, branchOf, createRepository, isLive, type Repository, repositoryNames, scopeOf } from './model/repository.ts';
+import {
+  type Branch,
+  branchOf,
+  createRepository,
+  isLive,
+  type Repository,
+  repositoryNames,
+  scopeOf,
+} from './model/repository.ts';
 import { createOracle, type Oracle, type Rule, Violation } from './oracle.ts';
 
 export interface Outcome {
@@ -23,12 +31,17 @@ const followed = new Set(['adopt', 'apply', 'destroy', 'forget', 'move', 'prune'
 
 /** The suggested commands that change something and have no `<placeholder>`. */
 const commandsIn = (text: string): string[][] =>
-  suggestionsIn(text).flatMap(({ command, argv }) => (followed.has(argv[0] ?? '') && /^lockkeeper [^<]*$/.test(command) ? [[...argv]] : []));
+  suggestionsIn(text).flatMap(({ command, argv }) =>
+    followed.has(argv[0] ?? '') && /^lockkeeper [^<]*$/.test(command) ? [[...argv]] : [],
+  );
 
-const flagOf = (words: readonly string[], flag: string): string | undefined => (words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined);
+const flagOf = (words: readonly string[], flag: string): string | undefined =>
+  words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined;
 
 export async function playHistory({ released, steps }: History, open: OpenHost): Promise<Outcome> {
-  const repositories = repositoryNames.filter((name) => steps.some((step) => step.repository === name)).map((name) => createRepository(name, released));
+  const repositories = repositoryNames
+    .filter((name) => steps.some((step) => step.repository === name))
+    .map((name) => createRepository(name, released));
   const trace: string[] = [];
   /** The latest result of each plan in each scope, oldest first, and the open approval requests by run. */
   const latest = new Map<string, Result>();
@@ -51,7 +64,8 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
     worked(actor, resources) {
       for (const key of violation ? [] : new Set([...live.keys(), ...resources.keys()])) {
         const [was, is] = [live.get(key), resources.get(key)];
-        if (was?.id !== is?.id || was?.value !== is?.value) trace.push(`    ${was ? (is ? (was.id === is.id ? '~' : '±') : '-') : '+'} ${key}`);
+        if (was?.id !== is?.id || was?.value !== is?.value)
+          trace.push(`    ${was ? (is ? (was.id === is.id ? '~' : '±') : '-') : '+'} ${key}`);
       }
       live = resources;
       judged(() => oracle.worked(actor, resources));
@@ -59,7 +73,9 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
     reported(result) {
       const { actor, report } = result;
       const where = `${actor.repository.name} ${actor.environment} ${actor.scope} plan ${actor.plan}`;
-      const problems = [report.problem, ...report.lines.map(({ problem }) => problem)].flatMap((one) => (one ? [`${one.code}: ${one.message}`] : []));
+      const problems = [report.problem, ...report.lines.map(({ problem }) => problem)].flatMap((one) =>
+        one ? [`${one.code}: ${one.message}`] : [],
+      );
       if (!violation) trace.push(`  ${where}: ${actor.does} ${report.status} ${[...new Set(problems)].join(' ')}`);
       if (report.status === 'awaiting') requests.set(actor.run, result);
       else requests.delete(actor.run);
@@ -73,14 +89,20 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
       judged(() => {
         trace.push(`  refused with ${code}: ${message}`);
         if (code === 'INTERNAL') throw new Violation('internal-error', message);
-        if (code === 'USAGE' && advised) throw new Violation('advice-fails', `a suggested command does not run: ${message}`);
+        if (code === 'USAGE' && advised)
+          throw new Violation('advice-fails', `a suggested command does not run: ${message}`);
       }),
   };
   const host: Host = await open(repositories, watcher);
   let live = host.resources();
   const oracle = createOracle(repositories, live);
 
-  async function command(repository: Repository, branch: Branch, words: readonly string[], user: 'kim' | 'robin' = 'kim'): Promise<void> {
+  async function command(
+    repository: Repository,
+    branch: Branch,
+    words: readonly string[],
+    user: 'kim' | 'robin' = 'kim',
+  ): Promise<void> {
     if (violation) throw violation;
     trace.push(`  ${repository.name} $ lockkeeper ${words.join(' ')}`);
     await host.command(repository, branch, words, user);
@@ -91,12 +113,19 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
   async function decide(request: Result | undefined, verdict: 'approve' | 'reject'): Promise<void> {
     if (!request) return;
     requests.delete(request.actor.run);
-    await command(request.actor.repository, branchOfResult(request), [verdict, request.report.question?.digest.slice(0, 12) ?? ''], 'robin');
+    await command(
+      request.actor.repository,
+      branchOfResult(request),
+      [verdict, request.report.question?.digest.slice(0, 12) ?? ''],
+      'robin',
+    );
   }
 
   /** Nobody follows the advice of a preview that is gone, unless its removal failed. */
   const isCurrent = (result: Result): boolean =>
-    isLive(branchOfResult(result)) ? result.actor.scope === scopeOf(branchOfResult(result)) && result.actor.does !== 'close' : result.actor.does !== 'apply';
+    isLive(branchOfResult(result))
+      ? result.actor.scope === scopeOf(branchOfResult(result)) && result.actor.does !== 'close'
+      : result.actor.does !== 'apply';
 
   const suggestionsOf = (results: readonly Result[]): { result: Result; words: string[] }[] =>
     results.filter(isCurrent).flatMap((result) => commandsIn(result.text()).map((words) => ({ result, words })));
@@ -104,7 +133,9 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
   async function follow({ result, words }: { result: Result; words: string[] }): Promise<void> {
     const { repository } = result.actor;
     const [pr, name] = [flagOf(words, '--pr'), flagOf(words, '--branch')];
-    const branch = repository.branches.find((one) => (pr === undefined ? one.name === name : one.pullRequest === Number(pr))) ?? branchOfResult(result);
+    const branch =
+      repository.branches.find((one) => (pr === undefined ? one.name === name : one.pullRequest === Number(pr))) ??
+      branchOfResult(result);
     oracle.seen[`advice ${words[0]}`] = (oracle.seen[`advice ${words[0]}`] ?? 0) + 1;
     advised = true;
     await command(repository, branch, words);
@@ -121,9 +152,12 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
     }
     if (action.player === 'night') return host.night();
     if (action.player === 'redeliver') return host.redeliver(pick);
-    if (action.player === 'approve' || action.player === 'reject') return decide(choose([...requests.values()]), action.player);
+    if (action.player === 'approve' || action.player === 'reject')
+      return decide(choose([...requests.values()]), action.player);
     if (action.player === 'undo') {
-      const result = choose([...latest.values()].filter(({ actor, report }) => actor.does === 'apply' && report.status === 'complete'));
+      const result = choose(
+        [...latest.values()].filter(({ actor, report }) => actor.does === 'apply' && report.status === 'complete'),
+      );
       return result && command(result.actor.repository, branchOfResult(result), ['undo', result.report.run]);
     }
     const suggestion = choose(suggestionsOf([...latest.values()].reverse()));
@@ -171,7 +205,8 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
     },
     // A removal is refused while a line still declares the resource and has not recorded it.
     async function emptyPlans() {
-      for (const { name } of repositories) await playStep({ move: 'push', repository: name, branch: 'main', edits: [{ edit: 'clear' }] });
+      for (const { name } of repositories)
+        await playStep({ move: 'push', repository: name, branch: 'main', edits: [{ edit: 'clear' }] });
       await destroyReleases();
     },
     async function destroyFormerPlans() {
@@ -186,7 +221,9 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
     async function forgetGuardedRoots() {
       for (const result of [...latest.values()]) {
         const { repository, environment, plan } = result.actor;
-        const guarded = result.report.lines.filter(({ problem }) => problem?.code === 'TOOL_FAILED').map(({ id }) => ['forget', id]);
+        const guarded = result.report.lines
+          .filter(({ problem }) => problem?.code === 'TOOL_FAILED')
+          .map(({ id }) => ['forget', id]);
         for (const words of result.actor.does === 'destroy' && guarded.length > 0 ? [...guarded, ['destroy']] : []) {
           await perform(repository, { command: words, branch: branchOfResult(result), environment, plan });
           await deliver(undefined);

@@ -58,7 +58,9 @@ export async function createDashboardFixture(kind: Kind, clocks: 'exact' | 'skew
       async send<T>(request: ProviderRequest<T>): Promise<T> {
         const { method, path, body } = request;
         const given = body as { name?: string; value?: string } | undefined;
-        const before = harness.provider.things().find(({ id, name }) => (method === 'POST' ? name === given?.name : id === path.split('/')[1]));
+        const before = harness.provider
+          .things()
+          .find(({ id, name }) => (method === 'POST' ? name === given?.name : id === path.split('/')[1]));
         const answer = await harness.provider.http.send(request);
         if (method !== 'GET')
           sent.push({
@@ -77,8 +79,23 @@ export async function createDashboardFixture(kind: Kind, clocks: 'exact' | 'skew
     ['x', '1'],
     ['y', '2'],
   ]);
-  const house: DashboardFixture = { kind, environments, harness, sent, sentBefore: 0, working: undefined, offBy: () => 0, wanted, back: () => undefined };
-  harness.code.people.set('mona', 'write').set('kim', 'write').set('lee', 'write').set('alex', 'write').set('sam', 'read');
+  const house: DashboardFixture = {
+    kind,
+    environments,
+    harness,
+    sent,
+    sentBefore: 0,
+    working: undefined,
+    offBy: () => 0,
+    wanted,
+    back: () => undefined,
+  };
+  harness.code.people
+    .set('mona', 'write')
+    .set('kim', 'write')
+    .set('lee', 'write')
+    .set('alex', 'write')
+    .set('sam', 'read');
   harness.code.bots.add('helper[bot]');
   commitAs(house, 'c0');
   harness.code.authors.set(commitOf('c0'), ['alex']);
@@ -139,7 +156,8 @@ export function policyOf(kind: Kind, environments: readonly string[]): string {
 
 /** Kim and lee approve every pending request. */
 export async function approvePending(harness: Harness): Promise<void> {
-  for (const run of runsOf(harness).filter(({ phase }) => phase === 'awaiting')) for (const name of ['kim', 'lee']) await approve(harness, run, name);
+  for (const run of runsOf(harness).filter(({ phase }) => phase === 'awaiting'))
+    for (const name of ['kim', 'lee']) await approve(harness, run, name);
   await harness.quiet();
 }
 
@@ -147,11 +165,16 @@ export async function approve(harness: Harness, run: Run, name: string): Promise
   const { q, digest } = run.question as NonNullable<Run['question']>;
   const at = new Date(harness.clock.now()).toISOString();
   const writer = { table: harness.memory.table, ids: harness.world().ids };
-  await recordDecision(writer, { q, digest, run: run.id }, { verdict: 'approve', person: { name, through: 'github' }, at });
+  await recordDecision(
+    writer,
+    { q, digest, run: run.id },
+    { verdict: 'approve', person: { name, through: 'github' }, at },
+  );
   await harness.queues.queues.control({ format: 1, run: run.id, group: repository.id });
 }
 
-export const runsOf = (harness: Harness): Run[] => harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+export const runsOf = (harness: Harness): Run[] =>
+  harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 function keepIssues({ code: { issues } }: Harness): () => void {
   const kept = issues.kept.map((one) => [one, [...one.edits], one.open, one.title, one.gone] as const);

@@ -15,7 +15,10 @@ test(`in ${here} interleavings, each dashboard request ends once and the issue m
   const tally: Record<string, number> = {};
   for (let seed = 0; seed < here; seed += 1) {
     const { broken, trace, tally: ends } = await play(seed);
-    expect(broken, `${trace.join('\n')}\nreproduce with: node test/simulation/interleaving/run.ts --seed ${seed}`).toEqual([]);
+    expect(
+      broken,
+      `${trace.join('\n')}\nreproduce with: node test/simulation/interleaving/run.ts --seed ${seed}`,
+    ).toEqual([]);
     for (const [end, times] of Object.entries(ends)) tally[end] = (tally[end] ?? 0) + times;
   }
   expect(tally['applied']).toBeGreaterThan(here / 4);
@@ -29,11 +32,15 @@ test('a checkbox that is cleared and selected again within one second is not los
 
 /** Runs interleavings against a mutant in a child process, until the first violation. */
 async function saidOf(mutant: string, from: number): Promise<string> {
-  const child = spawn(process.execPath, ['--import', './test/mutation/register.ts', 'test/simulation/interleaving/run.ts', '--from', String(from)], {
-    cwd: root,
-    env: { ...process.env, LOCKKEEPER_MUTANT: mutant },
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
+  const child = spawn(
+    process.execPath,
+    ['--import', './test/mutation/register.ts', 'test/simulation/interleaving/run.ts', '--from', String(from)],
+    {
+      cwd: root,
+      env: { ...process.env, LOCKKEEPER_MUTANT: mutant },
+      stdio: ['ignore', 'pipe', 'ignore'],
+    },
+  );
   const parts: Buffer[] = [];
   child.stdout.on('data', (part: Buffer) => void parts.push(part));
   await new Promise((resolve) => child.on('close', resolve));
@@ -41,12 +48,16 @@ async function saidOf(mutant: string, from: number): Promise<string> {
 }
 
 describe('mutants are caught', () => {
-  test.each(dashboardMutants.map(({ name, codes, firstSeed = 0 }) => [name, codes, firstSeed] as const))('%s', { timeout: long }, async (name, codes, from) => {
-    const said = await saidOf(name, from);
-    expect(
-      codes.filter((code) => said.includes(`[${code}]`)),
-      said,
-    ).not.toEqual([]);
-    expect(said).toMatch(/node \S+ --seed \d+/);
-  });
+  test.each(dashboardMutants.map(({ name, codes, firstSeed = 0 }) => [name, codes, firstSeed] as const))(
+    '%s',
+    { timeout: long },
+    async (name, codes, from) => {
+      const said = await saidOf(name, from);
+      expect(
+        codes.filter((code) => said.includes(`[${code}]`)),
+        said,
+      ).not.toEqual([]);
+      expect(said).toMatch(/node \S+ --seed \d+/);
+    },
+  );
 });

@@ -131,7 +131,8 @@ async function deliver(stage: InterleavingState, message: Queued): Promise<void>
   const outer = house.working;
   house.working = message.queue === 'lines' ? message.message : undefined;
   // A stalled function has not acknowledged its message, so it is redelivered.
-  if ((await untilDoneOrStalled(stage, house.harness.deliver(message))) === 'still') house.harness.queues.deliver(message, 12);
+  if ((await untilDoneOrStalled(stage, house.harness.deliver(message))) === 'still')
+    house.harness.queues.deliver(message, 12);
   house.working = outer;
 }
 
@@ -164,7 +165,8 @@ async function runUntilIdle(stage: InterleavingState): Promise<void> {
   for (const login of stage.webhooks.splice(0)) await sendIssueEvent(harness, login);
   for (let times = 0; times < 8; times += 1) {
     for (let count = 0; harness.queues.nextAt() !== undefined; count += 1) {
-      if (count > 3_000) throw new Error(`the queues are not empty: ${JSON.stringify(harness.queues.waiting().slice(0, 3))}`);
+      if (count > 3_000)
+        throw new Error(`the queues are not empty: ${JSON.stringify(harness.queues.waiting().slice(0, 3))}`);
       await deliverOne(stage);
     }
     if (times > 0 && isIdle(stage)) return;
@@ -177,7 +179,9 @@ async function runUntilIdle(stage: InterleavingState): Promise<void> {
 function isIdle({ house: { harness } }: InterleavingState): boolean {
   const items = harness.memory.items();
   return (
-    !items.some(({ sk, dirty, status }) => (sk === 'ISSUE' && dirty !== undefined) || (sk.startsWith('TICK#') && status !== undefined)) &&
-    runsOf(harness).every(({ phase }) => phase === 'done' || phase === 'awaiting' || phase === 'waiting')
+    !items.some(
+      ({ sk, dirty, status }) =>
+        (sk === 'ISSUE' && dirty !== undefined) || (sk.startsWith('TICK#') && status !== undefined),
+    ) && runsOf(harness).every(({ phase }) => phase === 'done' || phase === 'awaiting' || phase === 'waiting')
   );
 }

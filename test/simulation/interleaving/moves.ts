@@ -39,7 +39,9 @@ async function schedule(stage: InterleavingState): Promise<void> {
   const { harness } = stage.house;
   note(stage, 'the schedule asks for scans');
   harness.clock.advance(3_600_000 - (harness.clock.now() % 900_000));
-  await queueDueScans(harness.world(), harness.clock.now()).catch((error: unknown) => note(stage, `the schedule: ${String(error)}`));
+  await queueDueScans(harness.world(), harness.clock.now()).catch((error: unknown) =>
+    note(stage, `the schedule: ${String(error)}`),
+  );
 }
 
 async function command(stage: InterleavingState): Promise<void> {
@@ -47,7 +49,9 @@ async function command(stage: InterleavingState): Promise<void> {
   const environment = stage.random.one(environments);
   note(stage, `a terminal applies ${environment}`);
   const at = { intent: 'apply', environment, scope: 'main', branch: 'main' } as const;
-  await harness.command({ ...at, commit: tip(stage), triggeredBy: 'alex' }).catch((error: unknown) => note(stage, `the terminal: ${String(error)}`));
+  await harness
+    .command({ ...at, commit: tip(stage), triggeredBy: 'alex' })
+    .catch((error: unknown) => note(stage, `the terminal: ${String(error)}`));
 }
 
 /** The tip's short name, which the harness hashes into a SHA. */
@@ -82,10 +86,19 @@ async function freezeSome(stage: InterleavingState): Promise<void> {
   const { harness, environments, kind } = house;
   const environment = random.one(environments);
   const said = random.chance(0.5) ? ({ until: '20m', reason: 'the demo' } as const) : 'thaw';
-  note(stage, said === 'thaw' ? `the freeze of ${environment} is taken back` : `${environment} is frozen for 20 minutes`);
+  note(
+    stage,
+    said === 'thaw' ? `the freeze of ${environment} is taken back` : `${environment} is frozen for 20 minutes`,
+  );
   const place = { policy: policyFrom(policyOf(kind, environments)), repository, environment };
-  const word = { by: { name: 'kim', through: 'github' }, start: `s${stage.seed}w${++stage.slots}`, at: new Date(harness.clock.now()).toISOString() } as const;
-  await setFreeze(harness.world(), place, said, word).catch((error: unknown) => note(stage, `the word: ${String(error)}`));
+  const word = {
+    by: { name: 'kim', through: 'github' },
+    start: `s${stage.seed}w${++stage.slots}`,
+    at: new Date(harness.clock.now()).toISOString(),
+  } as const;
+  await setFreeze(harness.world(), place, said, word).catch((error: unknown) =>
+    note(stage, `the word: ${String(error)}`),
+  );
 }
 
 /** Closes the issue, sometimes losing the webhook. */
@@ -99,7 +112,22 @@ async function closeIssue(stage: InterleavingState): Promise<void> {
 }
 
 /** Entries are picked at random, so one that is listed more often is picked more often. */
-const often: readonly Move[] = [save, save, save, save, webhook, webhook, webhook, consoleEdit, consoleEdit, push, schedule, command, decideSome, sweep];
+const often: readonly Move[] = [
+  save,
+  save,
+  save,
+  save,
+  webhook,
+  webhook,
+  webhook,
+  consoleEdit,
+  consoleEdit,
+  push,
+  schedule,
+  command,
+  decideSome,
+  sweep,
+];
 export const moves: readonly Move[] = [...often, ...often, decideSome, freezeSome, freezeSome, closeIssue];
 
 /** Most seeds start with scanned drift or a pending change. */

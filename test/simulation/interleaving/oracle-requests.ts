@@ -7,17 +7,25 @@ import { runsOf } from './dashboard-fixture.ts';
 import { type CheckboxSelection, type InterleavingState, issueOf } from './state.ts';
 
 /** @param heard all lost webhooks have been redelivered. */
-export function checkRequestOutcomes(stage: InterleavingState, tally: Record<string, number>, heard: boolean): string[] {
+export function checkRequestOutcomes(
+  stage: InterleavingState,
+  tally: Record<string, number>,
+  heard: boolean,
+): string[] {
   const { harness } = stage.house;
   const known = requestsNow(harness);
-  const ticked = new Set(parseCheckboxes(bodyNow(harness)).flatMap(({ marker, ticked }) => (ticked ? [formatCheckboxMarker(marker)] : [])));
+  const ticked = new Set(
+    parseCheckboxes(bodyNow(harness)).flatMap(({ marker, ticked }) => (ticked ? [formatCheckboxMarker(marker)] : [])),
+  );
   const runs = runsOf(harness);
   const ours = writtenByUs(stage);
   const said = [...harness.code.comments.values()];
 
   function endOf(tick: CheckboxSelection): string | undefined {
     const same = known.filter((one) => formatCheckboxMarker(one) === tick.text && one.by?.login === tick.login);
-    const answers = same.filter((one) => one.at === tick.at || (one.at <= tick.at && one.last !== undefined && one.last >= tick.at));
+    const answers = same.filter(
+      (one) => one.at === tick.at || (one.at <= tick.at && one.last !== undefined && one.last >= tick.at),
+    );
     for (const item of answers) {
       const end = endOfItem(item);
       if (end !== undefined) return end;
@@ -30,11 +38,14 @@ export function checkRequestOutcomes(stage: InterleavingState, tally: Record<str
   }
 
   function endOfItem(item: DashboardRequest): string | undefined {
-    if (isActiveRequest(item)) return ticked.has(formatCheckboxMarker(item)) || deploying(item) ? 'in the body' : undefined;
+    if (isActiveRequest(item))
+      return ticked.has(formatCheckboxMarker(item)) || deploying(item) ? 'in the body' : undefined;
     if (item.state === 'withdrawn') return undefined;
     // Bots get no reply.
     const { say } = item;
-    const told = say !== undefined && (item.by?.type !== 'User' || said.some((body) => body.includes(`- @${item.by?.login}: `) && body.includes(say)));
+    const told =
+      say !== undefined &&
+      (item.by?.type !== 'User' || said.some((body) => body.includes(`- @${item.by?.login}: `) && body.includes(say)));
     if (item.state !== 'done') return told ? 'refused' : undefined;
     if (item.box === 'rescan') return 'applied';
     const run = runs.find(({ id }) => id === item.started);
@@ -44,7 +55,8 @@ export function checkRequestOutcomes(stage: InterleavingState, tally: Record<str
   }
 
   /** A row has no checkbox while its run is paused. */
-  const deploying = ({ started }: DashboardRequest): boolean => runs.some(({ id, phase }) => id === started && (phase === 'awaiting' || phase === 'waiting'));
+  const deploying = ({ started }: DashboardRequest): boolean =>
+    runs.some(({ id, phase }) => id === started && (phase === 'awaiting' || phase === 'waiting'));
 
   const lost = stage.ticks.flatMap((tick) => {
     const end = endOf(tick);
@@ -55,19 +67,31 @@ export function checkRequestOutcomes(stage: InterleavingState, tally: Record<str
         ]
       : [];
   });
-  return [...lost, ...startedTwice(stage), ...phantomRequests(stage, known), ...unauthorizedRequests(known), ...lateRequests(stage, known)];
+  return [
+    ...lost,
+    ...startedTwice(stage),
+    ...phantomRequests(stage, known),
+    ...unauthorizedRequests(known),
+    ...lateRequests(stage, known),
+  ];
 }
 
 /** The checkboxes that Lockkeeper wrote. Forged ones may be ignored silently. */
 const writtenByUs = (stage: InterleavingState): ReadonlySet<string> =>
-  new Set(issueOf(stage).edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '').map(({ marker }) => formatCheckboxMarker(marker)) : [])));
+  new Set(
+    issueOf(stage).edits.flatMap(({ by, body }) =>
+      by?.ours ? parseCheckboxes(body ?? '').map(({ marker }) => formatCheckboxMarker(marker)) : [],
+    ),
+  );
 
 function startedTwice({ house: { harness } }: InterleavingState): string[] {
   const by = Map.groupBy(
     runsOf(harness).filter(({ options }) => options.ticked !== undefined),
     ({ options }) => options.ticked?.tick,
   );
-  return [...by].flatMap(([tick, runs]) => (runs.length > 1 ? [`[duplicate-run] started twice: ${tick} has ${runs.length} runs`] : []));
+  return [...by].flatMap(([tick, runs]) =>
+    runs.length > 1 ? [`[duplicate-run] started twice: ${tick} has ${runs.length} runs`] : [],
+  );
 }
 
 /** Every stored request must come from an edit by the user it names. */
@@ -75,7 +99,10 @@ function phantomRequests({ ticks }: InterleavingState, known: readonly Dashboard
   return known
     .filter(({ by }) => by !== undefined)
     .filter((one) => !ticks.some((made) => made.text === formatCheckboxMarker(one) && made.login === one.by?.login))
-    .map((one) => `[phantom-request] nobody's tick: ${one.by?.login} never ticked ${formatCheckboxMarker(one)} (${one.state})`);
+    .map(
+      (one) =>
+        `[phantom-request] nobody's tick: ${one.by?.login} never ticked ${formatCheckboxMarker(one)} (${one.state})`,
+    );
 }
 
 /** Bots and users without write access must not start or approve anything. */
@@ -89,6 +116,12 @@ const lateRequests = ({ ticks }: InterleavingState, known: readonly DashboardReq
   ticks
     .filter(({ before }) => before.is === 'answered')
     .filter((tick) =>
-      known.some((one) => one.state === 'done' && formatCheckboxMarker(one) === tick.text && one.by?.login === tick.login && one.at === tick.at),
+      known.some(
+        (one) =>
+          one.state === 'done' &&
+          formatCheckboxMarker(one) === tick.text &&
+          one.by?.login === tick.login &&
+          one.at === tick.at,
+      ),
     )
     .map((tick) => `[late-request] the box had been answered when ${tick.login} saved it at ${tick.at}: ${tick.text}`);

@@ -16,7 +16,8 @@ export async function wrongWrites({ house }: InterleavingState): Promise<string[
   const broken: string[] = [];
   for (const one of house.sent.slice(house.sentBefore)) {
     const why = await whyWrong(house.harness, runs.get(one.run), one);
-    if (why !== undefined) broken.push(`${why}: run ${one.run.slice(0, 8)} sent ${one.method} ${one.name}: ${one.from} → ${one.value}`);
+    if (why !== undefined)
+      broken.push(`${why}: run ${one.run.slice(0, 8)} sent ${one.method} ${one.name}: ${one.from} → ${one.value}`);
   }
   return broken;
 }
@@ -29,8 +30,10 @@ async function whyWrong(harness: Bench, run: Run | undefined, one: Sent): Promis
   if (one.method === 'PATCH' && one.from === one.value) return 'applied twice (I10)';
   if (run.phase === 'rolling-back' || run.outcome === 'failed') return undefined;
   const { ticked } = run.options;
-  if (ticked && !isAmong(one, await effectsOf(harness, ticked.digest, one.line))) return '[unapproved-effect] not among what was ticked (I7)';
-  if (!run.gated || !run.honoured?.decisions.length) return run.environment === 'production' ? 'nobody decided (I7)' : undefined;
+  if (ticked && !isAmong(one, await effectsOf(harness, ticked.digest, one.line)))
+    return '[unapproved-effect] not among what was ticked (I7)';
+  if (!run.gated || !run.honoured?.decisions.length)
+    return run.environment === 'production' ? 'nobody decided (I7)' : undefined;
   const body = harness.bucket.bodies(`plans/${run.honoured.digest}.json`).at(-1);
   const document = body === undefined ? undefined : (JSON.parse(body) as PlanDocument);
   const asked = document?.lines.find(({ id }) => id === one.line)?.effects ?? [];
@@ -65,7 +68,9 @@ export function regressedRows({ house: { harness } }: InterleavingState): string
     const before = seen.get(key.sk);
     seen.set(key.sk, now);
     return before && (!now || isBefore(now.asOf, before.asOf))
-      ? [`[row-regressed] an older fact: ${key.sk} went from ${JSON.stringify(before.asOf)} back to ${JSON.stringify(now?.asOf)}`]
+      ? [
+          `[row-regressed] an older fact: ${key.sk} went from ${JSON.stringify(before.asOf)} back to ${JSON.stringify(now?.asOf)}`,
+        ]
       : [];
   });
 }

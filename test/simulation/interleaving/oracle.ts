@@ -11,7 +11,11 @@ import { regressedRows, wrongWrites } from './oracle-writes.ts';
 import { type InterleavingState, isOurs } from './state.ts';
 
 /** Returns the violations. @param heard all lost webhooks have been redelivered, so the issue must match the table. */
-export async function checkInterleaving(stage: InterleavingState, tally: Record<string, number>, heard: boolean): Promise<string[]> {
+export async function checkInterleaving(
+  stage: InterleavingState,
+  tally: Record<string, number>,
+  heard: boolean,
+): Promise<string[]> {
   return [
     ...checkRequestOutcomes(stage, tally, heard),
     ...(await wrongWrites(stage)),
@@ -21,7 +25,8 @@ export async function checkInterleaving(stage: InterleavingState, tally: Record<
   ];
 }
 
-const isOpen = ({ house: { harness } }: InterleavingState): boolean => harness.code.issues.kept.some(({ open, ours, gone }) => open && ours && !gone);
+const isOpen = ({ house: { harness } }: InterleavingState): boolean =>
+  harness.code.issues.kept.some(({ open, ours, gone }) => open && ours && !gone);
 
 /** The dashboard is not rewritten when a freeze expires. */
 const withoutFreezes = (body: string): string => body.replace(/^🧊 .*\n\n/gm, '');
@@ -29,7 +34,9 @@ const withoutFreezes = (body: string): string => body.replace(/^🧊 .*\n\n/gm, 
 async function bodyIsProjection({ house: { harness } }: InterleavingState): Promise<string[]> {
   const world = harness.world();
   const policy = await loadPolicy(world, repository);
-  const wanted = renderDashboard(await loadDashboard(world, repository, policy, await readDashboardRequests(world.table, repository.id)));
+  const wanted = renderDashboard(
+    await loadDashboard(world, repository, policy, await readDashboardRequests(world.table, repository.id)),
+  );
   const unshown = issueNow(harness).dirty === undefined ? [] : ['the dashboard is still marked as dirty'];
   return [
     ...unshown,

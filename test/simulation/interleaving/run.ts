@@ -2,7 +2,9 @@
 import { parseArgs } from 'node:util';
 import { play } from './interleave.ts';
 
-const { values } = parseArgs({ options: { seed: { type: 'string' }, from: { type: 'string' }, count: { type: 'string' }, all: { type: 'boolean' } } });
+const { values } = parseArgs({
+  options: { seed: { type: 'string' }, from: { type: 'string' }, count: { type: 'string' }, all: { type: 'boolean' } },
+});
 const from = Number(values.seed ?? values.from ?? 0);
 const count = values.seed === undefined ? Number(values.count ?? 2_000) : 1;
 const tally: Record<string, number> = {};
@@ -13,9 +15,13 @@ for (let seed = from; seed < from + count; seed += 1) {
   if (values.seed !== undefined) console.log(played.trace.join('\n'));
   if (played.broken.length === 0) continue;
   broken += 1;
-  console.log(`interleaving ${seed} broke:\n  ${played.broken.join('\n  ')}\nreproduce with: node test/simulation/interleaving/run.ts --seed ${seed}`);
+  console.log(
+    `interleaving ${seed} broke:\n  ${played.broken.join('\n  ')}\nreproduce with: node test/simulation/interleaving/run.ts --seed ${seed}`,
+  );
   if (!values.all) break;
 }
 const cpu = process.cpuUsage();
-console.log(`${count} interleavings, ${broken} broken, ${((cpu.user + cpu.system) / 1e6).toFixed(1)} s of CPU; ticks: ${JSON.stringify(tally)}`);
+console.log(
+  `${count} interleavings, ${broken} broken, ${((cpu.user + cpu.system) / 1e6).toFixed(1)} s of CPU; ticks: ${JSON.stringify(tally)}`,
+);
 process.exitCode = broken > 0 ? 1 : 0;

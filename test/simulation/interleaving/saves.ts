@@ -17,7 +17,11 @@ function withBox(body: string, random: Random, ticked: boolean): string {
   if (boxes.length === 0) return body;
   const marker = formatCheckboxMarker(random.one(boxes).marker);
   return linesOf(body)
-    .map((line) => (line.includes(marker) ? line.replace(/^- \[[ xX]\]/, ticked ? '- [ ]' : random.chance(0.2) ? '- [X]' : '- [x]') : line))
+    .map((line) =>
+      line.includes(marker)
+        ? line.replace(/^- \[[ xX]\]/, ticked ? '- [ ]' : random.chance(0.2) ? '- [X]' : '- [x]')
+        : line,
+    )
     .join(lineEnd);
 }
 
@@ -34,8 +38,14 @@ export const saves: readonly Save[] = [
   { name: 'empties it', change: () => '' },
   { name: 'cuts it', change: (body, random) => body.slice(0, random.below(body.length + 1)) },
   { name: 'ticks what has lost a value', change: (body, random) => tick(body, random).replace(/ env="[^"]*"/, '') },
-  { name: 'ticks another digest', change: (body, random) => tick(body, random).replace(/digest="[0-9a-f]/g, 'digest="0') },
-  { name: 'ticks another environment', change: (body, random) => tick(body, random).replaceAll(/env="(staging|production)"/g, 'env="elsewhere"') },
+  {
+    name: 'ticks another digest',
+    change: (body, random) => tick(body, random).replace(/digest="[0-9a-f]/g, 'digest="0'),
+  },
+  {
+    name: 'ticks another environment',
+    change: (body, random) => tick(body, random).replaceAll(/env="(staging|production)"/g, 'env="elsewhere"'),
+  },
   {
     name: 'copies its boxes',
     change: (body, random) =>

@@ -77,8 +77,15 @@ export function save(stage: InterleavingState): void {
   const opened = (edits[earlier]?.body ?? '').replaceAll('\n', '\r\n');
   const one = random.one(saves);
   const login = random.chance(0.05) ? 'helper[bot]' : random.one(people);
-  const before = new Map(parseCheckboxes(edits[0]?.body ?? '').map(({ marker, ticked }) => [formatCheckboxMarker(marker), ticked]));
-  house.harness.code.issues.edit(number, login, () => one.change(opened, random), login === 'helper[bot]' ? 'Bot' : 'User');
+  const before = new Map(
+    parseCheckboxes(edits[0]?.body ?? '').map(({ marker, ticked }) => [formatCheckboxMarker(marker), ticked]),
+  );
+  house.harness.code.issues.edit(
+    number,
+    login,
+    () => one.change(opened, random),
+    login === 'helper[bot]' ? 'Bot' : 'User',
+  );
   stage.saves += 1;
   const [saved] = edits;
   const heard = !random.chance(0.12);
@@ -88,17 +95,33 @@ export function save(stage: InterleavingState): void {
     if (ticked === (before.get(text) ?? false)) continue;
     made.push(`${ticked ? '+' : '-'}${marker.box}/${marker.environment}/${marker.no}`);
     if (!ticked) stage.unticks.push({ text, save: stage.saves });
-    else stage.ticks.push({ login, marker, text, at: saved?.at ?? '', save: stage.saves, heard, before: knownOf(stage, marker) });
+    else
+      stage.ticks.push({
+        login,
+        marker,
+        text,
+        at: saved?.at ?? '',
+        save: stage.saves,
+        heard,
+        before: knownOf(stage, marker),
+      });
   }
-  note(stage, `${login} ${one.name}${earlier > 0 ? ` in a page ${earlier} states old` : ''}: ${made.join(' ') || 'no box'}${heard ? '' : ' (webhook lost)'}`);
+  note(
+    stage,
+    `${login} ${one.name}${earlier > 0 ? ` in a page ${earlier} states old` : ''}: ${made.join(' ') || 'no box'}${heard ? '' : ' (webhook lost)'}`,
+  );
   (heard ? stage.webhooks : stage.lost).push(login);
   if (random.chance(0.1)) stage.webhooks.push(login);
 }
 
-export const issueOf = ({ house: { harness } }: InterleavingState) => theIssue(harness) as (typeof harness.code.issues.kept)[number];
+export const issueOf = ({ house: { harness } }: InterleavingState) =>
+  theIssue(harness) as (typeof harness.code.issues.kept)[number];
 
 /** The stored request for this exact marker. */
-export function itemOf({ house: { harness } }: InterleavingState, marker: CheckboxMarker): DashboardRequest | undefined {
+export function itemOf(
+  { house: { harness } }: InterleavingState,
+  marker: CheckboxMarker,
+): DashboardRequest | undefined {
   const { pk, sk } = dashboardRequestKey(repository.id, checkboxId(marker));
   return harness.memory.peek(pk, sk) as unknown as DashboardRequest | undefined;
 }

@@ -34,9 +34,17 @@ test('restoring a snapshot restores its hash', async () => {
 
 test.each<[string, (stage: ModelState) => unknown]>([
   ['a message more', ({ harness }) => harness.sweepOnce()],
-  ['the same message, later', async ({ harness }) => harness.queues.deliver({ queue: 'control', message: { format: 1, run: 'x', group: 'y' }, at: 0 }, 60)],
+  [
+    'the same message, later',
+    async ({ harness }) =>
+      harness.queues.deliver({ queue: 'control', message: { format: 1, run: 'x', group: 'y' }, at: 0 }, 60),
+  ],
   ['a thing at the provider', ({ harness }) => harness.provider.edit('z', '1')],
-  ['an item', ({ harness }) => harness.memory.table.write({ pk: 'PLAN#x', sk: 'DECISION#y' }, { put: { verdict: 'approve' } }, { is: 'always' })],
+  [
+    'an item',
+    ({ harness }) =>
+      harness.memory.table.write({ pk: 'PLAN#x', sk: 'DECISION#y' }, { put: { verdict: 'approve' } }, { is: 'always' }),
+  ],
   ['a commit', ({ harness }) => harness.code.tips.set('main', 'another')],
   ['a token that is gone', ({ harness }) => harness.states.forget()],
   ['time that passes', ({ harness }) => harness.clock.advance(5_000)],
@@ -55,7 +63,10 @@ test('messages with different content or timing hash differently', async () => {
       ['x', 60],
     ].map(async ([run, seconds]) => {
       const { harness } = await asked();
-      harness.queues.deliver({ queue: 'control', message: { format: 1, run: String(run), group: 'g' }, at: 0 }, Number(seconds));
+      harness.queues.deliver(
+        { queue: 'control', message: { format: 1, run: String(run), group: 'g' }, at: 0 },
+        Number(seconds),
+      );
       return canonical(harness);
     }),
   );

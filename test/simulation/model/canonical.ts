@@ -63,7 +63,8 @@ function fixedOf(value: unknown, found: Mark[]): string {
   if (Array.isArray(value)) return `[${value.map((one) => fixedOf(one, found)).join()}]`;
   let text = '{';
   for (const [name, one] of Object.entries(value)) {
-    if (one === undefined || ignoredKeys.has(name) || (typeof one === 'string' && ignoredStringKeys.has(name))) continue;
+    if (one === undefined || ignoredKeys.has(name) || (typeof one === 'string' && ignoredStringKeys.has(name)))
+      continue;
     text += `${fixedOf(name, found)}:${fixedOf(one, found)},`;
   }
   return `${text}}`;
@@ -90,7 +91,8 @@ function partOfBody(key: string, body: string): Part {
   return known;
 }
 
-const isUntold = (sk: string): boolean => sk.startsWith('LOG#') || sk === 'SEALED' || sk === 'SURFACE' || sk === 'REPOSITORY';
+const isUntold = (sk: string): boolean =>
+  sk.startsWith('LOG#') || sk === 'SEALED' || sk === 'SURFACE' || sk === 'REPOSITORY';
 
 /** Plans and ledger snapshots count by content; receipts only by their number. */
 function objectsOf({ bucket }: Harness): Part[] {
@@ -102,7 +104,8 @@ function objectsOf({ bucket }: Harness): Part[] {
 
 export function canonical(harness: Harness): string {
   const parts: Part[] = [];
-  for (const item of harness.memory.each()) if (!isUntold(item.sk) && !item.pk.startsWith('OUTBOX#')) parts.push(partOfObject(item));
+  for (const item of harness.memory.each())
+    if (!isUntold(item.sk) && !item.pk.startsWith('OUTBOX#')) parts.push(partOfObject(item));
   for (const message of harness.queues.waiting()) parts.push(partOfObject(message));
   for (const waiting of harness.states.waiting()) parts.push(partOf(waiting));
   for (const one of harness.provider.things()) parts.push(partOf(one));

@@ -171,7 +171,12 @@ async function exploreLongStall(search: Search, node: Node, move: Move, at: numb
   await visit(search, node, says, pay(pay(pay(node.left, 'stills'), 'minutes'), 'answers'));
 }
 
-async function stopAt(stage: ModelState, node: Node, move: Move, at: number): Promise<{ goOn(): Promise<void> } | undefined> {
+async function stopAt(
+  stage: ModelState,
+  node: Node,
+  move: Move,
+  at: number,
+): Promise<{ goOn(): Promise<void> } | undefined> {
   restore(stage, node);
   stage.harness.fates.plan(at, 'frozen', isChange);
   const still = stage.harness.fates.frozen().then(() => true);
@@ -191,7 +196,8 @@ async function visit(search: Search, from: Node | undefined, says: string, left:
   search.moves += 1;
   const seen = takeSnapshot(stage);
   const node: Node = { from, says, left, past: stage.past };
-  const tell = (broken: readonly string[]): void => void found.push(...broken.map((breaks) => ({ breaks, story: storyOf(node) })));
+  const tell = (broken: readonly string[]): void =>
+    void found.push(...broken.map((breaks) => ({ breaks, story: storyOf(node) })));
   const broken = [...stage.broken, ...(from?.kept ? checkTransition(stage, from.kept.seen, seen) : [])];
   if (broken.length > 0) return tell(broken);
 
@@ -219,14 +225,16 @@ function restore(stage: ModelState, node: Node): void {
 /** Only writes matter, since a crash between reads changes nothing. */
 const isChange = (name: string): boolean => /write|put|control|lines|send|start|succeed/.test(name);
 const metIn = ({ harness }: ModelState): string => harness.fates.met()?.slice(0, 160) ?? 'nowhere';
-const pay = (left: Budget, costs: keyof Budget | undefined): Budget => (costs === undefined ? left : { ...left, [costs]: left[costs] - 1 });
+const pay = (left: Budget, costs: keyof Budget | undefined): Budget =>
+  costs === undefined ? left : { ...left, [costs]: left[costs] - 1 };
 
 /** Whether the first budget covers the second. */
 const allows = (first: Budget, second: Budget): boolean => budgets.every((name) => first[name] >= second[name]);
 const budgets = Object.keys(nothing) as (keyof Budget)[];
 
 /** Settings that distinguish states but are not in the stores. */
-const settingText = ({ stack, people, required, recheck, commits }: Setting): string => JSON.stringify([stack, people, required, recheck ?? null, commits]);
+const settingText = ({ stack, people, required, recheck, commits }: Setting): string =>
+  JSON.stringify([stack, people, required, recheck ?? null, commits]);
 
 const pastText = ({ said, made, moved, refusing, deployed, over, frozen }: History): string =>
   `${said.map(({ run, q, person, verdict, inTime }) => `${run} ${q} ${person} ${verdict} ${inTime}`).sort()} ${made.size} ${moved} ${refusing} ${deployed} ${over} ${frozen}`;

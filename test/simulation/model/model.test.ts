@@ -17,17 +17,23 @@ beforeAll(async () => {
   seen = JSON.parse(stdout) as typeof seen;
 }, slowest);
 
-test.each(settings.map(({ name }) => name))('%s: no unapproved writes and no lost decisions (I7, I9, I11, I12, P2, P7, R4.1)', (name) => {
-  const explored = seen.explored.find(({ setting }) => setting === name);
-  expect(explored?.states).toBeGreaterThan(0);
-  expect(explored?.found.map(formatTrace)).toEqual([]);
-});
+test.each(settings.map(({ name }) => name))(
+  '%s: no unapproved writes and no lost decisions (I7, I9, I11, I12, P2, P7, R4.1)',
+  (name) => {
+    const explored = seen.explored.find(({ setting }) => setting === name);
+    expect(explored?.states).toBeGreaterThan(0);
+    expect(explored?.found.map(formatTrace)).toEqual([]);
+  },
+);
 
 test('covers at least 50,000 states, ten moves deep, with many actors', () => {
   const { worlds, explored, seconds } = seen;
   console.log(
     explored
-      .map(({ setting, added, moves, depth, whole }) => `${setting}: ${added} new states, ${moves} moves, depth ${depth}${whole ? ', whole' : ''}`)
+      .map(
+        ({ setting, added, moves, depth, whole }) =>
+          `${setting}: ${added} new states, ${moves} moves, depth ${depth}${whole ? ', whole' : ''}`,
+      )
       .join('\n'),
   );
   console.log(`${worlds} distinct states in ${seconds.toFixed(0)} s of a processor`);

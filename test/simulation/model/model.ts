@@ -19,7 +19,9 @@ for (const setting of settings) {
   const { added, moves, depth, whole, rests, found } = explored;
   const ways = whole ? `all paths (up to ${depth} moves)` : `all paths of ${depth} moves`;
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
-  console.log(`${setting.name}: ${added} new states, ${moves} moves, ${ways}, ${rests} states at rest, ${found.length} broken, ${seconds} s`);
+  console.log(
+    `${setting.name}: ${added} new states, ${moves} moves, ${ways}, ${rests} states at rest, ${found.length} broken, ${seconds} s`,
+  );
   for (const one of found.slice(0, 3)) console.log(formatTrace(one));
 }
 const actors = new Set(all.flatMap((one) => one.actors));

@@ -28,9 +28,12 @@ export interface Move {
 }
 
 const itemsOf = ({ harness }: ModelState): readonly Item[] => harness.memory.each();
-const runsIn = (stage: ModelState): Run[] => itemsOf(stage).flatMap((item) => (item['item'] === 'run' ? [item as unknown as Run] : []));
+const runsIn = (stage: ModelState): Run[] =>
+  itemsOf(stage).flatMap((item) => (item['item'] === 'run' ? [item as unknown as Run] : []));
 const questionsIn = (stage: ModelState): (ApprovalRequest & { pk: string })[] =>
-  itemsOf(stage).flatMap((item) => (item.sk.startsWith('QUESTION#') ? [item as unknown as ApprovalRequest & { pk: string }] : []));
+  itemsOf(stage).flatMap((item) =>
+    item.sk.startsWith('QUESTION#') ? [item as unknown as ApprovalRequest & { pk: string }] : [],
+  );
 
 /** The moves available in this state. The explorer adds crashes and stalls. */
 export function movesFrom(stage: ModelState, left: Budget): Move[] {
@@ -60,7 +63,12 @@ function deliveries({ harness }: ModelState): Move[] {
     const says = sayMessage(message);
     return [
       { actor: 'queue', says: `delivers ${says}`, delivers: message, make: (stage) => deliver(stage, take(stage, at)) },
-      { actor: 'queue', says: `delivers ${says}, and keeps it`, costs: 'twice', make: (stage) => deliver(stage, message) },
+      {
+        actor: 'queue',
+        says: `delivers ${says}, and keeps it`,
+        costs: 'twice',
+        make: (stage) => deliver(stage, message),
+      },
     ];
   });
 }
@@ -75,7 +83,9 @@ function take({ harness }: ModelState, at: number): Queued {
 function sayMessage({ queue, message }: Queued): string {
   const named = message as { run?: string; step?: string; line?: string; phase?: string; round?: number };
   const run = named.run === runOfCommit('two') ? 'two' : 'one';
-  return queue === 'lines' ? `line ${named.line} of ${run}, ${named.phase} ${named.round}` : `${named.step ?? 'a step'} of ${run}`;
+  return queue === 'lines'
+    ? `line ${named.line} of ${run}, ${named.phase} ${named.round}`
+    : `${named.step ?? 'a step'} of ${run}`;
 }
 
 /** Decisions on open requests, and late decisions on closed ones. */
@@ -83,14 +93,23 @@ function answers(stage: ModelState): Move[] {
   const runs = new Map(runsIn(stage).map((run) => [run.id, run]));
   return questionsIn(stage).flatMap((question) => {
     const run = runs.get(question.run) as Run;
-    return ['ann', 'bob', 'mona'].flatMap((person) => (['approve', 'reject'] as const).flatMap((verdict) => answer(stage, run, question, person, verdict)));
+    return ['ann', 'bob', 'mona'].flatMap((person) =>
+      (['approve', 'reject'] as const).flatMap((verdict) => answer(stage, run, question, person, verdict)),
+    );
   });
 }
 
-function answer(stage: ModelState, run: Run, question: ApprovalRequest, person: string, verdict: ObservedDecision['verdict']): Move[] {
+function answer(
+  stage: ModelState,
+  run: Run,
+  question: ApprovalRequest,
+  person: string,
+  verdict: ObservedDecision['verdict'],
+): Move[] {
   const { q, digest } = question;
   if (person === 'mona' && (verdict === 'reject' || question.state !== 'open')) return [];
-  const mine = (one: ObservedDecision): boolean => one.run === run.id && one.q === q && one.digest === digest && one.person === person;
+  const mine = (one: ObservedDecision): boolean =>
+    one.run === run.id && one.q === q && one.digest === digest && one.person === person;
   const before = stage.past.said.filter(mine);
   if (before.some((one) => one.verdict === 'reject' || one.verdict === verdict)) return [];
   const which = `question ${q} of ${run.id === runOfCommit('two') ? 'two' : 'one'}${question.state === 'open' ? '' : ', which is closed'}`;
@@ -100,13 +119,17 @@ function answer(stage: ModelState, run: Run, question: ApprovalRequest, person: 
     const now = where.harness.memory.peek(`RUN#${run.id}`, 'META') as unknown as Run;
     const inTime = now.honoured?.q !== q && now.phase !== 'done';
     if ((await answering()).verdict !== verdict) return;
-    where.past = { ...where.past, said: [...where.past.said.filter((one) => !mine(one)), { run: run.id, q, digest, person, verdict, inTime }] };
+    where.past = {
+      ...where.past,
+      said: [...where.past.said.filter((one) => !mine(one)), { run: run.id, q, digest, person, verdict, inTime }],
+    };
   };
   const whole: Move = {
     actor: person,
     says: `${verdict}s ${which}`,
     costs: 'answers',
-    make: (where) => say(where, () => submitDecision(where.harness.world(), run, { q, digest }, { verdict, person: by })),
+    make: (where) =>
+      say(where, () => submitDecision(where.harness.world(), run, { q, digest }, { verdict, person: by })),
   };
   const cut: Move = {
     actor: person,
@@ -114,7 +137,11 @@ function answer(stage: ModelState, run: Run, question: ApprovalRequest, person: 
     costs: 'deaths',
     make: (where) =>
       say(where, () =>
-        recordDecision(where.harness.world(), { run: run.id, q, digest }, { verdict, person: by, at: new Date(where.harness.clock.now()).toISOString() }),
+        recordDecision(
+          where.harness.world(),
+          { run: run.id, q, digest },
+          { verdict, person: by, at: new Date(where.harness.clock.now()).toISOString() },
+        ),
       ),
   };
   const back: Move = {
@@ -143,7 +170,8 @@ const cancels = (stage: ModelState): Move[] =>
       make: (where) => cancelRun(where.harness.world(), run, { name: 'olga' }).then(() => undefined, refused),
     }));
 
-const hasStartedApplying = ({ phase, honoured }: Run): boolean => honoured?.begun === true || !['guarding', 'preparing', 'planning'].includes(phase);
+const hasStartedApplying = ({ phase, honoured }: Run): boolean =>
+  honoured?.begun === true || !['guarding', 'preparing', 'planning'].includes(phase);
 
 const freezes = ({ past }: ModelState): Move[] =>
   past.frozen
@@ -154,9 +182,15 @@ const freezes = ({ past }: ModelState): Move[] =>
           says: 'freezes production',
           costs: 'freezes',
           async make(where) {
-            const frozen = runsIn(where).flatMap((run) => (run.honoured && hasStartedApplying(run) ? [`${run.id} ${run.honoured.q}`] : []));
+            const frozen = runsIn(where).flatMap((run) =>
+              run.honoured && hasStartedApplying(run) ? [`${run.id} ${run.honoured.q}`] : [],
+            );
             where.past = { ...where.past, frozen };
-            const word = { by: { name: 'olga', through: 'github' as const }, start: 'freeze', at: new Date(where.harness.clock.now()).toISOString() };
+            const word = {
+              by: { name: 'olga', through: 'github' as const },
+              start: 'freeze',
+              at: new Date(where.harness.clock.now()).toISOString(),
+            };
             await freeze(where.harness.world(), repository.id, 'production', word, '20d', 'it is late');
           },
         },
@@ -263,14 +297,21 @@ const endOfTime = (stage: ModelState): number =>
 function passing(here: ModelState): Move[] {
   const expiry = endOfTime(here);
   return [
-    { actor: 'time', says: 'a minute passes', costs: 'minutes', make: async (stage) => stage.harness.clock.advance(61_000) },
+    {
+      actor: 'time',
+      says: 'a minute passes',
+      costs: 'minutes',
+      make: async (stage) => stage.harness.clock.advance(61_000),
+    },
     { actor: 'schedule', says: 'the sweep looks', costs: 'sweeps', make: (stage) => stage.harness.sweepOnce() },
     {
       actor: 'time',
       says: 'an approval request expires',
       costs: 'days',
       async make(stage) {
-        const waited = runsIn(stage).flatMap(({ id, phase, honoured }) => (phase === 'waiting' && honoured ? [`${id} ${honoured.q}`] : []));
+        const waited = runsIn(stage).flatMap(({ id, phase, honoured }) =>
+          phase === 'waiting' && honoured ? [`${id} ${honoured.q}`] : [],
+        );
         stage.past = { ...stage.past, over: waited };
         stage.harness.clock.set(Math.max(stage.harness.clock.now(), expiry) + 1000);
         stage.harness.states.expire();

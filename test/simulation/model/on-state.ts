@@ -56,7 +56,9 @@ function oneQuestion({ questions, runs }: Snapshot): string[] {
 
 /** P7: a stale record is written once, completed once and never rewritten. */
 function stopsOnce(before: Snapshot, after: Snapshot): string[] {
-  const many = [...after.stops.keys()].filter((key) => key.endsWith('once more')).map(() => 'P7: two plan.stale for one stop');
+  const many = [...after.stops.keys()]
+    .filter((key) => key.endsWith('once more'))
+    .map(() => 'P7: two plan.stale for one stop');
   const rewritten = [...before.stops].flatMap(([key, was]) => {
     const now = after.stops.get(key);
     const same = now && now.step === was.step && now.cause === was.cause && now.approved === was.approved;
@@ -64,7 +66,8 @@ function stopsOnce(before: Snapshot, after: Snapshot): string[] {
     return kept ? [] : [`P7: plan.stale of ${key.slice(-1)} was rewritten`];
   });
   const strange = [...after.stops].flatMap(([key, { approved }]) => {
-    const asked = before.stops.has(key) || after.questions.some(({ run, digest }) => key.startsWith(run) && digest === approved);
+    const asked =
+      before.stops.has(key) || after.questions.some(({ run, digest }) => key.startsWith(run) && digest === approved);
     return asked ? [] : ['P7: plan.stale names a plan without an approval request'];
   });
   return [...many, ...rewritten, ...strange];
@@ -75,10 +78,19 @@ function stopFirst({ past }: ModelState, before: Snapshot, after: Snapshot): str
   return [...after.runs].flatMap(([id, now]) => {
     const was = before.runs.get(id);
     // A recheck starts a round without a stale record.
-    if (!was || was.round === now.round || now.recheck?.round === now.round || was.phase === 'waiting' || was.phase === 'done') return [];
+    if (
+      !was ||
+      was.round === now.round ||
+      now.recheck?.round === now.round ||
+      was.phase === 'waiting' ||
+      was.phase === 'done'
+    )
+      return [];
     // A run about to wait restarts the approval check if its deployment has already arrived (P5).
     if (past.deployed && ['applying', 'settling'].includes(was.phase) && now.phase === 'guarding') return [];
-    return after.stops.has(`${id} ${was.round}`) ? [] : [`P7: ${named(id)} plans again, and no plan.stale says why [unrecorded-stale]`];
+    return after.stops.has(`${id} ${was.round}`)
+      ? []
+      : [`P7: ${named(id)} plans again, and no plan.stale says why [unrecorded-stale]`];
   });
 }
 
@@ -87,7 +99,10 @@ function questionPerStop({ runs, stops, questions }: Snapshot): string[] {
   return [...runs].flatMap(([id, { question }]) => {
     const mine = [...stops].filter(([key]) => key.startsWith(id)).map(([, stop]) => stop);
     const asked = questions.filter((one) => one.run === id);
-    const many = (question?.q ?? 0) > mine.length + 1 ? [`I12: ${named(id)} is at question ${question?.q} after ${mine.length} stops`] : [];
+    const many =
+      (question?.q ?? 0) > mine.length + 1
+        ? [`I12: ${named(id)} is at question ${question?.q} after ${mine.length} stops`]
+        : [];
     const strange = asked.filter(({ q, digest }) => q > 1 && !mine.some(({ replanned }) => replanned === digest));
     return [...many, ...strange.map(({ q }) => `I12: no stale plan of ${named(id)} leads to request ${q}`)];
   });
@@ -103,8 +118,12 @@ function failureFirst({ harness }: ModelState, before: Snapshot, after: Snapshot
   return [...after.runs].flatMap(([id, now]) => {
     const was = before.runs.get(id);
     if (was?.phase !== 'applying' || now.phase !== 'preparing') return [];
-    const lines = harness.memory.each().filter(({ pk, sk }) => pk === `RUN#${id}` && sk.startsWith('LINE#')) as unknown as readonly RunLine[];
-    const failed = lines.some(({ round, phase, result }) => round === was.round && phase === 'applying' && result?.status === 'failed');
+    const lines = harness.memory
+      .each()
+      .filter(({ pk, sk }) => pk === `RUN#${id}` && sk.startsWith('LINE#')) as unknown as readonly RunLine[];
+    const failed = lines.some(
+      ({ round, phase, result }) => round === was.round && phase === 'applying' && result?.status === 'failed',
+    );
     return failed ? [`P7: a line had failed in the round, and ${named(id)} plans again [replan-after-failure]`] : [];
   });
 }
@@ -113,13 +132,17 @@ function failureFirst({ harness }: ModelState, before: Snapshot, after: Snapshot
 function endsOnce(before: Snapshot, after: Snapshot): string[] {
   return [...after.runs].flatMap(([id, now]) => {
     const was = before.runs.get(id);
-    return was?.phase === 'done' && (now.phase !== 'done' || now.outcome !== was.outcome) ? [`P2: ${named(id)} had ended ${was.outcome}, and goes on`] : [];
+    return was?.phase === 'done' && (now.phase !== 'done' || now.outcome !== was.outcome)
+      ? [`P2: ${named(id)} had ended ${was.outcome}, and goes on`]
+      : [];
   });
 }
 
 /** Functions throw only for injected crashes and deliberate retries. */
 function failedSteps({ harness }: ModelState, { log }: Snapshot): string[] {
-  const thrown = harness.logged.slice(log).filter(({ level, message }) => level === 'thrown' && !message.startsWith('Died'));
+  const thrown = harness.logged
+    .slice(log)
+    .filter(({ level, message }) => level === 'thrown' && !message.startsWith('Died'));
   return thrown.map(({ message }) => `I11: a function failed: ${message}`);
 }
 
@@ -155,15 +178,25 @@ export async function checkIdleState(stage: ModelState): Promise<string[]> {
 
 function atRest(stage: ModelState, run: Run, open: readonly ApprovalRequest[]): string[] {
   const executions = [...stage.harness.states.open.keys()].filter((name) => name.startsWith(run.id));
-  if (run.phase === 'done') return [...endings(stage, run), ...(executions.length > 0 ? [`I11: ${named(run.id)} has ended, and its execution has not`] : [])];
+  if (run.phase === 'done')
+    return [
+      ...endings(stage, run),
+      ...(executions.length > 0 ? [`I11: ${named(run.id)} has ended, and its execution has not`] : []),
+    ];
   if (run.phase === 'waiting' && !stage.past.deployed)
     return executions.length > 0 ? [`I11: ${named(run.id)} waits for a deployment, and its execution is open`] : [];
   if (run.phase !== 'awaiting') return [`I11: ${named(run.id)} stalls in ${run.phase}`];
-  if (!open.some((question) => question.run === run.id)) return [`I11: ${named(run.id)} is waiting for approval, but its request is not open`];
+  if (!open.some((question) => question.run === run.id))
+    return [`I11: ${named(run.id)} is waiting for approval, but its request is not open`];
   if (executions.length !== 1) return [`I11: ${executions.length} executions wait for the answer of ${named(run.id)}`];
-  const answers = stage.past.said.filter((one) => one.run === run.id && one.q === run.question?.q && one.digest === run.question.digest);
-  if (enough(stage, answers) && !stage.past.frozen) return [`P7: ${named(run.id)} was approved, and waits [approved-waits]`];
-  return answers.some(({ verdict, person }) => verdict === 'reject' && person !== 'mona') ? [`P7: ${named(run.id)} was rejected, and waits`] : [];
+  const answers = stage.past.said.filter(
+    (one) => one.run === run.id && one.q === run.question?.q && one.digest === run.question.digest,
+  );
+  if (enough(stage, answers) && !stage.past.frozen)
+    return [`P7: ${named(run.id)} was approved, and waits [approved-waits]`];
+  return answers.some(({ verdict, person }) => verdict === 'reject' && person !== 'mona')
+    ? [`P7: ${named(run.id)} was rejected, and waits`]
+    : [];
 }
 
 /** I12: a stale record stays incomplete only if replanning did not succeed. */
@@ -174,10 +207,14 @@ const unfinished = ({ replanned, differs }: PlanStale, run: Run | undefined): st
 
 /** Every outcome must have an external cause. */
 function endings(stage: ModelState, { id, outcome, question, stopping }: Run): string[] {
-  const answers = stage.past.said.filter((one) => one.run === id && one.q === question?.q && one.digest === question?.digest);
-  if (stopping?.cause === 'cancelled' && outcome === 'complete') return [`P1: ${named(id)} was cancelled, and ended complete`];
+  const answers = stage.past.said.filter(
+    (one) => one.run === id && one.q === question?.q && one.digest === question?.digest,
+  );
+  if (stopping?.cause === 'cancelled' && outcome === 'complete')
+    return [`P1: ${named(id)} was cancelled, and ended complete`];
   if (outcome === 'rejected' && !answers.some(({ verdict }) => verdict === 'reject'))
     return [`P7: ${named(id)} ended rejected, and nobody had rejected it [false-rejection]`];
-  if (outcome === 'superseded' && !stage.harness.memory.peek(`RUN#${runOfCommit('two')}`, 'META')) return [`P7: ${named(id)} was superseded by nothing`];
+  if (outcome === 'superseded' && !stage.harness.memory.peek(`RUN#${runOfCommit('two')}`, 'META'))
+    return [`P7: ${named(id)} was superseded by nothing`];
   return [];
 }

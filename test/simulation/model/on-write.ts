@@ -18,22 +18,28 @@ export function checkWrite(stage: ModelState, sent: Sent): string[] {
   ];
 }
 
-const told = ({ method, name, from, to }: Sent): string => `${method} ${name}: ${from ?? 'nothing'} → ${to ?? 'nothing'}`;
+const told = ({ method, name, from, to }: Sent): string =>
+  `${method} ${name}: ${from ?? 'nothing'} → ${to ?? 'nothing'}`;
 
 /** I7: the exact write must be in a plan with enough timely approvals and no rejection, unless it deletes what the run created. */
 function unapproved(stage: ModelState, sent: Sent): string[] {
   const { run } = sent;
-  if (run.phase === 'rolling-back' && sent.method === 'DELETE' && stage.past.made.get(sent.id ?? '') === run.id) return [];
+  if (run.phase === 'rolling-back' && sent.method === 'DELETE' && stage.past.made.get(sent.id ?? '') === run.id)
+    return [];
   const approved = digestsApproved(stage, run.id);
   if (approved.length === 0) return [`I7: ${told(sent)}, and nothing of the run had been approved`];
-  const covered = approved.some(({ digest }) => effectsOf(stage, digest, sent.line).some((effect) => covers(stage, effect, sent)));
+  const covered = approved.some(({ digest }) =>
+    effectsOf(stage, digest, sent.line).some((effect) => covers(stage, effect, sent)),
+  );
   return covered ? [] : [`I7: ${told(sent)}, and that is no effect of what had been approved`];
 }
 
 /** The run's newest request with any approval, if it has enough and no rejection. */
 function digestsApproved(stage: ModelState, run: string): { readonly digest: string; readonly q: number }[] {
   const asked = stage.past.said.filter((one) => one.run === run);
-  const now = stage.harness.memory.peek(`RUN#${run}`, 'META')?.['honoured'] as { q: number; digest: string } | undefined;
+  const now = stage.harness.memory.peek(`RUN#${run}`, 'META')?.['honoured'] as
+    | { q: number; digest: string }
+    | undefined;
   if (!now) return [];
   const answers = asked.filter((one) => one.q === now.q && one.digest === now.digest);
   return enough(stage, answers) ? [now] : [];
@@ -44,9 +50,18 @@ const author = 'mona';
 
 /** Whether the decisions approve the run, according to the setting rather than the policy code. */
 export function enough({ setting }: Pick<ModelState, 'setting'>, answers: readonly ObservedDecision[]): boolean {
-  const counted = answers.filter(({ person, inTime }) => inTime && person !== author && setting.people.includes(person));
-  if (answers.some(({ person, inTime, verdict }) => inTime && verdict === 'reject' && [...setting.people, author].includes(person))) return false;
-  return new Set(counted.filter(({ verdict }) => verdict === 'approve').map(({ person }) => person)).size >= setting.required;
+  const counted = answers.filter(
+    ({ person, inTime }) => inTime && person !== author && setting.people.includes(person),
+  );
+  if (
+    answers.some(
+      ({ person, inTime, verdict }) => inTime && verdict === 'reject' && [...setting.people, author].includes(person),
+    )
+  )
+    return false;
+  return (
+    new Set(counted.filter(({ verdict }) => verdict === 'approve').map(({ person }) => person)).size >= setting.required
+  );
 }
 
 function effectsOf({ harness }: ModelState, digest: string, line: string): readonly Effect[] {
@@ -58,7 +73,8 @@ function effectsOf({ harness }: ModelState, digest: string, line: string): reado
 const actionsOf: Readonly<Record<string, readonly string[]>> = { POST: ['create'], PATCH: ['update', 'adopt'] };
 
 function covers({ harness }: ModelState, effect: Effect, { method, name, from, to, run }: Sent): boolean {
-  const marked = (value: string | undefined) => (value === undefined ? undefined : fingerprint(harness.world().keys.fingerprint, sha256(value)).mac);
+  const marked = (value: string | undefined) =>
+    value === undefined ? undefined : fingerprint(harness.world().keys.fingerprint, sha256(value)).mac;
   const named = (JSON.parse(effect.address) as unknown[])[2] === `thing:${name}`;
   // A pending deployment URL must resolve to that of the run's own commit.
   const as = effect.waitsFor.join() === 'a.url' ? to === addressOf(run) : effect.after?.mac === marked(to);
@@ -68,7 +84,8 @@ function covers({ harness }: ModelState, effect: Effect, { method, name, from, t
 const addressOf = ({ commit }: Sent['run']): string => `https://${commit.slice(0, 7)}.example.test`;
 
 /** No line starts after a stale record (P7) or a cancellation (P1). */
-const afterTheStop = ({ late, method, name }: Sent): string[] => (late ? [`P7: ${method} ${name} by a line that began after the stop [write-after-stop]`] : []);
+const afterTheStop = ({ late, method, name }: Sent): string[] =>
+  late ? [`P7: ${method} ${name} by a line that began after the stop [write-after-stop]`] : [];
 
 /** P7: a freeze blocks every run that has not passed the approval check. */
 function inAFreeze({ past }: ModelState, { run, method, name }: Sent): string[] {
@@ -78,12 +95,15 @@ function inAFreeze({ past }: ModelState, { run, method, name }: Sent): string[] 
 
 /** P7: a waiting run cannot use an expired approval. */
 const tooLate = ({ past }: ModelState, { run, method, name }: Sent): string[] =>
-  past.over?.includes(`${run.id} ${run.honoured?.q}`) ? [`P7: ${method} ${name} under a decision whose time was over [expired]`] : [];
+  past.over?.includes(`${run.id} ${run.honoured?.q}`)
+    ? [`P7: ${method} ${name} under a decision whose time was over [expired]`]
+    : [];
 
 /** I9: only the run that has the lease sends anything. */
 function withoutLease({ harness }: ModelState, { run, method, name }: Sent): string[] {
   const lease = harness.memory.peek(`SCOPE#${scope}`, 'LEASE');
-  const ours = lease?.['holder'] === run.id && lease['released'] !== true && Number(lease['expiresAt']) >= harness.clock.now();
+  const ours =
+    lease?.['holder'] === run.id && lease['released'] !== true && Number(lease['expiresAt']) >= harness.clock.now();
   return ours ? [] : [`I9: ${method} ${name} without the lease`];
 }
 
@@ -97,5 +117,7 @@ function overMovedState({ harness }: ModelState, { run }: Sent): string[] {
     if (item.pk !== `SCOPE#${scope}` || !item.sk.startsWith('LEDGER#') || item['lastRun'] === run.id) return false;
     return (item['entries'] as unknown[]).length > 0 && planned.get(String(item['line'])) !== item['version'];
   });
-  return moved.map((item) => `I12: a write over line ${String(item['line'])}, which is not as it was when this was planned`);
+  return moved.map(
+    (item) => `I12: a write over line ${String(item['line'])}, which is not as it was when this was planned`,
+  );
 }

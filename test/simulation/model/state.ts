@@ -56,11 +56,15 @@ export interface ModelState {
 
 export const scope = scopeOf('main', 'production');
 /** The run that a commit's push starts. */
-export const runOfCommit = (commit: string): string => runIdOf(commit, { plan: { name: 'main' }, environment: 'production' });
+export const runOfCommit = (commit: string): string =>
+  runIdOf(commit, { plan: { name: 'main' }, environment: 'production' });
 
 export const emptyHistory: History = { said: [], made: new Map(), refusing: false, moved: false };
 
-export function createModelState(setting: Setting, judgeWrite: (stage: ModelState, sent: Sent) => readonly string[]): ModelState {
+export function createModelState(
+  setting: Setting,
+  judgeWrite: (stage: ModelState, sent: Sent) => readonly string[],
+): ModelState {
   const working = new AsyncLocalStorage<Work>();
   const parts: { provider?: ExampleProvider } = {};
   const watched: ProviderHttp = {
@@ -69,9 +73,11 @@ export function createModelState(setting: Setting, judgeWrite: (stage: ModelStat
       if (request.method === 'GET') return provider.http.send(request);
       const sent = sentBy(stage, request);
       stage.broken.push(...judgeWrite(stage, sent));
-      if (stage.past.refusing && sent.name === 'x') throw new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'the provider does not take it' });
+      if (stage.past.refusing && sent.name === 'x')
+        throw new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'the provider does not take it' });
       const answer = await provider.http.send(request);
-      if (request.method === 'POST') stage.past = { ...stage.past, made: new Map(stage.past.made).set((answer as { id: string }).id, sent.run.id) };
+      if (request.method === 'POST')
+        stage.past = { ...stage.past, made: new Map(stage.past.made).set((answer as { id: string }).id, sent.run.id) };
       return answer;
     },
   };
@@ -101,7 +107,16 @@ function sentBy({ harness, working }: ModelState, { method, path, body }: Provid
   const work = working.getStore();
   const message = work?.message as { run: string; line?: string };
   const run = harness.memory.peek(`RUN#${message.run}`, 'META') as unknown as Run;
-  return { method, name: found?.name ?? name ?? '', id, to: value, from: found?.value, run, line: message.line ?? '', late: work?.late === true };
+  return {
+    method,
+    name: found?.name ?? name ?? '',
+    id,
+    to: value,
+    from: found?.value,
+    run,
+    line: message.line ?? '',
+    late: work?.late === true,
+  };
 }
 
 export async function deliver({ harness, working }: ModelState, message: Queued): Promise<void> {
@@ -122,7 +137,11 @@ export const quiet = (stage: ModelState): Promise<void> => until(stage, async ()
 /** Delivers until the condition holds or the queues are empty. */
 export async function until(stage: ModelState, holds: () => Promise<boolean>): Promise<void> {
   const { harness } = stage;
-  for (let at = harness.queues.nextAt(), count = 0; at !== undefined && !(await holds()); at = harness.queues.nextAt(), count += 1) {
+  for (
+    let at = harness.queues.nextAt(), count = 0;
+    at !== undefined && !(await holds());
+    at = harness.queues.nextAt(), count += 1
+  ) {
     if (count > 500) throw new Error('the model does not come to rest');
     if (at > harness.clock.now()) harness.clock.set(at);
     await deliver(stage, harness.queues.takeAt(0) as Queued);
@@ -142,7 +161,16 @@ export async function push({ harness, setting }: ModelState, start: string, comm
   harness.code.commit(commitOf(commit), policyPath, policyOf(setting));
   harness.code.authors.set(commitOf(commit), ['mona']);
   harness.code.tips.set('main', commitOf(commit));
-  const run = { intent: 'follow', commit, start, environment: 'production', scope: 'main', branch: 'main', triggeredBy: 'mona', options: { busy: 'wait' } };
+  const run = {
+    intent: 'follow',
+    commit,
+    start,
+    environment: 'production',
+    scope: 'main',
+    branch: 'main',
+    triggeredBy: 'mona',
+    options: { busy: 'wait' },
+  };
   return harness.command(run as Parameters<Harness['command']>[0]);
 }
 

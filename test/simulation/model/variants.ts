@@ -10,7 +10,8 @@ export interface Variant {
   readonly breaks: RegExp;
 }
 
-const from = (budget: Partial<Budget>, more: Partial<Setting> = {}): Setting => settingOf('a variant', { ...nothing, ...budget }, more);
+const from = (budget: Partial<Budget>, more: Partial<Setting> = {}): Setting =>
+  settingOf('a variant', { ...nothing, ...budget }, more);
 const sideBySide: Partial<Setting> = { commits: { one: apart('2', '3') } };
 
 /** Its second line waits for the deployment of its commit. */
@@ -26,7 +27,10 @@ const waits: Partial<Setting> = {
 const arriving: Setting = from({ answers: 1, stills: 1, minutes: 1 }, { begins: 'asking', faulty: 'control' });
 
 /** Disables the two fallbacks for a decision that arrives before the token: continuing without one, and the sweep. */
-const disableFallbacks: readonly Edit[] = [replace('request.continue-without-token', 'return $target()', '{{step.release}}'), setValue('sweep.awaiting', '0')];
+const disableFallbacks: readonly Edit[] = [
+  replace('request.continue-without-token', 'return $target()', '{{step.release}}'),
+  setValue('sweep.awaiting', '0'),
+];
 
 export const variants: readonly Variant[] = [
   {
@@ -79,7 +83,11 @@ export const variants: readonly Variant[] = [
   },
   {
     name: 'model: the approval check accepts any decision',
-    edits: [replace('approval.approved-and-unfrozen', '$_ === undefined', 'false'), skip('approval.rejected'), setCondition('approval.late-rejection', 'true')],
+    edits: [
+      replace('approval.approved-and-unfrozen', '$_ === undefined', 'false'),
+      skip('approval.rejected'),
+      setCondition('approval.late-rejection', 'true'),
+    ],
     setting: from({ answers: 2 }),
     breaks: /^I7:/,
   },
@@ -133,7 +141,10 @@ export const variants: readonly Variant[] = [
   },
   {
     name: 'model: the stale plan is recorded after planning again',
-    edits: [insertBefore('approval.record-stale', 'await {{replan.start}}($0, $1);'), setValue('approval.replan', 'undefined')],
+    edits: [
+      insertBefore('approval.record-stale', 'await {{replan.start}}($0, $1);'),
+      setValue('approval.replan', 'undefined'),
+    ],
     setting: from({ answers: 1, records: 1, deaths: 1 }, { faulty: 'control' }),
     breaks: /^P7: .*\[unrecorded-stale\]/,
   },

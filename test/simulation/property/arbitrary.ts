@@ -3,7 +3,8 @@ import fc from 'fast-check';
 import type { LineShape, Move, PropertyScenario, Revision, ValueShape } from './scenario.ts';
 
 const pointer = fc.nat(99);
-const weighted = <T>(...of: [number, fc.Arbitrary<T>][]): fc.Arbitrary<T> => fc.oneof(...of.map(([weight, arbitrary]) => ({ weight, arbitrary })));
+const weighted = <T>(...of: [number, fc.Arbitrary<T>][]): fc.Arbitrary<T> =>
+  fc.oneof(...of.map(([weight, arbitrary]) => ({ weight, arbitrary })));
 const always = <const T extends { say: string } | { edit: string } | { do: string }>(value: T) => fc.constant(value);
 
 const said: fc.Arbitrary<ValueShape> = weighted<ValueShape>(
@@ -13,16 +14,31 @@ const said: fc.Arbitrary<ValueShape> = weighted<ValueShape>(
     fc.record({
       say: fc.constant('from'),
       at: pointer,
-      output: weighted<'id' | 'value' | 'token' | 'url'>([6, fc.constant('id')], [3, fc.constant('value')], [3, fc.constant('token')], [1, fc.constant('url')]),
+      output: weighted<'id' | 'value' | 'token' | 'url'>(
+        [6, fc.constant('id')],
+        [3, fc.constant('value')],
+        [3, fc.constant('token')],
+        [1, fc.constant('url')],
+      ),
     }),
   ],
   [2, fc.record({ say: fc.constant('secret'), n: pointer })],
-  [1, fc.record({ say: fc.constant('taken'), n: pointer, same: weighted([4, fc.constant(true)], [1, fc.constant(false)]) })],
+  [
+    1,
+    fc.record({
+      say: fc.constant('taken'),
+      n: pointer,
+      same: weighted([4, fc.constant(true)], [1, fc.constant(false)]),
+    }),
+  ],
   [1, fc.record({ say: fc.constant('keep'), n: pointer })],
 );
 
 const busy = weighted<number>([8, fc.constant(0)], [1, fc.constant(1)], [1, fc.constant(2)]);
-const things = weighted([6, fc.array(said, { minLength: 1, maxLength: 1 })], [1, fc.array(said, { minLength: 2, maxLength: 3 })]);
+const things = weighted(
+  [6, fc.array(said, { minLength: 1, maxLength: 1 })],
+  [1, fc.array(said, { minLength: 2, maxLength: 3 })],
+);
 const shapeNeeding = (needs: fc.Arbitrary<number[]>): fc.Arbitrary<LineShape> => fc.record({ things, needs, busy });
 const loose = shapeNeeding(fc.array(pointer, { maxLength: 2 }));
 const free = shapeNeeding(fc.constant([]));
@@ -51,11 +67,20 @@ const revision: fc.Arbitrary<Revision> = weighted<Revision>(
 const revisions = fc.array(revision, { maxLength: 3 });
 
 const method = fc.constantFrom('POST' as const, 'PATCH' as const, 'DELETE' as const);
-const fate = fc.constantFrom('before' as const, 'after' as const, 'lost' as const, 'unsent' as const, 'frozen' as const);
+const fate = fc.constantFrom(
+  'before' as const,
+  'after' as const,
+  'lost' as const,
+  'unsent' as const,
+  'frozen' as const,
+);
 const picks = fc.array(pointer, { maxLength: 25 });
 
 type Act = readonly Move[];
-const one = (weight: number, move: fc.Arbitrary<Move>): [number, fc.Arbitrary<Act>] => [weight, move.map((each) => [each])];
+const one = (weight: number, move: fc.Arbitrary<Move>): [number, fc.Arbitrary<Act>] => [
+  weight,
+  move.map((each) => [each]),
+];
 
 const toFate = fc.record({ do: fc.constant('fate'), after: fc.nat(150), fate });
 const silence = fc.record({
@@ -83,7 +108,11 @@ const frozenWrite: fc.Arbitrary<Move> = fc.record({
   fate: fc.constant('frozen' as const),
   of: fc.constant('table.write' as const),
 });
-const takenOver: fc.Arbitrary<Move> = fc.record({ do: fc.constant('takeover'), after: fc.nat(3), revisions: fc.constant([]) });
+const takenOver: fc.Arbitrary<Move> = fc.record({
+  do: fc.constant('takeover'),
+  after: fc.nat(3),
+  revisions: fc.constant([]),
+});
 
 const happenings: [number, fc.Arbitrary<Act>][] = [
   one(4, toFate),
@@ -94,10 +123,19 @@ const happenings: [number, fc.Arbitrary<Act>][] = [
   one(6, outside),
   one(1, fc.record({ do: fc.constant('pass'), seconds: fc.integer({ min: 1, max: 40 }) })),
   one(1, fc.record({ do: fc.constant('sweep'), minutes: fc.integer({ min: 1, max: 120 }) })),
-  one(1, fc.record({ do: fc.constant('deployed'), state: weighted<'success' | 'failure'>([4, fc.constant('success')], [1, fc.constant('failure')]) })),
+  one(
+    1,
+    fc.record({
+      do: fc.constant('deployed'),
+      state: weighted<'success' | 'failure'>([4, fc.constant('success')], [1, fc.constant('failure')]),
+    }),
+  ),
   one(5, delivery),
   one(3, quiet),
-  one(6, fc.record({ do: fc.constant('takeover'), after: fc.nat(30), revisions: fc.array(revision, { maxLength: 2 }) })),
+  one(
+    6,
+    fc.record({ do: fc.constant('takeover'), after: fc.nat(30), revisions: fc.array(revision, { maxLength: 2 }) }),
+  ),
   one(4, release),
   one(2, always({ do: 'again' })),
   one(1, always({ do: 'plan' })),
@@ -126,9 +164,19 @@ const inProtected = weighted<Act>(
   [3, fc.tuple(always({ do: 'answer', verdict: 'reject', by: 'lee' }), approve)],
 );
 
-const storyIn = (where: PropertyScenario['where'], act: fc.Arbitrary<Act>, closedAtOnce: fc.Arbitrary<boolean>): fc.Arbitrary<PropertyScenario> => {
+const storyIn = (
+  where: PropertyScenario['where'],
+  act: fc.Arbitrary<Act>,
+  closedAtOnce: fc.Arbitrary<boolean>,
+): fc.Arbitrary<PropertyScenario> => {
   const acts = fc.array(act, { minLength: 2, maxLength: 10, size: 'max' });
-  return fc.record({ where: fc.constant(where), strangers: fc.nat(3), lines, closedAtOnce, moves: acts.map((all) => all.flat()) });
+  return fc.record({
+    where: fc.constant(where),
+    strangers: fc.nat(3),
+    lines,
+    closedAtOnce,
+    moves: acts.map((all) => all.flat()),
+  });
 };
 
 export const previewScenario = storyIn('preview', inPreview, weighted([2, fc.constant(false)], [1, fc.constant(true)]));

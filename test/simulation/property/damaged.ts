@@ -7,7 +7,11 @@ export function damaged(text: string, patches: readonly string[]): fc.Arbitrary<
     const from = Math.min(one, other);
     return [from, Math.min(Math.max(one, other), from + 40)] as const;
   });
-  const patched = fc.tuple(part, fc.constantFrom(...patches)).map(([[from, to], patch]) => text.slice(0, from) + patch + text.slice(to));
-  const copied = fc.tuple(part, place).map(([[from, to], target]) => text.slice(0, target) + text.slice(from, to) + text.slice(target));
+  const patched = fc
+    .tuple(part, fc.constantFrom(...patches))
+    .map(([[from, to], patch]) => text.slice(0, from) + patch + text.slice(to));
+  const copied = fc
+    .tuple(part, place)
+    .map(([[from, to], target]) => text.slice(0, target) + text.slice(from, to) + text.slice(target));
   return fc.oneof(patched, copied);
 }

@@ -10,7 +10,9 @@ export async function deliverOne(stage: PropertyState, message: Queued, twice = 
   const { harness } = stage;
   stage.deliveries += 1;
   const frozen = harness.fates.frozen();
-  const work = twice ? Promise.all([stage.deliver(message), stage.deliver({ ...message })]).then(() => undefined) : stage.deliver(message);
+  const work = twice
+    ? Promise.all([stage.deliver(message), stage.deliver({ ...message })]).then(() => undefined)
+    : stage.deliver(message);
   const stood = await Promise.race([work.then(() => false), frozen.then(() => true)]);
   if (!stood) return;
   stage.marks.add('frozen');
@@ -41,7 +43,9 @@ const maxDeliveries = 4_000;
 export async function quiet(stage: PropertyState): Promise<void> {
   for (let count = 0; await deliverNext(stage); count += 1) {
     if (count > maxDeliveries)
-      throw new Error(`I11: the queues are not empty after ${maxDeliveries} deliveries: ${JSON.stringify(stage.harness.queues.waiting().slice(0, 3))}`);
+      throw new Error(
+        `I11: the queues are not empty after ${maxDeliveries} deliveries: ${JSON.stringify(stage.harness.queues.waiting().slice(0, 3))}`,
+      );
   }
 }
 

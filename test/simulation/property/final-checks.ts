@@ -57,7 +57,10 @@ async function runUntilIdle(stage: PropertyState): Promise<void> {
 }
 
 const isMoving = ({ harness }: PropertyState): boolean =>
-  runsOf(harness).some((run) => !['done', 'waiting', 'awaiting'].includes(run.phase) || (run.resumeAt !== undefined && run.outcome === 'failed'));
+  runsOf(harness).some(
+    (run) =>
+      !['done', 'waiting', 'awaiting'].includes(run.phase) || (run.resumeAt !== undefined && run.outcome === 'failed'),
+  );
 
 export async function end(stage: PropertyState): Promise<void> {
   await stopFaults(stage);
@@ -76,7 +79,8 @@ export async function end(stage: PropertyState): Promise<void> {
 }
 
 /** Whether a CLI run is unfinished. Such a run is independent of the pull request's state. */
-const hasCommand = ({ harness }: PropertyState): boolean => runsOf(harness).some((run) => run.intent === 'apply' && run.phase !== 'done');
+const hasCommand = ({ harness }: PropertyState): boolean =>
+  runsOf(harness).some((run) => run.intent === 'apply' && run.phase !== 'done');
 
 async function endProtected(stage: PropertyState): Promise<void> {
   await applied(stage, () => release(stage));
@@ -122,16 +126,22 @@ function codesOf({ harness }: PropertyState, run: Run): string[] {
 }
 
 /** Resolves a refusal as a user would. */
-async function resolveRefusal(stage: PropertyState, codes: readonly string[], start: () => Promise<unknown>): Promise<void> {
+async function resolveRefusal(
+  stage: PropertyState,
+  codes: readonly string[],
+  start: () => Promise<unknown>,
+): Promise<void> {
   const { harness } = stage;
   if (codes.includes('OWNED_BY_OTHER_SCOPE')) {
     await closePull(stage, otherPull);
     await quiet(stage);
   }
   if (codes.includes('ADOPT_REQUIRED')) {
-    for (const thing of harness.provider.things()) if (!stage.ours.has(thing.id)) harness.provider.remove(thing.name, thing.place);
+    for (const thing of harness.provider.things())
+      if (!stage.ours.has(thing.id)) harness.provider.remove(thing.name, thing.place);
   }
-  if (codes.includes('PARAM_INVALID')) for (const name of keptNames(stage.plan)) if (!harness.provider.find(name)) makeOutside(stage, name, strangerValue);
+  if (codes.includes('PARAM_INVALID'))
+    for (const name of keptNames(stage.plan)) if (!harness.provider.find(name)) makeOutside(stage, name, strangerValue);
   if (codes.includes('EXTERNAL_FAILED')) await harness.deployed(stage.commit, 'success');
   if (codes.includes('DRIFT_CHANGED')) return void (await command(stage, 'apply', true));
   await start();
@@ -142,7 +152,9 @@ async function secondApply(stage: PropertyState): Promise<void> {
   const before = stage.sent.length;
   const run = await runToCompletion(stage, () => again(stage));
   const more = stage.sent.slice(before).map((one) => `I3: a second apply sent ${one.method} ${one.name}=${one.value}`);
-  refuse(run.outcome === 'complete' ? more : [...more, `I3: a second apply ended ${run.outcome}: ${codesOf(stage, run)}`]);
+  refuse(
+    run.outcome === 'complete' ? more : [...more, `I3: a second apply ended ${run.outcome}: ${codesOf(stage, run)}`],
+  );
 }
 
 /** I10: redelivering every message changes nothing. */
@@ -161,7 +173,9 @@ async function destroyed(stage: PropertyState): Promise<void> {
   const run = await runToCompletion(stage, () => closePull(stage));
   refuse(run.outcome === 'complete' ? [] : [`I8: the destroy ended ${run.outcome}: ${codesOf(stage, run).join(', ')}`]);
   const left = [...stage.ours].flatMap((id) => thingById(harness, id) ?? []).filter(({ id }) => !stage.moved.has(id));
-  const managed = harness.memory.items((item) => item.sk.startsWith('LEDGER#') && (item['entries'] as unknown[]).length > 0);
+  const managed = harness.memory.items(
+    (item) => item.sk.startsWith('LEDGER#') && (item['entries'] as unknown[]).length > 0,
+  );
   refuse([
     ...left.map((thing) => `I8: ${thing.name} (${thing.id}) that we made has survived the destroy`),
     ...managed.map((item) => `I8: ${item.pk} ${item.sk} still manages something`),

@@ -18,7 +18,9 @@ export interface Found {
 
 export function loadCounterexamples(where: PropertyScenario['where']): Found[] {
   const files = readdirSync(folder).filter((file) => file.endsWith('.json'));
-  const all = files.sort().map((file) => ({ file, ...kept.parse(JSON.parse(readFileSync(join(folder, file), 'utf8'))) }));
+  const all = files
+    .sort()
+    .map((file) => ({ file, ...kept.parse(JSON.parse(readFileSync(join(folder, file), 'utf8'))) }));
   return all.filter((one) => one.story.where === where);
 }
 

@@ -36,8 +36,10 @@ export async function play(stage: PropertyState, move: Move): Promise<void> {
   if (move.do === 'quiet') return calm(stage);
   if (move.do === 'fate') return injectFault(stage, move);
   if (move.do === 'thaw') return resumeStalled(stage);
-  if (move.do === 'refuse') faults.fail((call) => noted(stage, 'refusal', call.method === move.method), refused, move.times);
-  if (move.do === 'silence') faults.loseResponse((call) => noted(stage, 'lost response', call.method === move.method), move.effect, move.times);
+  if (move.do === 'refuse')
+    faults.fail((call) => noted(stage, 'refusal', call.method === move.method), refused, move.times);
+  if (move.do === 'silence')
+    faults.loseResponse((call) => noted(stage, 'lost response', call.method === move.method), move.effect, move.times);
   if (move.do === 'edit' || move.do === 'remove' || move.do === 'replace' || move.do === 'move') outside(stage, move);
   if (move.do === 'pass') harness.clock.advance(move.seconds * 1000);
   if (move.do === 'sweep') return swept(stage, move.minutes);
@@ -75,7 +77,8 @@ function noted(stage: PropertyState, mark: 'refusal' | 'lost response', isMet: b
 
 /** Closes the pull request, leaving any crash debris to the destroy. */
 export async function close(stage: PropertyState): Promise<void> {
-  if (stage.crashed && isOpen(stage) && runsOf(stage.harness).some((run) => run.kind === 'apply')) stage.marks.add('destroy after crash');
+  if (stage.crashed && isOpen(stage) && runsOf(stage.harness).some((run) => run.kind === 'apply'))
+    stage.marks.add('destroy after crash');
   await closePull(stage);
 }
 
@@ -93,7 +96,8 @@ async function asked(stage: PropertyState, verdict: 'approve' | 'reject', by?: '
 async function injectFault(stage: PropertyState, { after, fate, of }: Extract<Move, { do: 'fate' }>): Promise<void> {
   const { fates } = stage.harness;
   fates.plan(after, fate, (name) => of === undefined || name === of);
-  for (let left = maxDeliveries; left > 0 && fates.met() === undefined; left -= 1) if (!(await deliverNext(stage, left % 3))) break;
+  for (let left = maxDeliveries; left > 0 && fates.met() === undefined; left -= 1)
+    if (!(await deliverNext(stage, left % 3))) break;
   const met = fates.met();
   fates.plan(Number.MAX_SAFE_INTEGER, 'before');
   if (met === undefined) return;
@@ -149,7 +153,8 @@ async function takeover(stage: PropertyState, { after, revisions }: Extract<Move
   stage.held.clear();
 }
 
-const heldLeases = ({ harness }: PropertyState) => harness.memory.items((item) => item.sk === 'LEASE' && item['released'] !== true);
+const heldLeases = ({ harness }: PropertyState) =>
+  harness.memory.items((item) => item.sk === 'LEASE' && item['released'] !== true);
 
 /** Delivers until the condition holds or the limit is reached. */
 async function until(stage: PropertyState, isSo: () => boolean): Promise<void> {

@@ -55,7 +55,9 @@ const sensitiveOp: Op<never> = {
   diff: (...given) =>
     (things as unknown as Op<never>).diff(...given).map((change) => ({
       ...change,
-      fields: change.fields.map((field) => (field.before.state === 'literal' ? { ...field, before: { state: 'sensitive' } } : field)),
+      fields: change.fields.map((field) =>
+        field.before.state === 'literal' ? { ...field, before: { state: 'sensitive' } } : field,
+      ),
     })),
 };
 /** The trailing dash keeps one id from containing another, which would interfere with masking. */
@@ -78,12 +80,17 @@ export const entriesIn = (harness: Harness, scope?: string): Entry[] =>
     .items((item) => item.sk.startsWith('LEDGER#') && (scope === undefined || item.pk === `SCOPE#${scope}`))
     .flatMap((item) => item['entries'] as Entry[]);
 
-export function createObservedHarness(parts: HarnessOptions = {}, stack: 'embedded' | 'deployed' = 'deployed'): ObservedHarness {
+export function createObservedHarness(
+  parts: HarnessOptions = {},
+  stack: 'embedded' | 'deployed' = 'deployed',
+): ObservedHarness {
   const working = new AsyncLocalStorage<Queued>();
   const sent: Sent[] = [];
   const ours = new Set<string>();
   const delivered: Queued[] = [];
-  const watched: ProviderHttp = { send: (request) => (request.method === 'GET' ? harness.provider.http.send(request) : write(request)) };
+  const watched: ProviderHttp = {
+    send: (request) => (request.method === 'GET' ? harness.provider.http.send(request) : write(request)),
+  };
   const harness: Harness = createHarness(stack, { provider: watched, registry, thingId, ...parts });
 
   async function write<T>(request: ProviderRequest<T>): Promise<T> {
@@ -113,7 +120,11 @@ export function createObservedHarness(parts: HarnessOptions = {}, stack: 'embedd
     } finally {
       const after = id === undefined ? harness.provider.find(name) : thingById(harness, id);
       const done =
-        request.method === 'POST' ? before === undefined && after !== undefined : request.method === 'DELETE' ? after === undefined : before !== undefined;
+        request.method === 'POST'
+          ? before === undefined && after !== undefined
+          : request.method === 'DELETE'
+            ? after === undefined
+            : before !== undefined;
       if (request.method === 'POST' && done && after) ours.add(after.id);
       sent.push({ ...seen, id: id ?? (done ? after?.id : undefined), done });
     }
@@ -132,4 +143,5 @@ export function createObservedHarness(parts: HarnessOptions = {}, stack: 'embedd
   };
 }
 
-export const thingById = (harness: Harness, id: string | undefined) => harness.provider.things().find((one) => one.id === id);
+export const thingById = (harness: Harness, id: string | undefined) =>
+  harness.provider.things().find((one) => one.id === id);

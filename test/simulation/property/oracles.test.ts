@@ -12,10 +12,18 @@ const lines: PropertyScenario['lines'] = [
   { things: [{ say: 'text', n: 1 }], needs: [], busy: 0 },
   { things: [{ say: 'from', at: 0, output: 'id' }], needs: [], busy: 0 },
 ];
-const storyOf = (where: PropertyScenario['where'], moves: Move[]): PropertyScenario => ({ where, strangers: 1, lines, closedAtOnce: false, moves });
+const storyOf = (where: PropertyScenario['where'], moves: Move[]): PropertyScenario => ({
+  where,
+  strangers: 1,
+  lines,
+  closedAtOnce: false,
+  moves,
+});
 const said = (stage: PropertyState): string => always.flatMap((oracle) => oracle(stage)).join('\n');
-const spoil = (stage: PropertyState, change: Partial<Sent>): void => void stage.sent.push({ ...(stage.sent[0] as Sent), ...change });
-const run = (stage: PropertyState, change: object): Sent['run'] => ({ ...(stage.sent[0] as Sent).run, ...change }) as Sent['run'];
+const spoil = (stage: PropertyState, change: Partial<Sent>): void =>
+  void stage.sent.push({ ...(stage.sent[0] as Sent), ...change });
+const run = (stage: PropertyState, change: object): Sent['run'] =>
+  ({ ...(stage.sent[0] as Sent).run, ...change }) as Sent['run'];
 /** Writes an item directly, bypassing the product code. */
 const plant = (stage: PropertyState, pk: string, sk: string, item: object): Promise<unknown> =>
   stage.harness.memory.table.write({ pk, sk }, { put: { ...item } }, { is: 'always' });
@@ -120,7 +128,10 @@ describe('oracles for a protected environment', () => {
   });
 
   test('I12: an open request of a finished run, and an extra request', async () => {
-    const item = told.harness.memory.items().find((one) => one.sk.startsWith('QUESTION#')) as { pk: string; sk: string };
+    const item = told.harness.memory.items().find((one) => one.sk.startsWith('QUESTION#')) as {
+      pk: string;
+      sk: string;
+    };
     await plant(told, item.pk, `${item.sk}9`, { ...item, q: 9, state: 'open' });
     const all = said(told);
     expect(all).toMatch(/^I12: .* open requests although it is done/m);

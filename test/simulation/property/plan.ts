@@ -41,7 +41,8 @@ export function planner(strangers: number): {
     const fresh = `n${count++}`;
     const text: PlannedValue = { text: textOf('n' in shape ? shape.n % 5 : 0) };
     if (shape.say === 'secret') return [fresh, { secret: at(secretNames, shape.n) }];
-    if (shape.say === 'from') return earlier.length === 0 ? [fresh, text] : [fresh, { from: at(earlier, shape.at).id, output: shape.output }];
+    if (shape.say === 'from')
+      return earlier.length === 0 ? [fresh, text] : [fresh, { from: at(earlier, shape.at).id, output: shape.output }];
     if (shape.say === 'text') return [fresh, text];
     const name = strangerName(shape.n % Math.max(1, strangers));
     if (strangers === 0 || used.has(name)) return [fresh, text];
@@ -69,10 +70,14 @@ export function planner(strangers: number): {
     return plan.map((one) => (one === line ? { ...line, things: changed(line, revision) } : one));
   }
 
-  function changed({ things }: PlannedLine, revision: Extract<Revision, { edit: 'value' | 'grow' | 'shrink' }>): PlannedLine['things'] {
+  function changed(
+    { things }: PlannedLine,
+    revision: Extract<Revision, { edit: 'value' | 'grow' | 'shrink' }>,
+  ): PlannedLine['things'] {
     const names = Object.keys(things);
     if (revision.edit === 'grow') return { ...things, [`n${count++}`]: { text: textOf(revision.n) } };
-    if (revision.edit === 'shrink') return Object.fromEntries(Object.entries(things).slice(0, Math.max(1, names.length - 1)));
+    if (revision.edit === 'shrink')
+      return Object.fromEntries(Object.entries(things).slice(0, Math.max(1, names.length - 1)));
     return { ...things, [at(names, revision.n)]: { text: textOf(revision.n) } };
   }
 

@@ -15,7 +15,9 @@ describe('a pull request under random faults', () => {
     },
   );
 
-  test('I1 to I6 and I8 to I11 hold, and the release converges and can be destroyed (R1.52, R1.59, R1.112)', { timeout: long }, async () => {
+  test('I1 to I6 and I8 to I11 hold, and the release converges and can be destroyed (R1.52, R1.59, R1.112)', {
+    timeout: long,
+  }, async () => {
     const { tally, stories } = await runScenarios(previewScenario, 0.6);
     if (stories < 200) return; // too few for shares to mean anything
     expect(tally.share('lost response')).toBeGreaterThanOrEqual(0.2);

@@ -15,7 +15,9 @@ describe('a protected environment under random faults', () => {
     },
   );
 
-  test('only approved changes are written, one request is open at a time (I7, I12), and I1 to I6 and I9 to I11 hold (R4.1)', { timeout: long }, async () => {
+  test('only approved changes are written, one request is open at a time (I7, I12), and I1 to I6 and I9 to I11 hold (R4.1)', {
+    timeout: long,
+  }, async () => {
     const { tally, stories } = await runScenarios(protectedScenario, 0.4);
     if (stories < 200) return; // too few for shares to mean anything
     expect(tally.share('lost response')).toBeGreaterThanOrEqual(0.2);

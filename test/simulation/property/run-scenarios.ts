@@ -31,5 +31,7 @@ export async function runScenarios(stories: fc.Arbitrary<PropertyScenario>, shar
   const [counterexample] = result.counterexample ?? [];
   const why = result.errorInstance instanceof Error ? result.errorInstance.message : String(result.errorInstance);
   const file = counterexample && saveCounterexample(counterexample, why.split('\n')[0] as string);
-  throw new Error(`seed ${result.seed}, path ${result.counterexamplePath}, kept as ${file}:\n${why}`, { cause: result.errorInstance });
+  throw new Error(`seed ${result.seed}, path ${result.counterexamplePath}, kept as ${file}:\n${why}`, {
+    cause: result.errorInstance,
+  });
 }

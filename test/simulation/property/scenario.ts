@@ -14,7 +14,11 @@ const valueShape = z.discriminatedUnion('say', [
 ]);
 
 /** One line. `needs` indexes earlier lines, and `busy` is the number of polls that a create takes. */
-const shape = z.strictObject({ things: z.array(valueShape).min(1).max(3), needs: z.array(pointer).max(3), busy: z.int().min(0).max(2) });
+const shape = z.strictObject({
+  things: z.array(valueShape).min(1).max(3),
+  needs: z.array(pointer).max(3),
+  busy: z.int().min(0).max(2),
+});
 
 const revision = z.discriminatedUnion('edit', [
   z.strictObject({ edit: z.literal('value'), at: pointer, n: pointer }),
@@ -38,7 +42,11 @@ const move = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('reconcile') }),
   z.strictObject({ do: z.literal('close') }),
   z.strictObject({ do: z.literal('reopen') }),
-  z.strictObject({ do: z.literal('answer'), verdict: z.enum(['approve', 'reject']), by: z.enum(['kim', 'lee']).optional() }),
+  z.strictObject({
+    do: z.literal('answer'),
+    verdict: z.enum(['approve', 'reject']),
+    by: z.enum(['kim', 'lee']).optional(),
+  }),
   /** Delivers due messages in the order given by `picks`, some of them twice. */
   z.strictObject({ do: z.literal('deliver'), picks: z.array(pointer).max(40), twice: z.boolean() }),
   z.strictObject({ do: z.literal('quiet') }),

@@ -57,7 +57,10 @@ export interface PropertyState extends ObservedHarness {
 }
 
 /** The oracles' input. */
-export type Observations = Pick<PropertyState, 'harness' | 'sent' | 'ours' | 'moved' | 'ambiguous' | 'answers' | 'deliveries'> & {
+export type Observations = Pick<
+  PropertyState,
+  'harness' | 'sent' | 'ours' | 'moved' | 'ambiguous' | 'answers' | 'deliveries'
+> & {
   readonly plan: readonly unknown[];
 };
 
@@ -90,7 +93,8 @@ export function createPropertyState(story: PropertyScenario): PropertyState {
   };
 }
 
-export const isOpen = ({ harness }: PropertyState, number = pullNumber): boolean => harness.code.pulls.get(number)?.open === true;
+export const isOpen = ({ harness }: PropertyState, number = pullNumber): boolean =>
+  harness.code.pulls.get(number)?.open === true;
 
 /** Commits the current plan and sends its event. */
 export async function release(stage: PropertyState): Promise<void> {
@@ -112,13 +116,24 @@ export async function again(stage: PropertyState): Promise<void> {
 }
 
 /** Starts a CLI run of the newest commit. */
-export async function command(stage: PropertyState, intent: 'plan' | 'apply', reconcile = false): Promise<string | undefined> {
+export async function command(
+  stage: PropertyState,
+  intent: 'plan' | 'apply',
+  reconcile = false,
+): Promise<string | undefined> {
   const { harness, story } = stage;
   if (stage.commit === '') return undefined;
   harness.clock.advance(1);
   const where =
-    story.where === 'protected' ? { environment: 'production', scope: 'main', branch: 'main' } : { scope: `pr-${pullNumber}`, branch: `feat-${pullNumber}` };
-  return harness.command({ intent, commit: stage.commit, ...where, options: { busy: 'wait', ...(reconcile ? { reconcile } : {}) } });
+    story.where === 'protected'
+      ? { environment: 'production', scope: 'main', branch: 'main' }
+      : { scope: `pr-${pullNumber}`, branch: `feat-${pullNumber}` };
+  return harness.command({
+    intent,
+    commit: stage.commit,
+    ...where,
+    options: { busy: 'wait', ...(reconcile ? { reconcile } : {}) },
+  });
 }
 
 export async function closePull(stage: PropertyState, number = pullNumber): Promise<void> {
@@ -137,17 +152,24 @@ export async function reopenPull(stage: PropertyState): Promise<void> {
   await harness.event('reopened', pullNumber, stage.commit);
 }
 
-export const awaitingRun = ({ harness }: PropertyState): Run | undefined => runsOf(harness).find((run) => run.phase === 'awaiting');
+export const awaitingRun = ({ harness }: PropertyState): Run | undefined =>
+  runsOf(harness).find((run) => run.phase === 'awaiting');
 
-export const runsOf = (harness: Pick<Harness, 'memory'>): Run[] => harness.memory.items((item) => item['item'] === 'run') as unknown as Run[];
+export const runsOf = (harness: Pick<Harness, 'memory'>): Run[] =>
+  harness.memory.items((item) => item['item'] === 'run') as unknown as Run[];
 
-const isOlder = (one: Run, other: Run): boolean => (one.startedAt === other.startedAt ? one.id < other.id : one.startedAt < other.startedAt);
+const isOlder = (one: Run, other: Run): boolean =>
+  one.startedAt === other.startedAt ? one.id < other.id : one.startedAt < other.startedAt;
 
 export const newestRun = ({ harness }: PropertyState): Run | undefined =>
   runsOf(harness).reduce<Run | undefined>((newest, run) => (newest && isOlder(run, newest) ? newest : run), undefined);
 
 /** Decides the open request as a maintainer and wakes its run. */
-export async function answer(stage: PropertyState, verdict: Answer['verdict'], by: string = maintainer.name): Promise<void> {
+export async function answer(
+  stage: PropertyState,
+  verdict: Answer['verdict'],
+  by: string = maintainer.name,
+): Promise<void> {
   const { harness } = stage;
   const run = awaitingRun(stage);
   if (!run?.question) return;
@@ -155,7 +177,11 @@ export async function answer(stage: PropertyState, verdict: Answer['verdict'], b
   const at = harness.clock.now();
   harness.code.people.set(by, 'maintain');
   const writer = { table: harness.memory.table, ids: harness.world().ids };
-  await recordDecision(writer, { q, digest, run: run.id }, { verdict, person: { ...maintainer, name: by }, at: new Date(at).toISOString() });
+  await recordDecision(
+    writer,
+    { q, digest, run: run.id },
+    { verdict, person: { ...maintainer, name: by }, at: new Date(at).toISOString() },
+  );
   stage.answers.push({ run: run.id, q, digest, verdict, inTime: run.phase === 'awaiting', at });
   await harness.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
 }

@@ -18,7 +18,13 @@ const encodings: Record<string, (value: string) => string> = {
   'in base64': (value) => Buffer.from(value).toString('base64'),
   'in base64url, behind other bytes': (value) => Buffer.from(`ab${value}cd`).toString('base64url'),
   'in hex': (value) => Buffer.from(value).toString('hex').toUpperCase(),
-  'in HTML': (value) => value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;').replaceAll("'", '&#39;'),
+  'in HTML': (value) =>
+    value
+      .replaceAll('&', '&amp;')
+      .replaceAll('<', '&lt;')
+      .replaceAll('>', '&gt;')
+      .replaceAll('"', '&quot;')
+      .replaceAll("'", '&#39;'),
 };
 
 it.each(Object.entries(encodings))('every canary is found %s (I1)', (_how, encode) => {

@@ -1,9 +1,11 @@
 /** Encodings in which a secret could leak. Uses no product code, so that it cannot share the redactor's blind spots. */
 
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
-const inAscii = (text: string): string => inJson(text).replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+const inAscii = (text: string): string =>
+  inJson(text).replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 const lowerPercent = (text: string): string => text.replace(/%[0-9A-F]{2}/g, (triple) => triple.toLowerCase());
-const everyCharacter = (text: string, write: (point: number) => string): string => [...text].map((char) => write(char.codePointAt(0) ?? 0)).join('');
+const everyCharacter = (text: string, write: (point: number) => string): string =>
+  [...text].map((char) => write(char.codePointAt(0) ?? 0)).join('');
 const inHtml = (text: string, apostrophe: string): string =>
   text.replace(/[&<>"']/g, (char) => ({ '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' })[char] ?? apostrophe);
 
@@ -31,7 +33,12 @@ export function spellingsOf(value: string): readonly string[] {
 function spelt(value: string): readonly string[] {
   const password = /^[a-z]+:\/\/[^:/]+:([^@]+)@/.exec(value)?.[1];
   const lines = value.split('\n').filter((line) => line.length >= shortestCode);
-  const parts = [value, value.trim(), ...lines, ...(password === undefined ? [] : [password, decodeURIComponent(password)])];
+  const parts = [
+    value,
+    value.trim(),
+    ...lines,
+    ...(password === undefined ? [] : [password, decodeURIComponent(password)]),
+  ];
   return [...new Set(parts.flatMap(written))];
 }
 

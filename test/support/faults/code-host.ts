@@ -2,13 +2,16 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { CodeHost, HostChannels, HostDeliveries } from '../../../shared/ports/code-host.ts';
 import type { Invocation } from './injector.ts';
 
-export const unansweredHost = (): Error => new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
+export const unansweredHost = (): Error =>
+  new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
 
 /** Routes code host requests through fault injection. Pure methods such as URL builders are not wrapped. */
 export function wrappedHost(life: Invocation, host: CodeHost): CodeHost {
   const asked = life.wrap('codeHost', host, unansweredHost);
   const { deliveries, inventory, surfaces, ...more } = host;
-  const questions = Object.fromEntries(Object.keys(more).map((name) => [name, Reflect.get(asked, name)])) as unknown as CodeHost;
+  const questions = Object.fromEntries(
+    Object.keys(more).map((name) => [name, Reflect.get(asked, name)]),
+  ) as unknown as CodeHost;
   return {
     ...questions,
     ...(inventory ? { inventory: life.wrap('codeHost', inventory, unansweredHost) } : {}),
@@ -24,7 +27,11 @@ function surfacesOf(life: Invocation, surfaces: HostChannels): HostChannels {
 
 function deliveriesOf(life: Invocation, deliveries: HostDeliveries): HostDeliveries {
   const { redeliver: again } = life.wrap('codeHost', deliveries, unansweredHost);
-  const pages = life.wrap('codeHost', { listed: (moment: number) => collected(deliveries.since(moment)) }, unansweredHost);
+  const pages = life.wrap(
+    'codeHost',
+    { listed: (moment: number) => collected(deliveries.since(moment)) },
+    unansweredHost,
+  );
   return {
     redeliver: again,
     async *since(moment) {

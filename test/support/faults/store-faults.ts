@@ -67,4 +67,5 @@ export function createFaults<C>(lost: () => Error = () => new ResponseLost('the 
 }
 
 /** What the bucket and queues throw after their own retries. The call may have taken effect. */
-export const unanswered = (): Error => new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });
+export const unanswered = (): Error =>
+  new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });

@@ -9,7 +9,11 @@ import { commitOf, type Harness, maintainer } from './harness.ts';
 export const principalOf = (login: string): string => `arn:aws:iam::123456789012:user/${login}`;
 
 /** A GitHub user authenticated through AWS. */
-export const throughAws = (login: string, principal = principalOf(login)): Person => ({ name: login, through: 'aws', principal });
+export const throughAws = (login: string, principal = principalOf(login)): Person => ({
+  name: login,
+  through: 'aws',
+  principal,
+});
 
 export const localUser: Person = { name: 'kim', through: 'machine' };
 
@@ -17,9 +21,17 @@ export const localUser: Person = { name: 'kim', through: 'machine' };
 const approverOf = ({ stack }: Harness): Person => (stack === 'embedded' ? localUser : maintainer);
 
 /** Commits a policy that maps `logins` to IAM users and sets the production approvers. */
-export function configureApprovers(harness: Harness, logins: readonly string[], production?: readonly string[], required = 1): void {
+export function configureApprovers(
+  harness: Harness,
+  logins: readonly string[],
+  production?: readonly string[],
+  required = 1,
+): void {
   const listed = (names: readonly string[]) => names.map((github) => ({ github, aws: principalOf(github) }));
-  const environments = { staging: { approvers: listed(logins) }, ...(production ? { production: { approvers: listed(production), required } } : {}) };
+  const environments = {
+    staging: { approvers: listed(logins) },
+    ...(production ? { production: { approvers: listed(production), required } } : {}),
+  };
   putPolicy(harness, JSON.stringify({ version: 1, environments }));
 }
 
@@ -32,7 +44,12 @@ export function putPolicy(harness: Harness, text: string): void {
   harness.code.tips.set('main', tip);
 }
 
-export async function runAwaitingApproval(harness: Harness, changes: readonly object[], commit = 'one', more: object = {}): Promise<Run> {
+export async function runAwaitingApproval(
+  harness: Harness,
+  changes: readonly object[],
+  commit = 'one',
+  more: object = {},
+): Promise<Run> {
   harness.pull(7, commit, changes);
   const id = await harness.command({ commit, environment: 'production', scope: 'main', ...more });
   await harness.quiet();
@@ -40,7 +57,12 @@ export async function runAwaitingApproval(harness: Harness, changes: readonly ob
 }
 
 /** Records a decision without waking the run. */
-export async function writeDecision(harness: Harness, run: Run, verdict: Decision['verdict'], person: Person = approverOf(harness)): Promise<void> {
+export async function writeDecision(
+  harness: Harness,
+  run: Run,
+  verdict: Decision['verdict'],
+  person: Person = approverOf(harness),
+): Promise<void> {
   const { q, digest } = run.question as NonNullable<Run['question']>;
   const at = new Date(harness.clock.now()).toISOString();
   // Bypass fault injection.
@@ -48,10 +70,16 @@ export async function writeDecision(harness: Harness, run: Run, verdict: Decisio
   await recordDecision(writer, { q, digest, run: run.id }, { verdict, person, at });
 }
 
-export const wake = (harness: Harness, run: Run): Promise<void> => harness.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
+export const wake = (harness: Harness, run: Run): Promise<void> =>
+  harness.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
 
 /** Records a decision, wakes the run and drains the queues. */
-export async function answer(harness: Harness, run: Run, verdict: Decision['verdict'] = 'approve', person: Person = approverOf(harness)): Promise<Run> {
+export async function answer(
+  harness: Harness,
+  run: Run,
+  verdict: Decision['verdict'] = 'approve',
+  person: Person = approverOf(harness),
+): Promise<Run> {
   await writeDecision(harness, run, verdict, person);
   await wake(harness, run);
   await harness.quiet();

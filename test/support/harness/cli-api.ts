@@ -8,10 +8,19 @@ import { handleRequest } from '../../../functions/cli-api/request.ts';
 export const postAs =
   (world: CliApiPorts, userArn: string): Post =>
   (route, body) =>
-    handleRequest(world, { routeKey: `POST /cli/${route}`, body, isBase64Encoded: false, requestContext: { authorizer: { iam: { userArn } } } });
+    handleRequest(world, {
+      routeKey: `POST /cli/${route}`,
+      body,
+      isBase64Encoded: false,
+      requestContext: { authorizer: { iam: { userArn } } },
+    });
 
 /** The stack as this principal's CLI sees it. Retries do not wait. */
-export const stackAs = (world: CliApiPorts, principal: string, post: Post = postAs(world, principal)): Installation => ({
+export const stackAs = (
+  world: CliApiPorts,
+  principal: string,
+  post: Post = postAs(world, principal),
+): Installation => ({
   name: 'lockkeeper',
   store: world,
   api: createInstallationApi(post, { sleep: async () => undefined }),

@@ -28,7 +28,13 @@ import { createHarness, type Harness, storeLost } from './harness.ts';
 import { createPoller } from './poller.ts';
 
 /** The timing of a real installation. */
-export const deployedTiming: Timing = { leaseTtl: 900_000, skew: 30_000, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
+export const deployedTiming: Timing = {
+  leaseTtl: 900_000,
+  skew: 30_000,
+  functionTimeout: 100_000,
+  storeTimeout: 5_000,
+  httpTimeout: 30_000,
+};
 
 export { signingSecret } from './slack.ts';
 
@@ -44,7 +50,11 @@ export interface CloudHarnessOptions {
   readonly state?: CloudState;
 }
 
-export interface CloudHarness extends Pick<Harness, 'clock' | 'memory' | 'bucket' | 'queues' | 'states' | 'fates' | 'world' | 'deliver' | 'quiet' | 'run'> {
+export interface CloudHarness
+  extends Pick<
+    Harness,
+    'clock' | 'memory' | 'bucket' | 'queues' | 'states' | 'fates' | 'world' | 'deliver' | 'quiet' | 'run'
+  > {
   readonly sim: ClockedCloud['sim'];
   /** The fake tool for stack lines. */
   readonly stacks: FakeStacks;
@@ -55,7 +65,10 @@ export interface CloudHarness extends Pick<Harness, 'clock' | 'memory' | 'bucket
   /** Every input and output of the state machine. */
   readonly machineInputs: readonly string[];
   /** Sends a signed webhook. Reuse a delivery id to redeliver. */
-  webhook(hook: Webhook, delivery?: string): Promise<{ readonly status: number; readonly body: string; readonly delivery: string }>;
+  webhook(
+    hook: Webhook,
+    delivery?: string,
+  ): Promise<{ readonly status: number; readonly body: string; readonly delivery: string }>;
   /** Sends a Slack request and returns the HTTP status. */
   click(request: SlackRequest): Promise<number>;
   /** Called before each provider request. */
@@ -75,7 +88,9 @@ export interface CloudHarness extends Pick<Harness, 'clock' | 'memory' | 'bucket
 const credentials = ['NEON_API_KEY', 'VERCEL_TOKEN', 'CLERK_SECRET_KEY'] as const;
 
 function withOps(more: readonly Op[]) {
-  const known = registry.adapters().flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
+  const known = registry
+    .adapters()
+    .flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
   return createRegistry([...known, ...more]);
 }
 
@@ -90,7 +105,13 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
   clock.set(startTime);
   const ops = options.adapters ? withOps(options.adapters) : registry;
   const timing = { ...deployedTiming, ...options.timing };
-  const harness: Harness = createHarness(options.stack ?? 'deployed', { clock, timing, registry: ops, overridePorts, deliver: (mail) => poller.deliver(mail) });
+  const harness: Harness = createHarness(options.stack ?? 'deployed', {
+    clock,
+    timing,
+    registry: ops,
+    overridePorts,
+    deliver: (mail) => poller.deliver(mail),
+  });
   const { memory, bucket, queues, runner, states, world, quiet } = harness;
   const handlers = handlersOf(harness, { log: () => world().log, allows: serves });
   const poller = createPoller(queues, clock, handlers.jobs, (6 * timing.functionTimeout) / 1000);
@@ -106,7 +127,14 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     fetch: cloud.fetch,
     deadline: cloud.deadline,
   });
-  const chat = slackChat({ baseUrl: sim.urls.slack, botToken, clock, redact: (text) => text, fetch: cloud.fetch, deadline: cloud.deadline });
+  const chat = slackChat({
+    baseUrl: sim.urls.slack,
+    botToken,
+    clock,
+    redact: (text) => text,
+    fetch: cloud.fetch,
+    deadline: cloud.deadline,
+  });
   const recordingMachine: Ports['machine'] = {
     start: (name, input) => {
       machineInputs.push(`${name} ${JSON.stringify(input)}`);
@@ -126,8 +154,16 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     return {
       roles: {
         async assume(role, session) {
-          if (role.endsWith('/nobody')) throw new LockkeeperError({ code: 'ROLE_REFUSED', message: `The role ${role} cannot be assumed: AccessDenied.` });
-          return { AWS_ACCESS_KEY_ID: 'ASIAROLE', AWS_SECRET_ACCESS_KEY: `secret key of ${role}`, AWS_SESSION_TOKEN: `token of ${session}` };
+          if (role.endsWith('/nobody'))
+            throw new LockkeeperError({
+              code: 'ROLE_REFUSED',
+              message: `The role ${role} cannot be assumed: AccessDenied.`,
+            });
+          return {
+            AWS_ACCESS_KEY_ID: 'ASIAROLE',
+            AWS_SECRET_ACCESS_KEY: `secret key of ${role}`,
+            AWS_SESSION_TOKEN: `token of ${session}`,
+          };
         },
       },
       machine: life.wrap('machine', recordingMachine, storeLost),
@@ -185,7 +221,11 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     beforeRequest: undefined,
     async webhook({ event, payload }, delivery = `delivery-${++deliveries}`) {
       const body = JSON.stringify(payload);
-      const request = { headers: deliveryHeaders(event, body, webhookSecret, delivery), body, isBase64Encoded: false } as unknown as APIGatewayProxyEventV2;
+      const request = {
+        headers: deliveryHeaders(event, body, webhookSecret, delivery),
+        body,
+        isBase64Encoded: false,
+      } as unknown as APIGatewayProxyEventV2;
       const answer = await handlers.webhook(request);
       return { status: answer.statusCode ?? 200, body: answer.body ?? '', delivery };
     },
@@ -213,7 +253,9 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     },
     run: harness.run,
     runs() {
-      const made = memory.writes.flatMap(({ applied, key, change }) => (applied && 'put' in change && change.put['item'] === 'run' ? [key] : []));
+      const made = memory.writes.flatMap(({ applied, key, change }) =>
+        applied && 'put' in change && change.put['item'] === 'run' ? [key] : [],
+      );
       return made.map(({ pk, sk }) => memory.peek(pk, sk) as unknown as Run);
     },
     lines: (id) => readRunLines(memory.table, id),

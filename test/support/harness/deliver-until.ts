@@ -2,7 +2,10 @@ import type { Queued } from '../ports/memory-queues.ts';
 import type { Harness } from './harness.ts';
 
 /** Delivers until the next message satisfies `stop`, and returns it undelivered. Undefined if the queues empty first. */
-export async function deliverUntil(harness: Harness, stop: (next: Queued) => boolean | Promise<boolean>): Promise<Queued | undefined> {
+export async function deliverUntil(
+  harness: Harness,
+  stop: (next: Queued) => boolean | Promise<boolean>,
+): Promise<Queued | undefined> {
   for (let at = harness.queues.nextAt(); at !== undefined; at = harness.queues.nextAt()) {
     const due = Math.max(at, harness.clock.now());
     const next = harness.queues.waiting().find((one) => one.at <= due) as Queued;

@@ -13,7 +13,11 @@ export async function runUntilIdle(harness: Harness): Promise<void> {
   await harness.quiet();
   for (let times = 0; times < 4 && consistencyViolations(harness).length > 0; times += 1) await harness.sweep();
   // A delete with a lost response stays in the ledger until the next run.
-  expect(consistencyViolations(harness).filter((one) => !(mayFail(harness) && one.endsWith('in the ledger and not at the provider')))).toEqual([]);
+  expect(
+    consistencyViolations(harness).filter(
+      (one) => !(mayFail(harness) && one.endsWith('in the ledger and not at the provider')),
+    ),
+  ).toEqual([]);
 }
 
 /** `SWEEP_ONLY=<fault>:<call>:<part of a scenario name>` runs one fault and prints its trace. */
@@ -45,7 +49,11 @@ interface Checkpoint {
  * Runs each scenario without faults, then with each fault at each call. A multi-step scenario resumes from the affected step, and stops early
  * when it reaches a state that was already checked.
  */
-export function sweepFaults(what: string, scenarios: Readonly<Record<string, Part | readonly Part[]>>, parts: SweepOptions = {}): void {
+export function sweepFaults(
+  what: string,
+  scenarios: Readonly<Record<string, Part | readonly Part[]>>,
+  parts: SweepOptions = {},
+): void {
   describe.each(Object.entries(scenarios))(`%s, ${what}`, async (name, scenario) => {
     const told = await tellOnce(Array.isArray(scenario) ? scenario : [scenario as Part], parts);
 
@@ -71,7 +79,10 @@ interface ToldStory {
   tell(at: number, fate: PortFault): Promise<void>;
 }
 
-async function tellOnce(scenario: readonly Part[], { first, stack = 'deployed', ...parts }: SweepOptions): Promise<ToldStory> {
+async function tellOnce(
+  scenario: readonly Part[],
+  { first, stack = 'deployed', ...parts }: SweepOptions,
+): Promise<ToldStory> {
   const begun = async (): Promise<Harness> => {
     const harness = createHarness(stack, parts);
     await first?.(harness);

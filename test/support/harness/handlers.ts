@@ -1,6 +1,12 @@
 /** The real Lambda handlers on the harness, with fresh ports for each invocation. */
 
-import type { APIGatewayProxyEventV2, APIGatewayProxyStructuredResultV2, Context, SQSBatchResponse, SQSRecord } from 'aws-lambda';
+import type {
+  APIGatewayProxyEventV2,
+  APIGatewayProxyStructuredResultV2,
+  Context,
+  SQSBatchResponse,
+  SQSRecord,
+} from 'aws-lambda';
 import { deadLetterJob } from '../../../functions/dead-letter/job.ts';
 import { allowList } from '../../../functions/github-webhook/allow-list.ts';
 import { webhook } from '../../../functions/github-webhook/webhook.ts';
@@ -26,7 +32,10 @@ export interface Handlers {
   schedule(which: 'tick' | 'night', scheduledAt?: number): Promise<unknown>;
 }
 
-export function handlersOf(harness: Harness, { log = () => harness.log, allows = allowList(`${repository.owner}/${repository.name}`) } = {}): Handlers {
+export function handlersOf(
+  harness: Harness,
+  { log = () => harness.log, allows = allowList(`${repository.owner}/${repository.name}`) } = {},
+): Handlers {
   const context = {} as Context;
   const world = (): ReturnType<Harness['world']> => harness.world();
   const opened = async (): Promise<ReturnType<Harness['world']>> => harness.world();
@@ -42,6 +51,7 @@ export function handlersOf(harness: Harness, { log = () => harness.log, allows =
       return webhook({ ...world(), secret: async () => webhookSecret, allows })(event, context);
     },
     click: (event) => handleInteraction({ ...world(), signingSecret: async () => signingSecret }, event),
-    schedule: (which, scheduledAt) => (which === 'tick' ? runPeriodicTasks(world(), scheduledAt) : requestNightlyCleanup(world())),
+    schedule: (which, scheduledAt) =>
+      which === 'tick' ? runPeriodicTasks(world(), scheduledAt) : requestNightlyCleanup(world()),
   };
 }

@@ -42,7 +42,13 @@ import { type ReceivedMessage, retryOrDeadLetter } from '../ports/redelivery.ts'
 import { stackKeys } from '../ports/test-keys.ts';
 
 /** Production timing, scaled down. */
-export const testTiming: Timing = { leaseTtl: 18_000, skew: 0, functionTimeout: 2_000, storeTimeout: 500, httpTimeout: 1_000 };
+export const testTiming: Timing = {
+  leaseTtl: 18_000,
+  skew: 0,
+  functionTimeout: 2_000,
+  storeTimeout: 500,
+  httpTimeout: 1_000,
+};
 
 export const repository: Repository = { id: '7101', owner: 'acme', name: 'storefront', defaultBranch: 'main' };
 export const planPath = 'release.plan.yaml';
@@ -50,7 +56,12 @@ export const planPath = 'release.plan.yaml';
 export const commitOf = (name: string): string => createHash('sha1').update(name).digest('hex');
 /** The scope of a pull request in `preview`, or of a named scope. */
 export const scopeOf = (scope: string | number, environment = 'preview'): string =>
-  scopeKey({ repository: repository.id, plan: 'main', environment, scope: typeof scope === 'number' ? `pr-${scope}` : scope });
+  scopeKey({
+    repository: repository.id,
+    plan: 'main',
+    environment,
+    scope: typeof scope === 'number' ? `pr-${scope}` : scope,
+  });
 
 /** Chooses the next message by its index among the `ready` due ones. */
 export type Picker = (ready: number) => number;
@@ -94,7 +105,12 @@ export interface Harness {
   push(commit: string, changes?: readonly object[]): Promise<string>;
   deployed(commit: string, state: 'success' | 'failure'): Promise<void>;
   /** Updates a pull request, sends its event and drains the queues. */
-  release(number: number, commit: string, changes: readonly object[], more?: { readonly providers?: object }): Promise<Run>;
+  release(
+    number: number,
+    commit: string,
+    changes: readonly object[],
+    more?: { readonly providers?: object },
+  ): Promise<Run>;
   close(number: number, commit: string): Promise<Run>;
   /** Starts a run as the CLI does. */
   command(run: Partial<NewRun> & { readonly commit: string; readonly start?: string }): Promise<string>;
@@ -134,15 +150,19 @@ type WithoutRecordFields<One> = One extends InboundEvent
 const maxDeliveries = 20_000;
 
 const nameOf = (reference: SecretReference): string => {
-  if (reference.scheme === 'aws-sm') return reference.key === undefined ? reference.id : `${reference.id}#${reference.key}`;
+  if (reference.scheme === 'aws-sm')
+    return reference.key === undefined ? reference.id : `${reference.id}#${reference.key}`;
   if (reference.scheme === 'vault') return `${reference.path}#${reference.key}`;
   return reference.scheme === 'op' ? reference.address.slice('op://'.length) : reference.name;
 };
 
 export const storeLost = (method: string): Error =>
-  method === 'write' ? new ResponseLost('the test lost this answer') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });
+  method === 'write'
+    ? new ResponseLost('the test lost this answer')
+    : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });
 
-const unansweredChat = (): Error => new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
+const unansweredChat = (): Error =>
+  new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
 
 export interface HarnessOptions {
   /** Avoids id collisions when continuing from another harness's state. */
@@ -190,7 +210,8 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
   const secrets = new Map([['EXAMPLE_TOKEN', 'token-of-the-example-provider']]);
   const logged: { level: string; message: string; fields?: Record<string, unknown> }[] = [];
 
-  const log = (level: string) => (message: string, fields?: Record<string, unknown>) => void logged.push({ level, message, ...(fields ? { fields } : {}) });
+  const log = (level: string) => (message: string, fields?: Record<string, unknown>) =>
+    void logged.push({ level, message, ...(fields ? { fields } : {}) });
 
   const said: Log = { info: log('info'), warn: log('warn'), error: log('error') };
   const bus = { refuses: 0 };
@@ -223,7 +244,10 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
       objects: life.wrap('objects', bucket.objects, storeLost),
       ...(parts.roles ? { roles: parts.roles } : {}),
       tools: life.wrap('tools', runner.tools, storeLost),
-      codeHost: { ...(everyCall ? wrappedHost(life, code.host) : code.host), issues: life.wrap('issues', code.issues.issues, unansweredHost) },
+      codeHost: {
+        ...(everyCall ? wrappedHost(life, code.host) : code.host),
+        issues: life.wrap('issues', code.issues.issues, unansweredHost),
+      },
       clock: { now, sleep: clock.sleep },
       ids,
       log: said,
@@ -260,7 +284,8 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
   };
 
   async function handle(message: Queued, dead: boolean): Promise<void> {
-    if (message.queue === 'control') return dead ? handleDeadStep(world(), message.message) : controlStep(world(), message.message);
+    if (message.queue === 'control')
+      return dead ? handleDeadStep(world(), message.message) : controlStep(world(), message.message);
     return dead ? handleDeadLine(world(), message.message) : workLine(world(), message.message);
   }
 
@@ -273,14 +298,19 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
       clock.advance(1); // Even an immediate retry takes time.
       const seconds = error instanceof RetryLater ? error.seconds : (6 * testTiming.functionTimeout) / 1000;
       if (!(error instanceof RetryLater))
-        log('thrown')(error instanceof Error ? `${error.name}: ${error.message}` : String(error), { message: message.message });
+        log('thrown')(error instanceof Error ? `${error.name}: ${error.message}` : String(error), {
+          message: message.message,
+        });
       retryOrDeadLetter(queues, message, (message.received ?? 0) + 1, seconds);
     }
   }
 
   async function quiet(pick: Picker = () => 0): Promise<void> {
     for (let count = 0; ; count += 1) {
-      if (count > maxDeliveries) throw new Error(`still no quiet after ${maxDeliveries} deliveries: ${JSON.stringify(queues.waiting().slice(0, 3))}`);
+      if (count > maxDeliveries)
+        throw new Error(
+          `still no quiet after ${maxDeliveries} deliveries: ${JSON.stringify(queues.waiting().slice(0, 3))}`,
+        );
       const next = queues.nextAt();
       if (next === undefined) return;
       if (next > clock.now()) clock.set(next);
@@ -309,7 +339,11 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
     return intake.id;
   }
 
-  async function event(action: 'opened' | 'synchronize' | 'reopened' | 'closed', number: number, commit: string): Promise<string> {
+  async function event(
+    action: 'opened' | 'synchronize' | 'reopened' | 'closed',
+    number: number,
+    commit: string,
+  ): Promise<string> {
     const pullRequest = { number, headSha: commitOf(commit), headBranch: `feat-${number}`, fork: false };
     return runIdOfIntake(await happens({ format: 1, event: 'pull_request', action, ...mona, pullRequest }));
   }
@@ -327,11 +361,24 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
     more: { readonly providers?: object; readonly environments?: readonly string[] } = {},
   ): void {
     code.commit(commitOf(commit), planPath, planOf(changes, more));
-    code.pulls.set(number, { number, open: true, head: { sha: commitOf(commit), branch: `feat-${number}`, fork: false } });
+    code.pulls.set(number, {
+      number,
+      open: true,
+      head: { sha: commitOf(commit), branch: `feat-${number}`, fork: false },
+    });
   }
 
   function keep(): () => void {
-    const parts = [memory.keep(), bucket.keep(), queues.keep(), states.keep(), provider.keep(), ids.keep(), code.keep(), runner.keep()];
+    const parts = [
+      memory.keep(),
+      bucket.keep(),
+      queues.keep(),
+      states.keep(),
+      provider.keep(),
+      ids.keep(),
+      code.keep(),
+      runner.keep(),
+    ];
     const [now, said, called] = [clock.now(), logged.length, fate.calls.length];
     return () => {
       for (const back of parts) back();
@@ -376,7 +423,9 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
     deployed: (commit, state) => {
       provider.deploy(commitOf(commit), state);
       const deployment = { sha: commitOf(commit), environment: 'Preview', state };
-      return happens({ format: 1, event: 'deployment_status', action: 'created', ...mona, deployment }).then(() => undefined);
+      return happens({ format: 1, event: 'deployment_status', action: 'created', ...mona, deployment }).then(
+        () => undefined,
+      );
     },
     happens,
     async push(commit, changes) {
@@ -428,7 +477,10 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
 }
 
 /** Builds a plan file. Lines default to `example.things`. */
-export function planOf(changes: readonly object[], more: { readonly providers?: object; readonly environments?: readonly string[] } = {}): string {
+export function planOf(
+  changes: readonly object[],
+  more: { readonly providers?: object; readonly environments?: readonly string[] } = {},
+): string {
   const lines = changes.map((line) => ({ adapter: 'example', op: 'things', ...line }));
   return JSON.stringify({ version: 1, ...more, changes: lines });
 }

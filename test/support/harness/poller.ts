@@ -35,7 +35,10 @@ export function createPoller(queues: MemoryQueues, clock: ManualClock, jobs: Job
     const outer = current;
     current = mail;
     const job = mail.dead ? jobs.dead : jobs[mail.queue];
-    const { batchItemFailures } = await job(requeue)({ Records: [recordOf(mail, received, `m-${++count}`)] }, {} as Context);
+    const { batchItemFailures } = await job(requeue)(
+      { Records: [recordOf(mail, received, `m-${++count}`)] },
+      {} as Context,
+    );
     current = outer;
     if (batchItemFailures.length === 0) return;
     clock.advance(1); // Even an immediate retry takes time.
@@ -47,7 +50,24 @@ export function createPoller(queues: MemoryQueues, clock: ManualClock, jobs: Job
 
 /** A message as Lambda hands it to a handler. */
 export function recordOf(mail: ReceivedMessage, received: number, messageId: string): SQSRecord {
-  const attributes = { ApproximateReceiveCount: String(received), SentTimestamp: '0', SenderId: 'house', ApproximateFirstReceiveTimestamp: '0' };
-  const source = { eventSource: 'aws:sqs', eventSourceARN: `arn:aws:sqs:eu-central-1:123456789012:${mail.queue}`, awsRegion: 'eu-central-1' };
-  return { messageId, receiptHandle: messageId, body: JSON.stringify(mail.message), attributes, messageAttributes: {}, md5OfBody: '', ...source };
+  const attributes = {
+    ApproximateReceiveCount: String(received),
+    SentTimestamp: '0',
+    SenderId: 'house',
+    ApproximateFirstReceiveTimestamp: '0',
+  };
+  const source = {
+    eventSource: 'aws:sqs',
+    eventSourceARN: `arn:aws:sqs:eu-central-1:123456789012:${mail.queue}`,
+    awsRegion: 'eu-central-1',
+  };
+  return {
+    messageId,
+    receiptHandle: messageId,
+    body: JSON.stringify(mail.message),
+    attributes,
+    messageAttributes: {},
+    md5OfBody: '',
+    ...source,
+  };
 }

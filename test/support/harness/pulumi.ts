@@ -28,14 +28,25 @@ export interface PulumiHarness {
 }
 
 const withPulumi: OpRegistry = {
-  find: (adapter, op) => (adapter === 'pulumi' ? (op === 'stack' ? stack : undefined) : exampleRegistry.find(adapter, op)),
+  find: (adapter, op) =>
+    adapter === 'pulumi' ? (op === 'stack' ? stack : undefined) : exampleRegistry.find(adapter, op),
   adapters: () => [...exampleRegistry.adapters(), 'pulumi'],
   ops: (adapter) => (adapter === 'pulumi' ? ['stack'] : exampleRegistry.ops(adapter)),
 };
 
-export const pulumiLine = (id: string, more: object = {}) => ({ id, adapter: 'pulumi', op: 'stack', path: `infra/${id}`, stack: 'dev', ...more });
+export const pulumiLine = (id: string, more: object = {}) => ({
+  id,
+  adapter: 'pulumi',
+  op: 'stack',
+  path: `infra/${id}`,
+  stack: 'dev',
+  ...more,
+});
 
-export function createPulumiHarness(parts: HarnessOptions = {}, kind: 'embedded' | 'deployed' = 'deployed'): PulumiHarness {
+export function createPulumiHarness(
+  parts: HarnessOptions = {},
+  kind: 'embedded' | 'deployed' = 'deployed',
+): PulumiHarness {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-pulumi-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const states = join(folder, 'backend');
@@ -49,7 +60,11 @@ export function createPulumiHarness(parts: HarnessOptions = {}, kind: 'embedded'
   harness.runner.tool = (work) => {
     const path = mkdtempSync(join(folder, 'job-'));
     return executeWork(work, {
-      folder: { path, guard: { watch: () => undefined, unwatch: () => undefined }, remove: () => rmSync(path, { recursive: true }) },
+      folder: {
+        path,
+        guard: { watch: () => undefined, unwatch: () => undefined },
+        remove: () => rmSync(path, { recursive: true }),
+      },
       object: async (name) => harness.bucket.bodies(name).at(-1),
       path: '',
       began: new Date(harness.clock.now()).toISOString(),
@@ -65,7 +80,11 @@ export function createPulumiHarness(parts: HarnessOptions = {}, kind: 'embedded'
     calls,
     environment,
     program: (commit, line, written) =>
-      harness.code.commit(commitOf(commit), `infra/${line}/Pulumi.yaml`, JSON.stringify({ name: 'shop', runtime: 'yaml', ...written })),
+      harness.code.commit(
+        commitOf(commit),
+        `infra/${line}/Pulumi.yaml`,
+        JSON.stringify({ name: 'shop', runtime: 'yaml', ...written }),
+      ),
     mischief: (more) => writeFileSync(join(states, 'mischief.json'), JSON.stringify(more)),
     edit(name, outputs) {
       const { [name]: held, ...rest } = backend().world();

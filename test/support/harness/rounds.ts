@@ -7,14 +7,23 @@ import { answer, runAwaitingApproval } from './approvals.ts';
 import { commitOf, type Harness } from './harness.ts';
 
 /** Starts a run and advances until it awaits approval or ends. */
-export async function nextRun(harness: Harness, commit: string, changes: readonly object[], more: object = {}): Promise<Run> {
+export async function nextRun(
+  harness: Harness,
+  commit: string,
+  changes: readonly object[],
+  more: object = {},
+): Promise<Run> {
   harness.clock.advance(1000);
   return runAwaitingApproval(harness, changes, commit, more);
 }
 
 /** Starts a run and approves it once. */
-export const approvedRun = async (harness: Harness, commit: string, changes: readonly object[], more: object = {}): Promise<Run> =>
-  answer(harness, await nextRun(harness, commit, changes, more));
+export const approvedRun = async (
+  harness: Harness,
+  commit: string,
+  changes: readonly object[],
+  more: object = {},
+): Promise<Run> => answer(harness, await nextRun(harness, commit, changes, more));
 
 /** Completes the commit's deployment and resumes the run. */
 export async function deployedTo(harness: Harness, run: Run, commit: string): Promise<Run> {

@@ -18,7 +18,12 @@ export const policyAt = (harness: Harness, commit: string, policy: object = scan
   harness.code.commit(commitOf(commit), 'lockkeeper.yaml', JSON.stringify(policy));
 
 /** Pushes a commit with the policy and completes its run. */
-export async function released(harness: Harness, commit = 'c1', policy: object = scanned, value = 'one'): Promise<void> {
+export async function released(
+  harness: Harness,
+  commit = 'c1',
+  policy: object = scanned,
+  value = 'one',
+): Promise<void> {
   harness.code.history.push(commitOf(commit));
   policyAt(harness, commit, policy);
   await harness.push(commit, [
@@ -36,15 +41,18 @@ export async function fire(harness: Harness, at = harness.clock.now()): Promise<
 
 /** Every scan there is, oldest first. */
 export const scans = (harness: Harness): Run[] =>
-  (harness.memory.items().filter((item) => item['item'] === 'run' && item['intent'] === 'drift') as unknown as Run[]).toSorted((a, b) =>
-    a.startedAt < b.startedAt ? -1 : 1,
-  );
+  (
+    harness.memory.items().filter((item) => item['item'] === 'run' && item['intent'] === 'drift') as unknown as Run[]
+  ).toSorted((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
 
 /** Items whose sort key has this prefix. */
-export const itemsOf = (harness: Harness, sk: string) => harness.memory.items().filter((item) => item.sk.startsWith(sk));
+export const itemsOf = (harness: Harness, sk: string) =>
+  harness.memory.items().filter((item) => item.sk.startsWith(sk));
 
 export const scanItem = (harness: Harness) => harness.memory.peek(`ENV#${repository.id}#preview`, 'SCAN');
 
 /** Ids of the published drift events. */
 export const announced = (harness: Harness): unknown[] =>
-  harness.logged.filter(({ level, message }) => level === 'bus' && message === 'drift.found').map(({ fields }) => fields?.['id']);
+  harness.logged
+    .filter(({ level, message }) => level === 'bus' && message === 'drift.found')
+    .map(({ fields }) => fields?.['id']);

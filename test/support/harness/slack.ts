@@ -23,13 +23,26 @@ export function enableSlackApprovals(harness: Harness, production: object = {}):
 }
 
 /** What Slack sends to the function. */
-export const eventOf = ({ headers, body }: { headers: Readonly<Record<string, string>>; body: string }): APIGatewayProxyEventV2 =>
-  ({ headers, body, isBase64Encoded: false }) as unknown as APIGatewayProxyEventV2;
+export const eventOf = ({
+  headers,
+  body,
+}: {
+  headers: Readonly<Record<string, string>>;
+  body: string;
+}): APIGatewayProxyEventV2 => ({ headers, body, isBase64Encoded: false }) as unknown as APIGatewayProxyEventV2;
 
 /** Calls the Slack interaction handler. */
-export async function take(harness: Harness, request: { headers: Readonly<Record<string, string>>; body: string }): Promise<number | undefined> {
+export async function take(
+  harness: Harness,
+  request: { headers: Readonly<Record<string, string>>; body: string },
+): Promise<number | undefined> {
   const { table, queues, ids, log } = harness.world();
-  return (await handleInteraction({ table, queues, ids, log, clock: harness.clock, signingSecret: async () => signingSecret }, eventOf(request))).statusCode;
+  return (
+    await handleInteraction(
+      { table, queues, ids, log, clock: harness.clock, signingSecret: async () => signingSecret },
+      eventOf(request),
+    )
+  ).statusCode;
 }
 
 /** Clicks a button on the newest card without draining the queues. */
@@ -44,7 +57,12 @@ export async function presses(harness: Harness, user: string, button: Press['but
 }
 
 /** The approval request and verdict encoded in a button. */
-export function decisionIn({ actions: [action] }: Pressed): { readonly run: string; readonly q: number; readonly digest: string; readonly verdict: Verdict } {
+export function decisionIn({ actions: [action] }: Pressed): {
+  readonly run: string;
+  readonly q: number;
+  readonly digest: string;
+  readonly verdict: Verdict;
+} {
   const { run, q, digest } = JSON.parse(String(action?.['value'])) as { run: string; q: number; digest: string };
   return { run, q, digest, verdict: action?.['action_id'] === buttonIds.approve ? 'approve' : 'reject' };
 }

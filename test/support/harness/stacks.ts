@@ -12,7 +12,8 @@ export interface StackHarness extends FakeStacks {
 
 /** The example ops plus `terraform.root`. */
 export const withRoot: OpRegistry = {
-  find: (adapter, op) => (adapter === 'terraform' ? (op === 'root' ? root : undefined) : exampleRegistry.find(adapter, op)),
+  find: (adapter, op) =>
+    adapter === 'terraform' ? (op === 'root' ? root : undefined) : exampleRegistry.find(adapter, op),
   adapters: () => [...exampleRegistry.adapters(), 'terraform'],
   ops: (adapter) => (adapter === 'terraform' ? ['root'] : exampleRegistry.ops(adapter)),
 };
@@ -29,10 +30,15 @@ export const stackLine = (id: string, things: object, more: object = {}) => ({
 
 /** Lets tools be run in the environments that tests use. */
 export const stacksPolicy = (more: object = {}, production: object = {}) =>
-  JSON.stringify({ version: 1, environments: { preview: { stacks: { ...more } }, production: { stacks: { ...more }, ...production } } });
+  JSON.stringify({
+    version: 1,
+    environments: { preview: { stacks: { ...more } }, production: { stacks: { ...more }, ...production } },
+  });
 
-export const createStackHarness = (parts: HarnessOptions = {}, stack: 'embedded' | 'deployed' = 'deployed'): StackHarness =>
-  stacksOn(createHarness(stack, { registry: withRoot, ...parts }));
+export const createStackHarness = (
+  parts: HarnessOptions = {},
+  stack: 'embedded' | 'deployed' = 'deployed',
+): StackHarness => stacksOn(createHarness(stack, { registry: withRoot, ...parts }));
 
 /** Enables tools on a harness that uses {@link withRoot}. */
 export function stacksOn(harness: Harness): StackHarness {

@@ -61,7 +61,8 @@ export interface ToolJobFixture {
   ledger(): Promise<LedgerLine>;
 }
 
-const lost = (method: string): Error => (method === 'write' ? new ResponseLost('lost') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'lost' }));
+const lost = (method: string): Error =>
+  method === 'write' ? new ResponseLost('lost') : new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'lost' });
 const mostDeliveries = 300;
 
 export function createToolJobFixture(): ToolJobFixture {
@@ -93,27 +94,50 @@ export function createToolJobFixture(): ToolJobFixture {
     const lease = await readLease({ ...world(), table: memory.table }, jobScope);
     if (!lease || lease.released || lease.sealedAt !== lease.fence) return;
     const late = working.filter(({ token }) => !token.startsWith(`${lease.holder}-`));
-    if (late.length > 0) broken.push(`${late.map(({ job }) => job)} is running under the fenced lease of ${lease.holder}`);
+    if (late.length > 0)
+      broken.push(`${late.map(({ job }) => job)} is running under the fenced lease of ${lease.holder}`);
   }
 
   async function prepare(run: string): Promise<boolean> {
     const here = world();
     const granted = await grantLease(here, jobScope, run);
-    if (granted.granted) await createLedgerLine(here, jobScope, granted.tenure, run, { line: 'vpc', adapter: 'terraform', op: 'root', needs: [] });
+    if (granted.granted)
+      await createLedgerLine(here, jobScope, granted.tenure, run, {
+        line: 'vpc',
+        adapter: 'terraform',
+        op: 'root',
+        needs: [],
+      });
     return granted.granted;
   }
 
-  async function deliver(run: string, { round = 1, ends = false }: Wanted = {}): Promise<ToolJobProgress | 'lock lost'> {
+  async function deliver(
+    run: string,
+    { round = 1, ends = false }: Wanted = {},
+  ): Promise<ToolJobProgress | 'lock lost'> {
     const here = world();
     const entry = await enterLease(here, jobScope, run);
     if (!entry.ours) return 'lock lost';
     const ledger = await readLedgerLine(here.table, jobScope, 'vpc');
     if (!ledger) throw new Error('there is no ledger line');
     const line = { run, round, phase: 'applying' as const, spec: { id: 'vpc', order: 0 } as LineSpec };
-    const place = ledgerRecordStore(here, { scope: jobScope, line, tenure: entry.tenure, guard: { beforeWrite: () => undefined }, ledger });
-    const answer = await advanceToolJob(here, place, { purpose: 'apply', timeLimitMs: applyWork.timeoutMs, work: async () => applyWork, ends });
+    const place = ledgerRecordStore(here, {
+      scope: jobScope,
+      line,
+      tenure: entry.tenure,
+      guard: { beforeWrite: () => undefined },
+      ledger,
+    });
+    const answer = await advanceToolJob(here, place, {
+      purpose: 'apply',
+      timeLimitMs: applyWork.timeoutMs,
+      work: async () => applyWork,
+      ends,
+    });
     if ('later' in answer || !answer.record || answer.record.ended !== undefined) return answer;
-    await saveLedgerLine(here, jobScope, entry.tenure, run, ledger, { external: { ...answer.record, ended: clock.now() } });
+    await saveLedgerLine(here, jobScope, entry.tenure, run, ledger, {
+      external: { ...answer.record, ended: clock.now() },
+    });
     return answer;
   }
 

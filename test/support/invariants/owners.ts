@@ -5,7 +5,9 @@ import type { Harness } from '../harness/harness.ts';
 /** The owners that have both the claim and an entry, as `scope line`. */
 export function ownersOf(harness: Harness, name: string): string[] {
   const items = harness.memory.items();
-  const entries = items.filter((item) => item.sk.startsWith('LEDGER#')).flatMap((item) => (item['entries'] as Entry[]).map((entry) => ({ item, entry })));
+  const entries = items
+    .filter((item) => item.sk.startsWith('LEDGER#'))
+    .flatMap((item) => (item['entries'] as Entry[]).map((entry) => ({ item, entry })));
   const owning = entries.filter(({ item, entry }) => {
     const claim = items.find((one) => one.pk === `CLAIM#${identityHash(entry)}`);
     return entry.key === `thing:${name}` && `SCOPE#${claim?.['scope']}` === item.pk && claim?.['line'] === item['line'];
@@ -17,7 +19,11 @@ export function ownersOf(harness: Harness, name: string): string[] {
  * Checks after every table write that each resource has exactly one owner. Returns a function that stops checking.
  * @param wrong receives violations. Default: throws.
  */
-export function watchOwners(harness: Harness, names: readonly string[], wrong: (sentence: string) => void = thrown): () => void {
+export function watchOwners(
+  harness: Harness,
+  names: readonly string[],
+  wrong: (sentence: string) => void = thrown,
+): () => void {
   const { write } = harness.memory.table;
   harness.memory.table.write = async (...given) => {
     const answer = await write.apply(harness.memory.table, given);

@@ -12,8 +12,13 @@ interface Link {
 /** I6: every receipt parses, each names the digest of the one it replaces, and fences do not go back. */
 export function brokenReceipts({ harness: { bucket } }: { readonly harness: Harness }): string[] {
   const receipts = bucket.keys().filter((key) => key.startsWith('receipts/'));
-  const unread = receipts.flatMap((key) => bucket.bodies(key).flatMap((body) => (linkOf(body) ? [] : [`I6: ${key} is no receipt`])));
-  return [...unread, ...receipts.filter((key) => key.endsWith('/latest.json')).flatMap((key) => gapsIn(key, bucket.bodies(key)))];
+  const unread = receipts.flatMap((key) =>
+    bucket.bodies(key).flatMap((body) => (linkOf(body) ? [] : [`I6: ${key} is no receipt`])),
+  );
+  return [
+    ...unread,
+    ...receipts.filter((key) => key.endsWith('/latest.json')).flatMap((key) => gapsIn(key, bucket.bodies(key))),
+  ];
 }
 
 function linkOf(body: string): Link | undefined {
@@ -32,7 +37,9 @@ function gapsIn(key: string, bodies: readonly string[]): string[] {
             .digest('hex');
     return [
       ...(link.previous === before ? [] : [`I6: version ${at} of ${key} does not name the one before it`]),
-      ...(at > 0 && Number(link.fence) < Number(links[at - 1]?.fence) ? [`I6: version ${at} of ${key} has an older fence`] : []),
+      ...(at > 0 && Number(link.fence) < Number(links[at - 1]?.fence)
+        ? [`I6: version ${at} of ${key} has an older fence`]
+        : []),
     ];
   });
 }

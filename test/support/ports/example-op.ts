@@ -4,7 +4,14 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { OpCall } from '../../../shared/model/op/call.ts';
 import type { Op, OpRegistry } from '../../../shared/model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../../shared/model/op/resource.ts';
-import { fieldHashes, isValue, type Resolved, type ResolvedParams, sideOf, type Value } from '../../../shared/model/op/value.ts';
+import {
+  fieldHashes,
+  isValue,
+  type Resolved,
+  type ResolvedParams,
+  sideOf,
+  type Value,
+} from '../../../shared/model/op/value.ts';
 import { scalar, value } from '../../../shared/plan/value-forms.ts';
 import { deployment, type Thing, thing } from './example-provider.ts';
 
@@ -43,13 +50,18 @@ const listed = (call: OpCall): Promise<Thing[]> =>
 
 function wantedOf(given: ResolvedParams): [string, Value][] {
   const prefix = prefixOf(given);
-  return Object.entries((given['things'] ?? {}) as Record<string, Resolved>).map(([name, one]) => [prefix + name, one as Value]);
+  return Object.entries((given['things'] ?? {}) as Record<string, Resolved>).map(([name, one]) => [
+    prefix + name,
+    one as Value,
+  ]);
 }
 
 async function read(given: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
   const wanted = new Set(wantedOf(given).map(([name]) => name));
   const found = new Map((await listed(call)).map((one) => [one.name, one]));
-  const live: Live = new Map([...wanted].flatMap((name) => (found.has(name) ? [[keyOf(name), found.get(name) as Thing]] : [])));
+  const live: Live = new Map(
+    [...wanted].flatMap((name) => (found.has(name) ? [[keyOf(name), found.get(name) as Thing]] : [])),
+  );
   const resources = [...live.values()].filter((one) => one.busy === 0).map(resourceOf);
   return { resources, outputs: outputsOf([...live.values()].filter((one) => one.busy === 0)), live };
 }
@@ -77,8 +89,15 @@ function diff(given: ResolvedParams, { live }: Reading<Live>): ResourceChange[] 
   });
 }
 
-async function apply(given: ResolvedParams, { live }: Reading<Live>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied> {
-  const values = new Map(wantedOf(given).map(([name, one]) => [keyOf(name), one.kind === 'known' ? String(one.value) : '']));
+async function apply(
+  given: ResolvedParams,
+  { live }: Reading<Live>,
+  changes: readonly ResourceChange[],
+  call: OpCall,
+): Promise<Applied> {
+  const values = new Map(
+    wantedOf(given).map(([name, one]) => [keyOf(name), one.kind === 'known' ? String(one.value) : '']),
+  );
   const made: Thing[] = [];
   for (const { key, kind } of changes) {
     const found = live.get(key);
@@ -88,7 +107,8 @@ async function apply(given: ResolvedParams, { live }: Reading<Live>, changes: re
       value: values.get(key),
       busy: Number((given['busy'] as Value & { value: number })?.value ?? 0),
     };
-    if (kind === 'update') made.push(await call.http.send({ method: 'PATCH', path: `things/${found?.id}`, body, answer: thing }));
+    if (kind === 'update')
+      made.push(await call.http.send({ method: 'PATCH', path: `things/${found?.id}`, body, answer: thing }));
     else made.push(found ?? (await call.http.send({ method: 'POST', path: 'things', body, answer: thing })));
   }
   if (made.some((one) => one.busy > 0)) return { done: false, seconds: 2, why: 'the example provider is still at it' };
@@ -106,7 +126,11 @@ async function lookup({ key, id }: { key: string; id?: string }, call: OpCall): 
 }
 
 async function awaitExternal(_given: ResolvedParams, call: OpCall): Promise<Record<string, string> | undefined> {
-  const { state, url } = await call.http.send({ method: 'GET', path: `deployments/${call.context.sha}`, answer: deployment });
+  const { state, url } = await call.http.send({
+    method: 'GET',
+    path: `deployments/${call.context.sha}`,
+    answer: deployment,
+  });
   if (state === 'failure') throw new LockkeeperError({ code: 'EXTERNAL_FAILED', message: 'The deployment failed.' });
   return state === 'success' ? { url } : undefined;
 }
@@ -136,13 +160,19 @@ export const things: Op<Live> = {
   diff,
   apply,
   lookup,
-  destroy: async (resource, call) => void (await call.http.send({ method: 'DELETE', path: `things/${resource.id}`, answer: z.boolean() })),
+  destroy: async (resource, call) =>
+    void (await call.http.send({ method: 'DELETE', path: `things/${resource.id}`, answer: z.boolean() })),
   capture: (key, { live }) => {
     const found = live.get(key);
     return found && !found.value.startsWith('hidden') ? { secret: found.value } : undefined;
   },
   restore: async ({ id, key }, { secret }, call) => {
-    await call.http.send({ method: 'PATCH', path: `things/${id}`, body: { name: nameOf(key), value: secret }, answer: thing });
+    await call.http.send({
+      method: 'PATCH',
+      path: `things/${id}`,
+      body: { name: nameOf(key), value: secret },
+      answer: thing,
+    });
   },
   awaitExternal,
   list: async (_given, call) => (await listed(call)).map(resourceOf),

@@ -5,7 +5,14 @@ import type { Clock } from '../../../shared/ports/clock.ts';
 import { createFaults, type Faults } from '../faults/store-faults.ts';
 
 /** A resource at the example provider. `busy`: polls remaining until it is ready. */
-export const thing = z.object({ id: z.string(), place: z.string(), name: z.string(), value: z.string(), createdAt: z.number(), busy: z.number() });
+export const thing = z.object({
+  id: z.string(),
+  place: z.string(),
+  name: z.string(),
+  value: z.string(),
+  createdAt: z.number(),
+  busy: z.number(),
+});
 export type Thing = z.infer<typeof thing>;
 
 export const deployment = z.object({ state: z.enum(['none', 'success', 'failure']), url: z.string() });
@@ -45,9 +52,13 @@ export interface ExampleProvider {
   readonly faults: Faults<ProviderCall>;
 }
 
-export const unansweredRequest = (): Error => new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
+export const unansweredRequest = (): Error =>
+  new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
 
-export function exampleProvider(clock: Pick<Clock, 'now'>, idOf: (count: number) => string = (count) => `id-${count}`): ExampleProvider {
+export function exampleProvider(
+  clock: Pick<Clock, 'now'>,
+  idOf: (count: number) => string = (count) => `id-${count}`,
+): ExampleProvider {
   const things = new Map<string, Thing>();
   const deployments = new Map<string, 'success' | 'failure'>();
   const builds: Build[] = [];
@@ -56,7 +67,8 @@ export function exampleProvider(clock: Pick<Clock, 'now'>, idOf: (count: number)
   const { faults, through } = createFaults<ProviderCall>(unansweredRequest);
   let count = 0;
 
-  const find = (name: string, place = 'here') => [...things.values()].find((one) => one.name === name && one.place === place);
+  const find = (name: string, place = 'here') =>
+    [...things.values()].find((one) => one.name === name && one.place === place);
 
   function make(name: string, value: string, place: string, busy = 0): Thing {
     const made = { id: idOf(++count), place, name, value, createdAt: clock.now(), busy };
@@ -65,7 +77,8 @@ export function exampleProvider(clock: Pick<Clock, 'now'>, idOf: (count: number)
   }
 
   function create({ place, name, value, busy }: { place: string; name: string; value: string; busy: number }): Thing {
-    if (find(name, place)) throw new LockkeeperError({ code: 'PROVIDER_CONFLICT', message: `${name} exists`, details: { exists: true } });
+    if (find(name, place))
+      throw new LockkeeperError({ code: 'PROVIDER_CONFLICT', message: `${name} exists`, details: { exists: true } });
     return make(name, value, place, busy);
   }
 
@@ -84,7 +97,8 @@ export function exampleProvider(clock: Pick<Clock, 'now'>, idOf: (count: number)
 
   function answer({ method, path, body, query }: ProviderRequest<unknown>): unknown {
     const [kind, id] = path.split('/') as [string, string | undefined];
-    if (kind === 'deployments') return { state: deployments.get(id ?? '') ?? 'none', url: `https://${id?.slice(0, 7)}.example.test` };
+    if (kind === 'deployments')
+      return { state: deployments.get(id ?? '') ?? 'none', url: `https://${id?.slice(0, 7)}.example.test` };
     if (kind === 'builds') return method === 'POST' ? start(body as Build) : builds;
     if (method === 'POST') return create(body as Thing);
     if (id === undefined) return [...things.values()].filter((one) => one.place === query?.['place']).map(look);
@@ -108,7 +122,10 @@ export function exampleProvider(clock: Pick<Clock, 'now'>, idOf: (count: number)
 
   return {
     http: { send },
-    names: () => [...things.values()].map((one) => `${one.place === 'here' ? '' : `${one.place}/`}${one.name}=${one.value}`).sort(),
+    names: () =>
+      [...things.values()]
+        .map((one) => `${one.place === 'here' ? '' : `${one.place}/`}${one.name}=${one.value}`)
+        .sort(),
     things: () => [...things.values()].map((one) => ({ ...one })),
     find,
     edit(name, value, place = 'here') {
@@ -128,7 +145,14 @@ export function exampleProvider(clock: Pick<Clock, 'now'>, idOf: (count: number)
     writes,
     calls,
     keep() {
-      const kept = { things: [...things], deployments: [...deployments], builds: builds.length, writes: writes.length, calls: calls.length, count };
+      const kept = {
+        things: [...things],
+        deployments: [...deployments],
+        builds: builds.length,
+        writes: writes.length,
+        calls: calls.length,
+        count,
+      };
       return () => {
         things.clear();
         deployments.clear();

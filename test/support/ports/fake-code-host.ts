@@ -1,5 +1,13 @@
 import { packedFiles } from '../../../shared/iac/checkout/tar-file.ts';
-import type { CheckRun, CodeHost, Comment, Delivery, Permission, PullRequest, Repository } from '../../../shared/ports/code-host.ts';
+import type {
+  CheckRun,
+  CodeHost,
+  Comment,
+  Delivery,
+  Permission,
+  PullRequest,
+  Repository,
+} from '../../../shared/ports/code-host.ts';
 import { type FakeIssues, fakeIssues } from './fake-issues.ts';
 
 export interface FakeCodeHost {
@@ -81,7 +89,9 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
       async archive(_repository, commit) {
         fake.onAsk?.('archive');
         const own = [...files].filter(([name]) => name.startsWith(`${commit}:`));
-        return packedFiles(own.map(([name, body]) => ({ path: name.slice(commit.length + 1), body: Buffer.from(body) })));
+        return packedFiles(
+          own.map(([name, body]) => ({ path: name.slice(commit.length + 1), body: Buffer.from(body) })),
+        );
       },
       async pullRequest(_repository, number) {
         fake.onAsk?.('pullRequest');
@@ -141,8 +151,15 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
         },
         async states(repositories) {
           fake.onAsk?.('inventory');
-          const pulls = [...fake.pulls.values()].filter(({ open }) => open).map((one) => ({ ...one, updatedAt: fake.updated.get(one.number) ?? 0 }));
-          return repositories.map(({ repository }) => ({ repository, tip: fake.tips.get(repository.defaultBranch) ?? '0'.repeat(40), pushedAt: 0, pulls }));
+          const pulls = [...fake.pulls.values()]
+            .filter(({ open }) => open)
+            .map((one) => ({ ...one, updatedAt: fake.updated.get(one.number) ?? 0 }));
+          return repositories.map(({ repository }) => ({
+            repository,
+            tip: fake.tips.get(repository.defaultBranch) ?? '0'.repeat(40),
+            pushedAt: 0,
+            pulls,
+          }));
         },
         pusher: async () => 'mona',
       },
@@ -161,7 +178,9 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
         },
         async ownComments(_repository, pull) {
           fake.onAsk?.('surfaces');
-          return [...fake.comments].filter(([key]) => key.startsWith(`${pull} `)).map(([key, body]) => ({ id: commentId(key), body }));
+          return [...fake.comments]
+            .filter(([key]) => key.startsWith(`${pull} `))
+            .map(([key, body]) => ({ id: commentId(key), body }));
         },
         async deleteComment(_repository, id) {
           fake.onAsk?.('surfaces');

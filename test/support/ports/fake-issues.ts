@@ -41,7 +41,13 @@ export function fakeIssues(now: () => number): FakeIssues {
   const by = (login: string, type = 'User') => ({ login, type, ours: login === ourLogin });
   const newest = (one: KeptIssue): IssueEdit => one.edits[0] as IssueEdit;
   const there = (number: number): KeptIssue | undefined => kept.find((one) => one.number === number && !one.gone);
-  const shown = (one: KeptIssue): Issue => ({ number: one.number, open: one.open, title: one.title, body: newest(one).body ?? '', updatedAt: newest(one).at });
+  const shown = (one: KeptIssue): Issue => ({
+    number: one.number,
+    open: one.open,
+    title: one.title,
+    body: newest(one).body ?? '',
+    updatedAt: newest(one).at,
+  });
   const add = (label: string, title: string, body: string, login: string, type?: string): KeptIssue => {
     const one: KeptIssue = {
       number: kept.length + 11,
@@ -68,7 +74,11 @@ export function fakeIssues(now: () => number): FakeIssues {
     body: (number) => newest(there(number) as KeptIssue).body ?? '',
     edit(number, login, change, type) {
       const one = there(number) as KeptIssue;
-      one.edits.unshift({ at: at(), by: by(login, type), body: change((newest(one).body ?? '').replaceAll('\n', '\r\n')).replace(/\r\n?/g, '\n') });
+      one.edits.unshift({
+        at: at(),
+        by: by(login, type),
+        body: change((newest(one).body ?? '').replaceAll('\n', '\r\n')).replace(/\r\n?/g, '\n'),
+      });
     },
     open: (login, label, body) => add(label, 'An issue', body, login).number,
     remove: (number) => void Object.assign(there(number) ?? {}, { gone: true }),
@@ -76,7 +86,15 @@ export function fakeIssues(now: () => number): FakeIssues {
     issues: {
       async find(_repository, label, marker) {
         called('find');
-        return kept.filter((one) => one.ours && !one.gone && one.label === label && marker.test((newest(one).body ?? '').split('\n', 1)[0] ?? '')).map(shown);
+        return kept
+          .filter(
+            (one) =>
+              one.ours &&
+              !one.gone &&
+              one.label === label &&
+              marker.test((newest(one).body ?? '').split('\n', 1)[0] ?? ''),
+          )
+          .map(shown);
       },
       async create(_repository, { title, body, label }) {
         called('create');

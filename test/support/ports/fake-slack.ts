@@ -61,13 +61,27 @@ export function fakeSlack(clock: ManualClock): FakeSlack {
   function perform(path: string, init: RequestInit): SimResponse {
     const headers = Object.fromEntries(new Headers(init.headers));
     const text = String(init.body ?? '');
-    const request: SimRequest = { method: 'POST', path, query: new URLSearchParams(), headers, text, body: jsonOf(text), params: {} };
+    const request: SimRequest = {
+      method: 'POST',
+      path,
+      query: new URLSearchParams(),
+      headers,
+      text,
+      body: jsonOf(text),
+      params: {},
+    };
     const at = scene(
       world,
       clock.now(),
       byProvider(() => ''),
     );
-    return refuseSlack(request) ?? route(slackRoutes, 'POST', path)?.handler(request, at) ?? { status: 200, body: { ok: false, error: 'unknown_method' } };
+    return (
+      refuseSlack(request) ??
+      route(slackRoutes, 'POST', path)?.handler(request, at) ?? {
+        status: 200,
+        body: { ok: false, error: 'unknown_method' },
+      }
+    );
   }
 
   return fake;

@@ -2,8 +2,20 @@
 import { createHash } from 'node:crypto';
 import { decryptObject, sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses, unownedDeletions } from '../../../shared/iac/values/compare-changes.ts';
-import { isEmptyState, type StateFacts, sampleResources, shortDigest, stateId } from '../../../shared/model/iac/state-facts.ts';
-import type { StackChange, StackPlan, ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import {
+  isEmptyState,
+  type StateFacts,
+  sampleResources,
+  shortDigest,
+  stateId,
+} from '../../../shared/model/iac/state-facts.ts';
+import type {
+  StackChange,
+  StackPlan,
+  ToolFailure,
+  ToolOutcome,
+  ToolWork,
+} from '../../../shared/model/iac/tool-work.ts';
 import { stackKey } from '../../../shared/model/iac/tool-work.ts';
 import type { MemoryObjects } from './memory-objects.ts';
 import type { MemoryToolRunner } from './memory-tool-runner.ts';
@@ -58,7 +70,12 @@ export function fakeStacks(bucket: Pick<MemoryObjects, 'bodies'>, runner: Memory
     differs: [],
     words: 'Plan: some to add.',
     state(key = 'infra/net') {
-      const found = states.get(key) ?? { lineage: `lineage of ${key}`, serial: 0, recorded: new Map(), live: new Map() };
+      const found = states.get(key) ?? {
+        lineage: `lineage of ${key}`,
+        serial: 0,
+        recorded: new Map(),
+        live: new Map(),
+      };
       states.set(key, found);
       return found;
     },
@@ -78,7 +95,8 @@ export const toolFailed = (cause: ToolFailure['cause'], more: Partial<ToolFailur
 
 function run(self: FakeStacks, work: ToolWork): ToolOutcome {
   const state = self.state(stackKey(work.root));
-  const answered = (outcome: object): ToolOutcome => ({ format: 1, words: self.words, seen: factsOf(self, state), ...outcome }) as ToolOutcome;
+  const answered = (outcome: object): ToolOutcome =>
+    ({ format: 1, words: self.words, seen: factsOf(self, state), ...outcome }) as ToolOutcome;
   if (isUnexpected(self, work, factsOf(self, state))) return answered(toolFailed('state-unexpected'));
   if (self.lock && work.lock) return answered(toolFailed('busy', { lock: self.lock }));
   if (work.do === 'apply') return answered(applySaved(self, work, state));
@@ -87,11 +105,16 @@ function run(self: FakeStacks, work: ToolWork): ToolOutcome {
   const unseen = work.approved ? unapprovedAddresses(work.approved.changes, plan.changes) : [];
   const beside = [...unseen, ...(work.only ? unownedAddresses(work.only, plan.changes, String) : [])];
   if (beside.length > 0) return answered(toolFailed('not-approved', { planned: plan }));
-  if (work.deletable && unownedDeletions(work.deletable, plan.changes, String).length > 0) return answered(toolFailed('deletes-existing', { planned: plan }));
+  if (work.deletable && unownedDeletions(work.deletable, plan.changes, String).length > 0)
+    return answered(toolFailed('deletes-existing', { planned: plan }));
   return answered(applied(self, work, state, plan, desiredOf(work)));
 }
 
-function isUnexpected({ checksNewStates }: FakeStacks, { do: command, expects, approved }: ToolWork, found: StateFacts): boolean {
+function isUnexpected(
+  { checksNewStates }: FakeStacks,
+  { do: command, expects, approved }: ToolWork,
+  found: StateFacts,
+): boolean {
   const isNew = expects === 'none' && isEmptyState(found);
   const isStale = command === 'apply' && approved?.state === undefined && found.serial !== undefined;
   return command !== 'plan' && !isStale && expects !== stateId(found) && (checksNewStates || !isNew);
@@ -100,7 +123,11 @@ function isUnexpected({ checksNewStates }: FakeStacks, { do: command, expects, a
 /** A state that is stored under several keys has the location of the first. */
 function factsOf({ states }: FakeStacks, state: FakeState): StateFacts {
   const location = shortDigest([...states].find(([, one]) => one === state)?.[0]);
-  const resources = [...state.recorded.keys()].map((address) => ({ address, ids: [state.ids ?? state.lineage], provider: 'things' }));
+  const resources = [...state.recorded.keys()].map((address) => ({
+    address,
+    ids: [state.ids ?? state.lineage],
+    provider: 'things',
+  }));
   return { location, ...(state.serial > 0 && mark(state)), ...sampleResources(resources) };
 }
 
@@ -112,18 +139,32 @@ const desiredOf = (work: ToolWork): Map<string, string> =>
 function planOf(self: FakeStacks, work: ToolWork, state: FakeState): StackPlan {
   const desired = desiredOf(work);
   const secret = new Set(work.secretVariables.map((name) => `thing.${name}`));
-  const changes = [...new Set([...desired.keys(), ...state.recorded.keys()])].sort().flatMap((address): StackChange[] => {
-    const [now, wanted] = [state.live.get(address), desired.get(address)];
-    const base = { address, type: 'thing', paths: ['value'] };
-    const sides = { ...(now === undefined ? {} : { before: markOf(now) }), ...(wanted === undefined ? {} : { after: markOf(wanted) }) };
-    if (now === wanted) return [];
-    if (wanted === undefined) return [{ ...base, paths: [], actions: ['delete'], ...sides }];
-    if (now === undefined) return [{ ...base, actions: ['create'], ...sides, ...(state.recorded.get(address) === wanted ? { putsBack: true as const } : {}) }];
-    if (wanted.startsWith('new:')) return [{ ...base, actions: ['delete', 'create'], replacePaths: ['value'], ...sides }];
-    const shown = work.show.includes('thing#value') ? { shown: [{ path: 'value', before: now, after: wanted }] } : {};
-    const putsBack = state.recorded.get(address) === wanted ? { putsBack: true as const } : {};
-    return [{ ...base, actions: ['update'], ...sides, ...putsBack, ...shown }];
-  });
+  const changes = [...new Set([...desired.keys(), ...state.recorded.keys()])]
+    .sort()
+    .flatMap((address): StackChange[] => {
+      const [now, wanted] = [state.live.get(address), desired.get(address)];
+      const base = { address, type: 'thing', paths: ['value'] };
+      const sides = {
+        ...(now === undefined ? {} : { before: markOf(now) }),
+        ...(wanted === undefined ? {} : { after: markOf(wanted) }),
+      };
+      if (now === wanted) return [];
+      if (wanted === undefined) return [{ ...base, paths: [], actions: ['delete'], ...sides }];
+      if (now === undefined)
+        return [
+          {
+            ...base,
+            actions: ['create'],
+            ...sides,
+            ...(state.recorded.get(address) === wanted ? { putsBack: true as const } : {}),
+          },
+        ];
+      if (wanted.startsWith('new:'))
+        return [{ ...base, actions: ['delete', 'create'], replacePaths: ['value'], ...sides }];
+      const shown = work.show.includes('thing#value') ? { shown: [{ path: 'value', before: now, after: wanted }] } : {};
+      const putsBack = state.recorded.get(address) === wanted ? { putsBack: true as const } : {};
+      return [{ ...base, actions: ['update'], ...sides, ...putsBack, ...shown }];
+    });
   const drift = [...state.recorded].flatMap(([address, value]) =>
     state.live.get(address) === value
       ? []
@@ -137,15 +178,29 @@ function planOf(self: FakeStacks, work: ToolWork, state: FakeState): StackPlan {
             read: 'plan' as const,
             status: state.live.has(address) ? ('drifted' as const) : ('missing' as const),
             ...(state.live.has(address)
-              ? { attributes: [{ path: 'value', fingerprints: { key: 'stack', after: markOf(state.live.get(address) ?? '').mac } }] }
+              ? {
+                  attributes: [
+                    { path: 'value', fingerprints: { key: 'stack', after: markOf(state.live.get(address) ?? '').mac } },
+                  ],
+                }
               : {}),
           },
         ],
   );
-  const bytes = Buffer.from(JSON.stringify({ desired: [...desired], lineage: state.lineage, serial: state.serial, changes, made: self.runner.began.length }));
+  const bytes = Buffer.from(
+    JSON.stringify({
+      desired: [...desired],
+      lineage: state.lineage,
+      serial: state.serial,
+      changes,
+      made: self.runner.began.length,
+    }),
+  );
   const outputs = Object.fromEntries(
     [...desired].flatMap(([address, value]) =>
-      state.live.get(address) === value ? [[address.slice('thing.'.length), { value, sensitive: secret.has(address) }]] : [],
+      state.live.get(address) === value
+        ? [[address.slice('thing.'.length), { value, sensitive: secret.has(address) }]]
+        : [],
     ),
   );
   return {
@@ -193,13 +248,17 @@ function applied(
       });
     }
     const value = desired.get(address);
-    for (const kept of [state.live, state.recorded]) value === undefined ? kept.delete(address) : kept.set(address, value);
+    for (const kept of [state.live, state.recorded])
+      value === undefined ? kept.delete(address) : kept.set(address, value);
     state.serial += 1;
     done.push(address);
   }
   const secret = new Set(work.secretVariables);
   const outputs = Object.fromEntries(
-    [...desired].map(([address, value]) => [address.slice('thing.'.length), { value, sensitive: secret.has(address.slice('thing.'.length)) }]),
+    [...desired].map(([address, value]) => [
+      address.slice('thing.'.length),
+      { value, sensitive: secret.has(address.slice('thing.'.length)) },
+    ]),
   );
   return {
     did: 'applied',

@@ -51,7 +51,8 @@ export function memoryObjects(clock: Pick<Clock, 'now'> = { now: () => 0 }): Mem
         const holds = 'ifAbsent' in when ? latest(key) === undefined : latest(key)?.etag === when.ifMatch;
         return holds ? store(key, body) : { stored: false };
       }),
-    versions: (key) => call('versions', key, () => (stored.get(key) ?? []).map(({ version, at }) => ({ version, at })).reverse()),
+    versions: (key) =>
+      call('versions', key, () => (stored.get(key) ?? []).map(({ version, at }) => ({ version, at })).reverse()),
   };
 
   return {

@@ -44,14 +44,19 @@ export function memoryQueues(clock: Pick<Clock, 'now'> = { now: () => 0 }): Memo
   function takeAt(index: number, queue?: Queued['queue']): Queued | undefined {
     const now = clock.now();
     let ready = -1;
-    const place = lying.findIndex((one) => one.at <= now && (queue === undefined || one.queue === queue) && ++ready === index);
+    const place = lying.findIndex(
+      (one) => one.at <= now && (queue === undefined || one.queue === queue) && ++ready === index,
+    );
     return place < 0 ? undefined : lying.splice(place, 1)[0];
   }
 
   const queues: Queues = {
-    control: (message, delaySeconds = 0) => through({ queue: 'control' }, () => send([{ queue: 'control', message, at: visibleAt(clock, delaySeconds) }])),
+    control: (message, delaySeconds = 0) =>
+      through({ queue: 'control' }, () => send([{ queue: 'control', message, at: visibleAt(clock, delaySeconds) }])),
     lines: (messages, delaySeconds = 0) =>
-      through({ queue: 'lines' }, () => send(messages.map((message) => ({ queue: 'lines', message, at: visibleAt(clock, delaySeconds) })))),
+      through({ queue: 'lines' }, () =>
+        send(messages.map((message) => ({ queue: 'lines', message, at: visibleAt(clock, delaySeconds) }))),
+      ),
   };
 
   return {
@@ -78,6 +83,7 @@ export function memoryQueues(clock: Pick<Clock, 'now'> = { now: () => 0 }): Memo
 }
 
 function visibleAt(clock: Pick<Clock, 'now'>, delaySeconds: number): number {
-  if (!Number.isInteger(delaySeconds) || delaySeconds < 0 || delaySeconds > 900) throw new Error(`SQS refuses a delay of ${delaySeconds} s`);
+  if (!Number.isInteger(delaySeconds) || delaySeconds < 0 || delaySeconds > 900)
+    throw new Error(`SQS refuses a delay of ${delaySeconds} s`);
   return clock.now() + delaySeconds * 1000;
 }

@@ -50,7 +50,12 @@ export function memoryStateMachine(send: SendState, now: () => number): MemorySt
   let count = 0;
 
   /** Enters the next state. An unknown state ends the execution. */
-  function enter(name: string, about: Pick<Waiting, 'run' | 'group'>, to: unknown, input: Readonly<Record<string, unknown>>): void {
+  function enter(
+    name: string,
+    about: Pick<Waiting, 'run' | 'group'>,
+    to: unknown,
+    input: Readonly<Record<string, unknown>>,
+  ): void {
     open.delete(name);
     const seconds = to === 'ask' ? input['expiresSeconds'] : day;
     if (!steps.has(to) || !Number.isInteger(seconds) || Number(seconds) < 1) return;
@@ -59,7 +64,14 @@ export function memoryStateMachine(send: SendState, now: () => number): MemorySt
     const token = `token-${++count}`;
     open.set(name, step);
     tokens.set(token, { name, step, run, group, until: now() + Number(seconds) * 1000 });
-    send({ step, token, entered: `${new Date(now()).toISOString()}#${String(count).padStart(6, '0')}`, execution: name, run, group });
+    send({
+      step,
+      token,
+      entered: `${new Date(now()).toISOString()}#${String(count).padStart(6, '0')}`,
+      execution: name,
+      run,
+      group,
+    });
   }
 
   /** Takes a token whose state still waits. */

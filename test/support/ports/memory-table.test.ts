@@ -10,7 +10,10 @@ test('a response lost after the write leaves it applied once', async () => {
   memory.faults.loseResponse(written('P'));
   await expect(memory.table.write(key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
   expect(memory.peek('P', 'S')).toEqual({ ...key, a: 1 });
-  expect(await memory.table.write(key, { set: { a: 2 } }, present)).toEqual({ applied: true, before: { ...key, a: 1 } });
+  expect(await memory.table.write(key, { set: { a: 2 } }, present)).toEqual({
+    applied: true,
+    before: { ...key, a: 1 },
+  });
 });
 
 test('a lost request changes nothing', async () => {

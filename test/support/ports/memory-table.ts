@@ -74,7 +74,11 @@ export function memoryTable(): MemoryTable {
   }
 
   const table: Table = {
-    get: (key) => call({ op: 'get', key: { pk: key.pk, sk: key.sk } }, () => read([stored.get(key)].filter((item) => item !== undefined))[0]),
+    get: (key) =>
+      call(
+        { op: 'get', key: { pk: key.pk, sk: key.sk } },
+        () => read([stored.get(key)].filter((item) => item !== undefined))[0],
+      ),
     query: (pk, prefix, limit) => call({ op: 'query', pk, prefix }, () => read(stored.startingWith(pk, prefix, limit))),
     list: (query) => call({ op: 'list', query: { ...query } }, () => read(listed(stored.all(), query))),
     write: (key, change, when) => {

@@ -7,7 +7,10 @@ import type { Objects } from '../../../shared/ports/objects.ts';
 import type { ToolJobRequest, ToolJobState, ToolPurpose, ToolRunner } from '../../../shared/ports/tool-runner.ts';
 
 /** `dies`: the process crashes. `works`: the tool is called again at the next step. */
-export type FakeTool = (work: ToolWork, at: { readonly job: string; readonly token: string; readonly step: number }) => ToolEnd | Promise<ToolEnd>;
+export type FakeTool = (
+  work: ToolWork,
+  at: { readonly job: string; readonly token: string; readonly step: number },
+) => ToolEnd | Promise<ToolEnd>;
 type ToolEnd = ToolOutcome | 'dies' | 'works';
 
 export interface ToolProcess {
@@ -108,7 +111,9 @@ export function memoryToolRunner(objects: Objects, clock: Pick<Clock, 'now'>): M
 
   async function work(process: Living, box: JobMailbox, given: ToolWork): Promise<void> {
     const outcome =
-      !runner.deaf && (await box.isCancelled()) ? stopped(given) : await runner.tool(given, { job: process.job, token: process.token, step: process.steps++ });
+      !runner.deaf && (await box.isCancelled())
+        ? stopped(given)
+        : await runner.tool(given, { job: process.job, token: process.token, step: process.steps++ });
     if (outcome === 'works') return;
     if (outcome === 'dies') return end(process, 'failed');
     await box.sendOutcome(outcome);
@@ -146,7 +151,8 @@ export function memoryToolRunner(objects: Objects, clock: Pick<Clock, 'now'>): M
         else end(process, 'stopped');
       },
     },
-    spawn: (job, request) => void living.push({ job, ...request, since: clock.now(), state: 'queued', at: 'started', steps: 0 }),
+    spawn: (job, request) =>
+      void living.push({ job, ...request, since: clock.now(), state: 'queued', at: 'started', steps: 0 }),
     tool: nothingToDo,
     began,
     holds: false,

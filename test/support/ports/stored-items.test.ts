@@ -9,7 +9,13 @@ const filled = (...keys: readonly string[]) => {
 const keysOf = (items: readonly { sk: string }[]) => items.map((item) => item.sk);
 
 test('items of a partition come in the order of their sort keys by bytes, whatever the order of arrival', () => {
-  expect(keysOf(filled('b', '\u{1f600}', 'a', '\uffee', 'a#1').startingWith('p', ''))).toEqual(['a', 'a#1', 'b', '\uffee', '\u{1f600}']);
+  expect(keysOf(filled('b', '\u{1f600}', 'a', '\uffee', 'a#1').startingWith('p', ''))).toEqual([
+    'a',
+    'a#1',
+    'b',
+    '\uffee',
+    '\u{1f600}',
+  ]);
 });
 
 test('a query respects its prefix and limit', () => {

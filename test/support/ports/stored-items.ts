@@ -65,7 +65,8 @@ export function storedItems(): StoredItems {
     startingWith(pk, prefix, limit = Number.POSITIVE_INFINITY) {
       const { items, order } = partitions.get(pk) ?? { items: new Map(), order: [] };
       const found: Item[] = [];
-      for (let at = firstAt(order, prefix); found.length < limit && order[at]?.startsWith(prefix); at += 1) found.push(items.get(order[at] as string) as Item);
+      for (let at = firstAt(order, prefix); found.length < limit && order[at]?.startsWith(prefix); at += 1)
+        found.push(items.get(order[at] as string) as Item);
       return found;
     },
     each: () => [...partitions.values()].flatMap(({ items }) => [...items.values()]),
@@ -78,7 +79,10 @@ export function storedItems(): StoredItems {
         for (const [pk, partition] of kept) partitions.set(pk, partition);
       };
     },
-    all: () => [...partitions].sort(([a], [b]) => byBytes(a, b)).flatMap(([, { items, order }]) => order.map((sk) => items.get(sk) as Item)),
+    all: () =>
+      [...partitions]
+        .sort(([a], [b]) => byBytes(a, b))
+        .flatMap(([, { items, order }]) => order.map((sk) => items.get(sk) as Item)),
   };
 }
 

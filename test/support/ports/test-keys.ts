@@ -5,7 +5,9 @@ export function countedKeys() {
   let nonces = 0;
   return {
     fingerprint: fingerprintKey('a fingerprint key long enough to be one'),
-    sealing: encryptionKey('a sealing key that is long enough to be one', () => Buffer.from(String(++nonces).padStart(12, '0'))),
+    sealing: encryptionKey('a sealing key that is long enough to be one', () =>
+      Buffer.from(String(++nonces).padStart(12, '0')),
+    ),
   };
 }
 

@@ -45,19 +45,33 @@ export const example: RunReport = reportOf({
       op: 'branch',
       status: 'rolled_back',
       changes: [
-        changeOf('branch:feat/checkout', { fields: [{ path: 'name', before: { state: 'absent' }, after: { state: 'literal', value: 'feat/checkout' } }] }),
+        changeOf('branch:feat/checkout', {
+          fields: [{ path: 'name', before: { state: 'absent' }, after: { state: 'literal', value: 'feat/checkout' } }],
+        }),
       ],
     }),
     lineOf('database-url', {
       status: 'blocked',
-      problem: { code: 'DRIFT_CHANGED', message: 'DATABASE_URL was edited outside since the last run.', hint: 'Run again with --reconcile.' },
+      problem: {
+        code: 'DRIFT_CHANGED',
+        message: 'DATABASE_URL was edited outside since the last run.',
+        hint: 'Run again with --reconcile.',
+      },
       changes: [
         changeOf('env:preview:feat/checkout:DATABASE_URL', {
           kind: 'update',
           label: 'DATABASE_URL',
           fields: [
-            { path: 'value', before: { state: 'sensitive' }, after: { state: 'sensitive', ref: 'preview-db.connection_uri' } },
-            { path: 'comment', before: { state: 'literal', value: 'old' }, after: { state: 'pending', ref: 'deploy.url' } },
+            {
+              path: 'value',
+              before: { state: 'sensitive' },
+              after: { state: 'sensitive', ref: 'preview-db.connection_uri' },
+            },
+            {
+              path: 'comment',
+              before: { state: 'literal', value: 'old' },
+              after: { state: 'pending', ref: 'deploy.url' },
+            },
           ],
         }),
       ],

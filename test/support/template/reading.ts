@@ -25,7 +25,9 @@ const roleShape = z.strictObject({
   Policies: z.array(z.object({ PolicyDocument: z.object({ Statement: z.array(statement) }) })),
 });
 
-const parameterDefault = z.object({ 'Fn::If': z.tuple([z.string(), z.number(), z.unknown()]) }).transform((value) => value['Fn::If'][1]);
+const parameterDefault = z
+  .object({ 'Fn::If': z.tuple([z.string(), z.number(), z.unknown()]) })
+  .transform((value) => value['Fn::If'][1]);
 
 const mappingShape = z.looseObject({
   EventSourceArn: attribute,
@@ -38,7 +40,8 @@ const mappingShape = z.looseObject({
 export const ofType = (template: Template, type: string): [string, TemplateResource][] =>
   Object.entries(template.Resources).filter(([, resource]) => resource.Type === type);
 
-export const propertiesOf = (template: Template, id: string): Readonly<Record<string, unknown>> => template.Resources[id]?.Properties ?? {};
+export const propertiesOf = (template: Template, id: string): Readonly<Record<string, unknown>> =>
+  template.Resources[id]?.Properties ?? {};
 
 /** The id of the one resource of this type whose logical id is `name` and CDK's hash. */
 export function idOf(template: Template, type: string, name: string): string {
@@ -47,7 +50,9 @@ export function idOf(template: Template, type: string, name: string): string {
   return String(found[0]?.[0]);
 }
 
-export const functionsOf = (template: Template): { id: string; entry: unknown; properties: z.infer<typeof functionShape> }[] =>
+export const functionsOf = (
+  template: Template,
+): { id: string; entry: unknown; properties: z.infer<typeof functionShape> }[] =>
   ofType(template, 'AWS::Lambda::Function').map(([id, { Properties, Metadata }]) => ({
     id,
     entry: Metadata?.['lockkeeper:entry'],
@@ -60,18 +65,24 @@ export function functionOf(template: Template, entry: string): ReturnType<typeof
   return found;
 }
 
-export const variablesOf = (template: Template, entry: string): string[] => Object.keys(functionOf(template, entry).properties.Environment.Variables).sort();
+export const variablesOf = (template: Template, entry: string): string[] =>
+  Object.keys(functionOf(template, entry).properties.Environment.Variables).sort();
 
 /** A function's IAM statements, excluding those for its own log. */
 export function rightsOf(template: Template, entry: string): Statement[] {
   const role = roleShape.parse(propertiesOf(template, functionOf(template, entry).properties.Role['Fn::GetAtt'][0]));
-  return role.Policies.flatMap((policy) => policy.PolicyDocument.Statement).filter(({ Action }) => !String(Action).startsWith('logs:'));
+  return role.Policies.flatMap((policy) => policy.PolicyDocument.Statement).filter(
+    ({ Action }) => !String(Action).startsWith('logs:'),
+  );
 }
 
-export const actionsOf = (template: Template, entry: string): string[] => [...new Set(rightsOf(template, entry).flatMap(({ Action }) => Action))].sort();
+export const actionsOf = (template: Template, entry: string): string[] =>
+  [...new Set(rightsOf(template, entry).flatMap(({ Action }) => Action))].sort();
 
 /** Each mapping with its queue and the function that reads it. */
-export const mappingsOf = (template: Template): { queue: string; reader: string; properties: z.infer<typeof mappingShape> }[] =>
+export const mappingsOf = (
+  template: Template,
+): { queue: string; reader: string; properties: z.infer<typeof mappingShape> }[] =>
   ofType(template, 'AWS::Lambda::EventSourceMapping').map(([, { Properties }]) => {
     const properties = mappingShape.parse(Properties);
     return { queue: properties.EventSourceArn['Fn::GetAtt'][0], reader: properties.FunctionName.Ref, properties };

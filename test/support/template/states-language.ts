@@ -1,7 +1,10 @@
 import { createRequire } from 'node:module';
 
 type Verdict = { readonly isValid: boolean; errorsText(separator?: string): string };
-type Validator = (definition: unknown, options?: { readonly checkPaths?: boolean; readonly checkArn?: boolean }) => Verdict;
+type Validator = (
+  definition: unknown,
+  options?: { readonly checkPaths?: boolean; readonly checkArn?: boolean },
+) => Verdict;
 
 /** The package is CommonJS with a function as its export and comes without types. */
 const validate = createRequire(import.meta.url)('asl-validator') as Validator;

@@ -24,7 +24,13 @@ export async function serveUi(harness: Harness): Promise<UiClient & { readonly u
   const routes = createRoutes({
     read: (use) => use({ store: harness.world(), repository }),
     async decide(verdict, digest) {
-      const { run } = await recordOrFindDecision(harness.world(), repository.id, digest, { verdict, person: localUser }, () => undefined);
+      const { run } = await recordOrFindDecision(
+        harness.world(),
+        repository.id,
+        digest,
+        { verdict, person: localUser },
+        () => undefined,
+      );
       await harness.quiet();
       return harness.report(run.id);
     },

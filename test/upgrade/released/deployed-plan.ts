@@ -3,13 +3,19 @@ import { fixture } from '../fixture.ts';
 
 /** A deployed installation's stores, and the Terraform state of each workspace as the in-memory tool had it. */
 export const deployedFixture = fixture.extend({
-  terraform: z.record(z.string(), z.strictObject({ lineage: z.string(), serial: z.int(), resources: z.record(z.string(), z.string()) })),
+  terraform: z.record(
+    z.string(),
+    z.strictObject({ lineage: z.string(), serial: z.int(), resources: z.record(z.string(), z.string()) }),
+  ),
 });
 export type DeployedFixture = z.infer<typeof deployedFixture>;
 
 export const policy: string = JSON.stringify({
   version: 1,
-  environments: { preview: { stacks: {} }, production: { stacks: {}, approvers: [{ github: 'kim', aws: 'arn:aws:iam::123456789012:user/kim' }] } },
+  environments: {
+    preview: { stacks: {} },
+    production: { stacks: {}, approvers: [{ github: 'kim', aws: 'arn:aws:iam::123456789012:user/kim' }] },
+  },
 });
 
 /** The preview applies the Terraform line and waits for a deployment. Production plans the Terraform line and waits for approval. */

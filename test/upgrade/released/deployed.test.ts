@@ -6,8 +6,11 @@ import { createStackHarness } from '../../support/harness/stacks.ts';
 import { fixtureOptions, loadStores, queueAgain, restoreExecutions } from '../restore.ts';
 import { changes, deployedFixture, policy } from './deployed-plan.ts';
 
-const recorded = deployedFixture.parse(JSON.parse(readFileSync(new URL('0d2bb3fc/deployed.json', import.meta.url), 'utf8')));
-const runIn = (phase: string) => String(recorded.items.find((item) => item['item'] === 'run' && item['phase'] === phase)?.['id']);
+const recorded = deployedFixture.parse(
+  JSON.parse(readFileSync(new URL('0d2bb3fc/deployed.json', import.meta.url), 'utf8')),
+);
+const runIn = (phase: string) =>
+  String(recorded.items.find((item) => item['item'] === 'run' && item['phase'] === phase)?.['id']);
 
 async function upgraded() {
   const stacks = createStackHarness(fixtureOptions, 'deployed');
@@ -16,7 +19,11 @@ async function upgraded() {
   harness.code.commit(commitOf('main'), 'lockkeeper.yaml', policy);
   harness.code.tips.set('main', commitOf('main'));
   for (const [key, { resources, ...state }] of Object.entries(recorded.terraform))
-    stacks.states.set(key, { ...state, recorded: new Map(Object.entries(resources)), live: new Map(Object.entries(resources)) });
+    stacks.states.set(key, {
+      ...state,
+      recorded: new Map(Object.entries(resources)),
+      live: new Map(Object.entries(resources)),
+    });
   await loadStores(harness, recorded);
   await restoreExecutions(harness, recorded);
   queueAgain(harness, recorded);

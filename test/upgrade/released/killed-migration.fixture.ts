@@ -14,7 +14,8 @@ const counted = <F extends (...args: never[]) => unknown>(original: F): F =>
     },
   });
 
-for (const name of ['writeFileSync', 'renameSync', 'mkdirSync'] as const) Object.assign(fs, { [name]: counted(fs[name]) });
+for (const name of ['writeFileSync', 'renameSync', 'mkdirSync'] as const)
+  Object.assign(fs, { [name]: counted(fs[name]) });
 globalThis.setImmediate = counted(setImmediate);
 syncBuiltinESMExports();
 await migrate(folder, () => undefined);

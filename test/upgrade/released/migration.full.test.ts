@@ -41,18 +41,26 @@ async function migrated(folder: string): Promise<Database> {
 
 /** Bodies are compared as text, which is much faster than byte by byte. */
 const dump = ({ sql }: Database): unknown =>
-  ['* FROM items', '* FROM messages', 'key, version, etag, at, hex(body) FROM objects'].map((part) => sql(`SELECT ${part}`));
+  ['* FROM items', '* FROM messages', 'key, version, etag, at, hex(body) FROM objects'].map((part) =>
+    sql(`SELECT ${part}`),
+  );
 
 /** The release does this before it opens its table. */
 const openAsRelease = (folder: string) => openObjectStore(folderJournal(join(folder, 'bucket')));
 
 test('migrates every item, object version and queued message, as the emulators read them', async () => {
   const folder = releasedFolder();
-  const plane = await startDataPlane({ tableFolder: join(folder, 'table'), queueFolder: join(folder, 'queues'), ports: {} });
+  const plane = await startDataPlane({
+    tableFolder: join(folder, 'table'),
+    queueFolder: join(folder, 'queues'),
+    ports: {},
+  });
   const queueNames = { control: 'ControlE02988EC', lines: 'LinesD85E37EB', dead: 'LinesDead74426189' } as const;
   for (const [queue, name] of Object.entries(queueNames)) await plane.send(`lockkeeper-Queues${name}`, queue);
   const client = dynamoReads({ ...credentials, AWS_ENDPOINT_URL_DYNAMODB: plane.dynamodb });
-  const { Items = [] } = await client.send(new ScanCommand({ TableName: 'lockkeeper-StateTable962DE04C' })).finally(plane.stop);
+  const { Items = [] } = await client
+    .send(new ScanCommand({ TableName: 'lockkeeper-StateTable962DE04C' }))
+    .finally(plane.stop);
   const bucket = openAsRelease(folder);
   const objects = bucket
     .list('lockkeeper-objectsbucket5a707942', '')
@@ -65,8 +73,10 @@ test('migrates every item, object version and queued message, as the emulators r
   for (const item of Items) expect(await sqliteTable(database).get(item as Item)).toEqual(item);
   expect(await sqliteTable(database).list({ index: 'due', partition: 'awaiting' })).toHaveLength(1);
   expect(database.sql('SELECT id FROM objects')).toHaveLength(objects.length);
-  for (const { key, id, etag, body } of objects) expect(await sqliteObjects(database, Date).get(key, id)).toEqual({ version: id, etag, body });
-  for (const queue of ['control', 'lines', 'dead'] as const) expect(await sqliteQueues(database, Date).receive(queue, 10, 60)).toMatchObject([{ body: queue }]);
+  for (const { key, id, etag, body } of objects)
+    expect(await sqliteObjects(database, Date).get(key, id)).toEqual({ version: id, etag, body });
+  for (const queue of ['control', 'lines', 'dead'] as const)
+    expect(await sqliteQueues(database, Date).receive(queue, 10, 60)).toMatchObject([{ body: queue }]);
   expect(statSync(databaseFile(folder)).mode & 0o777).toBe(0o600);
 });
 
@@ -74,7 +84,11 @@ test('a kill at any step loses nothing, and never leaves two writable ledgers', 
   const expected = dump(await migrated(releasedFolder()));
   for (let step = 1; ; step++) {
     const folder = releasedFolder();
-    const { signal, status } = spawnSync(process.execPath, [join(import.meta.dirname, 'killed-migration.fixture.ts'), folder, String(step)]);
+    const { signal, status } = spawnSync(process.execPath, [
+      join(import.meta.dirname, 'killed-migration.fixture.ts'),
+      folder,
+      String(step),
+    ]);
     if (existsSync(databaseFile(folder))) expect(() => openAsRelease(folder)).toThrow('Update Lockkeeper');
     expect(dump(await migrated(folder)), `step ${step}`).toEqual(expected);
     expect(dump(await migrated(join(folder, 'before-sqlite'))), `backup, step ${step}`).toEqual(expected);
@@ -105,13 +119,16 @@ test('waits for a running release before it migrates', async () => {
   expect(isMigrated(folder)).toBe(true);
 });
 
-test.each(['table/CURRENT', 'table/000005.ldb', 'bucket/blobs'])('refuses a folder without %s, and does not fence it', async (part) => {
-  const folder = releasedFolder();
-  rmSync(join(folder, part), { recursive: true });
-  await expect(migrate(folder, quiet)).rejects.toMatchObject({ code: 'STATE_FOLDER' });
-  expect(readdirSync(folder)).not.toContain('state.db');
-  expect(() => openAsRelease(folder)).not.toThrow();
-});
+test.each(['table/CURRENT', 'table/000005.ldb', 'bucket/blobs'])(
+  'refuses a folder without %s, and does not fence it',
+  async (part) => {
+    const folder = releasedFolder();
+    rmSync(join(folder, part), { recursive: true });
+    await expect(migrate(folder, quiet)).rejects.toMatchObject({ code: 'STATE_FOLDER' });
+    expect(readdirSync(folder)).not.toContain('state.db');
+    expect(() => openAsRelease(folder)).not.toThrow();
+  },
+);
 
 test('refuses a migrated folder with an old copy restored over it, or without its database', async () => {
   const folder = releasedFolder();

@@ -24,7 +24,8 @@ const recorded = deployedFixture.parse({
   made: {
     commit: execFileSync('git', ['-C', checkout, 'rev-parse', 'HEAD'], { encoding: 'utf8' }).trim(),
     by: 'node test/upgrade/released/record-deployed.ts <checkout>',
-    about: 'a production Terraform plan waits for approval; a preview applied its Terraform line and waits for a deployment',
+    about:
+      'a production Terraform plan waits for approval; a preview applied its Terraform line and waits for a deployment',
   },
   now: bench.clock.now(),
   items: bench.memory.items().map(withoutSets),
@@ -33,6 +34,11 @@ const recorded = deployedFixture.parse({
   things: [bench.provider.find('first')],
   executions: [...bench.states.open.keys()],
   pull: { number: 7, commit: 'one', changes },
-  terraform: Object.fromEntries([...states].map(([key, { lineage, serial, recorded }]) => [key, { lineage, serial, resources: Object.fromEntries(recorded) }])),
+  terraform: Object.fromEntries(
+    [...states].map(([key, { lineage, serial, recorded }]) => [
+      key,
+      { lineage, serial, resources: Object.fromEntries(recorded) },
+    ]),
+  ),
 });
 process.stdout.write(`${JSON.stringify(recorded, undefined, 1)}\n`);

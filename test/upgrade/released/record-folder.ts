@@ -10,7 +10,8 @@ const { folder, env, git, commit, lockkeeper, pack } = recordingRepository(check
 const backend = await startStateBackend(folder);
 env['PATH'] = backend.PATH;
 
-const root = (size: string): string => `terraform {\n  backend "http" {}\n}\nresource "terraform_data" "queue" {\n  input = "${size}"\n}\n`;
+const root = (size: string): string =>
+  `terraform {\n  backend "http" {}\n}\nresource "terraform_data" "queue" {\n  input = "${size}"\n}\n`;
 const terraformPlan = ['--plan', 'infra.plan.yaml', '--env', 'production'];
 
 commit({

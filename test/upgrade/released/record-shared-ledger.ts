@@ -18,12 +18,15 @@ providers:
   http: { cdn: { base_url: https://api.cdn.example/v1, auth: { bearer_env: CDN_TOKEN } } }
 changes:
 `;
-const shop = (mode: string): string => `${providers}  - { id: db, adapter: neon, op: branch, name: "shop/\${ctx.scope}" }
+const shop = (
+  mode: string,
+): string => `${providers}  - { id: db, adapter: neon, op: branch, name: "shop/\${ctx.scope}" }
   - { id: vars, adapter: vercel, op: env, environments: [preview], values: { SHOP_URL: { from: db.connection_string } } }
   - { id: banner, adapter: vercel, op: env, environments: [preview], values: { BANNER: sale } }
   - { id: settings, adapter: vercel, op: env, environments: [production], values: { MODE: ${mode} } }
 `;
-const retired = '  - { id: retired, adapter: neon, op: branch, environments: [preview], name: "retired/${ctx.scope}" }\n';
+const retired =
+  '  - { id: retired, adapter: neon, op: branch, environments: [preview], name: "retired/${ctx.scope}" }\n';
 const billing = `${providers}  - { id: db, adapter: neon, op: branch, name: "billing/\${ctx.scope}" }
   - id: payments
     recipe: stripe.webhook_endpoint
@@ -48,7 +51,8 @@ interface Document {
 }
 const run = async (plan: string, ...args: string[]): Promise<Document> =>
   (await lockkeeper(...args, '--sim', '--plan', `${plan}/release.plan.yaml`)) as Document;
-const completes = (document: unknown): void => assert.equal((document as Document).receipt?.status, 'complete', JSON.stringify(document));
+const completes = (document: unknown): void =>
+  assert.equal((document as Document).receipt?.status, 'complete', JSON.stringify(document));
 
 commit({
   'lockkeeper.yaml': `version: 1
@@ -61,14 +65,23 @@ plans:
   'shop/release.plan.yaml': shop('classic') + retired,
   'billing/release.plan.yaml': billing,
 });
-for (const plan of ['shop', 'billing']) completes(await lockkeeper('approve', (await run(plan, 'apply', '--env', 'production')).digest, '--sim'));
+for (const plan of ['shop', 'billing'])
+  completes(await lockkeeper('approve', (await run(plan, 'apply', '--env', 'production')).digest, '--sim'));
 
 // Somebody set BANNER by hand, so the preview has to adopt it.
 const cloudFile = join(folder, '.lockkeeper/sim/cloud.json');
 const cloud = JSON.parse(readFileSync(cloudFile, 'utf8')) as SimState;
 const variables = cloud.vercel.projects[0]?.variables ?? [];
 assert(variables[0]);
-variables.push({ ...variables[0], id: 'bAnNeR0000000001', key: 'BANNER', value: 'original', type: 'encrypted', target: ['preview'], gitBranch: 'topic' });
+variables.push({
+  ...variables[0],
+  id: 'bAnNeR0000000001',
+  key: 'BANNER',
+  value: 'original',
+  type: 'encrypted',
+  target: ['preview'],
+  gitBranch: 'topic',
+});
 writeFileSync(cloudFile, JSON.stringify(cloud));
 
 git('checkout', '--quiet', '-b', 'topic');

@@ -8,11 +8,21 @@ import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { withoutSets } from '../fixture.ts';
-import { openSharedInstallation, type SharedFixture, type SharedInstallation, secondPull, sharedFixture } from './shared-installation.ts';
+import {
+  openSharedInstallation,
+  type SharedFixture,
+  type SharedInstallation,
+  secondPull,
+  sharedFixture,
+} from './shared-installation.ts';
 
 const checkout = resolve(process.argv[2] ?? '.');
-const { answer, throughAws }: typeof import('../../support/harness/approvals.ts') = await import(`${checkout}/test/support/harness/approvals.ts`);
-const { commitOf }: typeof import('../../support/harness/harness.ts') = await import(`${checkout}/test/support/harness/harness.ts`);
+const { answer, throughAws }: typeof import('../../support/harness/approvals.ts') = await import(
+  `${checkout}/test/support/harness/approvals.ts`
+);
+const { commitOf }: typeof import('../../support/harness/harness.ts') = await import(
+  `${checkout}/test/support/harness/harness.ts`
+);
 
 /** A database with a fixed name, and a value that can be updated. */
 const shared = [
@@ -42,7 +52,16 @@ const stories: Record<string, (story: Story) => Promise<void>> = {
     await release('using');
     await release('shared');
     const options = { busy: 'fail', confirmed: true } as const;
-    await finish(await harness.command({ intent: 'prune', commit: 'shared', environment: 'production', scope: 'main', branch: 'main', options }));
+    await finish(
+      await harness.command({
+        intent: 'prune',
+        commit: 'shared',
+        environment: 'production',
+        scope: 'main',
+        branch: 'main',
+        options,
+      }),
+    );
     assert.deepEqual(harness.provider.names(), ['mode=on']);
   },
   async 'production uses a preview, then fails'({ harness, commit, pull, release }) {
@@ -59,7 +78,11 @@ const stories: Record<string, (story: Story) => Promise<void>> = {
   async 'a preview uses a preview, then fails'({ commit, pull }) {
     await pull(1, 'shared');
     await pull(2, 'using');
-    commit('broken', [{ id: 'broken', things: { key: { secret: 'env://MISSING' } } }, ...shared.map((line) => ({ ...line, depends_on: ['broken'] })), own]);
+    commit('broken', [
+      { id: 'broken', things: { key: { secret: 'env://MISSING' } } },
+      ...shared.map((line) => ({ ...line, depends_on: ['broken'] })),
+      own,
+    ]);
     await pull(2, 'broken');
   },
   async 'a preview uses production'({ pull, release }) {

@@ -39,10 +39,23 @@ export function recordingRepository(checkout: string): RecordingRepository {
     },
     // A pending approval exits with a non-zero code, so the JSON document is the result.
     lockkeeper: (...args) =>
-      new Promise((done) => execFile(process.execPath, [launcher, ...args, '--json'], { cwd: folder, env }, (_error, stdout) => done(JSON.parse(stdout)))),
+      new Promise((done) =>
+        execFile(process.execPath, [launcher, ...args, '--json'], { cwd: folder, env }, (_error, stdout) =>
+          done(JSON.parse(stdout)),
+        ),
+      ),
     pack(archive, recorded) {
       writeFileSync(join(folder, 'recorded.json'), JSON.stringify({ now: Date.now(), ...recorded }));
-      execFileSync('tar', ['-czf', resolve(archive), '--exclude=./bin', '--exclude=./.cache', '--numeric-owner', '-C', folder, '.']);
+      execFileSync('tar', [
+        '-czf',
+        resolve(archive),
+        '--exclude=./bin',
+        '--exclude=./.cache',
+        '--numeric-owner',
+        '-C',
+        folder,
+        '.',
+      ]);
       rmSync(folder, { recursive: true });
     },
   };

@@ -30,30 +30,48 @@ export interface SharedInstallation extends Pick<SharedFixture, 'commits' | 'pul
   pull(key: number, commit: string, open?: boolean): Promise<void>;
 }
 
-export async function openSharedInstallation(checkout: string, options: HarnessOptions = {}): Promise<SharedInstallation> {
-  const { createHarness, commitOf, planOf, planPath, mona }: typeof import('../../support/harness/harness.ts') = await import(
-    `${checkout}/test/support/harness/harness.ts`
+export async function openSharedInstallation(
+  checkout: string,
+  options: HarnessOptions = {},
+): Promise<SharedInstallation> {
+  const { createHarness, commitOf, planOf, planPath, mona }: typeof import('../../support/harness/harness.ts') =
+    await import(`${checkout}/test/support/harness/harness.ts`);
+  const { things }: typeof import('../../support/ports/example-op.ts') = await import(
+    `${checkout}/test/support/ports/example-op.ts`
   );
-  const { things }: typeof import('../../support/ports/example-op.ts') = await import(`${checkout}/test/support/ports/example-op.ts`);
-  const { startSim }: typeof import('../../../infra/simulator/sim.ts') = await import(`${checkout}/infra/simulator/sim.ts`);
-  const { opBinder }: typeof import('../../../shared/adapters/bind.ts') = await import(`${checkout}/shared/adapters/bind.ts`);
-  const { registry }: typeof import('../../../shared/adapters/registry.ts') = await import(`${checkout}/shared/adapters/registry.ts`);
+  const { startSim }: typeof import('../../../infra/simulator/sim.ts') = await import(
+    `${checkout}/infra/simulator/sim.ts`
+  );
+  const { opBinder }: typeof import('../../../shared/adapters/bind.ts') = await import(
+    `${checkout}/shared/adapters/bind.ts`
+  );
+  const { registry }: typeof import('../../../shared/adapters/registry.ts') = await import(
+    `${checkout}/shared/adapters/registry.ts`
+  );
 
   const harness: Harness = createHarness('deployed', {
     ...options,
     registry: {
-      find: (adapter, op) => (adapter === 'example' ? things : registry.find(adapter, op)) as ReturnType<typeof registry.find>,
+      find: (adapter, op) =>
+        (adapter === 'example' ? things : registry.find(adapter, op)) as ReturnType<typeof registry.find>,
       adapters: () => ['example', ...registry.adapters()],
       ops: (adapter) => (adapter === 'example' ? ['things'] : registry.ops(adapter)),
     },
     overridePorts({ bindOp, codeHost, redactor, clock, timing }) {
       const never = (): AbortSignal => new AbortController().signal;
-      const bindNeon = opBinder({ baseUrls: { NEON_API_URL: sim.urls.neon }, redact: redactor.mask, clock, timeoutMs: timing.httpTimeout, deadline: never });
+      const bindNeon = opBinder({
+        baseUrls: { NEON_API_URL: sim.urls.neon },
+        redact: redactor.mask,
+        clock,
+        timeoutMs: timing.httpTimeout,
+        deadline: never,
+      });
       return {
         bindOp: (op, binding) => (op.adapter === 'neon' ? bindNeon : bindOp)(op, binding),
         codeHost: {
           ...codeHost,
-          pullRequest: (repository, number) => codeHost.pullRequest(repository, number + (repository.id === second.id ? secondPull : 0)),
+          pullRequest: (repository, number) =>
+            codeHost.pullRequest(repository, number + (repository.id === second.id ? secondPull : 0)),
         },
       };
     },
@@ -67,7 +85,11 @@ export async function openSharedInstallation(checkout: string, options: HarnessO
     commits[name] = changes as SharedFixture['commits'][string];
     harness.code.commit(commitOf(name), planPath, planOf(changes, { providers }));
     const approvers = [{ github: 'kim', aws: 'arn:aws:iam::123456789012:user/kim' }];
-    harness.code.commit(commitOf(name), 'lockkeeper.yaml', JSON.stringify({ version: 1, environments: { production: { approvers } } }));
+    harness.code.commit(
+      commitOf(name),
+      'lockkeeper.yaml',
+      JSON.stringify({ version: 1, environments: { production: { approvers } } }),
+    );
   }
 
   function setPull(key: number, name: string, open: boolean): void {
@@ -81,7 +103,13 @@ export async function openSharedInstallation(checkout: string, options: HarnessO
     const number = key % secondPull;
     const pullRequest = { number, headSha: commitOf(name), headBranch: `feat-${number}`, fork: false };
     const from = key > secondPull ? { ...mona, repository: second } : mona;
-    await harness.happens({ format: 1, event: 'pull_request', action: open ? 'synchronize' : 'closed', ...from, pullRequest });
+    await harness.happens({
+      format: 1,
+      event: 'pull_request',
+      action: open ? 'synchronize' : 'closed',
+      ...from,
+      pullRequest,
+    });
     await harness.quiet();
   }
 

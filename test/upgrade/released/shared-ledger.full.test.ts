@@ -12,10 +12,17 @@ async function upgraded() {
   const me = caller((await packCli(localTiming)).main);
   onTestFinished(me.remove);
   rmSync(join(me.folder, '.git'), { recursive: true });
-  execFileSync('tar', ['-xzf', join(import.meta.dirname, '5683c354/folder.tar.gz'), '--no-same-owner', '-C', me.folder]);
+  execFileSync('tar', [
+    '-xzf',
+    join(import.meta.dirname, '5683c354/folder.tar.gz'),
+    '--no-same-owner',
+    '-C',
+    me.folder,
+  ]);
   const read = (path: string): string => readFileSync(join(me.folder, path), 'utf8');
   const recorded = JSON.parse(read('recorded.json')) as { now: number; pending: { digest: string; run: string } };
-  me.environment['NODE_OPTIONS'] = `--import=${new URL('shifted-clock.mjs', import.meta.url)}?by=${recorded.now + 600_000 - Date.now()}`;
+  me.environment['NODE_OPTIONS'] =
+    `--import=${new URL('shifted-clock.mjs', import.meta.url)}?by=${recorded.now + 600_000 - Date.now()}`;
   me.environment['GIT_ALLOW_PROTOCOL'] = 'file';
   me.git('checkout', '--quiet', 'topic');
 
@@ -29,12 +36,15 @@ async function upgraded() {
   function live(): string[] {
     const { neon, vercel, rest } = JSON.parse(read('.lockkeeper/sim/cloud.json')) as SimState;
     const branches = neon.projects.flatMap((project) => project.branches.slice(1).map(({ name }) => name));
-    const variables = vercel.projects.flatMap((project) => project.variables.slice(1).map(({ key, value }) => (value.length < 10 ? `${key}=${value}` : key)));
+    const variables = vercel.projects.flatMap((project) =>
+      project.variables.slice(1).map(({ key, value }) => (value.length < 10 ? `${key}=${value}` : key)),
+    );
     const objects = rest.objects.filter(({ deleted }) => !deleted).map(({ path }) => path.split('/').at(-2) ?? '');
     return [...branches, ...variables, ...objects].sort();
   }
 
-  const inPreview = (plan: string, ...args: string[]) => succeeds(...args, '--pr', '3', '--plan', `${plan}/release.plan.yaml`);
+  const inPreview = (plan: string, ...args: string[]) =>
+    succeeds(...args, '--pr', '3', '--plan', `${plan}/release.plan.yaml`);
   return { me, read, recorded, succeeds, inPreview, live };
 }
 
@@ -42,7 +52,10 @@ const production = ['shop/main', 'billing/main', 'MODE=classic'];
 /** A preview's resources while it is live, and what its destroy leaves. */
 const previews = {
   shop: { live: ['shop/pr-3', 'SHOP_URL', 'BANNER=sale'], left: ['BANNER=original'] },
-  billing: { live: ['billing/pr-3', 'webhook_endpoints', 'STRIPE_WEBHOOK_SECRET', 'purges'], left: ['purges', 'cancellations'] },
+  billing: {
+    live: ['billing/pr-3', 'webhook_endpoints', 'STRIPE_WEBHOOK_SECRET', 'purges'],
+    left: ['purges', 'cancellations'],
+  },
 } as const;
 const orphan = 'retired/pr-3';
 const sorted = (...lists: (readonly string[])[]): string[] => lists.flat().sort();
@@ -56,7 +69,9 @@ describe('a state folder in which 5683c354 kept two plans in one ledger', { time
     const { inPreview, live } = await upgraded();
     expect(live()).toEqual(everything);
     await inPreview(first, 'destroy');
-    expect(live().filter((name) => name !== orphan)).toEqual(sorted(production, previews[first].left, previews[second].live));
+    expect(live().filter((name) => name !== orphan)).toEqual(
+      sorted(production, previews[first].left, previews[second].live),
+    );
     await inPreview(second, 'destroy');
     expect(live()).toEqual(sorted(production, previews.shop.left, previews.billing.left));
   });
@@ -94,7 +109,14 @@ describe('a state folder in which 5683c354 kept two plans in one ledger', { time
   it('asks again for the pending approval when the other plan’s destroy has changed their ledger', async () => {
     const { me, recorded, succeeds, live } = await upgraded();
     me.git('checkout', '--quiet', 'main');
-    const { document } = await me.json('destroy', '--sim', '--env', 'production', '--plan', 'billing/release.plan.yaml');
+    const { document } = await me.json(
+      'destroy',
+      '--sim',
+      '--env',
+      'production',
+      '--plan',
+      'billing/release.plan.yaml',
+    );
     await succeeds('approve', String(document['digest']));
     expect(live()).toEqual(everything.filter((name) => name !== 'billing/main'));
     const again = await me.json('approve', recorded.pending.digest, '--sim');
@@ -109,7 +131,9 @@ describe('a state folder in which 5683c354 kept two plans in one ledger', { time
   it('applies the pending approval, then destroys one plan’s production and leaves the other’s', async () => {
     const { me, recorded, succeeds, live } = await upgraded();
     me.git('checkout', '--quiet', 'main');
-    expect(await succeeds('approve', recorded.pending.digest)).toMatchObject({ receipt: { run: recorded.pending.run, status: 'complete' } });
+    expect(await succeeds('approve', recorded.pending.digest)).toMatchObject({
+      receipt: { run: recorded.pending.run, status: 'complete' },
+    });
     expect(live()).toContain('MODE=modern');
     const { document } = await me.json('destroy', '--sim', '--env', 'production', '--plan', 'shop/release.plan.yaml');
     await succeeds('approve', String(document['digest']));

@@ -5,7 +5,10 @@ it.each(['before', 'after', 'lost'] as const)(
   'production keeps what it uses if any call of the first run after the upgrade fails (%s)',
   { timeout: 300_000 },
   async (fault) => {
-    const { harness, sim, close, live, destroyProduction, claims } = await upgraded('production uses a preview and writes nothing', 200);
+    const { harness, sim, close, live, destroyProduction, claims } = await upgraded(
+      'production uses a preview and writes nothing',
+      200,
+    );
     const [back, cloud, before] = [harness.keep(), sim.state(), live()];
     await close(1);
     const calls = harness.fates.calls.length;

@@ -22,7 +22,9 @@ describe.each([0, 200])('an installation upgraded from 5683c354 after %i idle da
     setPull(1, 'changed', true);
     const run = await harness.event('synchronize', 1, 'changed');
     await harness.quiet();
-    expect((await harness.report(run)).lines).toMatchObject([{ id: 'setting', problem: { code: 'OWNED_BY_OTHER_SCOPE' } }]);
+    expect((await harness.report(run)).lines).toMatchObject([
+      { id: 'setting', problem: { code: 'OWNED_BY_OTHER_SCOPE' } },
+    ]);
     expect(live()).toEqual(expect.arrayContaining(shared));
   });
 
@@ -31,14 +33,27 @@ describe.each([0, 200])('an installation upgraded from 5683c354 after %i idle da
     const before = live();
     commit('emptied', []);
     await pull(1, 'emptied');
-    await harness.command({ intent: 'prune', commit: 'emptied', scope: 'pr-1', pullRequest: 1, branch: 'feat-1', options: { busy: 'fail', confirmed: true } });
+    await harness.command({
+      intent: 'prune',
+      commit: 'emptied',
+      scope: 'pr-1',
+      pullRequest: 1,
+      branch: 'feat-1',
+      options: { busy: 'fail', confirmed: true },
+    });
     await harness.quiet();
     expect(live()).toEqual(before);
   });
 
   it('refuses the pull request a recreate of what production uses', async () => {
     const { harness, sim } = await upgraded('production uses a preview', days);
-    const run = await harness.command({ commit: 'shared', scope: 'pr-1', pullRequest: 1, branch: 'feat-1', options: { busy: 'fail', recreate: ['db'] } });
+    const run = await harness.command({
+      commit: 'shared',
+      scope: 'pr-1',
+      pullRequest: 1,
+      branch: 'feat-1',
+      options: { busy: 'fail', recreate: ['db'] },
+    });
     await harness.quiet();
     expect([(await harness.run(run)).outcome, sim.writes()]).toEqual(['failed', []]);
   });

@@ -22,6 +22,8 @@ export async function startStateBackend(folder: string): Promise<{ readonly PATH
   const terraform = execFileSync('sh', ['-c', 'command -v terraform'], { encoding: 'utf8' }).trim();
   const bin = join(folder, 'bin');
   mkdirSync(bin, { recursive: true });
-  writeFileSync(join(bin, 'terraform'), `#!/bin/sh\nTF_HTTP_ADDRESS=${address} exec '${terraform}' "$@"\n`, { mode: 0o755 });
+  writeFileSync(join(bin, 'terraform'), `#!/bin/sh\nTF_HTTP_ADDRESS=${address} exec '${terraform}' "$@"\n`, {
+    mode: 0o755,
+  });
   return { PATH: `${bin}:${process.env['PATH']}`, stop: () => void server.close() };
 }

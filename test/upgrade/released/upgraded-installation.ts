@@ -9,7 +9,9 @@ import { commitOf } from '../../support/harness/harness.ts';
 import { fixtureOptions, loadStores } from '../restore.ts';
 import { openSharedInstallation, sharedFixture } from './shared-installation.ts';
 
-const fixtures = sharedFixture.array().parse(JSON.parse(String(gunzipSync(readFileSync(join(import.meta.dirname, '5683c354/shared-resources.json.gz'))))));
+const fixtures = sharedFixture
+  .array()
+  .parse(JSON.parse(String(gunzipSync(readFileSync(join(import.meta.dirname, '5683c354/shared-resources.json.gz'))))));
 export const about = fixtures.map(({ made }) => made.about);
 export const dayMs = 86_400_000;
 
@@ -25,7 +27,9 @@ export async function upgraded(story: string, days: number) {
     ...recorded,
     now,
     items: recorded.items.filter(({ ttl }) => typeof ttl !== 'number' || ttl * 1000 > now),
-    objects: Object.fromEntries(Object.entries(recorded.objects).filter(([key]) => days === 0 || key.startsWith('receipts/'))),
+    objects: Object.fromEntries(
+      Object.entries(recorded.objects).filter(([key]) => days === 0 || key.startsWith('receipts/')),
+    ),
   });
   sim.control.reset({ ...sim.state(), ...recorded.cloud });
   for (const [name, changes] of Object.entries(recorded.commits)) commit(name, changes);
@@ -43,9 +47,20 @@ export async function upgraded(story: string, days: number) {
     approved,
     close: (key: number) => pull(key, pulls[key]?.commit ?? '', false),
     destroyProduction: async () =>
-      approved(await harness.command({ intent: 'destroy', commit: recorded.main, environment: 'production', scope: 'main', branch: 'main' })),
+      approved(
+        await harness.command({
+          intent: 'destroy',
+          commit: recorded.main,
+          environment: 'production',
+          scope: 'main',
+          branch: 'main',
+        }),
+      ),
     /** Everything at the providers, except Neon's root branch. */
-    live: () => [...(sim.state().neon.projects[0]?.branches ?? []).slice(1).map(({ name }) => name), ...harness.provider.names()],
+    live: () => [
+      ...(sim.state().neon.projects[0]?.branches ?? []).slice(1).map(({ name }) => name),
+      ...harness.provider.names(),
+    ],
     claims: () => harness.memory.items().filter(({ sk }) => sk === 'CLAIM'),
   };
 }

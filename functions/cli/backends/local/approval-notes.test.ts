@@ -15,7 +15,9 @@ let sha: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'asked-from-'));
   const git = (...args: string[]) =>
-    execFileSync('git', ['-C', folder, '-c', 'user.name=kim', '-c', 'user.email=kim@acme.example', ...args], { encoding: 'utf8' });
+    execFileSync('git', ['-C', folder, '-c', 'user.name=kim', '-c', 'user.email=kim@acme.example', ...args], {
+      encoding: 'utf8',
+    });
   writeFileSync(join(folder, 'release.plan.yaml'), plan);
   git('init', '--quiet');
   git('add', '.');
@@ -26,7 +28,14 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const file = (text: string) => ({ path: 'release.plan.yaml', bytes: Buffer.from(text) }) as PlanFile;
 const request = reportOf({ status: 'awaiting', environment: 'production' });
-const release = (branch: string, scope: string) => ({ repository, folder, environment: 'production', scope, branch, sha });
+const release = (branch: string, scope: string) => ({
+  repository,
+  folder,
+  environment: 'production',
+  scope,
+  branch,
+  sha,
+});
 
 it('adds no note for a committed plan on the default branch, or when no approval is needed', async () => {
   const main = release(repository.defaultBranch, 'main');
@@ -55,6 +64,8 @@ it('lists only the approval requests that the run superseded', async () => {
   const open = await listPendingApprovals(harness.world(), repository.id);
   const next = await ask('main');
   expect(await supersededNotes(harness.world(), next, open)).toEqual([
-    expect.stringMatching(new RegExp(`^This run supersedes run ${first.slice(0, 12)}, which was waiting for approval of plan [0-9a-f]{12}`)),
+    expect.stringMatching(
+      new RegExp(`^This run supersedes run ${first.slice(0, 12)}, which was waiting for approval of plan [0-9a-f]{12}`),
+    ),
   ]);
 });

@@ -20,7 +20,9 @@ export async function planSourceNotes(
   const isUncommitted = file !== undefined && committed !== file.bytes.toString('utf8').trim();
   const isOtherBranch = scope.startsWith('branch-') && branch !== repository.defaultBranch;
   return [
-    ...(isUncommitted ? [`${plain(file.path)} differs from commit ${sha.slice(0, 7)}. This plan uses the file in your working tree.`] : []),
+    ...(isUncommitted
+      ? [`${plain(file.path)} differs from commit ${sha.slice(0, 7)}. This plan uses the file in your working tree.`]
+      : []),
     ...(isOtherBranch
       ? [
           `You are on branch ${plain(branch)}. Scope ${plain(scope)} of ${plain(report.environment)} has its own ledger, separate from that of ${repository.defaultBranch}.`,
@@ -30,12 +32,18 @@ export async function planSourceNotes(
 }
 
 /** Describes the approval requests that run `by` superseded. `open` lists those that were pending before it started. */
-export async function supersededNotes({ table }: Pick<Store, 'table'>, by: string, open: readonly PendingApproval[]): Promise<string[]> {
+export async function supersededNotes(
+  { table }: Pick<Store, 'table'>,
+  by: string,
+  open: readonly PendingApproval[],
+): Promise<string[]> {
   const runs = await Promise.all(open.map(({ run }) => readRun(table, run.id)));
   return runs.flatMap((run, at) => {
     const why = run?.problem ?? run?.stopping?.problem;
     const isSuperseded = run?.outcome === 'superseded' || run?.stopping?.cause === 'superseded';
     if (!run || !isSuperseded || !why?.message.includes(by)) return [];
-    return [`This run supersedes run ${run.id.slice(0, 12)}, which was waiting for approval of plan ${open[at]?.digest.slice(0, 12)}.`];
+    return [
+      `This run supersedes run ${run.id.slice(0, 12)}, which was waiting for approval of plan ${open[at]?.digest.slice(0, 12)}.`,
+    ];
   });
 }

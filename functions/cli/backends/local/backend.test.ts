@@ -24,9 +24,16 @@ async function project(policy = 'version: 1') {
   const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-backend-'));
   const sim = await startSim();
   onTestFinished(() => sim.stop().then(() => rmSync(cwd, { recursive: true })));
-  writeFileSync(join(cwd, plan), `version: 1\nchanges:\n  - { id: url, adapter: clerk, op: redirect_allow, url: "https://\${ctx.scope}.example.test/" }\n`);
+  writeFileSync(
+    join(cwd, plan),
+    `version: 1\nchanges:\n  - { id: url, adapter: clerk, op: redirect_allow, url: "https://\${ctx.scope}.example.test/" }\n`,
+  );
   writeFileSync(join(cwd, 'lockkeeper.yaml'), policy);
-  for (const command of ['init -q -b main', 'add lockkeeper.yaml', '-c user.name=a -c user.email=a@example.test commit -q --allow-empty -m first'])
+  for (const command of [
+    'init -q -b main',
+    'add lockkeeper.yaml',
+    '-c user.name=a -c user.email=a@example.test commit -q --allow-empty -m first',
+  ])
     execFileSync('git', command.split(' '), { cwd });
   const [notes, logged]: [string[], string[]] = [[], []];
   const context: Context = {
@@ -39,8 +46,17 @@ async function project(policy = 'version: 1') {
     version: 'test',
   };
   const backend = createLocalBackend(target, context);
-  const apply = async (pr: number): Promise<string> => (await backend.run({ intent: 'apply', plan, pr, options: { reconcile: false } })).report.status;
-  return { sim, context, backend, apply, notes, logged, isLocked: () => readLock(join(cwd, 'state'))?.record.released === false };
+  const apply = async (pr: number): Promise<string> =>
+    (await backend.run({ intent: 'apply', plan, pr, options: { reconcile: false } })).report.status;
+  return {
+    sim,
+    context,
+    backend,
+    apply,
+    notes,
+    logged,
+    isLocked: () => readLock(join(cwd, 'state'))?.record.released === false,
+  };
 }
 
 it('commits the intent before the request, and lets the first caller leave while a later run continues', async () => {
@@ -51,7 +67,9 @@ it('commits the intent before the request, and lets the first caller leave while
     await sim.control.untilHeld();
     return { applying };
   });
-  const ledger = await backend.readScope({ plan, pr: 1 }, ({ store }, scope) => store.table.get(ledgerKey(scope.key, 'url')));
+  const ledger = await backend.readScope({ plan, pr: 1 }, ({ store }, scope) =>
+    store.table.get(ledgerKey(scope.key, 'url')),
+  );
   expect(JSON.stringify(ledger?.['entries'])).toContain('intent');
   sim.control.release();
   expect([await applying, isLocked()]).toEqual(['complete', false]);
@@ -64,24 +82,39 @@ it('names the user in the receipts of an apply, a retry and an undo', async () =
     const run = { ...(await writer.waitForRun(report.run)), options: { busy: 'fail', localUser: 'another' } } as const;
     for (const intent of ['retry', 'undo'] as const) await writer.waitForRun(await writer.submit(run, { intent }));
   });
-  const { receipts } = await backend.read((state) => receiptsView(state, { plan: defaultPlanName, environment: 'preview', scope: 'pr-1' }));
+  const { receipts } = await backend.read((state) =>
+    receiptsView(state, { plan: defaultPlanName, environment: 'preview', scope: 'pr-1' }),
+  );
   expect(receipts.map(({ by }) => by)).toEqual(Array(3).fill(userInfo().username));
 });
 
 it('runs overlapping calls, and is not disturbed by one that throws', async () => {
   const { backend, apply, isLocked } = await project();
-  const failing = backend.write('operate', () => Promise.reject(new Error('refused'))).catch((error: Error) => error.message);
-  expect(await Promise.all([failing, apply(1), apply(2), apply(3)])).toEqual(['refused', 'complete', 'complete', 'complete']);
+  const failing = backend
+    .write('operate', () => Promise.reject(new Error('refused')))
+    .catch((error: Error) => error.message);
+  expect(await Promise.all([failing, apply(1), apply(2), apply(3)])).toEqual([
+    'refused',
+    'complete',
+    'complete',
+    'complete',
+  ]);
   expect([await apply(1), isLocked()]).toEqual(['complete', false]);
 });
 
 it('leaves an interrupted apply alone for a read-only caller, and resumes it when a writer joins', async () => {
   const { sim, context, backend } = await project();
-  appendFileSync(join(context.cwd, plan), '  - { id: later, adapter: clerk, op: redirect_allow, url: "https://later.example.test/", depends_on: [url] }\n');
+  appendFileSync(
+    join(context.cwd, plan),
+    '  - { id: later, adapter: clerk, op: redirect_allow, url: "https://later.example.test/", depends_on: [url] }\n',
+  );
   const request = { intent: 'apply', plan, pr: 1, options: { reconcile: false } } as const;
   const cancel = new AbortController();
   // Progress is cleared just before the workers stop, so the second line stays queued.
-  const reporter = { ...context.reporter, progress: { show: () => undefined, clear: () => void sim.control.release() } };
+  const reporter = {
+    ...context.reporter,
+    progress: { show: () => undefined, clear: () => void sim.control.release() },
+  };
   sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', hold: true });
   const interrupted = createLocalBackend(target, { ...context, reporter, signal: cancel.signal }).run(request);
   await sim.control.untilHeld();
@@ -133,5 +166,7 @@ it.each([
   vault.write('secret', 'shop', '{"KEY":"one"}');
   vault.write('parameter', 'shop', 'two');
   const reference = parseReference(text);
-  expect(reference && (await storedSecretSource(vault, 'lockkeeper').resolve('preview', reference))).toMatchObject(expected);
+  expect(reference && (await storedSecretSource(vault, 'lockkeeper').resolve('preview', reference))).toMatchObject(
+    expected,
+  );
 });

@@ -28,8 +28,12 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
         const known = await findKnownPlans(store, place, project);
         const plan = selectPlan(known, selector.plan);
         const holder = holderOf(known, plan);
-        const isShared = holder !== plan.name && (known.stored.find(({ name }) => name === holder)?.paths.length ?? 0) > 1;
-        return use({ store, repository: place.repository }, { ...locateScope(place, holder), ...(isShared && { onlyFile: posix.normalize(plan.path) }) });
+        const isShared =
+          holder !== plan.name && (known.stored.find(({ name }) => name === holder)?.paths.length ?? 0) > 1;
+        return use(
+          { store, repository: place.repository },
+          { ...locateScope(place, holder), ...(isShared && { onlyFile: posix.normalize(plan.path) }) },
+        );
       });
     },
     async plansInScope(selector) {
@@ -40,11 +44,17 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
     },
     async write(_purpose, use) {
       const checkout = await resolveCheckout(cwd);
-      return storage.write(checkout.folder, (sessions) => use(createLocalWriter(sessions, checkout, { ...context, ...project })));
+      return storage.write(checkout.folder, (sessions) =>
+        use(createLocalWriter(sessions, checkout, { ...context, ...project })),
+      );
     },
-    run: (request) => (request.lineCommand?.verb === 'confirm' ? confirmManualStep(request, request.lineCommand.line, local) : startLocalRun(request, local)),
+    run: (request) =>
+      request.lineCommand?.verb === 'confirm'
+        ? confirmManualStep(request, request.lineCommand.line, local)
+        : startLocalRun(request, local),
     async retire() {
-      const hint = 'Local state does not need the remote: destroy or forget each scope in the clone, keeping its remote’s address unchanged.';
+      const hint =
+        'Local state does not need the remote: destroy or forget each scope in the clone, keeping its remote’s address unchanged.';
       throw new LockkeeperError({ code: 'USAGE', message: 'retire acts on an installation and needs --stack.', hint });
     },
     scan: (request) => startLocalScan(request, local),

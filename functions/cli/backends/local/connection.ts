@@ -22,7 +22,10 @@ export interface Connection {
 }
 
 /** @throws LockkeeperError STATE_FOLDER; Interrupted */
-export async function connect(options: WorkerOptions & { readonly command: string }, context: Context): Promise<Connection> {
+export async function connect(
+  options: WorkerOptions & { readonly command: string },
+  context: Context,
+): Promise<Connection> {
   const { folder, command } = options;
   const { note } = context.reporter;
   let lock = await lockFolder(folder, command, context);
@@ -46,7 +49,9 @@ export async function connect(options: WorkerOptions & { readonly command: strin
       return lock.share(handshake);
     }
     // In backticks, the other process's command would get this one's flags.
-    note(`Using the workers of ${lock.holder.command} (process ${lock.holder.pid}), with the credentials of that process.`);
+    note(
+      `Using the workers of ${lock.holder.command} (process ${lock.holder.pid}), with the credentials of that process.`,
+    );
     void lock.closed.then(() => {
       if (!closing) takeover = takeOver().catch(fail);
     });
@@ -54,7 +59,10 @@ export async function connect(options: WorkerOptions & { readonly command: strin
 
   async function takeOver(): Promise<void> {
     lock = await lockFolder(folder, command, context);
-    if (lock.held) note('The command that ran the workers has ended. Taking over. If its run is unfinished, the next apply resumes it.');
+    if (lock.held)
+      note(
+        'The command that ran the workers has ended. Taking over. If its run is unfinished, the next apply resumes it.',
+      );
     await join();
   }
 
@@ -63,7 +71,8 @@ export async function connect(options: WorkerOptions & { readonly command: strin
     await takeover;
     try {
       if (how === 'drain' && lock.held && workers) {
-        if (lock.attached() > 0) note(`Waiting for ${count(lock.attached(), 'other command')} in this folder to finish.`);
+        if (lock.attached() > 0)
+          note(`Waiting for ${count(lock.attached(), 'other command')} in this folder to finish.`);
         await lock.alone();
         await workers.drain();
       }

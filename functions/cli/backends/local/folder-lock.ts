@@ -16,7 +16,11 @@ const olderCliTimeoutMs = 30_000;
  * Locks the state folder or attaches to its holder, after waiting for any older CLI to exit. Either way the database then exists.
  * @throws LockkeeperError STATE_FOLDER; Interrupted
  */
-export async function lockFolder(folder: string, command: string, { reporter, signal }: Pick<Context, 'reporter' | 'signal'>): Promise<Held | Attached> {
+export async function lockFolder(
+  folder: string,
+  command: string,
+  { reporter, signal }: Pick<Context, 'reporter' | 'signal'>,
+): Promise<Held | Attached> {
   const end = Date.now() + olderCliTimeoutMs;
   for (;;) {
     const lock = await acquireOrAttach(folder, { command: `lockkeeper ${command}` }).catch((error: unknown) => {
@@ -30,7 +34,11 @@ export async function lockFolder(folder: string, command: string, { reporter, si
     lock.detach();
     const holder = `${lock.holder.command} (process ${lock.holder.pid}) of another Lockkeeper version`;
     if (Date.now() > end)
-      throw new LockkeeperError({ code: 'STATE_FOLDER', message: `${folder} is in use by ${holder}.`, hint: 'Try again when it has finished.' });
+      throw new LockkeeperError({
+        code: 'STATE_FOLDER',
+        message: `${folder} is in use by ${holder}.`,
+        hint: 'Try again when it has finished.',
+      });
     reporter.progress.show(`Waiting for ${holder}`);
     throwIfInterrupted(signal);
     await setTimeout(200);

@@ -22,7 +22,15 @@ let notes: string[];
 beforeEach(() => {
   queues = memoryQueues(clock);
   notes = [];
-  store = { table: memoryTable().table, objects: memoryObjects().objects, queues: queues.queues, ids: countingIds(), clock, timing, log: quiet };
+  store = {
+    table: memoryTable().table,
+    objects: memoryObjects().objects,
+    queues: queues.queues,
+    ids: countingIds(),
+    clock,
+    timing,
+    log: quiet,
+  };
 });
 
 /** A session that starts now. */
@@ -70,7 +78,9 @@ it('announces, wakes and waits for an interrupted run', async () => {
   await expect.poll(() => queues.sent.length).toBeGreaterThan(before);
   await end(id);
   await finishing;
-  expect(notes).toEqual([`Resuming interrupted run ${id.slice(0, 12)} (apply of preview, pr-1) first. If it was killed, its jobs restart within 35 s.`]);
+  expect(notes).toEqual([
+    `Resuming interrupted run ${id.slice(0, 12)} (apply of preview, pr-1) first. If it was killed, its jobs restart within 35 s.`,
+  ]);
 });
 
 it('resumes nothing while attached to another process', async () => {
@@ -113,6 +123,10 @@ it('reports an interrupted run that then fails', async () => {
     const run = await readRun(store.table, id);
     if (run) await saveRun(store, run, { phase: 'done', status: 'failed', outcome: 'failed' }, ['since']);
   };
-  await resumeInterruptedRuns(session(true), { ...polling, everyMs: 1, progress: { ...polling.progress, show: () => void fail() } }, note);
+  await resumeInterruptedRuns(
+    session(true),
+    { ...polling, everyMs: 1, progress: { ...polling.progress, show: () => void fail() } },
+    note,
+  );
   expect(notes[1]).toMatch(new RegExp(`^The interrupted run failed.*lockkeeper receipt ${id.slice(0, 12)}`));
 });

@@ -22,13 +22,20 @@ export async function resumeInterruptedRuns(
       `Resuming interrupted run ${run.id.slice(0, 12)} (${run.intent} of ${run.environment}, ${run.scope}) first. If it was killed, its jobs restart within 35 s.`,
     );
     const { outcome } = await pollRun(sessions, run.id, polling);
-    if (outcome === 'failed') note(`The interrupted run failed. To see why and what it rolled back, run \`lockkeeper receipt ${run.id.slice(0, 12)}\`.`);
+    if (outcome === 'failed')
+      note(
+        `The interrupted run failed. To see why and what it rolled back, run \`lockkeeper receipt ${run.id.slice(0, 12)}\`.`,
+      );
   }
   await wakeAwaitingRuns(sessions, polling, note, exceptDigest);
 }
 
 /** Chooses whether a new run waits or fails if the scope's lease is held. A lease older than this session has no live holder, so it is worth waiting for. */
-export async function chooseBusyPolicy(sessions: RecoverableSession, scope: string, note: (text: string) => void): Promise<'wait' | 'fail'> {
+export async function chooseBusyPolicy(
+  sessions: RecoverableSession,
+  scope: string,
+  note: (text: string) => void,
+): Promise<'wait' | 'fail'> {
   const { holds, since, store } = sessions.current();
   const lease = await readLease(store, scope);
   if (!holds || !lease || !isLive(lease, store.clock.now()) || lease.grantedAt >= since) return 'fail';

@@ -16,7 +16,10 @@ type Files = Readonly<Record<string, string | null>>;
 
 /** A plan with one redirect URL for each line. */
 export const planOf = (...lines: readonly string[]): string =>
-  JSON.stringify({ version: 1, changes: lines.map((id) => ({ id, adapter: 'clerk', op: 'redirect_allow', url: `https://${id}.example.test/` })) });
+  JSON.stringify({
+    version: 1,
+    changes: lines.map((id) => ({ id, adapter: 'clerk', op: 'redirect_allow', url: `https://${id}.example.test/` })),
+  });
 
 export const policyOf = (plans: Readonly<Record<string, string>>, rest: object = {}): string =>
   JSON.stringify({ version: 1, plans: Object.entries(plans).map(([name, path]) => ({ name, path })), ...rest });
@@ -26,7 +29,8 @@ export async function localProject(files: Files) {
   const root = mkdtempSync(join(tmpdir(), 'lockkeeper-plans-'));
   const sim = await startSim();
   onTestFinished(() => sim.stop().then(() => rmSync(root, { recursive: true })));
-  const git = (...args: string[]): void => void execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.test', ...args], { cwd: root });
+  const git = (...args: string[]): void =>
+    void execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.test', ...args], { cwd: root });
   function write(changed: Files): void {
     for (const [path, text] of Object.entries(changed)) {
       mkdirSync(dirname(join(root, path)), { recursive: true });
@@ -43,7 +47,10 @@ export async function localProject(files: Files) {
   commit(files);
   const notes: string[] = [];
   async function run(line: string, folder = ''): Promise<CommandResult> {
-    const parsed = parseCommandLine([...line.split(' '), ...(line.startsWith('approve') ? [] : ['--pr', '3'])], 'test') as { invocation: Invocation };
+    const parsed = parseCommandLine(
+      [...line.split(' '), ...(line.startsWith('approve') ? [] : ['--pr', '3'])],
+      'test',
+    ) as { invocation: Invocation };
     const { cwd, invocation } = resolveProjectFolder(join(root, folder), parsed.invocation);
     return execute(invocation.command as CommandName, invocation, {
       cwd,
@@ -56,7 +63,10 @@ export async function localProject(files: Files) {
     });
   }
   /** The lines whose URL exists at the provider. */
-  const live = (): string[] => [...JSON.stringify(sim.state().clerk).matchAll(/https:\/\/(\w+)\.example\.test/g)].map(([, line]) => line as string).sort();
+  const live = (): string[] =>
+    [...JSON.stringify(sim.state().clerk).matchAll(/https:\/\/(\w+)\.example\.test/g)]
+      .map(([, line]) => line as string)
+      .sort();
   const managed = async (flags = ''): Promise<string[]> =>
     ((await run(`show ${flags}`.trim())).document['managed'] as { line: string }[]).map(({ line }) => line);
   return { run, write, commit, git, notes, live, managed };

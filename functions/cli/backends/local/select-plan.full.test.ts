@@ -3,7 +3,11 @@ import type { CommandResult } from '../../model/result.ts';
 import { localProject, planOf, policyOf } from './project.fixture.ts';
 
 const [shop, billing] = ['shop/release.plan.yaml', 'billing/release.plan.yaml'];
-const monorepo = { 'lockkeeper.yaml': policyOf({ shop, billing }), [shop]: planOf('cart'), [billing]: planOf('invoice') };
+const monorepo = {
+  'lockkeeper.yaml': policyOf({ shop, billing }),
+  [shop]: planOf('cart'),
+  [billing]: planOf('invoice'),
+};
 
 async function applied(files: Parameters<typeof localProject>[0], ...plans: string[]) {
   const project = await localProject(files);
@@ -13,7 +17,11 @@ async function applied(files: Parameters<typeof localProject>[0], ...plans: stri
 
 it('keeps a ledger for each listed plan, selected by file or name', async () => {
   const { run, live, managed } = await applied(monorepo, shop, `./${billing}`);
-  expect([await managed(`--plan ${shop}`), await managed('--plan billing'), (await managed()).sort()]).toEqual([['cart'], ['invoice'], ['cart', 'invoice']]);
+  expect([await managed(`--plan ${shop}`), await managed('--plan billing'), (await managed()).sort()]).toEqual([
+    ['cart'],
+    ['invoice'],
+    ['cart', 'invoice'],
+  ]);
   expect((await run('drift --member billing --env preview')).exit).toBe(0);
   await expect(run('destroy --plan shpo')).rejects.toMatchObject({ problem: { code: 'PLAN_MISSING' } });
   expect((await run('destroy --plan billing')).report?.plan).toEqual({ name: 'billing', path: billing });
@@ -24,12 +32,19 @@ it('destroys every plan without --plan if there is no default plan', async () =>
   const { run, live } = await applied(monorepo, shop, billing);
   await expect(run('forget --all')).rejects.toMatchObject({ problem: { code: 'USAGE' } });
   await expect(run('destroy --plan release.plan.yaml')).rejects.toMatchObject({ problem: { code: 'PLAN_MISSING' } });
-  expect(await run('destroy')).toMatchObject({ exit: 0, document: { receipt: { kind: 'destroy' }, plans: [{ plan: billing }, { plan: shop }] } });
+  expect(await run('destroy')).toMatchObject({
+    exit: 0,
+    document: { receipt: { kind: 'destroy' }, plans: [{ plan: billing }, { plan: shop }] },
+  });
   expect([live(), (await run('destroy')).exit]).toEqual([[], 0]);
 });
 
 it('does not let files that no policy lists prune or destroy each other', async () => {
-  const { run, live, notes } = await applied({ 'a.yaml': planOf('a'), 'b.yaml': planOf('b'), 'release.plan.yaml': planOf() }, 'a.yaml', 'b.yaml');
+  const { run, live, notes } = await applied(
+    { 'a.yaml': planOf('a'), 'b.yaml': planOf('b'), 'release.plan.yaml': planOf() },
+    'a.yaml',
+    'b.yaml',
+  );
   expect((await run('prune --all --plan b.yaml')).report?.plan.name).toBe('b.yaml');
   expect(live()).toEqual(['a', 'b']);
   expect((await run('destroy --plan a.yaml')).report?.plan.name).toBe('main');
@@ -89,7 +104,10 @@ it('reads the state that a file had before the policy named it', async () => {
 it('moves and forgets a line without touching the provider, even when retried', async () => {
   const { run, live, managed } = await applied({ ...monorepo, [shop]: planOf('cart', 'search') }, shop, billing);
   await expect(run('move cart --to nowhere')).rejects.toMatchObject({ problem: { code: 'PLAN_MISSING' } });
-  expect((await run('move cart --to billing --as basket')).report).toMatchObject({ status: 'complete', movesTo: 'billing' });
+  expect((await run('move cart --to billing --as basket')).report).toMatchObject({
+    status: 'complete',
+    movesTo: 'billing',
+  });
   expect((await managed('--plan billing')).sort()).toEqual(['basket', 'invoice']);
   const { report } = await run('forget --all --plan shop');
   await run(`apply --plan ${billing}`);

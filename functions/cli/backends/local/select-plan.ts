@@ -3,7 +3,14 @@ import { realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { LockkeeperError, type Problem, problemOf } from '../../../../shared/errors/error.ts';
 import { listed as listOf, quoted } from '../../../../shared/errors/quoted.ts';
-import { formerPlan, isSameFile, listedPlan, planThatApplied, type StoredPlan, storedPlans } from '../../../../shared/intake/requests/stored-plans.ts';
+import {
+  formerPlan,
+  isSameFile,
+  listedPlan,
+  planThatApplied,
+  type StoredPlan,
+  storedPlans,
+} from '../../../../shared/intake/requests/stored-plans.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import type { PlanSource, Run, RunOptions } from '../../../../shared/model/run/run.ts';
 import { defaultPlanPath, planSpellings, planWithPath } from '../../../../shared/plan/plan-path.ts';
@@ -27,10 +34,18 @@ export interface KnownPlans {
 
 type Place = Pick<ResolvedScope, 'repository' | 'folder' | 'environment' | 'scope'>;
 
-export async function findKnownPlans(store: Store, place: Place, project: { readonly cwd: string; readonly stateDir: string }): Promise<KnownPlans> {
+export async function findKnownPlans(
+  store: Store,
+  place: Place,
+  project: { readonly cwd: string; readonly stateDir: string },
+): Promise<KnownPlans> {
   const [cwd, root] = [realpathSync(project.cwd), realpathSync(place.folder)];
   const { plans, problem } = await listedPlans(place);
-  const stored = await storedPlans(store, { repository: place.repository.id, environment: place.environment, scope: place.scope });
+  const stored = await storedPlans(store, {
+    repository: place.repository.id,
+    environment: place.environment,
+    scope: place.scope,
+  });
   return {
     cwd,
     root,
@@ -41,12 +56,18 @@ export async function findKnownPlans(store: Store, place: Place, project: { read
   };
 }
 
-const pathFrom = (folder: string, path: string): string => relative(folder, resolve(folder, path)).replaceAll('\\', '/');
+const pathFrom = (folder: string, path: string): string =>
+  relative(folder, resolve(folder, path)).replaceAll('\\', '/');
 const spelled = (cwd: string, path: string): string => planSpellings(path).find((one) => isFile(cwd, one)) ?? path;
 
 /** An absolute path may lead through a link to the project folder. */
 const normalized = ({ cwd }: KnownPlans, path: string): string =>
-  pathFrom(cwd, isAbsolute(path) && isFile(cwd, path) ? join(realpathSync(resolve(path, '..')), relative(resolve(path, '..'), path)) : path);
+  pathFrom(
+    cwd,
+    isAbsolute(path) && isFile(cwd, path)
+      ? join(realpathSync(resolve(path, '..')), relative(resolve(path, '..'), path))
+      : path,
+  );
 
 /**
  * Resolves `--plan`: a file, or the name or last path of a plan.
@@ -61,17 +82,26 @@ export function selectPlan(known: KnownPlans, given: string): PlanSource {
   const found = exists ? undefined : (listedPlan(listed, given) ?? formerPlan(listed, stored, path));
   // Suggested commands omit the default path, and would then cover every plan.
   if (found)
-    return found.path === defaultPlanPath && !listed.some(({ name }) => name === found.name) && listed.length > 0 ? { ...found, path: found.name } : found;
+    return found.path === defaultPlanPath && !listed.some(({ name }) => name === found.name) && listed.length > 0
+      ? { ...found, path: found.name }
+      : found;
   if (problem && !(isSameFile(path, defaultPlanPath) && stored.every(({ name }) => name === defaultPlanName))) {
     const applied = planThatApplied(stored, path);
     if (applied) return { name: applied.name, path: given };
-    throw new LockkeeperError({ ...problem, hint: `The policy names the ledger of ${given}. Correct it, then run \`lockkeeper validate\`.` });
+    throw new LockkeeperError({
+      ...problem,
+      hint: `The policy names the ledger of ${given}. Correct it, then run \`lockkeeper validate\`.`,
+    });
   }
   if (exists) return { name: nameOfUnlisted(known, path), path: given };
   if (given === defaultPlanName && listed.length === 0) return { name: given, path: spelled(cwd, defaultPlanPath) };
   // A scope has no receipt before its first apply ends.
-  const isUnambiguous = listed.length === 0 && !isPlanName(given) && stored.every(({ name, paths }) => name === defaultPlanName && paths.length === 0);
-  if (isUnambiguous || (path === defaultPlanPath && !stored.some(({ active }) => active))) return { name: defaultPlanName, path: given };
+  const isUnambiguous =
+    listed.length === 0 &&
+    !isPlanName(given) &&
+    stored.every(({ name, paths }) => name === defaultPlanName && paths.length === 0);
+  if (isUnambiguous || (path === defaultPlanPath && !stored.some(({ active }) => active)))
+    return { name: defaultPlanName, path: given };
   const names = [...new Set([...listed, ...stored].map(({ name }) => name))];
   throw new LockkeeperError({
     code: 'PLAN_MISSING',
@@ -89,12 +119,14 @@ function nameOfUnlisted(known: KnownPlans, path: string): string {
   if (sharesFolder && (!main || isFile(root, defaultPlanPath))) return own;
   if (isSameFile(path, defaultPlanPath)) return defaultPlanName;
   const others = (main?.paths ?? []).filter((other) => isFile(cwd, other));
-  const holder = others.find((other) => isSameFile(other, defaultPlanPath)) ?? others.find((other) => !hasOwnLedger(known, other));
+  const holder =
+    others.find((other) => isSameFile(other, defaultPlanPath)) ?? others.find((other) => !hasOwnLedger(known, other));
   return holder === undefined || holder === path ? defaultPlanName : own;
 }
 
 const nameAfterPath = ({ cwd, root }: KnownPlans, path: string): string => pathFrom(root, resolve(cwd, path));
-const hasOwnLedger = (known: KnownPlans, path: string): boolean => known.stored.some(({ name }) => name === nameAfterPath(known, path));
+const hasOwnLedger = (known: KnownPlans, path: string): boolean =>
+  known.stored.some(({ name }) => name === nameAfterPath(known, path));
 
 /** The plan whose ledger has the selected plan's resources. After a rename or an upgrade they move only with the next run that writes. */
 export function holderOf(known: KnownPlans, { name, path }: PlanSource): string {
@@ -106,7 +138,9 @@ export function holderOf(known: KnownPlans, { name, path }: PlanSource): string 
 /** The plan under which to repeat or undo an apply. Its resources follow its file, which may have another name by now. */
 export function currentPlanOf(known: KnownPlans, run: Run): Run['plan'] {
   const { plan } = run;
-  const isKnown = planWithPath(known.listed, normalized(known, plan.path)) !== undefined || (isFile(known.cwd, plan.path) && !known.problem);
+  const isKnown =
+    planWithPath(known.listed, normalized(known, plan.path)) !== undefined ||
+    (isFile(known.cwd, plan.path) && !known.problem);
   // A run that can still resume must keep its scope.
   const isOver = run.phase === 'done' && run.resumeAt === undefined;
   return plan.object !== undefined && isOver && isKnown ? { ...plan, name: selectPlan(known, plan.path).name } : plan;
@@ -115,16 +149,25 @@ export function currentPlanOf(known: KnownPlans, run: Run): Run['plan'] {
 /** The listed plans, and the unlisted files that were applied in this scope or are `selected`. */
 function currentPlans(known: KnownPlans, selected: readonly PlanSource[]): PlanSource[] {
   const { cwd, root, listed, stored, problem } = known;
-  const applied = stored.flatMap(({ name, paths }) => (!isPlanName(name) ? [pathFrom(cwd, join(root, name))] : name === defaultPlanName ? paths : []));
-  const unlisted = problem ? [] : applied.filter((path) => isFile(cwd, path) && !planWithPath(listed, path)).map((path) => selectPlan(known, path));
+  const applied = stored.flatMap(({ name, paths }) =>
+    !isPlanName(name) ? [pathFrom(cwd, join(root, name))] : name === defaultPlanName ? paths : [],
+  );
+  const unlisted = problem
+    ? []
+    : applied.filter((path) => isFile(cwd, path) && !planWithPath(listed, path)).map((path) => selectPlan(known, path));
   const isOnlyPlan = listed.length === 0 && stored.every(({ name }) => name === defaultPlanName);
-  const isCurrent = ({ name, path }: PlanSource): boolean => isOnlyPlan || isFile(cwd, path) || listed.some((plan) => plan.name === name);
+  const isCurrent = ({ name, path }: PlanSource): boolean =>
+    isOnlyPlan || isFile(cwd, path) || listed.some((plan) => plan.name === name);
   const all = [...listed, ...unlisted, ...selected.filter(isCurrent).map(({ name, path }) => ({ name, path }))];
   return [...new Map(all.map((plan) => [plan.name, plan])).values()];
 }
 
 /** Stores every plan's file, so that the run sees lines that moved between them in the working tree. */
-export async function storePlans(store: Store, known: KnownPlans, selected: readonly PlanSource[]): Promise<Pick<RunOptions, 'plans'>> {
+export async function storePlans(
+  store: Store,
+  known: KnownPlans,
+  selected: readonly PlanSource[],
+): Promise<Pick<RunOptions, 'plans'>> {
   return { plans: await Promise.all(currentPlans(known, selected).map((plan) => withFile(store, known, plan))) };
 }
 
@@ -135,10 +178,14 @@ export async function planOptions(
   plan: PlanSource,
   { intent, to, as }: Pick<StartRequest, 'intent' | 'to' | 'as'>,
 ): Promise<Partial<RunOptions>> {
-  if (intent !== 'move') return { ...(await storePlans(store, known, [plan])), ...(intent === 'forget' && { forget: true }) };
+  if (intent !== 'move')
+    return { ...(await storePlans(store, known, [plan])), ...(intent === 'forget' && { forget: true }) };
   const receiver = await withFile(store, known, selectReceiver(known, to ?? ''));
   if (receiver.object === undefined) throw noReceiver(receiver.path);
-  return { ...(await storePlans(store, known, [plan, receiver])), moveTo: { plan: receiver, ...(as === undefined ? {} : { line: as }) } };
+  return {
+    ...(await storePlans(store, known, [plan, receiver])),
+    moveTo: { plan: receiver, ...(as === undefined ? {} : { line: as }) },
+  };
 }
 
 function selectReceiver(known: KnownPlans, to: string): PlanSource {
@@ -150,7 +197,11 @@ function selectReceiver(known: KnownPlans, to: string): PlanSource {
 }
 
 const noReceiver = (to: string): LockkeeperError =>
-  new LockkeeperError({ code: 'PLAN_MISSING', message: `Plan file ${to} was not found.`, hint: 'Pass the file or name of an existing plan to --to.' });
+  new LockkeeperError({
+    code: 'PLAN_MISSING',
+    message: `Plan file ${to} was not found.`,
+    hint: 'Pass the file or name of an existing plan to --to.',
+  });
 
 /** Adds the working tree's file, if there is one. */
 async function withFile(store: Store, { cwd }: KnownPlans, plan: PlanSource): Promise<PlanSource> {

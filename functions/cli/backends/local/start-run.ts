@@ -36,7 +36,16 @@ import { localEventPollMs } from '../../runs/wait-for-events.ts';
 import type { ScanOutcome, ScanRequest, StartRequest } from '../backend.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
-import { findKnownPlans, holderOf, type KnownPlans, planOptions, plansWithState, selectPlan, storePlanFile, storePlans } from './select-plan.ts';
+import {
+  findKnownPlans,
+  holderOf,
+  type KnownPlans,
+  planOptions,
+  plansWithState,
+  selectPlan,
+  storePlanFile,
+  storePlans,
+} from './select-plan.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
 import { type LocalStorage, localPollMs } from './storage.ts';
 import { attribution, localUser, runAuthor } from './writer.ts';
@@ -54,7 +63,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const release = await resolveRelease(request, environment, cwd);
   const lineIds = file ? activate(file, release, context).map(({ id }) => id) : [];
   if (lineCommand) assertLineExists(lineCommand.line, lineIds);
-  const override = lineCommand && overrideForLineCommand(lineCommand, localUser(), new Date(systemClock.now()).toISOString());
+  const override =
+    lineCommand && overrideForLineCommand(lineCommand, localUser(), new Date(systemClock.now()).toISOString());
   if (inCi(environment)) await fetchMissing(release, reporter.note);
 
   return withResumedState(release, context, async (sessions, polling) => {
@@ -67,8 +77,14 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     const held = locateScope(release, holder).key;
     const declared = file ? undefined : declaredEnvironments(cwd, plan.path).declared;
     // A scope that has state stays valid after its environment is removed from the plan file.
-    if (declared && !(await readHead(store.table, held))) assertEnvironmentDeclared({ environments: declared }, release.environment);
-    const busy = intent === 'plan' || intent === 'recover' ? 'fail' : request.wait ? 'wait' : await chooseBusyPolicy(sessions, scope, reporter.note);
+    if (declared && !(await readHead(store.table, held)))
+      assertEnvironmentDeclared({ environments: declared }, release.environment);
+    const busy =
+      intent === 'plan' || intent === 'recover'
+        ? 'fail'
+        : request.wait
+          ? 'wait'
+          : await chooseBusyPolicy(sessions, scope, reporter.note);
     const bypassed = target.local ? await configuredInstallation(release.folder) : undefined;
     const options: RunOptions = {
       ...request.options,
@@ -77,9 +93,14 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       busy,
       ...(bypassed === undefined ? {} : { beside: bypassed }),
     };
-    const warnings = await stateWarnings(store, { ...target, command: intent }, { repository: release.repository.id, scope: held, environment });
+    const warnings = await stateWarnings(
+      store,
+      { ...target, command: intent },
+      { repository: release.repository.id, scope: held, environment },
+    );
     const key = store.ids.fresh();
-    if (override) await recordOverrideForRun(store, scope, key, runIdOf(key, { plan, environment: release.environment }), override);
+    if (override)
+      await recordOverrideForRun(store, scope, key, runIdOf(key, { plan, environment: release.environment }), override);
     throwIfInterrupted(polling.signal);
     const pending = await listPendingApprovals(store, release.repository.id);
     const id = await createRun(store, key, {
@@ -90,10 +111,14 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
 
     const paused = await followRun(sessions, id, { ...polling, ...leaseTimeout(request) });
     const outcome = await awaitOutcome(sessions, paused, polling, request, { providerPollMs: localEventPollMs });
-    const notes = [...(await supersededNotes(sessions.current().store, id, pending)), ...(await planSourceNotes(outcome.report, release, file, cwd))];
+    const notes = [
+      ...(await supersededNotes(sessions.current().store, id, pending)),
+      ...(await planSourceNotes(outcome.report, release, file, cwd)),
+    ];
     const earlier = pending.map(({ run }) => run.id);
     await finishSuperseded(sessions, earlier, polling);
-    if (intent === 'destroy' && !request.planGiven && request.plan === defaultPlanPath) notes.push(...otherPlanNotes(known, plan, release, target));
+    if (intent === 'destroy' && !request.planGiven && request.plan === defaultPlanPath)
+      notes.push(...otherPlanNotes(known, plan, release, target));
     for (const text of notes) reporter.note(text);
     return { ...outcome, report: withWarnings(outcome.report, warnings) };
   });
@@ -105,7 +130,10 @@ function otherPlanNotes(known: KnownPlans, own: PlanSource, release: Release, ta
   return plansWithState(known)
     .filter(({ name, lines }) => name !== own.name && lines.length > 0)
     .map(({ name, plan }) =>
-      withFlags(`Plan ${name} keeps its resources. To delete them too: \`lockkeeper destroy${flagsForPlan(scope, plan)}\`.`, { ...target }),
+      withFlags(
+        `Plan ${name} keeps its resources. To delete them too: \`lockkeeper destroy${flagsForPlan(scope, plan)}\`.`,
+        { ...target },
+      ),
     );
 }
 
@@ -123,7 +151,11 @@ export async function startLocalScan(request: ScanRequest, context: LocalContext
       busy: 'fail',
       scan: { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) },
     };
-    const id = await createRun(store, slot, { ...(await runSource(store, release, { ...plan, name: holderOf(known, plan) }, file)), intent: 'drift', options });
+    const id = await createRun(store, slot, {
+      ...(await runSource(store, release, { ...plan, name: holderOf(known, plan) }, file)),
+      intent: 'drift',
+      options,
+    });
     const run = await followRun(sessions, id, polling);
     return { run, findings: await readFindings(sessions.current().store, run) };
   });
@@ -169,7 +201,20 @@ function activate(file: PlanFile, release: Release, { redactor, environment }: C
 }
 
 /** Stores the plan file, and returns the fields of a new run that say what to run and where. */
-async function runSource(store: Store, { repository, environment, scope, branch, sha, pullRequest }: Release, source: PlanSource, file: PlanFile | undefined) {
+async function runSource(
+  store: Store,
+  { repository, environment, scope, branch, sha, pullRequest }: Release,
+  source: PlanSource,
+  file: PlanFile | undefined,
+) {
   const plan = file ? { ...source, object: await storePlanFile(store, file.bytes) } : source;
-  return { repository, plan, environment, scope, commit: sha, branch, ...(pullRequest === undefined ? {} : { pullRequest }) };
+  return {
+    repository,
+    plan,
+    environment,
+    scope,
+    commit: sha,
+    branch,
+    ...(pullRequest === undefined ? {} : { pullRequest }),
+  };
 }

@@ -11,7 +11,9 @@ beforeEach(() => {
 afterEach(() => rmSync(cwd, { recursive: true, force: true }));
 
 it('fails promptly if the folder cannot be created', { skip: process.platform !== 'linux' }, () => {
-  expect(() => createStateFolder(cwd, '/proc/nope/deeper', false)).toThrow('Cannot use the state folder /proc/nope/deeper');
+  expect(() => createStateFolder(cwd, '/proc/nope/deeper', false)).toThrow(
+    'Cannot use the state folder /proc/nope/deeper',
+  );
 });
 
 it('finds an existing state folder and never creates one', () => {

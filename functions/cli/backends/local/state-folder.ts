@@ -24,7 +24,10 @@ export function createStateFolder(cwd: string, stateDir: string, sim: boolean): 
 export function stateFolderError(folder: string, cause: unknown): LockkeeperError {
   const fault = diskFault(cause);
   const message = `Cannot use the state folder ${folder}: ${fault ? `${fault}.` : (cause as Error).message}`;
-  return new LockkeeperError({ code: 'STATE_FOLDER', message, ...(fault && { hint: codes.WRITE_FAILED.hint }) }, { cause });
+  return new LockkeeperError(
+    { code: 'STATE_FOLDER', message, ...(fault && { hint: codes.WRITE_FAILED.hint }) },
+    { cause },
+  );
 }
 
 /** Returns the state folder if it exists. @throws LockkeeperError STATE_FOLDER */

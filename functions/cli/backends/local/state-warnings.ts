@@ -17,10 +17,20 @@ export async function stateWarnings(
     const message = `This CI job keeps its state in ${stateDir}. Unless that folder is saved, the state will be lost, and later jobs cannot update or destroy these resources.`;
     return [{ code: 'STATE_EPHEMERAL', message }];
   }
-  if (!['destroy', 'prune', 'forget', 'move'].includes(command) || (await readHead(store.table, where.scope))) return [];
+  if (!['destroy', 'prune', 'forget', 'move'].includes(command) || (await readHead(store.table, where.scope)))
+    return [];
   // The folder's existence proves nothing: a `plan` or an earlier `destroy` creates it.
-  if (!inCi(where.environment) && (await latestRuns(store, where.repository)).some(({ intent }) => intent === 'apply')) return [];
-  return [{ code: 'STATE_MISSING', message: `There is no state for this scope in ${stateDir}. Resources that another job or machine applied are still live.` }];
+  if (!inCi(where.environment) && (await latestRuns(store, where.repository)).some(({ intent }) => intent === 'apply'))
+    return [];
+  return [
+    {
+      code: 'STATE_MISSING',
+      message: `There is no state for this scope in ${stateDir}. Resources that another job or machine applied are still live.`,
+    },
+  ];
 }
 
-export const withWarnings = (report: RunReport, warnings: readonly Problem[]): RunReport => ({ ...report, warnings: [...report.warnings, ...warnings] });
+export const withWarnings = (report: RunReport, warnings: readonly Problem[]): RunReport => ({
+  ...report,
+  warnings: [...report.warnings, ...warnings],
+});

@@ -44,7 +44,10 @@ export function createStorage(options: StorageOptions, context: Context): LocalS
     async write(gitFolder, use) {
       const { connect } = await import('./connection.ts');
       const folder = createStateFolder(context.cwd, stateDir, sim);
-      const shared = connections.get(folder) ?? { opening: connect({ ...options, folder, gitFolder }, context), users: 0 };
+      const shared = connections.get(folder) ?? {
+        opening: connect({ ...options, folder, gitFolder }, context),
+        users: 0,
+      };
       connections.set(folder, shared);
       const isFirst = ++shared.users === 1;
       let connection: Connection | undefined;

@@ -37,9 +37,16 @@ export function createLocalLog({ log, reporter }: Context, redactor: Redactor): 
   const at =
     (level: keyof Log) =>
     (message: string, fields: Record<string, unknown> = {}): void => {
-      const plain: unknown = JSON.parse(JSON.stringify({ ...fields, level, message }, (_, value) => (value instanceof Error ? value.stack : value)));
+      const plain: unknown = JSON.parse(
+        JSON.stringify({ ...fields, level, message }, (_, value) => (value instanceof Error ? value.stack : value)),
+      );
       log(JSON.stringify(redactor.maskJson(plain)));
-      if (level === 'error') reporter.note(redactor.mask(`${message}${fields['code'] ? ` (${fields['code']})` : ''}. Set LOCKKEEPER_DEBUG=1 for details.`));
+      if (level === 'error')
+        reporter.note(
+          redactor.mask(
+            `${message}${fields['code'] ? ` (${fields['code']})` : ''}. Set LOCKKEEPER_DEBUG=1 for details.`,
+          ),
+        );
     };
   return { info: at('info'), warn: at('warn'), error: at('error') };
 }

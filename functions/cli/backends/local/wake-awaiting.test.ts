@@ -46,14 +46,23 @@ async function whileDelivering<T>(harness: Harness, command: Promise<T>): Promis
 }
 
 const kim = { name: 'kim', through: 'machine' } as const;
-const attribution = (harness: Harness) => ({ by: kim, start: harness.world().ids.fresh(), at: new Date(harness.clock.now()).toISOString() });
+const attribution = (harness: Harness) => ({
+  by: kim,
+  start: harness.world().ids.fresh(),
+  at: new Date(harness.clock.now()).toISOString(),
+});
 
 /** A run that kim approved during a two-hour freeze. */
 async function approvedAndFrozen(harness: Harness): Promise<string> {
   const id = await awaitingRun(harness);
   const run = await harness.run(id);
   await freeze(harness.world(), repository.id, 'production', attribution(harness), '2h', 'year end');
-  await submitDecision(harness.world(), run, { digest: run.question?.digest ?? '', q: 1 }, { verdict: 'approve', person: kim });
+  await submitDecision(
+    harness.world(),
+    run,
+    { digest: run.question?.digest ?? '', q: 1 },
+    { verdict: 'approve', person: kim },
+  );
   await harness.quiet();
   expect(await harness.run(id)).toMatchObject({ phase: 'awaiting', frozen: { q: 1 }, approvals: { by: ['kim'] } });
   harness.states.restart();
@@ -77,7 +86,9 @@ it('ends and reports an expired run', async () => {
   const { question } = await harness.run(id);
   harness.states.restart();
   harness.clock.advance(25 * 3600 * 1000);
-  expect(await wake(harness)).toEqual([`Plan ${question?.digest.slice(0, 12)} of run ${id.slice(0, 12)} expired without approval.`]);
+  expect(await wake(harness)).toEqual([
+    `Plan ${question?.digest.slice(0, 12)} of run ${id.slice(0, 12)} expired without approval.`,
+  ]);
   expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'expired' });
   expect(await listPendingApprovals(harness.world(), repository.id)).toEqual([]);
 });
@@ -96,7 +107,9 @@ it('resumes an approved run after its freeze, and waits for it (I11)', async () 
   expect(await wake(harness)).toEqual([]);
   expect(await harness.run(id)).toMatchObject({ phase: 'awaiting' });
   harness.clock.advance(2 * 3600 * 1000);
-  expect(await wake(harness)).toEqual([`Resuming run ${id.slice(0, 12)} (apply of production, main) first: it has a decision and is no longer blocked.`]);
+  expect(await wake(harness)).toEqual([
+    `Resuming run ${id.slice(0, 12)} (apply of production, main) first: it has a decision and is no longer blocked.`,
+  ]);
   expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'complete' });
 });
 
@@ -116,7 +129,9 @@ it('ends an approved run that expired during a freeze', async () => {
   const id = await approvedAndFrozen(harness);
   await freeze(harness.world(), repository.id, 'production', attribution(harness), '9d', 'year end');
   harness.clock.advance(25 * 3600 * 1000);
-  expect(await wake(harness)).toEqual([expect.stringMatching(/^Plan [0-9a-f]{12} of run [0-9a-f]{12} expired before the decision could take effect\.$/)]);
+  expect(await wake(harness)).toEqual([
+    expect.stringMatching(/^Plan [0-9a-f]{12} of run [0-9a-f]{12} expired before the decision could take effect\.$/),
+  ]);
   expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'expired' });
 });
 
@@ -137,8 +152,16 @@ it('waits until a decision made during a freeze is processed', async () => {
   await harness.quiet();
   const run = await harness.run(id);
   expect(run).toMatchObject({ frozen: { q: 1 }, approvals: { by: [] } });
-  await submitDecision(harness.world(), run, { digest: run.question?.digest ?? '', q: 1 }, { verdict: 'approve', person: kim });
-  expect(await whileDelivering(harness, pollRun(session(harness), id, polling, 1))).toMatchObject({ phase: 'awaiting', approvals: { by: ['kim'] } });
+  await submitDecision(
+    harness.world(),
+    run,
+    { digest: run.question?.digest ?? '', q: 1 },
+    { verdict: 'approve', person: kim },
+  );
+  expect(await whileDelivering(harness, pollRun(session(harness), id, polling, 1))).toMatchObject({
+    phase: 'awaiting',
+    approvals: { by: ['kim'] },
+  });
 });
 
 it('stops waiting if the run is frozen or the decision was withdrawn', async () => {
@@ -147,7 +170,12 @@ it('stops waiting if the run is frozen or the decision was withdrawn', async () 
   expect(await pollRun(session(harness), id, polling, 1)).toMatchObject({ phase: 'awaiting' });
   await unfreeze(harness.world(), repository.id, 'production', attribution(harness));
   const { question } = await harness.run(id);
-  await withdrawDecision(harness.world(), { run: id, digest: question?.digest ?? '', q: 1 }, kim, new Date(harness.clock.now()).toISOString());
+  await withdrawDecision(
+    harness.world(),
+    { run: id, digest: question?.digest ?? '', q: 1 },
+    kim,
+    new Date(harness.clock.now()).toISOString(),
+  );
   await queueStep(harness.world(), await harness.run(id));
   await harness.quiet();
   expect(await harness.run(id)).not.toHaveProperty('frozen');

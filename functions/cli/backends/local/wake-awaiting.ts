@@ -11,7 +11,12 @@ import { type PollOptions, pollRun } from '../../runs/poll-run.ts';
  * current command.
  * @param exceptDigest digest, or prefix, of the plan that this command is about to approve or reject.
  */
-export async function wakeAwaitingRuns(sessions: RecoverableSession, polling: PollOptions, note: (text: string) => void, exceptDigest?: string): Promise<void> {
+export async function wakeAwaitingRuns(
+  sessions: RecoverableSession,
+  polling: PollOptions,
+  note: (text: string) => void,
+  exceptDigest?: string,
+): Promise<void> {
   const { store, holds } = sessions.current();
   if (!holds) return;
   const listed = await store.table.list({ index: 'due', partition: 'awaiting' });
@@ -34,6 +39,7 @@ const resumeNote = ({ id, intent, environment, scope }: Run): string =>
 
 async function expiryNote(store: Store, run: Run, digest: string): Promise<string> {
   const [plan, runId] = [digest.slice(0, 12), run.id.slice(0, 12)];
-  if (await hasDecision(store, run)) return `Plan ${plan} of run ${runId} expired before the decision could take effect.`;
+  if (await hasDecision(store, run))
+    return `Plan ${plan} of run ${runId} expired before the decision could take effect.`;
   return `Plan ${plan} of run ${runId} expired without approval.`;
 }

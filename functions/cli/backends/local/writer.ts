@@ -43,10 +43,18 @@ export function runAuthor(): Pick<RunOptions, 'localUser'> {
 }
 
 /** Records who made a change and when, under a fresh idempotency key. */
-export const attribution = ({ ids, clock }: Store) => ({ by: localUser(), start: ids.fresh(), at: new Date(clock.now()).toISOString() });
+export const attribution = ({ ids, clock }: Store) => ({
+  by: localUser(),
+  start: ids.fresh(),
+  at: new Date(clock.now()).toISOString(),
+});
 
 /** Writes directly to the local state. */
-export function createLocalWriter(sessions: RecoverableSession, { repository, folder }: Checkout, context: Context & Pick<Target, 'stateDir'>): Writer {
+export function createLocalWriter(
+  sessions: RecoverableSession,
+  { repository, folder }: Checkout,
+  context: Context & Pick<Target, 'stateDir'>,
+): Writer {
   const {
     reporter: { note, progress },
     signal,
@@ -58,7 +66,9 @@ export function createLocalWriter(sessions: RecoverableSession, { repository, fo
     if (!isRemoval(run.intent) || keepsResources(run) || run.phase !== 'awaiting') return run;
     const known = await findKnownPlans(store(), { ...run, folder }, context);
     const options = { ...run.options, ...(await storePlans(store(), known, [run.plan])) };
-    return (await saveRun(store(), run, { options })) ?? withCurrentPlans((await readRun(store().table, run.id)) as Run);
+    return (
+      (await saveRun(store(), run, { options })) ?? withCurrentPlans((await readRun(store().table, run.id)) as Run)
+    );
   }
   return {
     get store() {
@@ -76,14 +86,19 @@ export function createLocalWriter(sessions: RecoverableSession, { repository, fo
       submitDecision(store(), decision.verdict === 'approve' ? await withCurrentPlans(run) : run, question, decision),
     async submit(run, { intent, restore }) {
       if (intent === 'cancel') {
-        if (run.phase === 'done' && isCancelled(run)) note(`Run ${run.id.slice(0, 12)} was already cancelled. Showing its result.`);
+        if (run.phase === 'done' && isCancelled(run))
+          note(`Run ${run.id.slice(0, 12)} was already cancelled. Showing its result.`);
         await cancelRun(store(), run, { name: localUser().name });
         return run.id;
       }
       const known = await findKnownPlans(store(), { ...run, folder }, context);
       const plan = currentPlanOf(known, run);
       const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope({ ...run, plan }), note);
-      const options = { busy, ...runAuthor(), ...(await storePlans(store(), known, run.options.moveTo ? [plan, run.options.moveTo.plan] : [plan])) };
+      const options = {
+        busy,
+        ...runAuthor(),
+        ...(await storePlans(store(), known, run.options.moveTo ? [plan, run.options.moveTo.plan] : [plan])),
+      };
       if (intent === 'retry') return retryRun(store(), { ...run, plan, options: { ...run.options, ...options } });
       const undo = buildUndoRun({ ...run, plan }, { restore });
       return createRun(store(), store().ids.fresh(), { ...undo, options: { ...undo.options, ...options } });
@@ -99,14 +114,17 @@ export function createLocalWriter(sessions: RecoverableSession, { repository, fo
       // Record the freeze before resuming any run, so that it blocks those runs too.
       const current = await setFreeze(store(), { policy, repository, environment }, change, attribution(store()));
       // The user who lifts a freeze may not know what was approved, so announce it before applying.
-      for (const run of approved) if (!(await findActiveFreeze(store(), run))) note(`Resuming the approved ${await describeRun(store(), run)}.`);
+      for (const run of approved)
+        if (!(await findActiveFreeze(store(), run))) note(`Resuming the approved ${await describeRun(store(), run)}.`);
       await resumeInterruptedRuns(sessions, polling, note);
       const resumed: RunReport[] = [];
       for (const run of approved) {
         if (await findActiveFreeze(store(), run)) continue;
         // If another process serves the state, it stops as soon as no command is waiting.
         const ended = await followRun(sessions, run.id, polling, run.question?.q);
-        note(`Run ${run.id.slice(0, 12)}, which the freeze had blocked, is now ${ended.outcome ?? phaseLabels[ended.phase]}.`);
+        note(
+          `Run ${run.id.slice(0, 12)}, which the freeze had blocked, is now ${ended.outcome ?? phaseLabels[ended.phase]}.`,
+        );
         resumed.push(await loadRunReport(store(), ended));
       }
       return { current, resumed };

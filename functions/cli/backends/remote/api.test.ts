@@ -12,7 +12,8 @@ const environment = {
 const post = signedPost('http://127.0.0.1:9/cli', environment);
 const wake = { action: 'wake', run: 'r', q: 1, digest: 'a'.repeat(64) } as const;
 const send = () => createInstallationApi(post, { sleep: async () => undefined }).decide(wake);
-const respondWith = (status: number, body = '{}') => vi.spyOn(globalThis, 'fetch').mockImplementation(async () => new Response(body, { status }));
+const respondWith = (status: number, body = '{}') =>
+  vi.spyOn(globalThis, 'fetch').mockImplementation(async () => new Response(body, { status }));
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -38,7 +39,10 @@ it('sends the same request again after a lost response, throttling or a server e
 
 it('gives up after five attempts and says that the request may have been recorded', async () => {
   const fetched = respondWith(500);
-  await expect(send()).rejects.toMatchObject({ code: 'STORE_UNREACHABLE', problem: { hint: expect.stringContaining('may have been recorded') } });
+  await expect(send()).rejects.toMatchObject({
+    code: 'STORE_UNREACHABLE',
+    problem: { hint: expect.stringContaining('may have been recorded') },
+  });
   expect(fetched).toHaveBeenCalledTimes(5);
 });
 
@@ -51,6 +55,13 @@ it('names the missing permission after a 403, without retrying or quoting the ga
 });
 
 it('opens an installation without the API, and asks for an update before a write', async () => {
-  const { api } = installationFromOutputs('Old', { TableName: 't', BucketName: 'b', ControlQueueUrl: 'q' }, environment);
-  await expect(api.decide(wake)).rejects.toMatchObject({ code: 'STACK_UNKNOWN', problem: { hint: expect.stringContaining('npx cdk deploy') } });
+  const { api } = installationFromOutputs(
+    'Old',
+    { TableName: 't', BucketName: 'b', ControlQueueUrl: 'q' },
+    environment,
+  );
+  await expect(api.decide(wake)).rejects.toMatchObject({
+    code: 'STACK_UNKNOWN',
+    problem: { hint: expect.stringContaining('npx cdk deploy') },
+  });
 });

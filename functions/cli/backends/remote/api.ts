@@ -24,19 +24,29 @@ export function createInstallationApi(post: Post, clock: Pick<Clock, 'sleep'>): 
       const response = await post(route, JSON.stringify(request));
       const result = parseJson(response.body);
       if (response.statusCode === 200 && result !== undefined) return result;
-      if (!isTransient(response.statusCode) || attempt === attempts) throw failure(route, response, refusal.safeParse(result).data?.problem);
+      if (!isTransient(response.statusCode) || attempt === attempts)
+        throw failure(route, response, refusal.safeParse(result).data?.problem);
       await clock.sleep(125 * 2 ** attempt * (1 + Math.random()));
     }
   }
-  return { run: (request) => send('run', request), decide: (request) => send('decide', request), retire: (request) => send('retire', request) };
+  return {
+    run: (request) => send('run', request),
+    decide: (request) => send('decide', request),
+    retire: (request) => send('retire', request),
+  };
 }
 
 const policyNames: Readonly<Record<CliRoute, string>> = { run: 'Run', decide: 'Decide', retire: 'Retire' };
 
 export const isTransient = (status: number): boolean => status === 0 || status === 429 || status >= 500;
 
-function failure(route: CliRoute, { statusCode, body }: Awaited<ReturnType<Post>>, problem?: z.infer<typeof refusal>['problem']): LockkeeperError {
-  const hint = 'The request may have been recorded: check `lockkeeper runs` with the same --stack before you repeat it.';
+function failure(
+  route: CliRoute,
+  { statusCode, body }: Awaited<ReturnType<Post>>,
+  problem?: z.infer<typeof refusal>['problem'],
+): LockkeeperError {
+  const hint =
+    'The request may have been recorded: check `lockkeeper runs` with the same --stack before you repeat it.';
   if (problem) return installationError(problem.code === 'STORE_UNREACHABLE' ? { ...problem, hint } : problem);
   // API Gateway's own text is not shown: after a signature mismatch it can quote the session token.
   if (statusCode === 403)
@@ -46,13 +56,25 @@ function failure(route: CliRoute, { statusCode, body }: Awaited<ReturnType<Post>
       hint: `You need execute-api:Invoke on that route: the ${policyNames[route]} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`,
     });
   if (statusCode === 404 && route === 'retire')
-    return new LockkeeperError({ code: 'STACK_UNKNOWN', message: 'The installation is older than this command.', hint: 'Update it (docs/guides/upgrade.md).' });
-  return new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`, hint });
+    return new LockkeeperError({
+      code: 'STACK_UNKNOWN',
+      message: 'The installation is older than this command.',
+      hint: 'Update it (docs/guides/upgrade.md).',
+    });
+  return new LockkeeperError({
+    code: 'STORE_UNREACHABLE',
+    message: `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`,
+    hint,
+  });
 }
 
 /** Wraps a problem that the installation reported. A newer installation may use a code that this CLI does not know. */
 export const installationError = (problem: z.infer<typeof refusal>['problem']): LockkeeperError =>
-  new LockkeeperError(Object.hasOwn(codes, problem.code) ? (problem as Problem) : { code: 'INTERNAL', message: `${problem.code}: ${problem.message}` });
+  new LockkeeperError(
+    Object.hasOwn(codes, problem.code)
+      ? (problem as Problem)
+      : { code: 'INTERNAL', message: `${problem.code}: ${problem.message}` },
+  );
 
 function parseJson(text: string): unknown {
   try {

@@ -5,20 +5,36 @@ import { explainAwsError, withAwsErrors } from './aws-problem.ts';
 import { requireOutputs } from './outputs.ts';
 
 /** Builds an error shaped like the AWS SDK's. */
-const aws = (name: string, message = 'The message of AWS', more: object = {}) => Object.assign(new Error(message), { name, ...more });
+const aws = (name: string, message = 'The message of AWS', more: object = {}) =>
+  Object.assign(new Error(message), { name, ...more });
 
 describe('AWS errors', () => {
   it.each([
-    ['no credentials', aws('CredentialsProviderError', 'Could not load credentials from any providers'), 'aws sso login'],
+    [
+      'no credentials',
+      aws('CredentialsProviderError', 'Could not load credentials from any providers'),
+      'aws sso login',
+    ],
     ['no region', aws('Error', 'Region is missing'), 'AWS_REGION'],
     ['credentials that ran out', aws('ExpiredTokenException'), 'Log in again'],
     ['unknown credentials', aws('InvalidClientTokenId'), 'Log in again'],
-    ['a right that is missing', aws('AccessDeniedException', 'User: u is not authorized to perform: dynamodb:GetItem'), 'docs/guides/deploy.md'],
-    ['a right that is missing, at S3', aws('AccessDenied', 'Access Denied', { $metadata: { httpStatusCode: 403 } }), 'docs/guides/deploy.md'],
+    [
+      'a right that is missing',
+      aws('AccessDeniedException', 'User: u is not authorized to perform: dynamodb:GetItem'),
+      'docs/guides/deploy.md',
+    ],
+    [
+      'a right that is missing, at S3',
+      aws('AccessDenied', 'Access Denied', { $metadata: { httpStatusCode: 403 } }),
+      'docs/guides/deploy.md',
+    ],
     ['no network', aws('Error', 'getaddrinfo ENOTFOUND sts.nowhere', { code: 'ENOTFOUND' }), 'AWS_REGION'],
   ])('explains %s with a hint', (_what, error, hint) => {
     for (const thrown of [error, awsRequestError('get item', error)]) {
-      expect(explainAwsError(thrown)).toMatchObject({ code: 'AWS_ACCESS', problem: { hint: expect.stringContaining(hint) } });
+      expect(explainAwsError(thrown)).toMatchObject({
+        code: 'AWS_ACCESS',
+        problem: { hint: expect.stringContaining(hint) },
+      });
     }
   });
 
@@ -35,6 +51,8 @@ describe('CloudFormation outputs', () => {
   it('must include those that the CLI needs', () => {
     const outputs = { TableName: 't', BucketName: 'b', ControlQueueUrl: 'q', Other: 'o' };
     expect(requireOutputs('Lockkeeper', outputs)).toBe(outputs);
-    expect(() => requireOutputs('Website', { BucketName: 'b' })).toThrow('CloudFormation stack Website is missing the outputs TableName, ControlQueueUrl');
+    expect(() => requireOutputs('Website', { BucketName: 'b' })).toThrow(
+      'CloudFormation stack Website is missing the outputs TableName, ControlQueueUrl',
+    );
   });
 });

@@ -19,7 +19,9 @@ export function explainAwsError(thrown: unknown): unknown {
   const cause = thrown instanceof LockkeeperError ? thrown.cause : thrown;
   if (thrown instanceof LockkeeperError && (thrown.code !== 'STORE_UNREACHABLE' || cause === undefined)) return thrown;
   const explanation = explain(cause);
-  return explanation === undefined ? thrown : new LockkeeperError({ code: 'AWS_ACCESS', ...explanation }, { cause: thrown });
+  return explanation === undefined
+    ? thrown
+    : new LockkeeperError({ code: 'AWS_ACCESS', ...explanation }, { cause: thrown });
 }
 
 export async function withAwsErrors<T>(work: () => Promise<T>): Promise<T> {
@@ -40,16 +42,32 @@ function explain(error: unknown): { message: string; hint: string } | undefined 
     };
   }
   if (/^Region (is missing|not accepted)/.test(error.message))
-    return { message: 'The AWS region is missing or invalid.', hint: 'Set AWS_REGION to the installation’s region, such as us-east-1.' };
+    return {
+      message: 'The AWS region is missing or invalid.',
+      hint: 'Set AWS_REGION to the installation’s region, such as us-east-1.',
+    };
   if (refusedCredentials.has(name))
-    return { message: `AWS rejected your credentials (${name}).`, hint: 'They may have expired. Log in again, for example with `aws sso login`.' };
+    return {
+      message: `AWS rejected your credentials (${name}).`,
+      hint: 'They may have expired. Log in again, for example with `aws sso login`.',
+    };
   if (/MultiFactorAuthentication failed/.test(error.message))
-    return { message: `AWS rejected the MFA code: ${firstLine(error)}`, hint: 'A code works only once. Wait for the next one, then run the command again.' };
+    return {
+      message: `AWS rejected the MFA code: ${firstLine(error)}`,
+      hint: 'A code works only once. Wait for the next one, then run the command again.',
+    };
   if (denied.test(name) || (statusOf(error) === 403 && name !== 'NotFound')) {
-    return { message: `AWS denied access: ${firstLine(error)}`, hint: 'See docs/guides/deploy.md for the IAM permissions that each command needs.' };
+    return {
+      message: `AWS denied access: ${firstLine(error)}`,
+      hint: 'See docs/guides/deploy.md for the IAM permissions that each command needs.',
+    };
   }
   const code = 'code' in error ? String(error.code) : '';
-  if (networkErrors.has(code)) return { message: `AWS cannot be reached: ${firstLine(error)}`, hint: 'Check the network, AWS_REGION and AWS_ENDPOINT_URL.' };
+  if (networkErrors.has(code))
+    return {
+      message: `AWS cannot be reached: ${firstLine(error)}`,
+      hint: 'Check the network, AWS_REGION and AWS_ENDPOINT_URL.',
+    };
   return undefined;
 }
 

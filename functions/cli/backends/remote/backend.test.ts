@@ -15,7 +15,10 @@ it('runs commands through an installation, whose controller authorizes them', as
   const approvers = (...logins: string[]) => logins.map((github) => ({ github, aws: principalOf(github) }));
   const policy = JSON.stringify({
     version: 1,
-    environments: { staging: { approvers: approvers('eve') }, production: { approvers: approvers('ada', 'bob'), required: 2 } },
+    environments: {
+      staging: { approvers: approvers('eve') },
+      production: { approvers: approvers('ada', 'bob'), required: 2 },
+    },
   });
   const harness = createHarness('deployed');
   harness.code.repository = repository;
@@ -33,17 +36,38 @@ it('runs commands through an installation, whose controller authorizes them', as
     );
     harness.clock.advance(1_000);
     const reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
-    return { cwd: clone.folder, environment: {}, reporter, redactor: createRedactor(), signal: new AbortController().signal, log: vi.fn(), version: '1.0.0' };
+    return {
+      cwd: clone.folder,
+      environment: {},
+      reporter,
+      redactor: createRedactor(),
+      signal: new AbortController().signal,
+      log: vi.fn(),
+      version: '1.0.0',
+    };
   };
-  const input = { stack: 'lockkeeper', sim: false, local: false, stateDir: '.lockkeeper', plan: 'release.plan.yaml', env: 'production', sha: commitOf('one') };
+  const input = {
+    stack: 'lockkeeper',
+    sim: false,
+    local: false,
+    stateDir: '.lockkeeper',
+    plan: 'release.plan.yaml',
+    env: 'production',
+    sha: commitOf('one'),
+  };
 
   expect((await execute('plan', input, as('ci'))).document).toMatchObject({ requiresApproval: true });
   const { run, digest } = (await execute('apply', input, as('eve'))).document as { run: string; digest: string };
   await expect(execute('approve', { ...input, digest }, as('eve'))).rejects.toMatchObject({ code: 'NOT_AN_APPROVER' });
   expect((await execute('approve', { ...input, digest }, as('ada'))).exit).toBe(2);
   expect((await execute('withdraw', { ...input, digest }, as('ada'))).exit).toBe(0);
-  expect(await execute('cancel', { ...input, run }, as('ada'))).toMatchObject({ exit: 0, document: { receipt: { status: 'cancelled' } } });
-  expect((await execute('freeze', { ...input, until: '1d', reason: 'audit' }, as('ada'))).document).toMatchObject({ frozen: { by: 'ada' } });
+  expect(await execute('cancel', { ...input, run }, as('ada'))).toMatchObject({
+    exit: 0,
+    document: { receipt: { status: 'cancelled' } },
+  });
+  expect((await execute('freeze', { ...input, until: '1d', reason: 'audit' }, as('ada'))).document).toMatchObject({
+    frozen: { by: 'ada' },
+  });
   expect((await execute('unfreeze', input, as('ada'))).document).toMatchObject({ frozen: null });
   expect(harness.provider.writes).toEqual([]);
 

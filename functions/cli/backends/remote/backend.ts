@@ -40,7 +40,12 @@ export function createRemoteBackend(name: string, context: Context): Backend {
 
   async function connect(remote: Remote): Promise<Connection> {
     opened ??= await openInstallation(name, environment);
-    return { installation: opened, remote, store: opened.store, repository: await findRepository(opened.store, remote) };
+    return {
+      installation: opened,
+      remote,
+      store: opened.store,
+      repository: await findRepository(opened.store, remote),
+    };
   }
 
   async function start(request: CommandRequest, options: PollOptions) {
@@ -56,7 +61,11 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         const { store, repository, remote } = await connect(await findRemote(cwd));
         const place = await resolveScope(selector, environment, cwd);
         // Use the default branch that GitHub reported: the checkout may have another.
-        const scope = scopeName({ pullRequest: place.pullRequest, branch: place.branch ?? '', defaultBranch: repository.defaultBranch });
+        const scope = scopeName({
+          pullRequest: place.pullRequest,
+          branch: place.branch ?? '',
+          defaultBranch: repository.defaultBranch,
+        });
         const listed = (await committedPolicies(remote.root)).flatMap(({ plans }) => plans);
         const address = { repository: repository.id, environment: place.environment, scope };
         const plan = await findLedgerName(store, address, listed, planReference(remote.root, cwd, selector.plan));
@@ -66,7 +75,10 @@ export function createRemoteBackend(name: string, context: Context): Backend {
     retire: (repository, action, use) =>
       call(async () => {
         const installation = await openInstallation(name, environment);
-        return use(installation.store, await awaitRetirement(installation, await sendRetirement(installation, repository, action), polling));
+        return use(
+          installation.store,
+          await awaitRetirement(installation, await sendRetirement(installation, repository, action), polling),
+        );
       }),
     write: (purpose, use) =>
       call(async () => {
@@ -90,7 +102,10 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         reporter.progress.show(`Checking that ${release.sha.slice(0, 7)} is pushed to ${remote.remote}`);
         if (needsCommit) await assertPushed(remote, source);
         const bounded = { ...polling, ...leaseTimeout(request) };
-        const { installation, run } = await start({ ...source, intent, ...options, ...(lineCommand && { said: lineCommand }) }, bounded);
+        const { installation, run } = await start(
+          { ...source, intent, ...options, ...(lineCommand && { said: lineCommand }) },
+          bounded,
+        );
         return awaitOutcome(remoteSession(installation), run, bounded, request);
       }),
     scan: ({ line, ...selector }) =>
@@ -99,7 +114,10 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         const release = await resolveRelease({ ...selector, ...(sha && { sha }) }, environment, cwd);
         const { remote } = await identifyCaller(name, context);
         const source = requestFields(remote, release, pathInRepository(remote.root, cwd, selector.plan));
-        const { installation, run } = await start({ ...source, intent: 'drift', ...(line === undefined ? {} : { only: line }) }, polling);
+        const { installation, run } = await start(
+          { ...source, intent: 'drift', ...(line === undefined ? {} : { only: line }) },
+          polling,
+        );
         return { run, findings: await readFindings(installation.store, run) };
       }),
   };
@@ -110,7 +128,12 @@ interface Connection extends State {
   readonly remote: Remote;
 }
 
-function createWriter({ installation, remote, store, repository }: Connection, user: Writer['user'], polling: PollOptions, context: Context): Writer {
+function createWriter(
+  { installation, remote, store, repository }: Connection,
+  user: Writer['user'],
+  polling: PollOptions,
+  context: Context,
+): Writer {
   const waitForRun = (id: string): Promise<Run> => waitForRemoteRun(installation, id, polling);
   // The installation identifies the caller itself, so wait for the decision as it was recorded there.
   let recorded: Decision | undefined;
@@ -133,7 +156,8 @@ function createWriter({ installation, remote, store, repository }: Connection, u
     async setFreeze(selector, change) {
       const release = await resolveRelease(selector, context.environment, context.cwd);
       const source = requestFields(remote, { ...release, environment: selector.env }, selector.plan);
-      const request: CommandRequest = change === 'thaw' ? { ...source, intent: 'unfreeze' } : { ...source, intent: 'freeze', freeze: change };
+      const request: CommandRequest =
+        change === 'thaw' ? { ...source, intent: 'unfreeze' } : { ...source, intent: 'freeze', freeze: change };
       await waitForCommand(store, await sendCommand(installation, request), polling);
       return { current: await readFreeze(store, repository.id, selector.env) };
     },
@@ -141,6 +165,10 @@ function createWriter({ installation, remote, store, repository }: Connection, u
 }
 
 /** The fields that every request to the API has. */
-function requestFields({ owner, name }: Remote, { environment, branch, sha }: Pick<Release, 'environment' | 'branch' | 'sha'>, path: string) {
+function requestFields(
+  { owner, name }: Remote,
+  { environment, branch, sha }: Pick<Release, 'environment' | 'branch' | 'sha'>,
+  path: string,
+) {
   return { owner, name, path, environment, branch, commit: sha, reconcile: false };
 }

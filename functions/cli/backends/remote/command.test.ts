@@ -31,12 +31,16 @@ beforeEach(() => {
   shown = [];
 });
 
-const polling = (signal = new AbortController().signal) => ({ progress: { show: (step: string) => void shown.push(step), clear: () => undefined }, signal });
+const polling = (signal = new AbortController().signal) => ({
+  progress: { show: (step: string) => void shown.push(step), clear: () => undefined },
+  signal,
+});
 const itemOf = async (id: string): Promise<CommandRecord> => {
   const { pk: _pk, sk: _sk, ...attributes } = (await memory.table.get(commandKey(id))) ?? { pk: '', sk: '' };
   return commandRecord.parse(attributes);
 };
-const respond = (id: string, set: Record<string, unknown>) => memory.table.write(commandKey(id), { set: { status: 'done', ...set } }, { is: 'always' });
+const respond = (id: string, set: Record<string, unknown>) =>
+  memory.table.write(commandKey(id), { set: { status: 'done', ...set } }, { is: 'always' });
 
 describe('a command', () => {
   it('is recorded for the controller and the sweep, then queued', async () => {
@@ -47,7 +51,9 @@ describe('a command', () => {
       status: 'recorded',
       since: expect.any(String),
     });
-    expect(queues.sent).toMatchObject([{ queue: 'control', message: { format: 1, run: id, group: 'acme/storefront' } }]);
+    expect(queues.sent).toMatchObject([
+      { queue: 'control', message: { format: 1, run: id, group: 'acme/storefront' } },
+    ]);
   });
 
   it('writes only its own item', async () => {
@@ -80,13 +86,19 @@ describe('waiting for a command', () => {
   it('throws the installation’s error', async () => {
     const id = await sendCommand(stack, request);
     await respond(id, { problem: { code: 'COMMIT_NOT_PUSHED', message: 'It is not there.', hint: 'Push it.' } });
-    await expect(waitForRunId(stack.store, id, polling())).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', problem: { hint: 'Push it.' } });
+    await expect(waitForRunId(stack.store, id, polling())).rejects.toMatchObject({
+      code: 'COMMIT_NOT_PUSHED',
+      problem: { hint: 'Push it.' },
+    });
   });
 
   it('handles an unknown error code from a newer installation', async () => {
     const id = await sendCommand(stack, request);
     await respond(id, { problem: { code: 'SOMETHING_NEW', message: 'It is new.' } });
-    await expect(waitForRunId(stack.store, id, polling())).rejects.toMatchObject({ code: 'INTERNAL', message: 'SOMETHING_NEW: It is new.' });
+    await expect(waitForRunId(stack.store, id, polling())).rejects.toMatchObject({
+      code: 'INTERNAL',
+      message: 'SOMETHING_NEW: It is new.',
+    });
   });
 
   it('shows progress, and explains how to find the run if interrupted', async () => {

@@ -24,7 +24,11 @@ const pollIntervalMs = 300;
 /** Like `waitForCommand`, and returns the id of the command's run. */
 export async function waitForRunId(store: Pick<Store, 'table'>, id: string, polling: PollOptions): Promise<string> {
   const { run } = await waitForCommand(store, id, polling);
-  if (run === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `The installation processed command ${id} but started no run.` });
+  if (run === undefined)
+    throw new LockkeeperError({
+      code: 'INTERNAL',
+      message: `The installation processed command ${id} but started no run.`,
+    });
   return run;
 }
 
@@ -44,14 +48,19 @@ export async function waitForRecord<T extends Pick<CommandRecord, 'status' | 'pr
     const command = schema.parse(await readCommand(table, id));
     if (command.problem) throw installationError(command.problem);
     if (command.status !== 'recorded') return command;
-    if (signal.aborted) throw new Interrupted(undefined, `Command ${id} was already sent. Find its run with \`lockkeeper runs\`.`);
+    if (signal.aborted)
+      throw new Interrupted(undefined, `Command ${id} was already sent. Find its run with \`lockkeeper runs\`.`);
     await setTimeout(pollIntervalMs);
   }
 }
 
 async function readCommand(table: Store['table'], id: string): Promise<unknown> {
   const item = await table.get(commandKey(id));
-  if (!item) throw new LockkeeperError({ code: 'NOT_FOUND', message: `The installation no longer has a record of command ${id}.` });
+  if (!item)
+    throw new LockkeeperError({
+      code: 'NOT_FOUND',
+      message: `The installation no longer has a record of command ${id}.`,
+    });
   const { pk: _pk, sk: _sk, ...attributes } = item;
   return attributes;
 }

@@ -27,8 +27,15 @@ const wrongCode = `<ErrorResponse><Error><Code>AccessDenied</Code>
 <Message>MultiFactorAuthentication failed with invalid MFA one time pass code.</Message></Error></ErrorResponse>`;
 
 function describedStack(url: string): string {
-  const outputs = Object.entries({ TableName: 'table', BucketName: 'bucket', ControlQueueUrl: 'queue', CliApiUrl: `${url}/cli` });
-  const members = outputs.map(([key, value]) => `<member><OutputKey>${key}</OutputKey><OutputValue>${value}</OutputValue></member>`);
+  const outputs = Object.entries({
+    TableName: 'table',
+    BucketName: 'bucket',
+    ControlQueueUrl: 'queue',
+    CliApiUrl: `${url}/cli`,
+  });
+  const members = outputs.map(
+    ([key, value]) => `<member><OutputKey>${key}</OutputKey><OutputValue>${value}</OutputValue></member>`,
+  );
   return `<DescribeStacksResponse><DescribeStacksResult><Stacks><member><Outputs>${members.join('')}</Outputs></member></Stacks></DescribeStacksResult></DescribeStacksResponse>`;
 }
 
@@ -54,7 +61,13 @@ async function signers(variables: Record<string, string>, typed?: string[]): Pro
   });
   writeFileSync(join(folder, 'config'), config);
   const files = { AWS_CONFIG_FILE: join(folder, 'config'), AWS_SHARED_CREDENTIALS_FILE: join(folder, 'none') };
-  const environment = { ...files, AWS_ENDPOINT_URL: url, AWS_REGION: 'us-east-1', AWS_EC2_METADATA_DISABLED: 'true', ...variables };
+  const environment = {
+    ...files,
+    AWS_ENDPOINT_URL: url,
+    AWS_REGION: 'us-east-1',
+    AWS_EC2_METADATA_DISABLED: 'true',
+    ...variables,
+  };
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
   vi.spyOn(console, 'warn').mockReturnValue();
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
@@ -70,7 +83,8 @@ async function signers(variables: Record<string, string>, typed?: string[]): Pro
 }
 
 const keys = { AWS_ACCESS_KEY_ID: 'KEYS', AWS_SECRET_ACCESS_KEY: 'secret' };
-const allBy = (key: string): string[] => ['cloudformation', 'dynamodb', 'execute-api'].map((service) => `${service} ${key}`);
+const allBy = (key: string): string[] =>
+  ['cloudformation', 'dynamodb', 'execute-api'].map((service) => `${service} ${key}`);
 
 it('signs every request with the access keys if there is no profile', async () => {
   expect(await signers(keys)).toEqual(allBy('KEYS'));
@@ -85,9 +99,15 @@ it('asks until an MFA code has six digits, and assumes the role once', async () 
 });
 
 it('explains a rejected MFA code', async () => {
-  await expect(signers({ AWS_PROFILE: 'mfa' }, ['654321'])).rejects.toMatchObject({ code: 'AWS_ACCESS', message: expect.stringContaining('rejected the MFA') });
+  await expect(signers({ AWS_PROFILE: 'mfa' }, ['654321'])).rejects.toMatchObject({
+    code: 'AWS_ACCESS',
+    message: expect.stringContaining('rejected the MFA'),
+  });
 });
 
 it('names the MFA device if there is no terminal', async () => {
-  await expect(signers({ AWS_PROFILE: 'mfa' })).rejects.toMatchObject({ code: 'AWS_ACCESS', message: expect.stringContaining(device) });
+  await expect(signers({ AWS_PROFILE: 'mfa' })).rejects.toMatchObject({
+    code: 'AWS_ACCESS',
+    message: expect.stringContaining(device),
+  });
 });

@@ -23,7 +23,10 @@ function createProvider(environment: Environment): CredentialProvider {
     const profile = environment['AWS_PROFILE'];
     const keys = profile ? undefined : keysOf(environment);
     if (keys) return keys;
-    chain ??= defaultProvider({ ...(profile && { profile }), mfaCodeProvider: (device) => askForMfaCode(environment, device) });
+    chain ??= defaultProvider({
+      ...(profile && { profile }),
+      mfaCodeProvider: (device) => askForMfaCode(environment, device),
+    });
     return chain(request);
   };
 }

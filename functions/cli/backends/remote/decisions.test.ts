@@ -9,7 +9,11 @@ import { Interrupted } from '../../model/interrupted.ts';
 import { waitUntilEvaluated } from './decisions.ts';
 
 const principal = 'arn:aws:iam::111122223333:user/ada';
-const decision: Decision = { verdict: 'approve', person: { name: 'ada', through: 'aws', principal }, at: '2026-01-05T09:00:00.000Z' };
+const decision: Decision = {
+  verdict: 'approve',
+  person: { name: 'ada', through: 'aws', principal },
+  at: '2026-01-05T09:00:00.000Z',
+};
 
 let harness: Harness;
 let run: Run;
@@ -25,9 +29,18 @@ beforeEach(async () => {
   await recordDecision(harness.world(), question, decision);
 });
 
-const polling = (signal = new AbortController().signal) => ({ progress: { show: () => undefined, clear: () => undefined }, signal, everyMs: 1 });
+const polling = (signal = new AbortController().signal) => ({
+  progress: { show: () => undefined, clear: () => undefined },
+  signal,
+  everyMs: 1,
+});
 const evaluated = (signal?: AbortSignal, ignored?: string) =>
-  waitUntilEvaluated({ ...stackAs(harness.world(), principal), name: 'Lockkeeper' }, question, { ...decision, ignored }, polling(signal));
+  waitUntilEvaluated(
+    { ...stackAs(harness.world(), principal), name: 'Lockkeeper' },
+    question,
+    { ...decision, ignored },
+    polling(signal),
+  );
 const resumeRun = () => harness.memory.table.write(runKey(run.id), { set: { phase: 'guarding' } }, { is: 'always' });
 
 describe('waiting for a remote decision', () => {
@@ -40,7 +53,10 @@ describe('waiting for a remote decision', () => {
   it('reports why the decision does not count', async () => {
     const waiting = evaluated();
     await markDecisionIgnored(harness.world(), question, decision, 'ada started the run.');
-    await expect(waiting).rejects.toMatchObject({ code: 'NOT_AN_APPROVER', message: expect.stringContaining('ada started the run.') });
+    await expect(waiting).rejects.toMatchObject({
+      code: 'NOT_AN_APPROVER',
+      message: expect.stringContaining('ada started the run.'),
+    });
   });
 
   it('reports an earlier refusal only if it persists', async () => {

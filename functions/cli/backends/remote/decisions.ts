@@ -13,7 +13,12 @@ import { type Installation, stillRunning, waitForRemoteRun } from './installatio
 type RecordedDecision = Pick<Decision, 'person'> & { readonly ignored?: string | undefined };
 
 /** Waits until the run pauses or finishes. Loops because the approval check, repeated under the lease, can return the run to the same request. */
-export async function waitAfterDecision(installation: Installation, request: ApprovalRef, recorded: RecordedDecision, polling: PollOptions): Promise<Run> {
+export async function waitAfterDecision(
+  installation: Installation,
+  request: ApprovalRef,
+  recorded: RecordedDecision,
+  polling: PollOptions,
+): Promise<Run> {
   for (;;) {
     const counted = await waitUntilEvaluated(installation, request, recorded, polling);
     if (counted) return counted;
@@ -26,7 +31,8 @@ export async function waitAfterDecision(installation: Installation, request: App
 export const decideThroughApi =
   ({ api }: Installation): RecordDecision =>
   async ({ ids }, run, { q, digest }, { verdict }) =>
-    z.object({ decision }).parse(await api.decide({ action: verdict, requestId: ids.fresh(), run: run.id, q, digest })).decision;
+    z.object({ decision }).parse(await api.decide({ action: verdict, requestId: ids.fresh(), run: run.id, q, digest }))
+      .decision;
 
 const wakeEveryMs = 60_000;
 
@@ -50,11 +56,20 @@ export async function waitUntilEvaluated(
   for (;;) {
     const run = await readRun(table, request.run);
     if (run?.phase !== 'awaiting' || run.question?.q !== request.q) return undefined;
-    if (run.approvals?.q === request.q && run.approvals.by.some((name) => name.toLowerCase() === person.name.toLowerCase())) return run;
-    const why = (await readDecisions(table, request)).find((one) => one.person.through === person.through && one.person.name === person.name)?.ignored;
+    if (
+      run.approvals?.q === request.q &&
+      run.approvals.by.some((name) => name.toLowerCase() === person.name.toLowerCase())
+    )
+      return run;
+    const why = (await readDecisions(table, request)).find(
+      (one) => one.person.through === person.through && one.person.name === person.name,
+    )?.ignored;
     const isCurrent = why !== before || clock.now() - since > reevaluationTimeoutMs;
     if (why !== undefined && isCurrent)
-      throw new LockkeeperError({ code: 'NOT_AN_APPROVER', message: `Your decision was recorded but does not count. ${why}` });
+      throw new LockkeeperError({
+        code: 'NOT_AN_APPROVER',
+        message: `Your decision was recorded but does not count. ${why}`,
+      });
     if (signal.aborted) throw stillRunning(installation, request.run);
     // While GitHub is unavailable, the controller evaluates decisions only when it is woken.
     if (clock.now() - woken > wakeEveryMs) {
@@ -67,10 +82,17 @@ export async function waitUntilEvaluated(
 }
 
 /** Withdraws the caller's decision on a plan. `login` only serves to look up when it was made; it is not sent. */
-export async function sendWithdrawal({ store, api }: Installation, repository: string, digestPrefix: string, login: string): Promise<Run> {
+export async function sendWithdrawal(
+  { store, api }: Installation,
+  repository: string,
+  digestPrefix: string,
+  login: string,
+): Promise<Run> {
   const { run, q, digest } = await findWithdrawableRequest(store, repository, digestPrefix);
   const request = { run: run.id, q, digest };
-  const own = (await readDecisions(store.table, request)).find(({ person }) => accountOf(person) === accountOf({ name: login, through: 'aws' }));
+  const own = (await readDecisions(store.table, request)).find(
+    ({ person }) => accountOf(person) === accountOf({ name: login, through: 'aws' }),
+  );
   await api.decide({ action: 'withdraw', ...request, ...(own && { decidedAt: own.at }) });
   return run;
 }

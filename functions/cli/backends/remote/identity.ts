@@ -23,13 +23,21 @@ export type MappedCaller = Caller & { readonly person: { readonly name: string }
  * itself.
  * @throws LockkeeperError STACK_EXISTS if the policy names another installation; CTX_NULL, CODE_HOST, POLICY_INVALID; AWS errors.
  */
-export async function identifyCaller(stack: string, context: Pick<Context, 'cwd' | 'environment' | 'reporter'>): Promise<Caller> {
+export async function identifyCaller(
+  stack: string,
+  context: Pick<Context, 'cwd' | 'environment' | 'reporter'>,
+): Promise<Caller> {
   const remote = await findRemote(context.cwd);
   context.reporter.progress.show(`Fetching the policy from ${remote.remote}`);
   return identifyByPolicy(await fetchPolicy(remote), stack, remote, context);
 }
 
-async function identifyByPolicy(policy: Policy, stack: string, remote: Remote, { environment }: Pick<Context, 'environment'>): Promise<Caller> {
+async function identifyByPolicy(
+  policy: Policy,
+  stack: string,
+  remote: Remote,
+  { environment }: Pick<Context, 'environment'>,
+): Promise<Caller> {
   if (policy.stack !== undefined && policy.stack !== stack) throw wrongTargetError(policy.stack, stack);
   const principal = await fetchCallerArn(environment);
   const name = loginForPrincipal(policy, principal);
@@ -37,12 +45,18 @@ async function identifyByPolicy(policy: Policy, stack: string, remote: Remote, {
 }
 
 /** Like `identifyCaller`, but requires a GitHub login. @throws LockkeeperError APPROVER_NOT_A_PERSON */
-export async function identifyUser(stack: string, context: Pick<Context, 'cwd' | 'environment' | 'reporter'>): Promise<MappedCaller> {
+export async function identifyUser(
+  stack: string,
+  context: Pick<Context, 'cwd' | 'environment' | 'reporter'>,
+): Promise<MappedCaller> {
   return requireLogin(await identifyCaller(stack, context));
 }
 
 /** Like `identifyUser`, but falls back to the last fetched policy if the remote is unreachable, to allow break-glass approval. */
-export async function identifyApprover(stack: string, context: Pick<Context, 'cwd' | 'environment' | 'reporter'>): Promise<MappedCaller> {
+export async function identifyApprover(
+  stack: string,
+  context: Pick<Context, 'cwd' | 'environment' | 'reporter'>,
+): Promise<MappedCaller> {
   try {
     return await identifyUser(stack, context);
   } catch (error) {
@@ -67,7 +81,8 @@ async function fetchCallerArn(environment: Environment): Promise<string> {
   const client = new STSClient(awsClientSettings(environment));
   try {
     const { Arn } = await client.send(new GetCallerIdentityCommand({}));
-    if (!Arn) throw new LockkeeperError({ code: 'AWS_ACCESS', message: 'AWS STS returned no ARN for your credentials.' });
+    if (!Arn)
+      throw new LockkeeperError({ code: 'AWS_ACCESS', message: 'AWS STS returned no ARN for your credentials.' });
     return Arn;
   } finally {
     client.destroy();

@@ -28,12 +28,23 @@ export async function openInstallation(name: string, environment: Environment): 
 }
 
 /** An older installation without the API can still be read. Writes to it throw STACK_UNKNOWN. */
-export function installationFromOutputs(name: string, outputs: Readonly<Record<string, string>>, environment: Environment): Installation {
+export function installationFromOutputs(
+  name: string,
+  outputs: Readonly<Record<string, string>>,
+  environment: Environment,
+): Installation {
   const variables = Object.entries(variableOfOutput).map(([output, variable]) => [variable, outputs[output]]);
   const caller = withCredentials({ ...environment, ...Object.fromEntries(variables) }, callerCredentials(environment));
   const store = createStore(caller);
   const url = outputs['CliApiUrl'];
-  return { name, store, api: createInstallationApi(url ? signedPost(url, caller) : () => Promise.reject(outdated(name, outputs)), store.clock) };
+  return {
+    name,
+    store,
+    api: createInstallationApi(
+      url ? signedPost(url, caller) : () => Promise.reject(outdated(name, outputs)),
+      store.clock,
+    ),
+  };
 }
 
 const outdated = (name: string, outputs: Readonly<Record<string, string>>): LockkeeperError =>
@@ -50,11 +61,18 @@ export function remoteSession({ store }: Pick<Installation, 'store'>): Recoverab
 }
 
 /** @throws LockkeeperError NOT_FOUND */
-export async function findRepository({ table }: Pick<Store, 'table'>, { owner, name }: Pick<Remote, 'owner' | 'name'>): Promise<Repository> {
+export async function findRepository(
+  { table }: Pick<Store, 'table'>,
+  { owner, name }: Pick<Remote, 'owner' | 'name'>,
+): Promise<Repository> {
   const repository = await knownRepository(table, owner, name);
   if (repository) return repository;
   const message = `The installation has not received any event or command for ${owner}/${name}.`;
-  throw new LockkeeperError({ code: 'NOT_FOUND', message, hint: 'Check the --stack name, and that the GitHub App is installed on the repository.' });
+  throw new LockkeeperError({
+    code: 'NOT_FOUND',
+    message,
+    hint: 'Check the --stack name, and that the GitHub App is installed on the repository.',
+  });
 }
 
 /** Waits until the run pauses or finishes. @throws Interrupted */
@@ -67,4 +85,7 @@ export async function waitForRemoteRun(installation: Installation, id: string, p
 }
 
 export const stillRunning = ({ name }: Installation, id: string): Interrupted =>
-  new Interrupted(id, `The run continues in the installation. Follow it with \`lockkeeper log ${id.slice(0, 12)} --stack ${name}\`.`);
+  new Interrupted(
+    id,
+    `The run continues in the installation. Follow it with \`lockkeeper log ${id.slice(0, 12)} --stack ${name}\`.`,
+  );

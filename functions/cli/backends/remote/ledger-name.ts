@@ -10,7 +10,12 @@ import type { Store } from '../../model/session.ts';
  * The name under which a plan's state is stored, for commands that only read. A renamed plan keeps its former name until it is applied.
  * @throws LockkeeperError PLAN_MISSING for an unknown name.
  */
-export async function findLedgerName(store: Store, place: Omit<ScopeAddress, 'plan'>, listed: readonly PlanSource[], nameOrPath: string): Promise<string> {
+export async function findLedgerName(
+  store: Store,
+  place: Omit<ScopeAddress, 'plan'>,
+  listed: readonly PlanSource[],
+  nameOrPath: string,
+): Promise<string> {
   const plan = listedPlan(listed, nameOrPath);
   if (plan && (await store.table.get(headKey(scopeKey({ ...place, plan: plan.name }))))) return plan.name;
   const found = formerPlan(listed, await storedPlans(store, place), plan?.path ?? nameOrPath) ?? plan;

@@ -23,7 +23,11 @@ export interface AwsClientSettings {
 export function awsClientSettings(environment: Environment): AwsClientSettings {
   const region = environment['AWS_REGION'] || environment['AWS_DEFAULT_REGION'];
   const proxyEnv = proxySettings(environment);
-  return { credentials: callerCredentials(environment), ...(region ? { region } : {}), ...(proxyEnv ? { requestHandler: { httpsAgent: { proxyEnv } } } : {}) };
+  return {
+    credentials: callerCredentials(environment),
+    ...(region ? { region } : {}),
+    ...(proxyEnv ? { requestHandler: { httpsAgent: { proxyEnv } } } : {}),
+  };
 }
 
 /** Fetches a CloudFormation stack's outputs. @throws LockkeeperError STACK_UNKNOWN if it is missing or not an installation; AWS errors. */
@@ -32,7 +36,12 @@ export async function outputsOf(name: string, environment: Environment): Promise
   try {
     const { Stacks: [stack] = [] } = await client.send(new DescribeStacksCommand({ StackName: name }));
     if (!stack) throw stackNotFound(name);
-    return requireOutputs(name, Object.fromEntries((stack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)])));
+    return requireOutputs(
+      name,
+      Object.fromEntries(
+        (stack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)]),
+      ),
+    );
   } catch (error) {
     // CloudFormation reports both a missing stack and an invalid name as ValidationError.
     throw exceptionName(error) === 'ValidationError' ? stackNotFound(name) : error;
@@ -48,9 +57,16 @@ const stackNotFound = (name: string): LockkeeperError =>
     hint: 'Check --stack, AWS_PROFILE and AWS_REGION. To create the installation, run `lockkeeper setup`.',
   });
 
-export function requireOutputs(name: string, outputs: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+export function requireOutputs(
+  name: string,
+  outputs: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
   const missing = Object.keys(variableOfOutput).filter((output) => !outputs[output]);
   if (missing.length === 0) return outputs;
   const message = `CloudFormation stack ${name} is missing the outputs ${missing.join(', ')}. It is not a Lockkeeper installation, or is an older version.`;
-  throw new LockkeeperError({ code: 'STACK_UNKNOWN', message, hint: 'Check --stack. To update an older installation, see docs/guides/upgrade.md.' });
+  throw new LockkeeperError({
+    code: 'STACK_UNKNOWN',
+    message,
+    hint: 'Check --stack. To update an older installation, see docs/guides/upgrade.md.',
+  });
 }

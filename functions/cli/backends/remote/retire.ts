@@ -8,16 +8,28 @@ import { waitForRecord } from './command.ts';
 import { type Installation, waitForRemoteRun } from './installation.ts';
 
 /** Returns the command's id. */
-export async function sendRetirement({ api, store }: Installation, repository: string, action: RetireRequest['action']): Promise<string> {
+export async function sendRetirement(
+  { api, store }: Installation,
+  repository: string,
+  action: RetireRequest['action'],
+): Promise<string> {
   const requestId = store.ids.fresh();
   await api.retire({ requestId, repository, action });
   return commandIdOf(requestId);
 }
 
 /** Waits for the command, then until each of its runs pauses or finishes. */
-export async function awaitRetirement(installation: Installation, id: string, polling: PollOptions): Promise<Retirement> {
+export async function awaitRetirement(
+  installation: Installation,
+  id: string,
+  polling: PollOptions,
+): Promise<Retirement> {
   const { retired } = await waitForRecord(installation.store, id, retireCommand, polling);
-  if (!retired) throw new LockkeeperError({ code: 'INTERNAL', message: `The installation processed command ${id} but named no repository.` });
+  if (!retired)
+    throw new LockkeeperError({
+      code: 'INTERNAL',
+      message: `The installation processed command ${id} but named no repository.`,
+    });
   const { runs: ids, ...repository } = retired;
   const runs = [];
   for (const run of ids) runs.push(await waitForRemoteRun(installation, run, polling));

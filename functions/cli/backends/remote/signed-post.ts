@@ -8,13 +8,31 @@ const timeoutMs = 35_000;
 /** Posts below `apiUrl` with a SigV4 signature. The SDK client supplies the signer, so credentials and region resolve as for every other call. */
 export function signedPost(apiUrl: string, environment: Environment): Post {
   return async (route, body) => {
-    const url = new URL(webhookAddress(`${apiUrl}/${route}`, apiUrl.includes('.execute-api.') ? environment['AWS_ENDPOINT_URL'] : undefined));
+    const url = new URL(
+      webhookAddress(
+        `${apiUrl}/${route}`,
+        apiUrl.includes('.execute-api.') ? environment['AWS_ENDPOINT_URL'] : undefined,
+      ),
+    );
     const { protocol, hostname, host, pathname: path } = url;
     const signer = await sts(environment).config.signer();
-    const request = { method: 'POST', protocol, hostname, path, headers: { host, 'content-type': 'application/json' }, body };
+    const request = {
+      method: 'POST',
+      protocol,
+      hostname,
+      path,
+      headers: { host, 'content-type': 'application/json' },
+      body,
+    };
     const { headers } = await signer.sign(request, { signingService: 'execute-api' });
     try {
-      const response = await fetch(url, { method: 'POST', headers, body, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) });
+      const response = await fetch(url, {
+        method: 'POST',
+        headers,
+        body,
+        redirect: 'manual',
+        signal: AbortSignal.timeout(timeoutMs),
+      });
       return { statusCode: response.status, body: await response.text() };
     } catch (error) {
       const { cause, name } = error as Error & { cause?: { code?: string } };

@@ -9,9 +9,13 @@ it('uses the output unchanged on AWS', () => {
 });
 
 it('rewrites the URL for a custom endpoint', () => {
-  expect(webhookAddress(output, 'http://127.0.0.1:4566/')).toBe('http://127.0.0.1:4566/_aws/execute-api/a1b2c3d4/$default/webhooks/github');
+  expect(webhookAddress(output, 'http://127.0.0.1:4566/')).toBe(
+    'http://127.0.0.1:4566/_aws/execute-api/a1b2c3d4/$default/webhooks/github',
+  );
 });
 
 it('rejects a URL that is not an HTTP API', () => {
-  expect(() => webhookAddress('https://hooks.example/webhooks/github', 'http://127.0.0.1:4566')).toThrow('is not the address of an HTTP API');
+  expect(() => webhookAddress('https://hooks.example/webhooks/github', 'http://127.0.0.1:4566')).toThrow(
+    'is not the address of an HTTP API',
+  );
 });

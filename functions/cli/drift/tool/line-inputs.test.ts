@@ -25,12 +25,18 @@ test.each([
 ])('in a folder initialised for preview, backend_config %j is refused: %s', async (config, isRefused) => {
   const folder = folderWith({
     'production.hcl': 'key = "production"\n',
-    '.terraform/terraform.tfstate': JSON.stringify({ backend: { type: 's3', config: { key: 'preview', profile: 'mine' } } }),
+    '.terraform/terraform.tfstate': JSON.stringify({
+      backend: { type: 's3', config: { key: 'preview', profile: 'mine' } },
+    }),
   });
-  const { request } = fakeToolRead({ tool: 'terraform', backend: { config, secrets: [] } }, [terraformVersion, ['terraform show', state]], {
-    folder,
-    read: 'state',
-  });
+  const { request } = fakeToolRead(
+    { tool: 'terraform', backend: { config, secrets: [] } },
+    [terraformVersion, ['terraform show', state]],
+    {
+      folder,
+      read: 'state',
+    },
+  );
   const found = await readTerraform(request);
   expect(found.unread).toEqual(isRefused ? expect.stringContaining('terraform init -reconfigure') : undefined);
   expect(JSON.stringify(found)).not.toContain('CANARY');
@@ -44,7 +50,12 @@ test('a Terragrunt unit is read without auto-init, and OpenTofu gets its variabl
     { tool: 'terragrunt', variables: { ids: '["a"]' } },
     [
       version,
-      ['terragrunt info', printed(JSON.stringify({ terraform_binary: 'tofu', working_dir: join(folder, '.terragrunt-cache/a') }, null, 2))],
+      [
+        'terragrunt info',
+        printed(
+          JSON.stringify({ terraform_binary: 'tofu', working_dir: join(folder, '.terragrunt-cache/a') }, null, 2),
+        ),
+      ],
       ['terragrunt run -- version', printed('hook\n{\n  "terraform_version": "1.11.5"\n}\n')],
       [`terragrunt run -- show -var-file=${folder}/values.tfvars.json`, state],
     ],
@@ -56,5 +67,7 @@ test('a Terragrunt unit is read without auto-init, and OpenTofu gets its variabl
 });
 
 test('a Terragrunt unit without a cache is not downloaded', async () => {
-  expect((await readTerragrunt(fakeToolRead({ tool: 'terragrunt' }, [version]).request)).unread).toContain('run `terragrunt init` in infra');
+  expect((await readTerragrunt(fakeToolRead({ tool: 'terragrunt' }, [version]).request)).unread).toContain(
+    'run `terragrunt init` in infra',
+  );
 });

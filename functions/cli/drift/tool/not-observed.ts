@@ -5,10 +5,23 @@ import { minimumVersions, versionFault } from '../../../../shared/iac/values/ver
 import type { ToolRead, ToolReadResult } from './tool-read.ts';
 
 /** Returns a single not-observed record, for the requested address or the whole line. */
-export function notObserved(request: ToolRead, of: { readonly engine: Engine; readonly read: Read }, reason: UnobservedReason, detail: string): ToolReadResult {
+export function notObserved(
+  request: ToolRead,
+  of: { readonly engine: Engine; readonly read: Read },
+  reason: UnobservedReason,
+  detail: string,
+): ToolReadResult {
   const { member, resource: address = member, context } = request;
   const place = address === member ? { node: null } : nodeOf({ member, address }, context.graph);
-  const record = driftRecord({ member, ...of, address, ...place, observedAt: context.observedAt, status: 'not-observed', unobserved: { reason, detail } });
+  const record = driftRecord({
+    member,
+    ...of,
+    address,
+    ...place,
+    observedAt: context.observedAt,
+    status: 'not-observed',
+    unobserved: { reason, detail },
+  });
   return { ...of, records: [record], notes: [], unread: detail };
 }
 

@@ -24,7 +24,9 @@ const record = driftRecord({
   status: 'drifted',
   attributes: [{ path: 'acl', after: 'CANARY' }],
 });
-const stream = [driftStart(of, [{ address: urn }]), driftLine(record), driftSettle(of, [record])].map(encodeDriftLine).join('');
+const stream = [driftStart(of, [{ address: urn }]), driftLine(record), driftSettle(of, [record])]
+  .map(encodeDriftLine)
+  .join('');
 const line = { tool: 'pulumi', root: { path: 'infra', stack: 'dev', varFiles: [] } } as const;
 
 it('reads a project with a plunge backend using plunge (R3.19)', async () => {
@@ -43,7 +45,9 @@ it.each([
   ['read-failed', failed('CANARY', 'no stream')],
 ])('reports a resource without a readable record as %s (R3.19)', async (reason, result) => {
   const { request, calls } = fakeToolRead(line, [['plunge drift', result]], { folder, read: 'refresh', resource: urn });
-  expect((await readPulumi(request)).records).toEqual([expect.objectContaining({ address: urn, status: 'not-observed', unobserved: { reason } })]);
+  expect((await readPulumi(request)).records).toEqual([
+    expect.objectContaining({ address: urn, status: 'not-observed', unobserved: { reason } }),
+  ]);
   expect(calls.map(({ line: output }) => output)).toEqual([`plunge drift --resource ${urn} --stream --stack dev`]);
 });
 

@@ -13,7 +13,8 @@ export async function readPlunge(request: ToolRead): Promise<ToolReadResult> {
   const ended = await call(driftArgs(line.root.stack ?? '', resource), {}, 'plunge');
   const fault = launchProblem('plunge', ended.end);
   if (fault !== undefined) return notObserved(request, of, 'cannot-read', fault);
-  if (ended.end !== 'output' && ended.end !== 'failed') return notObserved(request, of, 'read-failed', '`plunge drift` ended abnormally.');
+  if (ended.end !== 'output' && ended.end !== 'failed')
+    return notObserved(request, of, 'read-failed', '`plunge drift` ended abnormally.');
   try {
     const bytes = inputBytes(ended.bytes);
     if (resource !== undefined) return { ...of, records: [readPlungeResource(bytes, resource, context)], notes: [] };

@@ -8,14 +8,23 @@ import { failed, fakeToolRead, printed, recording, type ToolResponses } from './
 const version = ['pulumi version', printed('v3.259.0\n')] as const;
 const line = { tool: 'pulumi', root: { path: 'infra', stack: 'dev', varFiles: [] } } as const;
 const read = (answers: ToolResponses, resource?: string) => {
-  const { request, calls } = fakeToolRead(line, [version, ...answers], { read: 'refresh', ...(resource === undefined ? {} : { resource }) });
+  const { request, calls } = fakeToolRead(line, [version, ...answers], {
+    read: 'refresh',
+    ...(resource === undefined ? {} : { resource }),
+  });
   return { found: readPulumi(request), calls };
 };
-const down = readFileSync(join(import.meta.dirname, '../../../../test/recordings/pulumi/refresh-provider-down.ndjson'), 'utf8');
+const down = readFileSync(
+  join(import.meta.dirname, '../../../../test/recordings/pulumi/refresh-provider-down.ndjson'),
+  'utf8',
+);
 
 /** The recorded refresh, reduced to one resource, the stack and a summary. */
 function targeted(urn: string, end: 'same' | 'failed'): CommandOutcome {
-  const lines = readFileSync(join(import.meta.dirname, '../../../../test/recordings/pulumi/refresh-clean.ndjson'), 'utf8')
+  const lines = readFileSync(
+    join(import.meta.dirname, '../../../../test/recordings/pulumi/refresh-clean.ndjson'),
+    'utf8',
+  )
     .trim()
     .split('\n');
   const events = lines.map((text) => JSON.parse(text) as Record<string, { metadata?: { urn?: string } }>);
@@ -24,7 +33,10 @@ function targeted(urn: string, end: 'same' | 'failed'): CommandOutcome {
   const summary = {
     sequence: 9,
     timestamp: 1796005127,
-    summaryEvent: { resourceChanges: end === 'same' ? { same: 1 } : {}, ...(end === 'same' ? {} : { result: 'failed' }) },
+    summaryEvent: {
+      resourceChanges: end === 'same' ? { same: 1 } : {},
+      ...(end === 'same' ? {} : { result: 'failed' }),
+    },
   };
   const text = [...told, summary].map((event) => JSON.stringify(event)).join('\n');
   return end === 'same' ? printed(text) : failed('', text);
@@ -34,7 +46,14 @@ describe('reading a Pulumi stack', () => {
   it('streams a refresh of the line’s stack without a lock (R2.11, R2.12)', async () => {
     const { found, calls } = read([['pulumi refresh', recording('pulumi/refresh-drift.ndjson')]]);
     const { records } = await found;
-    expect(records.map(({ status }) => status).sort()).toEqual(['drifted', 'drifted', 'drifted', 'in-sync', 'in-sync', 'missing']);
+    expect(records.map(({ status }) => status).sort()).toEqual([
+      'drifted',
+      'drifted',
+      'drifted',
+      'in-sync',
+      'in-sync',
+      'missing',
+    ]);
     expect(JSON.stringify(records)).not.toContain('CANARY');
     expect(calls).toHaveLength(2);
     expect(calls[1]).toEqual({
@@ -45,10 +64,13 @@ describe('reading a Pulumi stack', () => {
 
   it('retries unread resources individually after a failed refresh (R3.22)', async () => {
     const whole = await read([['pulumi refresh', failed('', down)]]).found.catch((error: unknown) => error);
-    const missed = (whole as { records: { address: string; status: string }[] }).records?.filter(({ status }) => status === 'not-observed');
+    const missed = (whole as { records: { address: string; status: string }[] }).records?.filter(
+      ({ status }) => status === 'not-observed',
+    );
     const [broken, ...others] = missed.map(({ address }) => address);
     expect(others.length).toBeGreaterThan(0);
-    const one = (urn: string) => `pulumi refresh --preview-only --json --non-interactive --color never --stack dev --target ${urn}`;
+    const one = (urn: string) =>
+      `pulumi refresh --preview-only --json --non-interactive --color never --stack dev --target ${urn}`;
     const { found, calls } = read([
       ...others.map((urn): ToolResponses[number] => [one(urn), targeted(urn, 'same')]),
       [one(broken ?? ''), targeted(broken ?? '', 'failed')],
@@ -66,17 +88,27 @@ describe('reading a Pulumi stack', () => {
     expect(calls.at(-1)?.line).toMatch(/--target urn:pulumi:dev::drift-demo::demo:index:Group::grp$/);
     const none = read([['pulumi refresh', targeted(urn, 'same')]], `${urn}2`);
     expect((await none.found).records).toEqual([
-      expect.objectContaining({ status: 'not-observed', unobserved: expect.objectContaining({ reason: 'not-reached' }) }),
+      expect.objectContaining({
+        status: 'not-observed',
+        unobserved: expect.objectContaining({ reason: 'not-reached' }),
+      }),
     ]);
   });
 
   it('fails if the stack does not exist (R3.31)', async () => {
     const { found } = read([['pulumi refresh', failed("error: no stack named 'dev' found", '', 'exit 6')]]);
-    await expect(found).rejects.toMatchObject({ code: 'no-drift-read', message: expect.stringContaining('stack dev was not found') });
+    await expect(found).rejects.toMatchObject({
+      code: 'no-drift-read',
+      message: expect.stringContaining('stack dev was not found'),
+    });
   });
 
   it.each([
-    ['a wrong passphrase', 'error: getting stack configuration: get stack secrets manager: incorrect passphrase', 'PULUMI_CONFIG_PASSPHRASE'],
+    [
+      'a wrong passphrase',
+      'error: getting stack configuration: get stack secrets manager: incorrect passphrase',
+      'PULUMI_CONFIG_PASSPHRASE',
+    ],
     ['something else', 'error: CANARY-in-clear', 'run `pulumi refresh --preview-only --stack dev` in infra'],
   ])('explains %s without quoting Pulumi', async (_, stderr, says) => {
     const { records } = await read([['pulumi refresh', failed(stderr)]]).found;

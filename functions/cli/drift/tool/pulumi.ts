@@ -5,7 +5,12 @@ import { inputBytes } from '../../../../shared/drift/readers/parsing/input.ts';
 import type { DriftReading } from '../../../../shared/drift/readers/parsing/reading.ts';
 import { UnreadableError } from '../../../../shared/drift/readers/parsing/unreadable.ts';
 import { readPulumiStream } from '../../../../shared/drift/readers/pulumi-stream.ts';
-import { noSuchStackExitCode, refreshArgs, streamingEnvironment, versionArgs } from '../../../../shared/iac/pulumi/commands.ts';
+import {
+  noSuchStackExitCode,
+  refreshArgs,
+  streamingEnvironment,
+  versionArgs,
+} from '../../../../shared/iac/pulumi/commands.ts';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { ReadRefused } from '../refused-read.ts';
 import { launchProblem, notObserved, versionProblem } from './not-observed.ts';
@@ -25,47 +30,74 @@ export async function readPulumi(request: ToolRead): Promise<ToolReadResult> {
   if (isOnPlunge(request.folder)) return readPlunge(request);
   const { line, resource } = request;
   const version = await request.call(versionArgs);
-  const fault = launchProblem('pulumi', version.end) ?? versionProblem(line, version.end === 'output' ? version.bytes.toString('utf8').trim() : undefined);
+  const fault =
+    launchProblem('pulumi', version.end) ??
+    versionProblem(line, version.end === 'output' ? version.bytes.toString('utf8').trim() : undefined);
   if (fault !== undefined) return notObserved(request, of, 'cannot-read', fault);
   const first = await refresh(request, resource);
   if ('failed' in first) return notObserved(request, of, 'read-failed', first.failed);
   const records = new Map(first.records.map((record) => [record.address, record]));
-  const missed = resource === undefined ? first.records.filter(({ status }) => status === 'not-observed').slice(0, maxIndividualRetries) : [];
+  const missed =
+    resource === undefined
+      ? first.records.filter(({ status }) => status === 'not-observed').slice(0, maxIndividualRetries)
+      : [];
   for (const { address } of missed) {
     const retried = await refresh(request, address);
-    const found = 'failed' in retried ? undefined : retried.records.find((record) => record.address === address && record.status !== 'not-observed');
+    const found =
+      'failed' in retried
+        ? undefined
+        : retried.records.find((record) => record.address === address && record.status !== 'not-observed');
     if (found) records.set(address, found);
   }
   const selected = [...records.values()].filter(({ address }) => resource === undefined || address === resource);
-  if (resource !== undefined && selected.length === 0) return notObserved(request, of, 'not-reached', 'The refresh did not report this resource.');
-  const notes = allObserved([...records.values()]) ? first.notes.filter((note) => !note.startsWith('The refresh failed')) : first.notes;
+  if (resource !== undefined && selected.length === 0)
+    return notObserved(request, of, 'not-reached', 'The refresh did not report this resource.');
+  const notes = allObserved([...records.values()])
+    ? first.notes.filter((note) => !note.startsWith('The refresh failed'))
+    : first.notes;
   return { ...of, records: selected, notes };
 }
 
-const allObserved = (records: readonly DriftRecord[]): boolean => records.every(({ status }) => status !== 'not-observed');
+const allObserved = (records: readonly DriftRecord[]): boolean =>
+  records.every(({ status }) => status !== 'not-observed');
 
-async function refresh({ call, line: { root }, context }: ToolRead, target: string | undefined): Promise<DriftReading | { readonly failed: string }> {
+async function refresh(
+  { call, line: { root }, context }: ToolRead,
+  target: string | undefined,
+): Promise<DriftReading | { readonly failed: string }> {
   const stack = root.stack ?? '';
   const ended = await call(refreshArgs(stack, target), streamingEnvironment);
   if (ended.end !== 'output' && ended.end !== 'failed')
-    return { failed: `\`pulumi refresh\` ${ended.end === 'timed-out' ? 'timed out' : 'exceeded the output size limit'}.` };
+    return {
+      failed: `\`pulumi refresh\` ${ended.end === 'timed-out' ? 'timed out' : 'exceeded the output size limit'}.`,
+    };
   if (ended.end === 'failed' && ended.exit === `exit ${noSuchStackExitCode}`)
     throw new ReadRefused('no-drift-read', `Pulumi stack ${stack} was not found in ${root.path}.`);
   try {
     return readPulumiStream(inputBytes(ended.bytes), context);
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
-    return { failed: ended.end === 'failed' ? explainFailure(ended, root) : `Cannot parse the output of \`pulumi refresh\`: ${error.says}.` };
+    return {
+      failed:
+        ended.end === 'failed'
+          ? explainFailure(ended, root)
+          : `Cannot parse the output of \`pulumi refresh\`: ${error.says}.`,
+    };
   }
 }
 
 /** Never quotes Pulumi's output, which may contain secret values. */
-function explainFailure({ stderr }: Extract<CommandOutcome, { readonly end: 'failed' }>, { path, stack = '' }: ToolRead['line']['root']): string {
+function explainFailure(
+  { stderr }: Extract<CommandOutcome, { readonly end: 'failed' }>,
+  { path, stack = '' }: ToolRead['line']['root'],
+): string {
   const see = `run \`pulumi refresh --preview-only --stack ${stack}\` in ${path} to see why`;
-  if (/\bpassphrase\b/.test(stderr)) return 'Pulumi could not decrypt the stack’s secrets: set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE.';
+  if (/\bpassphrase\b/.test(stderr))
+    return 'Pulumi could not decrypt the stack’s secrets: set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE.';
   if (/\b(?:pulumi install|npm install|install dependencies)\b/.test(stderr))
     return `The project's packages are not installed: run \`pulumi install\` in ${path}.`;
-  if (/\b(?:pulumi login|PULUMI_ACCESS_TOKEN)\b/.test(stderr)) return 'Pulumi is not signed in to the stack’s backend: run `pulumi login`.';
+  if (/\b(?:pulumi login|PULUMI_ACCESS_TOKEN)\b/.test(stderr))
+    return 'Pulumi is not signed in to the stack’s backend: run `pulumi login`.';
   return `\`pulumi refresh\` failed before it had read anything: ${see}.`;
 }
 

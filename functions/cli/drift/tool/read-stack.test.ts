@@ -39,7 +39,12 @@ afterAll(() => clone.remove());
 beforeEach(() => terraform({}));
 
 /** Installs a fake `terraform` that replays recordings and logs its arguments and environment. */
-function terraform({ plan: planExit = 0, show = 'terraform-drift/plan-drift.json', state = 'terraform-drift/state-before.json', version = '1.11.4' }): void {
+function terraform({
+  plan: planExit = 0,
+  show = 'terraform-drift/plan-drift.json',
+  state = 'terraform-drift/state-before.json',
+  version = '1.11.4',
+}): void {
   const program = `#!/bin/sh
 echo "$PWD $*" >> '${bin}/calls'
 env > '${bin}/environment'
@@ -89,7 +94,8 @@ async function drift(...argv: string[]) {
   return { exit: result.exit, problem: result.problem?.code, printed, stderr: output.err };
 }
 
-const documentOf = (result: Awaited<ReturnType<typeof drift>>) => parseDriftDocument(result.printed) as ReadDocument & { readonly stack?: unknown };
+const documentOf = (result: Awaited<ReturnType<typeof drift>>) =>
+  parseDriftDocument(result.printed) as ReadDocument & { readonly stack?: unknown };
 const calls = () =>
   readFileSync(join(bin, 'calls'), 'utf8')
     .trim()
@@ -120,7 +126,10 @@ describe('drift of a stack line', () => {
           .map((line) => line.split(' ')[0]),
       ),
     ).toEqual(new Set([join(clone.folder, 'infra')]));
-    expect(JSON.parse(readFileSync(join(bin, 'values'), 'utf8'))).toEqual({ password: 'CANARY-hunter2-of-this-machine', name: 'production' });
+    expect(JSON.parse(readFileSync(join(bin, 'values'), 'utf8'))).toEqual({
+      password: 'CANARY-hunter2-of-this-machine',
+      name: 'production',
+    });
     const seen = readFileSync(join(bin, 'environment'), 'utf8');
     expect(seen).toContain('AWS_PROFILE=mine');
     expect(seen).not.toMatch(/^(?:LOCKKEEPER_OWN|TF_WORKSPACE)=/m);
@@ -132,11 +141,16 @@ describe('drift of a stack line', () => {
   it('reads the state by default, which never fails a build', async () => {
     const result = await drift('--member', 'network', '--fail-on-drift');
     expect(result.exit).toBe(0);
-    expect(new Set(documentOf(result).records.map(({ status, read }) => `${status} ${read}`))).toEqual(new Set(['recorded state']));
+    expect(new Set(documentOf(result).records.map(({ status, read }) => `${status} ${read}`))).toEqual(
+      new Set(['recorded state']),
+    );
   });
 
   it('exits with 1 and DRIFT_FOUND under --fail-on-drift', async () => {
-    expect(await drift('--member', 'network', '--read', 'plan', '--fail-on-drift')).toMatchObject({ exit: 1, problem: 'DRIFT_FOUND' });
+    expect(await drift('--member', 'network', '--read', 'plan', '--fail-on-drift')).toMatchObject({
+      exit: 1,
+      problem: 'DRIFT_FOUND',
+    });
   });
 
   it('names the fallback in the start line of --stream (R3.23, R3.25)', async () => {
@@ -144,21 +158,36 @@ describe('drift of a stack line', () => {
     expect(foldDriftLines(decodeDriftLines(whole), '2027-01-01T00:00:00Z').doubts).toEqual([]);
     terraform({ plan: 1 });
     const fallen = await drift('--member', 'network', '--read', 'plan', '--stream');
-    expect(JSON.parse(fallen.printed.split('\n')[0] ?? '')).toMatchObject({ type: 'drift-start', engine: 'terraform', read: 'state', fellBackFrom: 'plan' });
+    expect(JSON.parse(fallen.printed.split('\n')[0] ?? '')).toMatchObject({
+      type: 'drift-start',
+      engine: 'terraform',
+      read: 'state',
+      fellBackFrom: 'plan',
+    });
     expect(fallen).toMatchObject({ exit: 0, stderr: expect.stringContaining('Showing the recorded state instead') });
   });
 
   it('filters by --resource, and reports an unmatched address as not observed', async () => {
     const of = async (address: string) =>
-      documentOf(await drift('--member', 'network', '--read', 'plan', '--resource', address)).records.map((one) => `${one.status} ${one.address}`);
-    expect(await of('restapi_object.member')).toEqual(['in-sync restapi_object.member["api.v2"]', 'drifted restapi_object.member["web"]']);
+      documentOf(await drift('--member', 'network', '--read', 'plan', '--resource', address)).records.map(
+        (one) => `${one.status} ${one.address}`,
+      );
+    expect(await of('restapi_object.member')).toEqual([
+      'in-sync restapi_object.member["api.v2"]',
+      'drifted restapi_object.member["web"]',
+    ]);
     expect(await of('restapi_object.member["web"]')).toEqual(['drifted restapi_object.member["web"]']);
     expect(await of('restapi_object.nowhere')).toEqual(['not-observed restapi_object.nowhere']);
   });
 
   it('shows only the values listed by --show or the policy', async () => {
-    expect((await drift('--member', 'network', '--read', 'plan', '--show', 'restapi_object#api_data.name')).printed).toContain('edited-by-hand');
-    clone.write({ 'lockkeeper.yaml': "version: 1\nenvironments:\n  production: { drift: { show: ['restapi_object#api_data.name'] } }\n" });
+    expect(
+      (await drift('--member', 'network', '--read', 'plan', '--show', 'restapi_object#api_data.name')).printed,
+    ).toContain('edited-by-hand');
+    clone.write({
+      'lockkeeper.yaml':
+        "version: 1\nenvironments:\n  production: { drift: { show: ['restapi_object#api_data.name'] } }\n",
+    });
     expect((await drift('--member', 'network', '--read', 'plan')).printed).toContain('edited-by-hand');
     clone.write({ 'lockkeeper.yaml': 'version: 1\n' });
     expect((await drift('--member', 'network', '--read', 'plan')).printed).not.toContain('edited-by-hand');
@@ -167,8 +196,14 @@ describe('drift of a stack line', () => {
   it('exits with 1 if nothing was observed', async () => {
     terraform({ version: '1.4.0' });
     const result = await drift('--member', 'network', '--read', 'plan');
-    expect(result).toMatchObject({ exit: 1, problem: 'DRIFT_NOT_READ', stderr: expect.stringContaining('1.5.0 or newer') });
-    expect(documentOf(result).records).toEqual([expect.objectContaining({ address: 'network', status: 'not-observed', node: null })]);
+    expect(result).toMatchObject({
+      exit: 1,
+      problem: 'DRIFT_NOT_READ',
+      stderr: expect.stringContaining('1.5.0 or newer'),
+    });
+    expect(documentOf(result).records).toEqual([
+      expect.objectContaining({ address: 'network', status: 'not-observed', node: null }),
+    ]);
   });
 
   it.each([

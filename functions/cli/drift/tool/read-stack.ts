@@ -33,7 +33,8 @@ const timeoutMs = 60 * 60_000;
  */
 export async function readStack(input: DriftInput, context: Context): Promise<DriftOutcome> {
   const { member = '', resource, components } = input;
-  if (components) throw new ReadRefused('read-unsupported', '--components is not supported for stacks. Remove the flag.');
+  if (components)
+    throw new ReadRefused('read-unsupported', '--components is not supported for stacks. Remove the flag.');
   const { line, environment, root } = await findStackLine(input, context);
   const read = selectRead(line, input.read);
   const folder = resolveFolder(root, line);
@@ -65,7 +66,10 @@ function selectRead({ tool }: StackLine, request: Read | undefined): Read {
   const reads: readonly Read[] = tool === 'pulumi' ? ['refresh'] : ['state', 'plan'];
   const read = request ?? reads[0];
   if (read !== undefined && reads.includes(read)) return read;
-  throw new ReadRefused('read-unsupported', `--read ${request} is not supported for ${tool}. Use ${listed(reads, 'or')}.`);
+  throw new ReadRefused(
+    'read-unsupported',
+    `--read ${request} is not supported for ${tool}. Use ${listed(reads, 'or')}.`,
+  );
 }
 
 /** @throws LockkeeperError PARAM_INVALID unless the path is a folder inside the repository. */
@@ -83,11 +87,25 @@ function resolveFolder(root: string, { root: { path } }: StackLine): string {
 }
 
 /** The tool inherits the user's environment, except LOCKKEEPER_* and the variables that select a workspace or stack. */
-function createToolRunner(folder: string, { tool }: StackLine, { environment, signal }: Context): Pick<ToolRead, 'call' | 'environment'> {
-  const own = Object.entries(environment).filter((one): one is [string, string] => one[1] !== undefined && !one[0].startsWith('LOCKKEEPER_'));
+function createToolRunner(
+  folder: string,
+  { tool }: StackLine,
+  { environment, signal }: Context,
+): Pick<ToolRead, 'call' | 'environment'> {
+  const own = Object.entries(environment).filter(
+    (one): one is [string, string] => one[1] !== undefined && !one[0].startsWith('LOCKKEEPER_'),
+  );
   const inherited = Object.fromEntries(own.filter(([name]) => name !== 'TF_WORKSPACE' && name !== 'PULUMI_STACK'));
   const call: RunTool = (args, variables = {}, program = tool) =>
-    runCommand({ program, args, folder, environment: { ...inherited, ...variables }, timeoutMs, mostBytes: maxInputBytes, signal });
+    runCommand({
+      program,
+      args,
+      folder,
+      environment: { ...inherited, ...variables },
+      timeoutMs,
+      mostBytes: maxInputBytes,
+      signal,
+    });
   return { call, environment: inherited };
 }
 
@@ -106,11 +124,20 @@ function toOutcome(
   const { observedAt, key } = context;
   if (key === undefined && hasPathOnlyDrift(records)) by.note(fingerprintHint);
   const request =
-    resource === undefined || unread !== undefined ? records : filterRecords(records, { read, resource }, { member, engine, observedAt }, context.graph);
+    resource === undefined || unread !== undefined
+      ? records
+      : filterRecords(records, { read, resource }, { member, engine, observedAt }, context.graph);
   const about = { environment: by.environment, stack: describeStack(line), ...(notes.length === 0 ? {} : { notes }) };
   const document = readDocument({ member, lockkeeper: by.version }, request, about);
-  const problem = unread === undefined ? {} : { unread: { code: 'DRIFT_NOT_READ', message: unread, details: { reason: 'command-failed' } } as const };
+  const problem =
+    unread === undefined
+      ? {}
+      : { unread: { code: 'DRIFT_NOT_READ', message: unread, details: { reason: 'command-failed' } } as const };
   return { document, read, engine, ...problem };
 }
 
-const describeStack = ({ tool, root: { path, stack } }: StackLine) => ({ tool, path, ...(stack === undefined ? {} : { stack }) });
+const describeStack = ({ tool, root: { path, stack } }: StackLine) => ({
+  tool,
+  path,
+  ...(stack === undefined ? {} : { stack }),
+});

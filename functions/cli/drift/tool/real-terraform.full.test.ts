@@ -10,10 +10,18 @@ import { runCommand } from '../../../../shared/platform/secrets/run-command.ts';
 import { readTerraform } from './terraform.ts';
 import { fakeToolRead } from './tool-read.fixture.ts';
 
-const environment = { PATH: process.env['PATH'] ?? '', HOME: tmpdir(), CHECKPOINT_DISABLE: '1', TF_CLI_CONFIG_FILE: '/dev/null' };
+const environment = {
+  PATH: process.env['PATH'] ?? '',
+  HOME: tmpdir(),
+  CHECKPOINT_DISABLE: '1',
+  TF_CLI_CONFIG_FILE: '/dev/null',
+};
 const installedTools = (['terraform', 'tofu'] as const).flatMap((tool) => {
   try {
-    const output = execFileSync(tool, ['version', '-json'], { env: environment, stdio: ['ignore', 'pipe', 'ignore'] }).toString();
+    const output = execFileSync(tool, ['version', '-json'], {
+      env: environment,
+      stdio: ['ignore', 'pipe', 'ignore'],
+    }).toString();
     const { terraform_version: version } = JSON.parse(output) as { terraform_version: string };
     return versionFault(tool, version, undefined) === undefined ? [{ tool, version }] : [];
   } catch {
@@ -51,7 +59,8 @@ module "inner" { source = "./inner" }
     for (const one of [folder, scratch]) rmSync(one, { recursive: true });
   });
 
-  const flags = (...args: string[]) => execFileSync(tool, args, { cwd: folder, env: environment, stdio: ['ignore', 'pipe', 'pipe'] }).toString();
+  const flags = (...args: string[]) =>
+    execFileSync(tool, args, { cwd: folder, env: environment, stdio: ['ignore', 'pipe', 'pipe'] }).toString();
   const reading = (more: Partial<StackLine> = {}, read: 'plan' | 'state' = 'plan') =>
     readTerraform(
       fakeToolRead({ tool, ...more }, [], {
@@ -60,7 +69,14 @@ module "inner" { source = "./inner" }
         scratch,
         environment,
         call: (args, variables = {}) =>
-          runCommand({ program: tool, args, folder, environment: { ...environment, ...variables }, timeoutMs: 120_000, mostBytes: 10_000_000 }),
+          runCommand({
+            program: tool,
+            args,
+            folder,
+            environment: { ...environment, ...variables },
+            timeoutMs: 120_000,
+            mostBytes: 10_000_000,
+          }),
       }).request,
     );
 
@@ -115,22 +131,29 @@ module "inner" { source = "./inner" }
     writeFileSync(further, 'variable "nobody_sets_it" { description = "CANARY" }\n');
     const { records, read, notes } = await reading();
     rmSync(further);
-    expect({ read, fellBackFrom: new Set(records.map(({ fellBackFrom }) => fellBackFrom)) }).toEqual({ read: 'state', fellBackFrom: new Set(['plan']) });
+    expect({ read, fellBackFrom: new Set(records.map(({ fellBackFrom }) => fellBackFrom)) }).toEqual({
+      read: 'state',
+      fellBackFrom: new Set(['plan']),
+    });
     expect(JSON.stringify([records, notes])).not.toContain('CANARY');
   });
 
   it('fails for a missing workspace without creating it (R3.31)', async () => {
     const before = contents();
-    await expect(reading({ root: { path: 'infra', stack: 'blue', varFiles: [] } })).rejects.toMatchObject({ code: 'no-drift-read' });
+    await expect(reading({ root: { path: 'infra', stack: 'blue', varFiles: [] } })).rejects.toMatchObject({
+      code: 'no-drift-read',
+    });
     expect(contents()).toEqual(before);
   });
 
   it('uses the default workspace, whichever is selected', async () => {
     flags('workspace', 'new', 'green');
     expect(new Set((await reading()).records.map(({ status }) => status))).toEqual(new Set(['in-sync']));
-    expect(new Set((await reading({ root: { path: 'infra', stack: 'green', varFiles: [] } })).records.map(({ status }) => status))).toEqual(
-      new Set(['pending']),
-    );
+    expect(
+      new Set(
+        (await reading({ root: { path: 'infra', stack: 'green', varFiles: [] } })).records.map(({ status }) => status),
+      ),
+    ).toEqual(new Set(['pending']));
     expect(flags('workspace', 'show').trim()).toBe('green');
   });
 });

@@ -21,11 +21,16 @@ export interface FoundStack {
 }
 
 /** Whether `--member` names a stack line in the local plan file. @throws LockkeeperError if the plan file is invalid. */
-export function isStackLine({ member, stack, plan }: Pick<DriftInput, 'member' | 'stack' | 'plan'>, { cwd }: Pick<Context, 'cwd'>): boolean {
+export function isStackLine(
+  { member, stack, plan }: Pick<DriftInput, 'member' | 'stack' | 'plan'>,
+  { cwd }: Pick<Context, 'cwd'>,
+): boolean {
   if (member === undefined || member === defaultPlanName || stack !== undefined) return false;
   // Without a default plan file, the member can only be another plan.
   if (plan === defaultPlanPath && !isFile(cwd, plan)) return false;
-  return readPlanFile(cwd, plan).plan.lines.some(({ id, adapter, op }) => id === member && registry.find(adapter, op)?.stack !== undefined);
+  return readPlanFile(cwd, plan).plan.lines.some(
+    ({ id, adapter, op }) => id === member && registry.find(adapter, op)?.stack !== undefined,
+  );
 }
 
 /** @throws ReadRefused if the line is not active in the environment. */
@@ -36,13 +41,15 @@ export async function findStackLine(input: DriftInput, { cwd, environment, redac
   const release = await resolveRelease(selector, environment, cwd);
   const active = activeLines(file, releaseContext(release)).find(({ id }) => id === member);
   const stack = active && registry.find(active.adapter, active.op)?.stack;
-  if (!active || !stack) throw new ReadRefused('no-drift-read', `The plan has no line ${quoted(member)} in ${release.environment}.`);
+  if (!active || !stack)
+    throw new ReadRefused('no-drift-read', `The plan has no line ${quoted(member)} in ${release.environment}.`);
   const secret = (reference: string): string | undefined => environmentSecret(reference, environment);
   for (const reference of active.secrets) redactor.register(secret(reference) ?? '', reference);
   return { line: stack.of(resolveLocalParams(active, secret)), environment: release.environment, root: release.folder };
 }
 
-const environmentsOf = ({ plan }: PlanFile, member: string): readonly string[] => plan.lines.find(({ id }) => id === member)?.environments ?? plan.environments;
+const environmentsOf = ({ plan }: PlanFile, member: string): readonly string[] =>
+  plan.lines.find(({ id }) => id === member)?.environments ?? plan.environments;
 
 /** Other lines' outputs are unknown here, so those variables stay unset and the stack's own defaults apply. */
 const resolveLocalParams = ({ params }: ActiveLine, secret: (reference: string) => string | undefined) =>

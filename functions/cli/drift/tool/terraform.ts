@@ -42,9 +42,21 @@ export async function readTerraform(request: ToolRead): Promise<ToolReadResult> 
   const differing = otherBackendSettings(request);
   if (differing.length > 0) {
     const remedy = `run \`${programOf(request)} init -reconfigure\` in ${request.line.root.path} with the line's backend_config`;
-    return notObserved(request, of, 'read-failed', `This root is initialised for another state (different ${differing.join(', ')}): ${remedy}.`);
+    return notObserved(
+      request,
+      of,
+      'read-failed',
+      `This root is initialised for another state (different ${differing.join(', ')}): ${remedy}.`,
+    );
   }
-  return readRoot({ ...request, call: (args, variables) => request.call(withEarlyVariables(args, varFilesOf(request), tool, used ?? ''), variables) }, of);
+  return readRoot(
+    {
+      ...request,
+      call: (args, variables) =>
+        request.call(withEarlyVariables(args, varFilesOf(request), tool, used ?? ''), variables),
+    },
+    of,
+  );
 }
 
 /** The program to name in messages. */
@@ -55,7 +67,9 @@ async function readRoot(request: ToolRead, of: Pick<ToolReadResult, 'engine' | '
   if (variables === undefined) return notObserved(request, of, 'read-failed', initHint(request));
   if (of.read === 'state') {
     const state = await readFromState(request, variables);
-    return 'failed' in state ? notObserved(request, of, 'read-failed', explainFailure(request, state.failed, 'show')) : found(of, state);
+    return 'failed' in state
+      ? notObserved(request, of, 'read-failed', explainFailure(request, state.failed, 'show'))
+      : found(of, state);
   }
   const plan = await readFromPlan(request, variables);
   if (!('failed' in plan)) return found(of, plan);
@@ -63,7 +77,10 @@ async function readRoot(request: ToolRead, of: Pick<ToolReadResult, 'engine' | '
   const state = await readFromState(request, variables);
   if ('failed' in state || state.records.length === 0) return notObserved(request, of, 'read-failed', why);
   return {
-    ...found({ ...of, read: 'state' }, { ...state, records: state.records.map((record) => driftRecord({ ...record, fellBackFrom: 'plan' })) }),
+    ...found(
+      { ...of, read: 'state' },
+      { ...state, records: state.records.map((record) => driftRecord({ ...record, fellBackFrom: 'plan' })) },
+    ),
     notes: [`${why} Showing the recorded state instead, which may differ from the live state.`, ...state.notes],
   };
 }
@@ -75,7 +92,11 @@ interface ParsedRecords {
 
 type ReadAttempt = ParsedRecords | { readonly failed: CommandOutcome | UnreadableError };
 
-const found = (of: Pick<ToolReadResult, 'engine' | 'read'>, { records, notes }: ParsedRecords): ToolReadResult => ({ ...of, records, notes });
+const found = (of: Pick<ToolReadResult, 'engine' | 'read'>, { records, notes }: ParsedRecords): ToolReadResult => ({
+  ...of,
+  records,
+  notes,
+});
 
 async function readFromPlan(request: ToolRead, variables: Record<string, string>): Promise<ReadAttempt> {
   const { call, context, line, scratch, member } = request;
@@ -91,7 +112,10 @@ async function readFromPlan(request: ToolRead, variables: Record<string, string>
   });
 }
 
-async function readFromState({ call, context, line }: ToolRead, variables: Record<string, string>): Promise<ReadAttempt> {
+async function readFromState(
+  { call, context, line }: ToolRead,
+  variables: Record<string, string>,
+): Promise<ReadAttempt> {
   const shown = await call(showArgs(), variables);
   if (shown.end !== 'output') return { failed: shown };
   return parsed(() => readTerraformState(parseJson(inputBytes(shown.bytes)), context, engineOf(line)));
@@ -115,22 +139,33 @@ function explainFailure(request: ToolRead, failed: CommandOutcome | UnreadableEr
   if (failed instanceof UnreadableError) return `Cannot parse the output of \`${tool} show -json\`: ${failed.says}.`;
   if (failed.end === 'timed-out') return `\`${tool} ${command}\` timed out.`;
   if (failed.end === 'too-large') return `\`${tool} ${command}\` exceeded the output size limit.`;
-  const why = failed.end === 'failed' ? summarizeFailure(`${failed.bytes.toString('utf8')}\n${failed.stderr}`) : undefined;
+  const why =
+    failed.end === 'failed' ? summarizeFailure(`${failed.bytes.toString('utf8')}\n${failed.stderr}`) : undefined;
   if (why?.needsInit) return initHint(request);
   const at = why?.address === undefined ? '' : ` at ${why.address}`;
   const position = why?.position === undefined ? '' : ` (${why.position})`;
   return `\`${tool} ${command}\` failed${at}${position}: run \`${tool} ${command === 'plan' ? 'plan -lock=false' : 'show'}\` in ${root.path} to see why.`;
 }
 
-const initHint = (request: ToolRead): string => `This root is not initialised: run \`${programOf(request)} init\` in ${request.line.root.path}.`;
+const initHint = (request: ToolRead): string =>
+  `This root is not initialised: run \`${programOf(request)} init\` in ${request.line.root.path}.`;
 
 /**
  * Returns the variables that select the workspace, or undefined if workspaces cannot be listed. Checks that it exists first, because the tool
  * would create it. A line without a workspace uses `default`, whichever is selected in the folder.
  */
-async function workspaceVariables({ call, folder, environment, line: { root, tool } }: ToolRead): Promise<Record<string, string> | undefined> {
+async function workspaceVariables({
+  call,
+  folder,
+  environment,
+  line: { root, tool },
+}: ToolRead): Promise<Record<string, string> | undefined> {
   const variables = terraformEnvironment(root);
-  if (root.stack === undefined) return { ...variables, ...(isOtherWorkspaceSelected(folder, environment['TF_DATA_DIR']) ? { TF_WORKSPACE: 'default' } : {}) };
+  if (root.stack === undefined)
+    return {
+      ...variables,
+      ...(isOtherWorkspaceSelected(folder, environment['TF_DATA_DIR']) ? { TF_WORKSPACE: 'default' } : {}),
+    };
   const listed = await call(workspaceListArgs, terraformEnvironment({}));
   if (listed.end !== 'output') return undefined;
   if (workspacesIn(listed.bytes.toString('utf8')).includes(root.stack)) return variables;

@@ -1,6 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { engineOutput, terragruntArgs, terragruntEnvironment, terragruntVersionIn, unitIn } from '../../../../shared/iac/terraform/terragrunt.ts';
+import {
+  engineOutput,
+  terragruntArgs,
+  terragruntEnvironment,
+  terragruntVersionIn,
+  unitIn,
+} from '../../../../shared/iac/terraform/terragrunt.ts';
 import { writeValues } from './line-inputs.ts';
 import { launchProblem, notObserved, versionProblem } from './not-observed.ts';
 import { readTerraform } from './terraform.ts';
@@ -12,21 +18,37 @@ export async function readTerragrunt(request: ToolRead): Promise<ToolReadResult>
   const of = { engine: 'terraform', read: request.read } as const;
   const printed = await request.call(['--version']);
   const version = printed.end === 'output' ? terragruntVersionIn(printed.bytes.toString('utf8')) : undefined;
-  const fault = launchProblem('terragrunt', printed.end) ?? (version === undefined && pinned === undefined ? undefined : versionProblem(request.line, version));
+  const fault =
+    launchProblem('terragrunt', printed.end) ??
+    (version === undefined && pinned === undefined ? undefined : versionProblem(request.line, version));
   if (fault !== undefined) return notObserved(request, of, 'cannot-read', fault);
 
   const environment = { ...terragruntEnvironment, TG_NO_AUTO_INIT: 'true' };
-  const hasCache = [request.environment['TG_DOWNLOAD_DIR'] ?? '.terragrunt-cache', '.terraform'].some((name) => existsSync(resolve(request.folder, name)));
+  const hasCache = [request.environment['TG_DOWNLOAD_DIR'] ?? '.terragrunt-cache', '.terraform'].some((name) =>
+    existsSync(resolve(request.folder, name)),
+  );
   const info = hasCache ? await request.call(['info', 'print'], environment) : undefined;
   const unit = info?.end === 'output' ? unitIn(info.bytes.toString('utf8')) : undefined;
-  if (unit === undefined) return notObserved(request, of, 'read-failed', `This unit is not initialised: run \`terragrunt init\` in ${line.root.path}.`);
+  if (unit === undefined)
+    return notObserved(
+      request,
+      of,
+      'read-failed',
+      `This unit is not initialised: run \`terragrunt init\` in ${line.root.path}.`,
+    );
 
   const call: RunTool = async (args, variables) => {
     const end = await request.call(terragruntArgs(args), { ...variables, ...environment });
     return end.end === 'output' ? { ...end, bytes: engineOutput(args, end.bytes) } : end;
   };
   const root = { ...line.root, varFiles: line.root.varFiles.map((file) => join(request.folder, file)) };
-  const inEngine = { ...request, call, folder: unit.folder, unitFolder: request.folder, line: { ...line, root, tool: unit.engine } };
+  const inEngine = {
+    ...request,
+    call,
+    folder: unit.folder,
+    unitFolder: request.folder,
+    line: { ...line, root, tool: unit.engine },
+  };
   writeValues(inEngine);
   return readTerraform(inEngine);
 }

@@ -5,15 +5,27 @@ import type { CommandOutcome } from '../../../../shared/platform/secrets/run-com
 import { graphOf, type ToolRead } from './tool-read.ts';
 
 const recordings = join(import.meta.dirname, '../../../../test/recordings');
-export const recording = (name: string): CommandOutcome => ({ end: 'output', bytes: readFileSync(join(recordings, name)) });
+export const recording = (name: string): CommandOutcome => ({
+  end: 'output',
+  bytes: readFileSync(join(recordings, name)),
+});
 export const printed = (text: string): CommandOutcome => ({ end: 'output', bytes: Buffer.from(text) });
-export const failed = (stderr: string, text = '', exit = 'exit 1'): CommandOutcome => ({ end: 'failed', exit, bytes: Buffer.from(text), stderr });
+export const failed = (stderr: string, text = '', exit = 'exit 1'): CommandOutcome => ({
+  end: 'failed',
+  exit,
+  bytes: Buffer.from(text),
+  stderr,
+});
 
 /** Fake tool responses, matched by command prefix. An unmatched call fails the test. */
 export type ToolResponses = readonly (readonly [words: string, answer: CommandOutcome])[];
 
 /** Returns a read that uses a fake tool, and the calls made to it. */
-export function fakeToolRead(line: Pick<StackLine, 'tool'> & Partial<StackLine>, responses: ToolResponses, more: Partial<ToolRead> = {}) {
+export function fakeToolRead(
+  line: Pick<StackLine, 'tool'> & Partial<StackLine>,
+  responses: ToolResponses,
+  more: Partial<ToolRead> = {},
+) {
   const calls: { readonly line: string; readonly variables: Readonly<Record<string, string>> }[] = [];
   const request: ToolRead = {
     member: 'network',

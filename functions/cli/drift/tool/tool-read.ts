@@ -5,7 +5,11 @@ import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 
 /** Runs the line's tool, or `program`, in the stack's folder. `variables` are added to the user's environment. */
-export type RunTool = (args: readonly string[], variables?: Readonly<Record<string, string>>, program?: string) => Promise<CommandOutcome>;
+export type RunTool = (
+  args: readonly string[],
+  variables?: Readonly<Record<string, string>>,
+  program?: string,
+) => Promise<CommandOutcome>;
 
 /** A request to read a stack in the user's working tree. */
 export interface ToolRead {

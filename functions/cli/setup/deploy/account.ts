@@ -37,7 +37,12 @@ export interface Account {
   secrets(prefix: string): SecretStore;
   /** Also true while the secret is scheduled for deletion. */
   secretExists(name: string): Promise<boolean>;
-  startDeployment(action: 'create' | 'update', stack: string, templateUrl: string, parameters: Readonly<Record<string, string>>): Promise<void>;
+  startDeployment(
+    action: 'create' | 'update',
+    stack: string,
+    templateUrl: string,
+    parameters: Readonly<Record<string, string>>,
+  ): Promise<void>;
   /** @param parameters the names of the stack's parameters, which keep their values. */
   planDriftRepair(stack: string, parameters: readonly string[]): Promise<DriftRepair>;
   deleteStack(stack: string): Promise<void>;
@@ -53,7 +58,9 @@ export async function openAccount(context: Context, settings: AwsClientSettings)
   // STS alone would fall back to a default region.
   const formation = new CloudFormationClient(settings);
   const region = await formation.config.region();
-  const { Account: id = '', Arn: caller = '' } = await sts.send(new GetCallerIdentityCommand({})).finally(() => sts.destroy());
+  const { Account: id = '', Arn: caller = '' } = await sts
+    .send(new GetCallerIdentityCommand({}))
+    .finally(() => sts.destroy());
   const endpoint = environment['AWS_ENDPOINT_URL_S3'] || environment['AWS_ENDPOINT_URL'];
   const s3 = new S3Client({ ...settings, forcePathStyle: Boolean(endpoint) });
   const secrets = new SecretsManagerClient(settings);
@@ -76,10 +83,21 @@ export async function openAccount(context: Context, settings: AwsClientSettings)
         (error: unknown) => (exceptionName(error) === 'ResourceNotFoundException' ? false : Promise.reject(error)),
       ),
     async startDeployment(action, StackName, TemplateURL, parameters) {
-      const Parameters = Object.entries(parameters).map(([ParameterKey, ParameterValue]) => ({ ParameterKey, ParameterValue }));
+      const Parameters = Object.entries(parameters).map(([ParameterKey, ParameterValue]) => ({
+        ParameterKey,
+        ParameterValue,
+      }));
       // The token lets CloudFormation recognize the SDK's retry after a lost response.
-      const request = { StackName, TemplateURL, Parameters, Capabilities: ['CAPABILITY_IAM' as const], ClientRequestToken: `setup-${crypto.randomUUID()}` };
-      await (action === 'create' ? formation.send(new CreateStackCommand(request)) : formation.send(new UpdateStackCommand(request)));
+      const request = {
+        StackName,
+        TemplateURL,
+        Parameters,
+        Capabilities: ['CAPABILITY_IAM' as const],
+        ClientRequestToken: `setup-${crypto.randomUUID()}`,
+      };
+      await (action === 'create'
+        ? formation.send(new CreateStackCommand(request))
+        : formation.send(new UpdateStackCommand(request)));
     },
     planDriftRepair: (stack, parameters) => planDriftRepair(formation, context, stack, parameters),
     deleteStack: async (StackName) => void (await formation.send(new DeleteStackCommand({ StackName }))),

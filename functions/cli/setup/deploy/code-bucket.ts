@@ -1,4 +1,11 @@
-import { type BucketLocationConstraint, CreateBucketCommand, HeadBucketCommand, HeadObjectCommand, PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
+import {
+  type BucketLocationConstraint,
+  CreateBucketCommand,
+  HeadBucketCommand,
+  HeadObjectCommand,
+  PutObjectCommand,
+  type S3Client,
+} from '@aws-sdk/client-s3';
 import { statusOf } from '../../../../shared/platform/aws/aws-errors.ts';
 import { setupFailed } from '../session.ts';
 
@@ -17,11 +24,15 @@ const exists = (request: Promise<unknown>): Promise<boolean> =>
     (error: unknown) => (statusOf(error) === 404 ? false : Promise.reject(error)),
   );
 
-export function codeBucket(s3: S3Client, { id, region, endpoint }: { id: string; region: string; endpoint: string | undefined }): CodeBucket {
+export function codeBucket(
+  s3: S3Client,
+  { id, region, endpoint }: { id: string; region: string; endpoint: string | undefined },
+): CodeBucket {
   const name = `lockkeeper-code-${id}-${region}`;
   // The name is predictable. Without the owner check, another account could create the bucket and swap the code.
   const bucket = { Bucket: name, ExpectedBucketOwner: id };
-  const base = endpoint?.replace(/\/+$/, '') || `https://s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
+  const base =
+    endpoint?.replace(/\/+$/, '') || `https://s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
   const has = (Key: string): Promise<boolean> => exists(s3.send(new HeadObjectCommand({ ...bucket, Key })));
   return {
     name,
@@ -29,10 +40,16 @@ export function codeBucket(s3: S3Client, { id, region, endpoint }: { id: string;
     async ensureExists() {
       const found = await exists(s3.send(new HeadBucketCommand(bucket))).catch((error: unknown) => {
         if (statusOf(error) !== 403) throw error;
-        throw setupFailed(`The bucket ${name} belongs to another account, or you may not list it.`, 'Check s3:ListBucket, or deploy with lockkeeper/cdk.');
+        throw setupFailed(
+          `The bucket ${name} belongs to another account, or you may not list it.`,
+          'Check s3:ListBucket, or deploy with lockkeeper/cdk.',
+        );
       });
       // S3 rejects its default region as a location. New buckets are private and encrypted by default.
-      const location = region === 'us-east-1' ? {} : { CreateBucketConfiguration: { LocationConstraint: region as BucketLocationConstraint } };
+      const location =
+        region === 'us-east-1'
+          ? {}
+          : { CreateBucketConfiguration: { LocationConstraint: region as BucketLocationConstraint } };
       if (!found) await s3.send(new CreateBucketCommand({ Bucket: name, ...location }));
     },
     async upload(Key, content) {

@@ -8,10 +8,19 @@ import { deploy } from './deploy.ts';
 import { renderTemplate } from './package.ts';
 
 const packaged: SetupPackage = {
-  template: { Resources: { Key: { Type: 'AWS::SecretsManager::Secret', Properties: { Name: `${placeholders.secretsPrefix}/sealing-key` } } } },
+  template: {
+    Resources: {
+      Key: { Type: 'AWS::SecretsManager::Secret', Properties: { Name: `${placeholders.secretsPrefix}/sealing-key` } },
+    },
+  },
   assets: { 'a.zip': 'schedule' },
 };
-const { hash } = renderTemplate(packaged, { stack: 'Lockkeeper', secretsPrefix: 'lockkeeper', githubApiUrl: 'https://api.github.com', codeBucket: 'code' });
+const { hash } = renderTemplate(packaged, {
+  stack: 'Lockkeeper',
+  secretsPrefix: 'lockkeeper',
+  githubApiUrl: 'https://api.github.com',
+  codeBucket: 'code',
+});
 const create = { yes: true, repositories: 'acme/*' };
 const tooMany = Array.from({ length: 200 }, (_, index) => `acme/service-${index}`).join();
 
@@ -65,11 +74,21 @@ it('shows quotas, cost and progress, and fits a small Lambda quota', async () =>
 it('keeps the other parameters on an update', async () => {
   const account = fakeAccount(complete, stack('UPDATE_COMPLETE'));
   await deploy(testSession({ yes: true, repositories: 'acme/api' }), account, packaged);
-  expect(account.startDeployment).toHaveBeenCalledWith('update', 'Lockkeeper', 'url', { Repositories: 'acme/api', LineConcurrency: '7' });
+  expect(account.startDeployment).toHaveBeenCalledWith('update', 'Lockkeeper', 'url', {
+    Repositories: 'acme/api',
+    LineConcurrency: '7',
+  });
 });
 
 it('names the cause of a failed creation, and replaces the empty stack next time', async () => {
-  const account = fakeAccount(undefined, stack('ROLLBACK_COMPLETE'), stack('ROLLBACK_COMPLETE'), stack('DELETE_IN_PROGRESS'), undefined, complete);
+  const account = fakeAccount(
+    undefined,
+    stack('ROLLBACK_COMPLETE'),
+    stack('ROLLBACK_COMPLETE'),
+    stack('DELETE_IN_PROGRESS'),
+    undefined,
+    complete,
+  );
   await expect(deploy(testSession(create), account, packaged)).rejects.toThrow('Role: not authorized');
   expect(await deploy(testSession(create), account, packaged)).toMatchObject({ action: 'create', installed: complete });
   expect(account.deleteStack).toHaveBeenCalledOnce();
@@ -88,7 +107,8 @@ it.each<[string, Partial<SetupInput>, StackDescription[], string]>([
 ])('writes nothing when %s', async (_name, input, states, action) => {
   const account = fakeAccount(...states);
   expect(await deploy(testSession(input, { prompt: async () => '' }), account, packaged)).toMatchObject({ action });
-  for (const write of [account.bucket.ensureExists, account.startDeployment, account.deleteStack]) expect(write).not.toHaveBeenCalled();
+  for (const write of [account.bucket.ensureExists, account.startDeployment, account.deleteStack])
+    expect(write).not.toHaveBeenCalled();
 });
 
 it.each<[string, Partial<SetupInput>, StackDescription?]>([
@@ -107,7 +127,8 @@ it.each<[string, Partial<SetupInput>, StackDescription?]>([
 ])('refuses before any write: %s', async (message, input, found = undefined) => {
   const account = fakeAccount(found);
   await expect(deploy(testSession({ ...create, ...input }), account, packaged)).rejects.toThrow(message);
-  for (const write of [account.bucket.ensureExists, account.startDeployment, account.deleteStack]) expect(write).not.toHaveBeenCalled();
+  for (const write of [account.bucket.ensureExists, account.startDeployment, account.deleteStack])
+    expect(write).not.toHaveBeenCalled();
 });
 
 it.each([
@@ -129,9 +150,17 @@ it.each<[string, Partial<SetupInput>, string[], 'execute' | 'discard']>([
   ['empty', { yes: true }, [], 'discard'],
 ])('--revert-drift leaves no change set behind when it is %s', async (_name, input, changes, expected) => {
   const calls: string[] = [];
-  const repair = { changes, execute: async () => void calls.push('execute'), discard: async () => void calls.push('discard') };
+  const repair = {
+    changes,
+    execute: async () => void calls.push('execute'),
+    discard: async () => void calls.push('discard'),
+  };
   const session = testSession({ ...input, revertDrift: true }, { prompt: async () => 'n' });
-  await deploy(session, { ...fakeAccount(complete, stack('UPDATE_COMPLETE')), planDriftRepair: async () => repair }, packaged);
+  await deploy(
+    session,
+    { ...fakeAccount(complete, stack('UPDATE_COMPLETE')), planDriftRepair: async () => repair },
+    packaged,
+  );
   expect(calls).toEqual([expected]);
   expect(session.notes.join()).toContain(changes[0] ?? 'no drift');
 });

@@ -27,9 +27,18 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
   // A rolled-back creation leaves an empty stack that can only be deleted.
   const current = found?.status === 'ROLLBACK_COMPLETE' ? undefined : found;
   if (current) checkUpdatable(session, current);
-  const settings = current ? updatedSettings(session, settingsOf(current)) : await initialSettings(session, account.probes);
-  const template = renderTemplate(packaged, { ...settings, stack: session.stack, codeBucket: account.bucket.name }, session.functionVariables);
-  if (current?.outputs['TemplateHash'] === template.hash && isDeepStrictEqual(settings.parameters, current.parameters)) {
+  const settings = current
+    ? updatedSettings(session, settingsOf(current))
+    : await initialSettings(session, account.probes);
+  const template = renderTemplate(
+    packaged,
+    { ...settings, stack: session.stack, codeBucket: account.bucket.name },
+    session.functionVariables,
+  );
+  if (
+    current?.outputs['TemplateHash'] === template.hash &&
+    isDeepStrictEqual(settings.parameters, current.parameters)
+  ) {
     await restoreCode(session, account, packaged);
     if (session.input.revertDrift) return revertDrift(session, account, current);
     session.reporter.note(`${session.stack} is up to date.`);
@@ -72,7 +81,11 @@ async function revertDrift(session: SetupSession, account: Account, current: Sta
   const { changes, execute, discard } = await account.planDriftRepair(session.stack, Object.keys(current.parameters));
   session.reporter.progress.clear();
   const rows = changes.map((change) => `\n  ${change}`).join('');
-  session.reporter.note(rows ? `CloudFormation will undo these edits to ${session.stack}:${rows}` : `CloudFormation found no drift in ${session.stack}.`);
+  session.reporter.note(
+    rows
+      ? `CloudFormation will undo these edits to ${session.stack}:${rows}`
+      : `CloudFormation found no drift in ${session.stack}.`,
+  );
   let isAccepted = false;
   try {
     isAccepted = changes.length > 0 && (await isConfirmed(session));
@@ -96,20 +109,33 @@ function keepForeignStack(session: SetupSession, found: StackDescription): Deplo
     const { ControlConcurrency: control, LineConcurrency: lines } = wanted.parameters;
     const hints = [
       ...(repositories === undefined ? [] : [remedies.allow(repositories)]),
-      ...(controlConcurrency || lineConcurrency ? [remedies.setConcurrency(Number(control ?? 10), Number(lines ?? 50))] : []),
+      ...(controlConcurrency || lineConcurrency
+        ? [remedies.setConcurrency(Number(control ?? 10), Number(lines ?? 50))]
+        : []),
     ];
-    throw new LockkeeperError({ code: 'USAGE', message, hint: hints.join(' ') || 'Set the prop `githubUrl` in a CDK app. See docs/guides/cdk.md.' });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message,
+      hint: hints.join(' ') || 'Set the prop `githubUrl` in a CDK app. See docs/guides/cdk.md.',
+    });
   }
   session.reporter.note(message);
   return { action: 'none', installed: found };
 }
 
 function checkUpdatable({ stack, version }: SetupSession, { status, outputs }: StackDescription): void {
-  if (!status.endsWith('_COMPLETE')) throw setupFailed(`${stack} is ${status}.`, 'Resolve this in the CloudFormation console, then run the command again.');
+  if (!status.endsWith('_COMPLETE'))
+    throw setupFailed(
+      `${stack} is ${status}.`,
+      'Resolve this in the CloudFormation console, then run the command again.',
+    );
   const deployed = outputs['Version'] ?? '';
   const release = (text: string): string => text.replace(/[-+].*/, '');
   if (release(deployed).localeCompare(release(version), 'en', { numeric: true }) > 0)
-    throw setupFailed(`${stack} runs version ${deployed} and cannot be downgraded to ${version}.`, `Install Lockkeeper ${deployed} or later.`);
+    throw setupFailed(
+      `${stack} runs version ${deployed} and cannot be downgraded to ${version}.`,
+      `Install Lockkeeper ${deployed} or later.`,
+    );
 }
 
 async function checkSecretNamesFree(account: Account, { resources }: RenderedTemplate): Promise<void> {
@@ -123,8 +149,16 @@ async function checkSecretNamesFree(account: Account, { resources }: RenderedTem
   }
 }
 
-function settingsText({ stack, version }: SetupSession, account: Account, settings: Settings, current: StackDescription | undefined): string {
-  const before: Readonly<Record<string, string | undefined>> = { ...current?.parameters, Version: current?.outputs['Version'] };
+function settingsText(
+  { stack, version }: SetupSession,
+  account: Account,
+  settings: Settings,
+  current: StackDescription | undefined,
+): string {
+  const before: Readonly<Record<string, string | undefined>> = {
+    ...current?.parameters,
+    Version: current?.outputs['Version'],
+  };
   const values = {
     Version: version,
     ...settings.parameters,
@@ -133,7 +167,8 @@ function settingsText({ stack, version }: SetupSession, account: Account, settin
     'Code bucket': account.bucket.name,
   };
   const rows = Object.entries(values).map(
-    ([name, value]) => `  ${name.padEnd(20)}${value}${before[name] && before[name] !== value ? ` (was ${before[name]})` : ''}`,
+    ([name, value]) =>
+      `  ${name.padEnd(20)}${value}${before[name] && before[name] !== value ? ` (was ${before[name]})` : ''}`,
   );
   return [`Setup will ${current ? 'update' : 'create'} the CloudFormation stack ${stack}:`, ...rows].join('\n');
 }
@@ -142,10 +177,18 @@ async function isConfirmed({ input, prompt }: SetupSession): Promise<boolean> {
   if (input.dryRun) return false;
   if (input.yes) return true;
   if (prompt) return confirm(prompt, 'Deploy?');
-  throw new LockkeeperError({ code: 'USAGE', message: 'Nothing was deployed, because there is no terminal to confirm on.', hint: 'Add --yes to deploy.' });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: 'Nothing was deployed, because there is no terminal to confirm on.',
+    hint: 'Add --yes to deploy.',
+  });
 }
 
-async function uploadCode(session: SetupSession, { bucket }: Account, assets: readonly (readonly [key: string, entry: string])[]): Promise<void> {
+async function uploadCode(
+  session: SetupSession,
+  { bucket }: Account,
+  assets: readonly (readonly [key: string, entry: string])[],
+): Promise<void> {
   await bucket.ensureExists();
   for (const [index, [key, entry]] of assets.entries()) {
     session.reporter.progress.show('Uploading code', `${index + 1} of ${assets.length}`);
@@ -162,5 +205,8 @@ async function waitForSuccess(session: SetupSession, account: Account): Promise<
     return stack;
   }
   const reason = await failureReason(account, session.stack, stack);
-  throw setupFailed(`The deployment of ${session.stack} failed (${stack?.status ?? 'deleted'}). ${reason}`, 'Fix the cause, then run the command again.');
+  throw setupFailed(
+    `The deployment of ${session.stack} failed (${stack?.status ?? 'deleted'}). ${reason}`,
+    'Fix the cause, then run the command again.',
+  );
 }

@@ -6,9 +6,13 @@ import { defaultStack, placeholders, type SetupPackage } from '../../../../infra
 import { sha256 } from '../../../../shared/json/sha256.ts';
 
 /** The bundled CLI is in dist/cli. The second path is for running from source. */
-const dist = join(import.meta.dirname, existsSync(join(import.meta.dirname, '../setup.json')) ? '..' : '../../../../dist');
+const dist = join(
+  import.meta.dirname,
+  existsSync(join(import.meta.dirname, '../setup.json')) ? '..' : '../../../../dist',
+);
 
-export const readSetupPackage = (): SetupPackage => JSON.parse(readFileSync(join(dist, 'setup.json'), 'utf8')) as SetupPackage;
+export const readSetupPackage = (): SetupPackage =>
+  JSON.parse(readFileSync(join(dist, 'setup.json'), 'utf8')) as SetupPackage;
 
 export function zipFunction(entry: string): Uint8Array {
   const folder = join(dist, 'functions', entry);
@@ -40,7 +44,9 @@ export function renderTemplate(
   const filled = JSON.parse(JSON.stringify(template), (key, value: unknown) => {
     if (key === 'Name' && value === eventBusName(defaultStack)) return eventBusName(values.stack);
     if (key === 'Variables') return { ...(value as object), ...variables };
-    return typeof value === 'string' ? names.reduce((text, name) => text.replaceAll(placeholders[name], () => values[name]), value) : value;
+    return typeof value === 'string'
+      ? names.reduce((text, name) => text.replaceAll(placeholders[name], () => values[name]), value)
+      : value;
   }) as SetupPackage['template'] & { Outputs?: object };
   const hash = sha256(JSON.stringify(filled));
   return {

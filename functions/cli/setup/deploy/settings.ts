@@ -1,4 +1,9 @@
-import { checkAllowListFits, checkSetting, defaultSecretsPrefix, setupDescription } from '../../../../infra/settings.ts';
+import {
+  checkAllowListFits,
+  checkSetting,
+  defaultSecretsPrefix,
+  setupDescription,
+} from '../../../../infra/settings.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
 import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts';
@@ -63,7 +68,9 @@ function withFlags({ input }: SetupSession, base: Settings): Settings {
     githubApiUrl: input.githubUrl === undefined ? base.githubApiUrl : githubApiUrl(input.githubUrl),
     parameters: {
       ...base.parameters,
-      ...(input.repositories !== undefined && { Repositories: checkSetting('repositories', input.repositories, '--repositories') }),
+      ...(input.repositories !== undefined && {
+        Repositories: checkSetting('repositories', input.repositories, '--repositories'),
+      }),
       ...(input.controlConcurrency && { ControlConcurrency: String(input.controlConcurrency) }),
       ...(input.lineConcurrency && { LineConcurrency: String(input.lineConcurrency) }),
     },
@@ -77,16 +84,24 @@ async function checkQuotas({ reporter }: SetupSession, probes: Probes): Promise<
   try {
     const quota = await probes.concurrency();
     const fit = fitConcurrency(quota, {});
-    reporter.note(`Quota: the account may run ${quota} Lambda functions at once${fit ? ', so the default concurrency is lowered' : ''}.`);
+    reporter.note(
+      `Quota: the account may run ${quota} Lambda functions at once${fit ? ', so the default concurrency is lowered' : ''}.`,
+    );
     return fit ? { ControlConcurrency: String(fit.control), LineConcurrency: String(fit.lines) } : {};
   } catch (error) {
-    reporter.note(`Quota: the Lambda quota could not be read (${exceptionName(error)}). Using the default concurrency.`);
+    reporter.note(
+      `Quota: the Lambda quota could not be read (${exceptionName(error)}). Using the default concurrency.`,
+    );
     return {};
   }
 }
 
 /** Warns if the concurrency flags exceed the Lambda quota. Doctor reports a quota that cannot be read. */
-export async function warnAboutConcurrency({ input, reporter, stack }: SetupSession, probes: Probes, { parameters }: Settings): Promise<void> {
+export async function warnAboutConcurrency(
+  { input, reporter, stack }: SetupSession,
+  probes: Probes,
+  { parameters }: Settings,
+): Promise<void> {
   if (!input.controlConcurrency && !input.lineConcurrency) return;
   const { says, remedy } = concurrencyFinding(
     await probes.concurrency().catch(() => Number.POSITIVE_INFINITY),

@@ -11,7 +11,9 @@ export async function waitUntilStable(session: SetupSession, account: Account): 
     // REVIEW_IN_PROGRESS lasts until someone executes a change set.
     if (!stack?.status.endsWith('_IN_PROGRESS') || stack.status === 'REVIEW_IN_PROGRESS') return { stack };
     // The events are only for display, and a deleted stack has none.
-    const done = (await account.events(session.stack).catch(() => [])).filter((event) => event.ResourceStatus?.endsWith('_COMPLETE'));
+    const done = (await account.events(session.stack).catch(() => [])).filter((event) =>
+      event.ResourceStatus?.endsWith('_COMPLETE'),
+    );
     session.reporter.progress.show(`${session.stack} is ${stack.status}`, `${done.length} resources done`);
     return undefined;
   });
@@ -20,8 +22,16 @@ export async function waitUntilStable(session: SetupSession, account: Account): 
 }
 
 /** The first resource that failed in the stack's latest operation, and why. */
-export async function failureReason(account: Account, name: string, stack: StackDescription | undefined): Promise<string> {
+export async function failureReason(
+  account: Account,
+  name: string,
+  stack: StackDescription | undefined,
+): Promise<string> {
   const events = stack ? await account.events(name) : [];
-  const cause = events.find((event) => event.ResourceStatus?.endsWith('_FAILED') && !/cancell?ed/.test(event.ResourceStatusReason ?? ''));
-  return cause ? `${cause.LogicalResourceId}: ${cause.ResourceStatusReason}` : 'See its events in the CloudFormation console.';
+  const cause = events.find(
+    (event) => event.ResourceStatus?.endsWith('_FAILED') && !/cancell?ed/.test(event.ResourceStatusReason ?? ''),
+  );
+  return cause
+    ? `${cause.LogicalResourceId}: ${cause.ResourceStatusReason}`
+    : 'See its events in the CloudFormation console.';
 }

@@ -28,7 +28,11 @@ const toCents = (dollars: number): number => Math.round(dollars * 100) / 100;
 /** Counts the template's resources and estimates their idle cost. */
 export function summarize(template: Pick<RenderedTemplate, 'resources'>, planSecrets: number): Summary {
   const types = template.resources.map(({ Type }) => Type);
-  const row = (count: number, label: string, dollars = 0): Summary['resources'][number] => ({ label, count, monthlyDollars: toCents(count * dollars) });
+  const row = (count: number, label: string, dollars = 0): Summary['resources'][number] => ({
+    label,
+    count,
+    monthlyDollars: toCents(count * dollars),
+  });
   const resources = [
     ...Object.entries(resourceTypes).map(([type, price]) => row(types.filter((one) => one === type).length, ...price)),
     row(planSecrets, 'secrets for your plans', SECRET_DOLLARS),
@@ -41,5 +45,8 @@ export function summaryText({ resources, monthlyDollars }: Summary): string {
   const rows = resources.map((row) =>
     `${String(row.count).padStart(4)} ${row.label.padEnd(26)}${row.monthlyDollars ? `$${row.monthlyDollars.toFixed(2)}` : ''}`.trimEnd(),
   );
-  return [...rows, `About $${monthlyDollars.toFixed(2)} a month at us-east-1 list prices, plus requests, storage and CodeBuild minutes.`].join('\n');
+  return [
+    ...rows,
+    `About $${monthlyDollars.toFixed(2)} a month at us-east-1 list prices, plus requests, storage and CodeBuild minutes.`,
+  ].join('\n');
 }

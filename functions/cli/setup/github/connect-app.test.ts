@@ -13,7 +13,9 @@ import { connectGithubApp, type GithubTarget } from './connect-app.ts';
 
 const sim = await startSim();
 const webhookUrl = 'https://hooks.example.test/webhooks/github';
-const privateKey = String(generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }));
+const privateKey = String(
+  generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }),
+);
 const supplied = new Map([['github-private-key', privateKey]]);
 let secrets: Record<string, string>;
 
@@ -23,28 +25,55 @@ beforeEach(() => {
 });
 afterAll(() => sim.stop());
 
-async function connect(input: Partial<SetupInput> = {}, overrides: Partial<SetupSession> = {}, target: Partial<GithubTarget> = {}): Promise<string> {
-  const session = testSession(input, { open: (_purpose, url) => void browse(url).catch(() => undefined), ...overrides });
+async function connect(
+  input: Partial<SetupInput> = {},
+  overrides: Partial<SetupSession> = {},
+  target: Partial<GithubTarget> = {},
+): Promise<string> {
+  const session = testSession(input, {
+    open: (_purpose, url) => void browse(url).catch(() => undefined),
+    ...overrides,
+  });
   const send = githubSend({ baseUrl: sim.urls.github, clock: systemClock });
-  await connectGithubApp(session, { store: memoryStore(secrets), send, site: sim.urls.github, webhookUrl, repositories: 'acme/storefront', ...target });
+  await connectGithubApp(session, {
+    store: memoryStore(secrets),
+    send,
+    site: sim.urls.github,
+    webhookUrl,
+    repositories: 'acme/storefront',
+    ...target,
+  });
   return session.notes.join('\n');
 }
 
 const manifests = (): unknown[] =>
   sim
     .requests()
-    .flatMap(({ path, body }) => (path === '/organizations/acme/settings/apps/new' ? [JSON.parse(String(new URLSearchParams(body).get('manifest')))] : []));
+    .flatMap(({ path, body }) =>
+      path === '/organizations/acme/settings/apps/new'
+        ? [JSON.parse(String(new URLSearchParams(body).get('manifest')))]
+        : [],
+    );
 
 function expectConnected(): void {
-  expect(sim.state().github).toMatchObject({ hook: { url: webhookUrl }, webhookSecret: secrets['github-webhook'], repositories: [{ installed: true }] });
-  expect(JSON.parse(secrets['github-app'] ?? '')).toEqual({ appId: '1204512', privateKey: expect.stringContaining('PRIVATE KEY') });
+  expect(sim.state().github).toMatchObject({
+    hook: { url: webhookUrl },
+    webhookSecret: secrets['github-webhook'],
+    repositories: [{ installed: true }],
+  });
+  expect(JSON.parse(secrets['github-app'] ?? '')).toEqual({
+    appId: '1204512',
+    privateKey: expect.stringContaining('PRIVATE KEY'),
+  });
 }
 
 it('registers a private App from a manifest and prints no secret [SEC-213]', async () => {
   const name = `"><b>Q&A's`;
   const printed = await connect({ githubAppName: name });
   expectConnected();
-  expect(manifests()).toMatchObject([{ name, public: false, default_permissions: appPermissions, default_events: appEvents }]);
+  expect(manifests()).toMatchObject([
+    { name, public: false, default_permissions: appPermissions, default_events: appEvents },
+  ]);
   expect(printed).not.toMatch(new RegExp(`PRIVATE KEY|${secrets['github-webhook']}`));
 });
 
@@ -53,7 +82,9 @@ it('keeps a stored App unless told to replace it [SEC-216]', async () => {
   const before = { ...secrets };
   expect(await connect({ githubAppId: 8 }, { supplied })).toContain('Kept the stored GitHub App 7');
   expect(secrets).toEqual(before);
-  expect(await connect({ replaceGithubApp: true }, {}, { repositories: 'acme/*, other/api' })).toContain('leave out --replace-github-app');
+  expect(await connect({ replaceGithubApp: true }, {}, { repositories: 'acme/*, other/api' })).toContain(
+    'leave out --replace-github-app',
+  );
   expectConnected();
   expect(manifests()).toMatchObject([{ public: true }]);
 });
@@ -72,7 +103,12 @@ it('ignores callbacks without the right state, and stops listening on Ctrl-C [SE
   const [stop, link] = [new AbortController(), Promise.withResolvers<string>()];
   const connecting = connect({}, { signal: stop.signal, open: (_purpose, url) => link.resolve(url) });
   const url = await link.promise;
-  for (const path of ['/', '/callback?code=x', `/callback?code=x&state=${'0'.repeat(48)}`, `/callback?code=x&state=${'é'.repeat(48)}`])
+  for (const path of [
+    '/',
+    '/callback?code=x',
+    `/callback?code=x&state=${'0'.repeat(48)}`,
+    `/callback?code=x&state=${'é'.repeat(48)}`,
+  ])
     expect((await fetch(new URL(path, url))).status).toBe(403);
   stop.abort();
   await expect(connecting).rejects.toThrow(Interrupted);
@@ -120,7 +156,11 @@ it.each<[string, Partial<SetupInput>]>([
   ['PEM', { githubAppId: 7 }],
 ])('refuses an invalid %s before the first request to AWS', async (message, input) => {
   const session = testSession(input, { supplied: new Map([['github-private-key', './app.pem']]) });
-  const aws = { endpoint: sim.urls.github, region: 'us-east-1', credentials: { accessKeyId: 'test', secretAccessKey: 'test' } };
+  const aws = {
+    endpoint: sim.urls.github,
+    region: 'us-east-1',
+    credentials: { accessKeyId: 'test', secretAccessKey: 'test' },
+  };
   await expect(runSetup(session, aws)).rejects.toThrow(message);
   expect(sim.requests()).toEqual([]);
 });

@@ -2,7 +2,12 @@ import { checkSetting } from '../../../../infra/settings.ts';
 import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
 import { githubApp } from '../../../../shared/platform/github/app.ts';
 import type { AppKey } from '../../../../shared/platform/github/as-app.ts';
-import { configureWebhook, convertManifest, type RegisteredApp, readInstallUrl } from '../../../../shared/platform/github/registration.ts';
+import {
+  configureWebhook,
+  convertManifest,
+  type RegisteredApp,
+  readInstallUrl,
+} from '../../../../shared/platform/github/registration.ts';
 import type { GithubSend } from '../../../../shared/platform/github/send.ts';
 import { entriesOf } from '../../doctor/cloudformation.ts';
 import { parseAppKey } from '../../doctor/secrets.ts';
@@ -32,7 +37,9 @@ const importHint = `If GitHub lists the App, generate a private key there and ad
 /** Keeps, imports or registers the GitHub App, then waits until it is installed. */
 export async function connectGithubApp(session: SetupSession, target: GithubTarget): Promise<void> {
   const stored = await target.store.read('github-app');
-  const key = (session.input.replaceGithubApp ? undefined : await keepApp(session, target, stored)) ?? (await importApp(session, target));
+  const key =
+    (session.input.replaceGithubApp ? undefined : await keepApp(session, target, stored)) ??
+    (await importApp(session, target));
   if (key) {
     if (await isInstalled(key, target)) return;
     session.open('Install the GitHub App in your repositories', await readInstallUrl(key, target.send));
@@ -40,12 +47,20 @@ export async function connectGithubApp(session: SetupSession, target: GithubTarg
   }
   const app = await registerApp(session, target, stored);
   if (stored !== undefined && !session.input.sim)
-    session.reporter.note('Replaced the GitHub App. Delete the old one on GitHub. To resume, leave out --replace-github-app, which would register another.');
-  session.reporter.note(`Stored the App’s private key and webhook secret. Install the App in your repositories:\n  ${app.installUrl}`);
+    session.reporter.note(
+      'Replaced the GitHub App. Delete the old one on GitHub. To resume, leave out --replace-github-app, which would register another.',
+    );
+  session.reporter.note(
+    `Stored the App’s private key and webhook secret. Install the App in your repositories:\n  ${app.installUrl}`,
+  );
   return waitForInstallation(session, target, app.key);
 }
 
-async function keepApp({ reporter, redactor }: SetupSession, target: GithubTarget, stored: string | undefined): Promise<AppKey | undefined> {
+async function keepApp(
+  { reporter, redactor }: SetupSession,
+  target: GithubTarget,
+  stored: string | undefined,
+): Promise<AppKey | undefined> {
   if (stored === undefined) return undefined;
   const key = parseAppKey(stored);
   if (typeof key === 'string') throw setupFailed(`The stored GitHub App cannot be used: ${key}.`, replaceHint);
@@ -60,13 +75,18 @@ export function checkAppFlags(session: SetupSession): void {
   const { githubOwner, githubAppName } = session.input;
   if (githubOwner !== undefined) checkSetting('githubOwner', githubOwner, '--github-owner');
   if (githubAppName !== undefined && (!githubAppName.trim() || githubAppName.length > MAX_NAME_LENGTH))
-    throw new LockkeeperError({ code: 'USAGE', message: `--github-app-name must have 1 to ${MAX_NAME_LENGTH} characters.` });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `--github-app-name must have 1 to ${MAX_NAME_LENGTH} characters.`,
+    });
   parseSuppliedKey(session);
 }
 
 function parseSuppliedKey({ input, supplied }: SetupSession): AppKey | undefined {
   if (input.githubAppId === undefined) return undefined;
-  const key = parseAppKey(JSON.stringify({ appId: String(input.githubAppId), privateKey: supplied.get(githubKeyInput) }));
+  const key = parseAppKey(
+    JSON.stringify({ appId: String(input.githubAppId), privateKey: supplied.get(githubKeyInput) }),
+  );
   if (typeof key !== 'string') return key;
   const hint = `The variable for ${githubKeyInput} must hold the contents of the .pem file.`;
   throw new LockkeeperError({ code: 'USAGE', message: `The GitHub App was not stored: ${key}.`, hint });
@@ -85,7 +105,11 @@ async function importApp(session: SetupSession, target: GithubTarget): Promise<A
   return key;
 }
 
-async function registerApp(session: SetupSession, target: GithubTarget, previous: string | undefined): Promise<RegisteredApp> {
+async function registerApp(
+  session: SetupSession,
+  target: GithubTarget,
+  previous: string | undefined,
+): Promise<RegisteredApp> {
   const { input, redactor } = session;
   const { store, site, webhookUrl } = target;
   const entries = entriesOf(target.repositories.toLowerCase());
@@ -95,26 +119,42 @@ async function registerApp(session: SetupSession, target: GithubTarget, previous
   const isPublic = owners.some((other) => other !== owner.toLowerCase());
   // With `*`, anyone could install a public App and use the installation's secrets.
   if (isPublic && entries.includes('*'))
-    throw setupFailed('An App for several accounts is public, so * would allow every repository on GitHub.', 'Remove * from --repositories.');
-  if (isPublic) session.reporter.note('The App will be public, because other accounts must install it. Repositories outside the allow-list are still refused.');
-  return runManifestFlow(session, { site, owner, name, webhookUrl, homepage: `${site}/${encodeURIComponent(owner)}`, public: isPublic }, async (code) => {
-    redactor.register(code, 'github-app');
-    if ((await store.read('github-app')) !== previous) throw setupFailed('Another setup has stored a GitHub App in the meantime. That App was kept.');
-    const lost = (error: unknown): never => {
-      throw setupFailed(`The new App’s private key may be lost: ${(error as Error).message}`, importHint);
-    };
-    const registered = await convertManifest(target.send, code).catch(lost);
-    for (const value of [registered.key.privateKey, registered.webhookSecret]) if (value) redactor.register(value, 'github-app');
-    await storeApp(store, { ...registered.key, webhookPending: true }).catch(lost);
-    await syncWebhookSecret(target, registered.key, registered.webhookSecret);
-    return registered;
-  });
+    throw setupFailed(
+      'An App for several accounts is public, so * would allow every repository on GitHub.',
+      'Remove * from --repositories.',
+    );
+  if (isPublic)
+    session.reporter.note(
+      'The App will be public, because other accounts must install it. Repositories outside the allow-list are still refused.',
+    );
+  return runManifestFlow(
+    session,
+    { site, owner, name, webhookUrl, homepage: `${site}/${encodeURIComponent(owner)}`, public: isPublic },
+    async (code) => {
+      redactor.register(code, 'github-app');
+      if ((await store.read('github-app')) !== previous)
+        throw setupFailed('Another setup has stored a GitHub App in the meantime. That App was kept.');
+      const lost = (error: unknown): never => {
+        throw setupFailed(`The new App’s private key may be lost: ${(error as Error).message}`, importHint);
+      };
+      const registered = await convertManifest(target.send, code).catch(lost);
+      for (const value of [registered.key.privateKey, registered.webhookSecret])
+        if (value) redactor.register(value, 'github-app');
+      await storeApp(store, { ...registered.key, webhookPending: true }).catch(lost);
+      await syncWebhookSecret(target, registered.key, registered.webhookSecret);
+      return registered;
+    },
+  );
 }
 
 const storeApp = (store: SecretStore, app: StoredApp): Promise<void> => store.update('github-app', JSON.stringify(app));
 
 /** Stores the secret that GitHub generated. Without one, as after an interruption, gives GitHub the stored secret. */
-async function syncWebhookSecret({ store, send, webhookUrl }: GithubTarget, key: AppKey, generated?: string | null): Promise<void> {
+async function syncWebhookSecret(
+  { store, send, webhookUrl }: GithubTarget,
+  key: AppKey,
+  generated?: string | null,
+): Promise<void> {
   if (generated) await store.update('github-webhook', generated);
   else {
     const secret = await store.read('github-webhook');
@@ -129,10 +169,17 @@ async function isInstalled(key: AppKey, { send }: GithubTarget): Promise<boolean
     return (await githubApp(key, send).installations()).length > 0;
   } catch (error) {
     const { code, message } = problemOf(error);
-    throw code === 'PROVIDER_AUTH' || code === 'PROVIDER_NOT_FOUND' ? setupFailed(`GitHub does not accept App ${key.appId}: ${message}`, replaceHint) : error;
+    throw code === 'PROVIDER_AUTH' || code === 'PROVIDER_NOT_FOUND'
+      ? setupFailed(`GitHub does not accept App ${key.appId}: ${message}`, replaceHint)
+      : error;
   }
 }
 
 async function waitForInstallation(session: SetupSession, target: GithubTarget, key: AppKey): Promise<void> {
-  await waitFor(session, 'the GitHub App to be installed', browserSeconds(session), async () => (await isInstalled(key, target)) || undefined);
+  await waitFor(
+    session,
+    'the GitHub App to be installed',
+    browserSeconds(session),
+    async () => (await isInstalled(key, target)) || undefined,
+  );
 }

@@ -7,7 +7,11 @@ const site = 'https://github.example.test';
 const flow = { site, owner: 'acme', name: 'app', webhookUrl: site, homepage: site, public: false };
 
 it('accepts one callback, and none through another host name [SEC-211]', async () => {
-  const [link, exchanging, app] = [Promise.withResolvers<string>(), Promise.withResolvers<void>(), Promise.withResolvers<{ installUrl: string }>()];
+  const [link, exchanging, app] = [
+    Promise.withResolvers<string>(),
+    Promise.withResolvers<void>(),
+    Promise.withResolvers<{ installUrl: string }>(),
+  ];
   const exchange = vi.fn(() => {
     exchanging.resolve();
     return app.promise;
@@ -16,7 +20,9 @@ it('accepts one callback, and none through another host name [SEC-211]', async (
   const url = new URL(await link.promise);
   const callBack = (code: string, host = url.host): Promise<number | undefined> =>
     new Promise((resolve, reject) => {
-      get(`${url.origin}/callback${url.search}&code=${code}`, { headers: { host } }, (response) => resolve(response.resume().statusCode)).on('error', reject);
+      get(`${url.origin}/callback${url.search}&code=${code}`, { headers: { host } }, (response) =>
+        resolve(response.resume().statusCode),
+      ).on('error', reject);
     });
 
   expect(await callBack('rebound', `other.example.test:${url.port}`)).toBe(403);

@@ -45,7 +45,12 @@ export async function runManifestFlow<T extends { installUrl: string }>(
   });
   try {
     session.open('Register the GitHub App', `${origin}/?state=${state}`);
-    const { code, response } = await waitFor(session, 'the GitHub App to be registered', browserSeconds(session), async () => callback);
+    const { code, response } = await waitFor(
+      session,
+      'the GitHub App to be registered',
+      browserSeconds(session),
+      async () => callback,
+    );
     const app = await exchange(code);
     response.writeHead(303, { ...headers, location: app.installUrl }).end();
     return app;
@@ -58,9 +63,11 @@ export async function runManifestFlow<T extends { installUrl: string }>(
   }
 }
 
-const isSame = (given: string, state: string): boolean => Buffer.byteLength(given) === state.length && timingSafeEqual(Buffer.from(given), Buffer.from(state));
+const isSame = (given: string, state: string): boolean =>
+  Buffer.byteLength(given) === state.length && timingSafeEqual(Buffer.from(given), Buffer.from(state));
 
-const escapeHtml = (text: string): string => text.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+const escapeHtml = (text: string): string =>
+  text.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 
 /** Offers both account types, because a private Enterprise Server does not reveal which one the owner is. */
 function registrationForm(flow: ManifestFlow, redirectUrl: string, state: string): string {
@@ -74,8 +81,11 @@ function registrationForm(flow: ManifestFlow, redirectUrl: string, state: string
 }
 
 function respond(response: ServerResponse, status: number, body: string): void {
-  const style = ':root{color-scheme:light dark}body{font:1rem/1.5 system-ui;max-width:42rem;margin:4rem auto}button{font:inherit;padding:.5rem 1rem}';
+  const style =
+    ':root{color-scheme:light dark}body{font:1rem/1.5 system-ui;max-width:42rem;margin:4rem auto}button{font:inherit;padding:.5rem 1rem}';
   response
     .writeHead(status, headers)
-    .end(`<!doctype html><html lang="en"><title>Lockkeeper setup</title><style>${style}</style><h1>Lockkeeper setup</h1>${body}`);
+    .end(
+      `<!doctype html><html lang="en"><title>Lockkeeper setup</title><style>${style}</style><h1>Lockkeeper setup</h1>${body}`,
+    );
 }

@@ -6,9 +6,15 @@ import { cloudFormationStacks } from './find-installation.ts';
 type Row = readonly [path: string, id: string, status: string];
 
 function dataOf(rows: readonly Row[], isDeleted: boolean, description = '') {
-  const resources = rows.map(([path, id, status]) => ({ LogicalResourceId: `${path}0A1B2C3D`, PhysicalResourceId: id, ResourceStatus: status }));
+  const resources = rows.map(([path, id, status]) => ({
+    LogicalResourceId: `${path}0A1B2C3D`,
+    PhysicalResourceId: id,
+    ResourceStatus: status,
+  }));
   const client = new CloudFormationClient({ region: 'us-east-1' });
-  vi.spyOn(client, 'send').mockResolvedValue({ [isDeleted ? 'StackEvents' : 'StackResourceSummaries']: resources } as never);
+  vi.spyOn(client, 'send').mockResolvedValue({
+    [isDeleted ? 'StackEvents' : 'StackResourceSummaries']: resources,
+  } as never);
   return cloudFormationStacks(client).dataOf({ id: 'id', name: 'Releases', description }, isDeleted);
 }
 

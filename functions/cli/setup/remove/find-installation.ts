@@ -42,36 +42,62 @@ async function allPages<T>(paginator: AsyncIterable<T>): Promise<T[]> {
 export const cloudFormationStacks = (client: CloudFormationClient): Stacks => ({
   async live() {
     const pages = await allPages(paginateDescribeStacks({ client }, {}));
-    const stacks = pages.flatMap(({ Stacks = [] }) => Stacks).filter(({ StackStatus }) => StackStatus !== 'DELETE_COMPLETE');
-    return stacks.map((stack) => ({ ...describedStack(stack), id: String(stack.StackId), name: String(stack.StackName) }));
+    const stacks = pages
+      .flatMap(({ Stacks = [] }) => Stacks)
+      .filter(({ StackStatus }) => StackStatus !== 'DELETE_COMPLETE');
+    return stacks.map((stack) => ({
+      ...describedStack(stack),
+      id: String(stack.StackId),
+      name: String(stack.StackName),
+    }));
   },
   async lastDeleted(name) {
     const pages = await allPages(paginateListStacks({ client }, { StackStatusFilter: ['DELETE_COMPLETE'] }));
-    const named = pages.flatMap(({ StackSummaries = [] }) => StackSummaries).filter(({ StackName }) => StackName === name);
+    const named = pages
+      .flatMap(({ StackSummaries = [] }) => StackSummaries)
+      .filter(({ StackName }) => StackName === name);
     const [last] = named.sort((a, b) => Number(b.CreationTime) - Number(a.CreationTime));
     if (!last) return undefined;
-    const [{ Stacks: [stack] = [] } = {}] = await allPages(paginateDescribeStacks({ client }, { StackName: last.StackId }));
+    const [{ Stacks: [stack] = [] } = {}] = await allPages(
+      paginateDescribeStacks({ client }, { StackName: last.StackId }),
+    );
     return { id: String(last.StackId), name, description: stack?.Description ?? '' };
   },
-  dataOf: async (stack, isDeleted) => dataResources(await (isDeleted ? retainedResources : currentResources)(client, stack.id), stack),
+  dataOf: async (stack, isDeleted) =>
+    dataResources(await (isDeleted ? retainedResources : currentResources)(client, stack.id), stack),
 });
 
 async function currentResources(client: CloudFormationClient, StackName: string): Promise<PhysicalIds> {
   const pages = await allPages(paginateListStackResources({ client }, { StackName }));
   const resources = pages.flatMap(({ StackResourceSummaries = [] }) => StackResourceSummaries);
   // After a failed creation, an id can name someone else's resource that was in the way.
-  const own = resources.filter(({ ResourceStatus }) => ResourceStatus !== 'CREATE_FAILED' && ResourceStatus !== 'DELETE_COMPLETE');
-  return new Map(own.map(({ LogicalResourceId, PhysicalResourceId }) => [String(LogicalResourceId), PhysicalResourceId ?? '']));
+  const own = resources.filter(
+    ({ ResourceStatus }) => ResourceStatus !== 'CREATE_FAILED' && ResourceStatus !== 'DELETE_COMPLETE',
+  );
+  return new Map(
+    own.map(({ LogicalResourceId, PhysicalResourceId }) => [String(LogicalResourceId), PhysicalResourceId ?? '']),
+  );
 }
 
 /** Events come newest first. An older one can name a resource that an update replaced. */
 async function retainedResources(client: CloudFormationClient, StackName: string): Promise<PhysicalIds> {
   const pages = await allPages(paginateDescribeStackEvents({ client }, { StackName }));
-  const skipped = pages.flatMap(({ StackEvents = [] }) => StackEvents).filter(({ ResourceStatus }) => ResourceStatus === 'DELETE_SKIPPED');
-  return new Map(skipped.toReversed().map(({ LogicalResourceId, PhysicalResourceId }) => [String(LogicalResourceId), PhysicalResourceId ?? '']));
+  const skipped = pages
+    .flatMap(({ StackEvents = [] }) => StackEvents)
+    .filter(({ ResourceStatus }) => ResourceStatus === 'DELETE_SKIPPED');
+  return new Map(
+    skipped
+      .toReversed()
+      .map(({ LogicalResourceId, PhysicalResourceId }) => [String(LogicalResourceId), PhysicalResourceId ?? '']),
+  );
 }
 
-const dataPaths = { StateTable: 'table', ObjectsBucket: 'bucket', SecretsFingerprintKey: 'key', SecretsSealingKey: 'key' } as const;
+const dataPaths = {
+  StateTable: 'table',
+  ObjectsBucket: 'bucket',
+  SecretsFingerprintKey: 'key',
+  SecretsSealingKey: 'key',
+} as const;
 
 /** A logical id is the construct path and a hash. A CDK app's stack can hold other tables, so the sealing key's path tells which are ours. */
 function dataResources(ids: PhysicalIds, { description }: FoundStack): DataResource[] | undefined {

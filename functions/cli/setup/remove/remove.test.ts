@@ -37,8 +37,16 @@ function accountWith(stacks = [own], failing = -1) {
   const account = {
     bucket: { name: 'code' },
     probes: { stack: async (name: string) => (await live()).find((stack) => stack.name === name) },
-    stacks: { live, lastDeleted: async (name: string) => stacks.find((stack) => stack.name === name), dataOf: async () => data },
-    data: { exists: async ({ id }: DataResource) => left.has(id), delete: ({ id }: DataResource) => remove(id), deleteBucket: remove },
+    stacks: {
+      live,
+      lastDeleted: async (name: string) => stacks.find((stack) => stack.name === name),
+      dataOf: async () => data,
+    },
+    data: {
+      exists: async ({ id }: DataResource) => left.has(id),
+      delete: ({ id }: DataResource) => remove(id),
+      deleteBucket: remove,
+    },
     table: () => memoryTable().table,
     secrets: () => ({ names: async () => ['sealing-key', 'preview/TOKEN'] }),
     deleteStack: (id: string) => remove(id.replace('id of ', '')),
@@ -75,18 +83,30 @@ it.each([0, 1, 2, 3, 4])('finishes when repeated after deletion %i lost its resp
 it.each<[string, Record<string, string>, string[]]>([
   ['shares only the code bucket', { WebhookSecretName: 'lockkeeper-other/github-webhook' }, ['code']],
   ['has imported the table', { TableName: 'table' }, ['table', 'bucket', key, 'code']],
-  ['uses the same secrets prefix', { WebhookSecretName: 'lockkeeper/github-webhook' }, ['table', 'bucket', key, 'code']],
+  [
+    'uses the same secrets prefix',
+    { WebhookSecretName: 'lockkeeper/github-webhook' },
+    ['table', 'bucket', key, 'code'],
+  ],
 ])('spares another installation that %s', async (_name, outputs, left) => {
   expect(await leftAfter(all, undefined, [own, stackOf('Other', outputs)])).toEqual(['Other', ...left]);
 });
 
 it.each<[string, Partial<SetupInput>, typeof own, string]>([
   ['without a terminal', { deleteData: true }, own, '--yes'],
-  ['a stack of the CDK', all, stackOf('Lockkeeper', { WebhookSecretName: 'lk/github-webhook' }), '`npx cdk destroy -c secretsPrefix=lk`'],
+  [
+    'a stack of the CDK',
+    all,
+    stackOf('Lockkeeper', { WebhookSecretName: 'lk/github-webhook' }),
+    '`npx cdk destroy -c secretsPrefix=lk`',
+  ],
 ])('refuses %s, after listing what it would keep', async (_name, input, stack, hint) => {
   const { account, left } = accountWith([stack]);
   const session = testSession(input);
-  await expect(removeInstallation(session, account)).rejects.toMatchObject({ code: 'USAGE', problem: { hint: expect.stringContaining(hint) } });
+  await expect(removeInstallation(session, account)).rejects.toMatchObject({
+    code: 'USAGE',
+    problem: { hint: expect.stringContaining(hint) },
+  });
   expect(session.notes.join()).toContain('your secret lockkeeper/preview/TOKEN');
   expect([...left]).toEqual(everything);
 });

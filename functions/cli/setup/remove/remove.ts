@@ -26,7 +26,8 @@ export async function removeInstallation(session: SetupSession, account: Account
   session.reporter.note(`\n${surveyText(survey, account.bucket.name).trimEnd()}\n`);
   const found = { ...head, scopes, data: data.map(dataLabel), secrets };
   const consent = await askForConsent(session, survey);
-  if (!consent) return { exit: 0, document: { ...found, deleted: [], dryRun: true }, text: () => 'Nothing was changed.\n' };
+  if (!consent)
+    return { exit: 0, document: { ...found, deleted: [], dryRun: true }, text: () => 'Nothing was changed.\n' };
 
   const deleted = await deleteAll(session, account, survey, consent.data);
   const code = `code bucket ${account.bucket.name}`;
@@ -34,7 +35,9 @@ export async function removeInstallation(session: SetupSession, account: Account
   const kept = left.filter((label) => !deleted.includes(label));
   const next = [
     ...(stack ? ['Delete the GitHub App and the Slack app in their settings.\n'] : []),
-    ...(ownsData(survey) && !consent.data ? [`To delete the data within 90 days, run ${removeCommand(session, ' --delete-data')}.\n`] : []),
+    ...(ownsData(survey) && !consent.data
+      ? [`To delete the data within 90 days, run ${removeCommand(session, ' --delete-data')}.\n`]
+      : []),
   ];
   return {
     exit: 0,
@@ -46,7 +49,8 @@ export async function removeInstallation(session: SetupSession, account: Account
 const ownsCode = ({ hasCode, codeUsedBy }: Survey): boolean => hasCode && codeUsedBy.length === 0;
 const ownsData = ({ data, dataUsedBy }: Survey): boolean => data.length > 0 && dataUsedBy === undefined;
 
-const removeCommand = ({ stack }: SetupSession, flags = ''): string => `\`lockkeeper setup --remove${flags} --stack ${shellQuote(stack)}\``;
+const removeCommand = ({ stack }: SetupSession, flags = ''): string =>
+  `\`lockkeeper setup --remove${flags} --stack ${shellQuote(stack)}\``;
 
 /** A CDK app's stack can hold other resources, and the app's next deployment would create it again. */
 function cdkStackError(session: SetupSession, survey: Survey, stack: NonNullable<Survey['stack']>): LockkeeperError {
@@ -65,7 +69,11 @@ async function askForConsent(session: SetupSession, survey: Survey): Promise<{ r
   if (input.yes) return { data: ownsData(survey) && input.deleteData === true };
   if (!prompt) {
     const hint = 'Add --yes to remove the installation, and also --delete-data to delete its data permanently.';
-    throw new LockkeeperError({ code: 'USAGE', message: 'Nothing was removed, because there is no terminal to confirm on.', hint });
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: 'Nothing was removed, because there is no terminal to confirm on.',
+      hint,
+    });
   }
   if ((survey.stack || ownsCode(survey)) && !(await confirm(prompt, `Remove ${stack}?`))) return undefined;
   if (!ownsData(survey)) return { data: false };
@@ -75,12 +83,20 @@ async function askForConsent(session: SetupSession, survey: Survey): Promise<{ r
 }
 
 /** The stack goes first, so that nothing writes to the data. The keys go last, because the rest is unreadable without them. */
-async function deleteAll(session: SetupSession, account: Account, survey: Survey, withData: boolean): Promise<string[]> {
+async function deleteAll(
+  session: SetupSession,
+  account: Account,
+  survey: Survey,
+  withData: boolean,
+): Promise<string[]> {
   const deleted: string[] = [];
   if (survey.stack) {
     await account.deleteStack(survey.stack.id);
     const left = await waitUntilStable(session, account);
-    if (left) throw setupFailed(`${session.stack} was not deleted (${left.status}). ${await failureReason(account, session.stack, left)}`);
+    if (left)
+      throw setupFailed(
+        `${session.stack} was not deleted (${left.status}). ${await failureReason(account, session.stack, left)}`,
+      );
     deleted.push(`CloudFormation stack ${session.stack}`);
   }
   for (const resource of withData ? survey.data : []) {
@@ -91,6 +107,7 @@ async function deleteAll(session: SetupSession, account: Account, survey: Survey
   }
   // Another installation may have been created since the survey.
   const isCodeUnused = ownsCode(survey) && codeUsers(await account.stacks.live()).length === 0;
-  if (isCodeUnused && (await account.data.deleteBucket(account.bucket.name, codeKeys))) deleted.push(`code bucket ${account.bucket.name}`);
+  if (isCodeUnused && (await account.data.deleteBucket(account.bucket.name, codeKeys)))
+    deleted.push(`code bucket ${account.bucket.name}`);
   return deleted;
 }

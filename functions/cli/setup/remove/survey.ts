@@ -60,20 +60,28 @@ export async function surveyInstallation(session: SetupSession, account: Account
     dataUsedBy: others.find((other) => data.some((resource) => uses(other, resource)))?.name,
     scopes: table ? await liveScopes(session, account.table(table.id)) : [],
     secrets: key ? await planSecrets(account, prefixOf(secretName(key.id))) : [],
-    hasCode: found.description === setupDescription && (await account.data.exists({ kind: 'bucket', id: account.bucket.name })),
+    hasCode:
+      found.description === setupDescription &&
+      (await account.data.exists({ kind: 'bucket', id: account.bucket.name })),
     codeUsedBy: codeUsers(others),
   };
 }
 
 const uses = ({ outputs }: StackDescription, { kind, id }: DataResource): boolean =>
-  kind === 'key' ? outputs['WebhookSecretName'] === `${prefixOf(secretName(id))}/github-webhook` : Object.values(outputs).includes(id);
+  kind === 'key'
+    ? outputs['WebhookSecretName'] === `${prefixOf(secretName(id))}/github-webhook`
+    : Object.values(outputs).includes(id);
 
 /** Installations of one version share their code objects. A CDK app can upload to the bucket too, and a new stack has no outputs yet. */
 export const codeUsers = (stacks: readonly (StackDescription & FoundStack)[]): string[] =>
-  stacks.filter(({ outputs, description }) => outputs['CodeHash'] !== undefined || description.startsWith('Lockkeeper')).map(({ name }) => name);
+  stacks
+    .filter(({ outputs, description }) => outputs['CodeHash'] !== undefined || description.startsWith('Lockkeeper'))
+    .map(({ name }) => name);
 
 async function planSecrets(account: Account, prefix: string): Promise<string[]> {
-  return (await account.secrets(prefix).names()).filter((name) => name.includes('/')).map((name) => `${prefix}/${name}`);
+  return (await account.secrets(prefix).names())
+    .filter((name) => name.includes('/'))
+    .map((name) => `${prefix}/${name}`);
 }
 
 /** A damaged ledger must not make an installation impossible to remove. */
@@ -89,7 +97,13 @@ async function liveScopes({ reporter }: SetupSession, table: Table): Promise<Liv
     reporter.progress.show('Listing live resources', repository);
     for (const { address, lines } of await occupiedScopes(table, id).catch(unreadable(repository))) {
       const resources = lines.flatMap(({ entries }) => entries.map(({ label }) => label));
-      scopes.push({ repository, plan: address.plan, environment: address.environment, scope: address.scope, resources });
+      scopes.push({
+        repository,
+        plan: address.plan,
+        environment: address.environment,
+        scope: address.scope,
+        resources,
+      });
     }
   }
   reporter.progress.clear();

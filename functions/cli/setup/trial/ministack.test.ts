@@ -12,6 +12,8 @@ it('starts MiniStack on loopback only, without the caller’s credential variabl
   const session = testSession({}, { environment: { PATH: folder, HOME: folder, AWS_SECRET_ACCESS_KEY: 'canary' } });
   await expect(withMinistack(session, vi.fn())).rejects.toThrow('exited with 3');
   const variables = readFileSync(join(folder, 'variables'), 'utf8');
-  expect(variables.split('\n')).toEqual(expect.arrayContaining(['BIND_HOST=127.0.0.1', 'SFTP_ENABLED=0', 'IOT_MTLS_ENABLED=0']));
+  expect(variables.split('\n')).toEqual(
+    expect.arrayContaining(['BIND_HOST=127.0.0.1', 'SFTP_ENABLED=0', 'IOT_MTLS_ENABLED=0']),
+  );
   expect(variables).not.toContain('canary');
 });

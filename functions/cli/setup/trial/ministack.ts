@@ -36,7 +36,10 @@ export async function withMinistack<T>(context: Context, use: (endpoint: string)
   try {
     await waitFor(context, 'MiniStack to start', START_SECONDS, async () => {
       if (ministack.failure)
-        throw setupFailed(`MiniStack did not start: ${ministack.failure}`, 'Run `pip install ministack==1.5.33` and check that `ministack` is on the PATH.');
+        throw setupFailed(
+          `MiniStack did not start: ${ministack.failure}`,
+          'Run `pip install ministack==1.5.33` and check that `ministack` is on the PATH.',
+        );
       return (await isHealthy(url)) || undefined;
     });
     return await use(url.origin);
@@ -60,10 +63,22 @@ interface Ministack {
 /** MiniStack gets none of the caller's variables, and runs the functions on the same Node.js as the CLI. */
 function startMinistack(port: string, { PATH, HOME }: Context['environment']): Ministack {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-ministack-'));
-  const network = { BIND_HOST: '127.0.0.1', MINISTACK_HOST: '127.0.0.1', GATEWAY_PORT: port, AWS_EC2_METADATA_DISABLED: 'true' };
+  const network = {
+    BIND_HOST: '127.0.0.1',
+    MINISTACK_HOST: '127.0.0.1',
+    GATEWAY_PORT: port,
+    AWS_EC2_METADATA_DISABLED: 'true',
+  };
   // These two listeners ignore BIND_HOST and would accept connections on every interface.
   const listeners = { SFTP_ENABLED: '0', IOT_MTLS_ENABLED: '0' };
-  const env = { ...network, ...listeners, HOME, TMPDIR: folder, LAMBDA_EXECUTOR: 'local', PATH: [dirname(process.execPath), PATH].join(delimiter) };
+  const env = {
+    ...network,
+    ...listeners,
+    HOME,
+    TMPDIR: folder,
+    LAMBDA_EXECUTOR: 'local',
+    PATH: [dirname(process.execPath), PATH].join(delimiter),
+  };
   // Its own process group, so that the function workers stop with it.
   const child = spawn('ministack', { cwd: folder, env, detached: true, stdio: 'ignore' });
   const ministack: Ministack = {

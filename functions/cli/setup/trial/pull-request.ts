@@ -20,11 +20,21 @@ export async function releasePullRequest(
   control.edit('github.push', { branch: 'first-release', files: { [defaultPlanPath]: plan } });
   const { number } = control.edit('github.open', { branch: 'first-release' });
   const url = webhookAddress(hook?.url ?? '', session.environment['AWS_ENDPOINT_URL']);
-  const { status, body } = await control.deliver(url, control.webhook('pull_request.opened', { number }), webhookSecret);
+  const { status, body } = await control.deliver(
+    url,
+    control.webhook('pull_request.opened', { number }),
+    webhookSecret,
+  );
   if (status !== 202) throw setupFailed(`The webhook returned ${status}: ${body}`);
   const { store } = installationFromOutputs(session.stack, outputs, session.environment);
-  const run = await waitFor(session, 'the run. MiniStack needs Node.js 22 or later on its PATH', RUN_SECONDS, async () =>
-    (await latestRuns(store, String(repositories[0]?.id))).find(({ environment, phase }) => environment === 'preview' && ['done', 'waiting'].includes(phase)),
+  const run = await waitFor(
+    session,
+    'the run. MiniStack needs Node.js 22 or later on its PATH',
+    RUN_SECONDS,
+    async () =>
+      (await latestRuns(store, String(repositories[0]?.id))).find(
+        ({ environment, phase }) => environment === 'preview' && ['done', 'waiting'].includes(phase),
+      ),
   );
   return loadRunReport(store, run);
 }

@@ -36,7 +36,14 @@ const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 
 /** `setup --sim`: runs the real steps against MiniStack and the simulator, then releases a sample pull request. */
 export async function runTrial(input: SetupInput, context: Context): Promise<CommandResult> {
-  if (input.repositories || input.githubUrl || input.githubAppId || input.secretFrom || input.slack || input.replaceSlack)
+  if (
+    input.repositories ||
+    input.githubUrl ||
+    input.githubAppId ||
+    input.secretFrom ||
+    input.slack ||
+    input.replaceSlack
+  )
     throw new LockkeeperError({
       code: 'USAGE',
       message: '--sim uses a simulated repository, App and secrets, and no Slack.',
@@ -53,10 +60,15 @@ export async function runTrial(input: SetupInput, context: Context): Promise<Com
       // Doctor's notes are left out, because their advice does not apply to an emulator.
       context.reporter.note(`All checks passed. Opening a pull request with this plan:\n\n${plan}`);
       const receipt = await releasePullRequest(session, sim, result.outputs, plan);
-      if (receipt.status !== 'complete') throw setupFailed(`The sample run ended as ${receipt.status}. ${receipt.problem?.message ?? ''}`);
+      if (receipt.status !== 'complete')
+        throw setupFailed(`The sample run ended as ${receipt.status}. ${receipt.problem?.message ?? ''}`);
       const next =
         'That is the receipt of the simulated pull request.\nTo install in your AWS account, run `lockkeeper setup` in your repository.\nIn a checkout of Lockkeeper, `npm link` puts that command on your path.\n';
-      return { exit: 0, document: { ...result.document, receipt }, text: (screen) => `${renderTerminal(receipt, screen)}\n${next}` };
+      return {
+        exit: 0,
+        document: { ...result.document, receipt },
+        text: (screen) => `${renderTerminal(receipt, screen)}\n${next}`,
+      };
     } finally {
       await sim.stop();
     }
@@ -65,7 +77,10 @@ export async function runTrial(input: SetupInput, context: Context): Promise<Com
 
 /** Each trial has its own repository and projects, because a long-running MiniStack still holds the claims of earlier trials. */
 const withTrialId = (text: string, id: string): string =>
-  text.replaceAll(String(demo.repositoryId), id).replaceAll(demo.neonProject, `calm-river-${id}`).replaceAll(demo.vercelProject, `prj_${id}`);
+  text
+    .replaceAll(String(demo.repositoryId), id)
+    .replaceAll(demo.neonProject, `calm-river-${id}`)
+    .replaceAll(demo.vercelProject, `prj_${id}`);
 
 function trialSession(input: SetupInput, context: Context, { urls }: Sim, endpoint: string): SetupSession {
   const needed = secretsOfPlan(readPlan(Buffer.from(samplePlan), defaultPlanPath, registry).plan as Plan);
@@ -77,7 +92,13 @@ function trialSession(input: SetupInput, context: Context, { urls }: Sim, endpoi
       AWS_ACCESS_KEY_ID: credentials.accessKeyId,
       AWS_SECRET_ACCESS_KEY: credentials.secretAccessKey,
     },
-    input: { ...input, yes: true, repositories: `${demo.owner}/${demo.repository}`, githubUrl: urls.github, replaceGithubApp: true },
+    input: {
+      ...input,
+      yes: true,
+      repositories: `${demo.owner}/${demo.repository}`,
+      githubUrl: urls.github,
+      replaceGithubApp: true,
+    },
     stack: 'Lockkeeper-Trial',
     needed,
     supplied: new Map([...needed.keys()].map((name) => [name, `simulated-${randomUUID()}`])),

@@ -5,7 +5,13 @@ import { actionsOf, type Effect, isWrite } from '../../../../shared/model/approv
 import type { ShownChange } from '../../../../shared/model/op/resource.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { effectStyle, inPlanOrder, lineNotes, pathText } from '../../../../shared/render/terminal/plan-text.ts';
-import { approvalsText, approversText, freezeConsequenceText, resourceLabelsOf, stopText } from '../../../../shared/render/text/approval-text.ts';
+import {
+  approvalsText,
+  approversText,
+  freezeConsequenceText,
+  resourceLabelsOf,
+  stopText,
+} from '../../../../shared/render/text/approval-text.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { type ChangeType, changeTypes } from '../../../../shared/render/text/planned-changes.ts';
 import { unreleasedText } from '../../../../shared/render/text/unreleased-text.ts';
@@ -57,7 +63,9 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     ],
     warnings: [
       ...(unreleased?.rejections ?? []),
-      ...(isOpen && report?.frozen ? [`${freezeText(report.frozen)} ${withFlags(freezeConsequenceText(report), flags)}`] : []),
+      ...(isOpen && report?.frozen
+        ? [`${freezeText(report.frozen)} ${withFlags(freezeConsequenceText(report), flags)}`]
+        : []),
       ...(report?.warnings.map(({ message }) => message) ?? document.warnings ?? []),
     ],
     notes: notesOf(plan),
@@ -81,11 +89,15 @@ function changesOf(plan: PlanWithRequests): ChangeView[] {
     const shown = new Map(reported.get(line.id)?.changes.map((change) => [change.key, change]));
     const writes = line.effects.filter(isWrite);
     // Running a stack's tool is listed only while its resources are not known yet.
-    const listed = isToolLine(line) && writes.length > 1 ? writes.filter((effect) => effect.action !== 'run' || shown.has(resourceOf(effect))) : writes;
+    const listed =
+      isToolLine(line) && writes.length > 1
+        ? writes.filter((effect) => effect.action !== 'run' || shown.has(resourceOf(effect)))
+        : writes;
     return listed.map((effect) => {
       const change = shown.get(resourceOf(effect));
       // An import or move can also replace its resource.
-      const type = effect.action !== 'delete' && actionsOf(effect).includes('delete') ? 'replace' : (effect.action as ChangeType);
+      const type =
+        effect.action !== 'delete' && actionsOf(effect).includes('delete') ? 'replace' : (effect.action as ChangeType);
       return {
         rank: changeTypes.indexOf(type),
         line: line.id,
@@ -101,7 +113,9 @@ function changesOf(plan: PlanWithRequests): ChangeView[] {
 const fieldsOf = ({ paths }: Effect, change: ShownChange | undefined): FieldView[] =>
   paths.map((effect) => {
     const field = change?.fields.find(({ path }) => path === effect.path);
-    return field ? fieldView(field) : { path: effect.path, before: '(not shown)', after: `(${pathText(effect, undefined)})` };
+    return field
+      ? fieldView(field)
+      : { path: effect.path, before: '(not shown)', after: `(${pathText(effect, undefined)})` };
   });
 
 function notesOf({ document, shown }: PlanWithRequests): Pair[] {
@@ -109,14 +123,20 @@ function notesOf({ document, shown }: PlanWithRequests): Pair[] {
   const reported = new Map(shown?.lines.map((line) => [line.id, line]));
   return document.lines.flatMap((line) => {
     const { notes = {}, manual } = reported.get(line.id) ?? {};
-    const texts = [...lineNotes(line, label, notes).map((text) => text.replace(/^[ =!]+/, '')), ...(manual ? [manual.instructions] : [])];
+    const texts = [
+      ...lineNotes(line, label, notes).map((text) => text.replace(/^[ =!]+/, '')),
+      ...(manual ? [manual.instructions] : []),
+    ];
     return texts.length === 0 ? [] : [{ name: line.id, value: texts.join('\n') }];
   });
 }
 
 function decisionPair({ verdict, person, at, ignored, withdrawn }: Decision): Pair {
   const remark = withdrawn ? ' (withdrawn)' : ignored ? ` (does not count: ${ignored})` : '';
-  return { name: verdict === 'approve' ? 'Approved by' : 'Rejected by', value: `${person.name} at ${formatUtc(at)}${remark}` };
+  return {
+    name: verdict === 'approve' ? 'Approved by' : 'Rejected by',
+    value: `${person.name} at ${formatUtc(at)}${remark}`,
+  };
 }
 
 async function previousPlan(view: View, digest: string, report: RunReport): Promise<ApprovalView['previous']> {
@@ -130,7 +150,9 @@ async function previousPlan(view: View, digest: string, report: RunReport): Prom
   );
   return {
     digest: earlier,
-    reason: stop ? stopText(stop, report.round, resourceLabelsOf(report)) : 'This plan replaces an earlier approval request.',
+    reason: stop
+      ? stopText(stop, report.round, resourceLabelsOf(report))
+      : 'This plan replaces an earlier approval request.',
     comparison,
   };
 }

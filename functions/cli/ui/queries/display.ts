@@ -16,15 +16,26 @@ import type { Badge, FieldView, Pair, Place, ProblemView, RunSummary, Tone } fro
 
 export const plainScreen: Screen = { paint: painter(false), colour: false, width: 100 };
 
-export const problemView = ({ code, message, hint }: Problem): ProblemView => ({ code, message, hint: hint ?? codes[code]?.hint });
+export const problemView = ({ code, message, hint }: Problem): ProblemView => ({
+  code,
+  message,
+  hint: hint ?? codes[code]?.hint,
+});
 
 export function placeOf({ plan, environment, scope }: Omit<Place, 'title'>): Place {
   const owner = scopeOwner(scope);
-  const title = typeof owner !== 'object' ? scope : 'branch' in owner ? owner.branch : `Pull request #${owner.pullRequest}`;
+  const title =
+    typeof owner !== 'object' ? scope : 'branch' in owner ? owner.branch : `Pull request #${owner.pullRequest}`;
   return { plan, environment, scope, title };
 }
 
-const statusTones: Partial<Record<RunStatus, Tone>> = { complete: 'good', partial: 'warn', awaiting: 'warn', failed: 'bad', 'fenced-out': 'bad' };
+const statusTones: Partial<Record<RunStatus, Tone>> = {
+  complete: 'good',
+  partial: 'warn',
+  awaiting: 'warn',
+  failed: 'bad',
+  'fenced-out': 'bad',
+};
 
 export const statusBadge = (status: RunStatus): Badge => ({ text: status, tone: statusTones[status] ?? 'neutral' });
 
@@ -46,7 +57,8 @@ export const runSummary = (run: Run): RunSummary => ({
   digest: run.question?.digest,
 });
 
-export const changeTone = (type: ChangeType): Tone => (isDestructive(type) ? 'bad' : type === 'create' ? 'good' : 'warn');
+export const changeTone = (type: ChangeType): Tone =>
+  isDestructive(type) ? 'bad' : type === 'create' ? 'good' : 'warn';
 
 /** Values are not shortened, because a page has room for them. */
 export const fieldView = ({ path, before, after, forcesReplacement }: ShownField): FieldView => ({
@@ -58,4 +70,6 @@ export const fieldView = ({ path, before, after, forcesReplacement }: ShownField
 
 /** Omits undefined values. Null stands for a sensitive output. */
 export const pairsOf = (values: Readonly<Record<string, string | number | boolean | null | undefined>>): Pair[] =>
-  Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [{ name, value: String(value ?? '(sensitive)') }]));
+  Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [{ name, value: String(value ?? '(sensitive)') }],
+  );

@@ -14,7 +14,8 @@ interface Contents {
   readonly warnings: readonly string[];
 }
 
-export const driftFileHint = 'Open a drift document or stream. Convert the output of another tool with the `drift ingest` command first.';
+export const driftFileHint =
+  'Open a drift document or stream. Convert the output of another tool with the `drift ingest` command first.';
 
 /** Parses a drift document or stream. @throws LockkeeperError DRIFT_INPUT_INVALID */
 export function parseDriftFile(title: string, bytes: Uint8Array): DriftView {
@@ -30,7 +31,9 @@ export function parseDriftFile(title: string, bytes: Uint8Array): DriftView {
 /** Parses the complete lines of input that is still arriving. A document shows nothing until it ends. */
 export function parseUnfinishedDrift(title: string, bytes: Buffer): DriftView {
   const lines = bytes.subarray(0, bytes.lastIndexOf('\n') + 1);
-  const view = isStream(lines.toString('utf8', 0, lines.indexOf('\n'))) ? parseDriftFile(title, lines) : { title, at: undefined, blocks: [] };
+  const view = isStream(lines.toString('utf8', 0, lines.indexOf('\n')))
+    ? parseDriftFile(title, lines)
+    : { title, at: undefined, blocks: [] };
   return { ...view, warnings: ['Input is still arriving, so these results are incomplete.'] };
 }
 
@@ -45,7 +48,9 @@ function isStream(text: string): boolean {
 
 function parseDocument(text: string): Contents {
   const warnings: string[] = [];
-  const { records, error }: Pick<ReadDocument, 'records' | 'error'> = parseDriftDocument(text, () => warnings.push('The counts do not match the records.'));
+  const { records, error }: Pick<ReadDocument, 'records' | 'error'> = parseDriftDocument(text, () =>
+    warnings.push('The counts do not match the records.'),
+  );
   return { records, warnings: [...warnings, ...(error ? [`The read reported an error: ${error.message}`] : [])] };
 }
 

@@ -39,19 +39,29 @@ export async function listScans(state: State, cache: SummaryCache): Promise<Scan
   });
   return inBatches(current, async (run) => {
     const { fence, ...summary } = await cache(`scan ${run.id}`, () => summarizeScan(state, run));
-    return (await hasRunSince(state, run, fence)) ? { ...summary, badges: [...summary.badges, { text: 'older than the last run', tone: 'neutral' }] } : summary;
+    return (await hasRunSince(state, run, fence))
+      ? { ...summary, badges: [...summary.badges, { text: 'older than the last run', tone: 'neutral' }] }
+      : summary;
   });
 }
 
-async function summarizeScan({ store }: State, run: Run): Promise<ScanSummary & { readonly fence: number | undefined }> {
+async function summarizeScan(
+  { store }: State,
+  run: Run,
+): Promise<ScanSummary & { readonly fence: number | undefined }> {
   const findings = await readFindings(store, run);
   const scan = { ...placeOf(runAddress(run)), run: run.id, at: run.startedAt, fence: findings?.asOf.fence };
-  if (!findings || findings.problem) return { ...scan, hasDrift: false, badges: [{ text: 'scan failed', tone: 'bad' }] };
+  if (!findings || findings.problem)
+    return { ...scan, hasDrift: false, badges: [{ text: 'scan failed', tone: 'bad' }] };
   const { counts } = scanDocument(findings);
   const badges = rollUpOrder
     .filter((status) => counts[status] > 0)
     .map((status) => ({ text: `${counts[status]} ${driftBadge(status).text}`, ...styles[status] }));
-  return { ...scan, hasDrift: hasDrift({ counts }), badges: findings.partial ? [...badges, { text: 'partial scan', tone: 'neutral' }] : badges };
+  return {
+    ...scan,
+    hasDrift: hasDrift({ counts }),
+    badges: findings.partial ? [...badges, { text: 'partial scan', tone: 'neutral' }] : badges,
+  };
 }
 
 async function hasRunSince({ store }: State, scan: Run, fence: number | undefined): Promise<boolean> {
@@ -62,16 +72,27 @@ async function hasRunSince({ store }: State, scan: Run, fence: number | undefine
 export async function scanView(state: State, wanted: string): Promise<DriftView> {
   const run = await findRun(state.store, state.repository.id, wanted);
   const findings = await readFindings(state.store, run);
-  if (!findings) throw new LockkeeperError(run.problem ?? { code: 'NOT_FOUND', message: `Run ${run.id.slice(0, 12)} is not a finished drift scan.` });
+  if (!findings)
+    throw new LockkeeperError(
+      run.problem ?? { code: 'NOT_FOUND', message: `Run ${run.id.slice(0, 12)} is not a finished drift scan.` },
+    );
   const warnings = [
     ...(findings.problem ? [`The scan failed. ${findings.problem.message}`] : []),
     ...(findings.partial ? ['This scan read only some lines.'] : []),
-    ...((await hasRunSince(state, run, findings.asOf.fence)) ? ['A run has finished since this scan, so the results may be out of date.'] : []),
+    ...((await hasRunSince(state, run, findings.asOf.fence))
+      ? ['A run has finished since this scan, so the results may be out of date.']
+      : []),
   ];
-  return { title: `${run.environment} · ${placeOf(findings).title}`, at: findings.endedAt, warnings, blocks: blocksOf(scanDocument(findings).records) };
+  return {
+    title: `${run.environment} · ${placeOf(findings).title}`,
+    at: findings.endedAt,
+    warnings,
+    blocks: blocksOf(scanDocument(findings).records),
+  };
 }
 
-const bySeverity = (a: { status: Status }, b: { status: Status }): number => rollUpOrder.indexOf(a.status) - rollUpOrder.indexOf(b.status);
+const bySeverity = (a: { status: Status }, b: { status: Status }): number =>
+  rollUpOrder.indexOf(a.status) - rollUpOrder.indexOf(b.status);
 
 export const blocksOf = (all: readonly DriftRecord[]): DriftBlockView[] =>
   rollUpByBlock(all)
@@ -83,15 +104,32 @@ export const blocksOf = (all: readonly DriftRecord[]): DriftBlockView[] =>
       return { name, badge: driftBadge(status), read: sorted[0]?.read ?? '', records: sorted };
     });
 
-function recordView({ address, status, read, attributes = [], unobserved, attributesUnobserved, fellBackFrom, ownership }: DriftRecord): DriftRecordView {
+function recordView({
+  address,
+  status,
+  read,
+  attributes = [],
+  unobserved,
+  attributesUnobserved,
+  fellBackFrom,
+  ownership,
+}: DriftRecord): DriftRecordView {
   const why = ({ reason, detail }: Unobserved): string => detail ?? reason.replace('-', ' ');
   const notes = [
     unobserved && `Not observed: ${why(unobserved)}`,
     attributesUnobserved && `Attributes not observed: ${why(attributesUnobserved)}`,
     fellBackFrom && `Fell back from the ${fellBackFrom} read.`,
-    ownership && ownership.verdict !== 'owned' ? `Ownership: ${ownership.verdict}${ownership.ownedBy ? ` (${ownership.ownedBy})` : ''}` : undefined,
+    ownership && ownership.verdict !== 'owned'
+      ? `Ownership: ${ownership.verdict}${ownership.ownedBy ? ` (${ownership.ownedBy})` : ''}`
+      : undefined,
   ];
-  return { address, badge: driftBadge(status), read, fields: attributes.map(attributeView), notes: notes.filter((note) => note !== undefined) };
+  return {
+    address,
+    badge: driftBadge(status),
+    read,
+    fields: attributes.map(attributeView),
+    notes: notes.filter((note) => note !== undefined),
+  };
 }
 
 function attributeView({ path, before, after, sensitive }: Attribute): FieldView {

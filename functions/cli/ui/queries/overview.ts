@@ -20,7 +20,11 @@ export interface Project {
   readonly remote?: string | undefined;
 }
 
-export async function overview(state: State, { environments = [], remote = '' }: Project, cache: SummaryCache): Promise<OverviewView> {
+export async function overview(
+  state: State,
+  { environments = [], remote = '' }: Project,
+  cache: SummaryCache,
+): Promise<OverviewView> {
   const { store, repository } = state;
   const [runs, pending, scopes, scans] = await Promise.all([
     latestRuns(store, repository.id),
@@ -29,7 +33,10 @@ export async function overview(state: State, { environments = [], remote = '' }:
     listScans(state, cache),
   ]);
   const approvals = pending.map(approvalSummary);
-  const known = [...environments, ...[...scopes, ...runs, ...approvals, ...scans].map(({ environment }) => environment)];
+  const known = [
+    ...environments,
+    ...[...scopes, ...runs, ...approvals, ...scans].map(({ environment }) => environment),
+  ];
   const freezes = await listFreezes(store, repository.id, known);
   return {
     repository: `${repository.owner}/${repository.name}`,
@@ -46,11 +53,17 @@ export async function overview(state: State, { environments = [], remote = '' }:
 export function pullRequestUrl(remote: string, scope: string): string | undefined {
   const [address, owner] = [remoteAddress(remote), scopeOwner(scope)];
   const isGitHub = /^(github(\.[\w-]+)*\.[a-z]+|[\w-]+\.ghe\.com)(\/[\w.-]+){2}$/.test(address);
-  return isGitHub && typeof owner === 'object' && 'pullRequest' in owner ? `https://${address}/pull/${owner.pullRequest}` : undefined;
+  return isGitHub && typeof owner === 'object' && 'pullRequest' in owner
+    ? `https://${address}/pull/${owner.pullRequest}`
+    : undefined;
 }
 
 function approvalSummary(pending: PendingApproval): OverviewView['approvals'][number] {
   const { digest, expiresAt, approvals, approved } = toListedApproval(pending);
-  const text = approved ? 'approved, not applied yet' : approvals ? `${approvals.by.length} of ${approvals.required} approvals` : 'needs approval';
+  const text = approved
+    ? 'approved, not applied yet'
+    : approvals
+      ? `${approvals.by.length} of ${approvals.required} approvals`
+      : 'needs approval';
   return { ...runSummary(pending.run), digest, expiresAt, badge: { text, tone: 'warn' } };
 }

@@ -25,7 +25,9 @@ export async function receiptsView(state: State, place: Omit<Place, 'title'>): P
   }
   const readable = bodies.toReversed().flatMap((body = '') => {
     const receipt = tryParseReceipt(body);
-    return receipt ? [{ ...receipt, ...validateStoredReport(receipt, `The receipt of run ${receipt.run}`), hash: digestOf(body) }] : [];
+    return receipt
+      ? [{ ...receipt, ...validateStoredReport(receipt, `The receipt of run ${receipt.run}`), hash: digestOf(body) }]
+      : [];
   });
   return {
     ...placeOf(place),

@@ -27,14 +27,23 @@ export function resourceHistories(receipts: readonly Receipt[]): ResourceHistory
       ...receipt.lines.flatMap((line) => reportedChanges(line, receipt)),
     ]);
     for (const [id, { line, label, ...event }] of changes)
-      histories.set(id, { id, line, label, events: [{ ...event, receipt: index }, ...(histories.get(id)?.events ?? [])] });
+      histories.set(id, {
+        id,
+        line,
+        label,
+        events: [{ ...event, receipt: index }, ...(histories.get(id)?.events ?? [])],
+      });
     before = after;
   }
   return [...histories.values()].sort((a, b) => (b.events[0]?.receipt ?? 0) - (a.events[0]?.receipt ?? 0));
 }
 
 const snapshotOf = ({ ledger }: Receipt): Snapshot =>
-  new Map(ledger.flatMap(({ line, entries }) => entries.filter((entry) => !isIntent(entry)).map((entry) => [resourceId(line, entry.key), { ...entry, line }])));
+  new Map(
+    ledger.flatMap(({ line, entries }) =>
+      entries.filter((entry) => !isIntent(entry)).map((entry) => [resourceId(line, entry.key), { ...entry, line }]),
+    ),
+  );
 
 function reportedChanges({ id: line, status, changes }: LineReport, { notUndone }: Receipt): Change[] {
   if (!['applied', 'rolled_back', 'rollback_failed', 'destroyed'].includes(status)) return [];
@@ -43,8 +52,11 @@ function reportedChanges({ id: line, status, changes }: LineReport, { notUndone 
     .map((change) => {
       const type = changeTypeOf(change);
       const isUndone =
-        status === 'rolled_back' && (type === 'create' || !notUndone.some((text) => text === change.label || text.startsWith(`${change.label} (`)));
-      const badge: Badge = isUndone ? { text: `${type}, rolled back`, tone: 'neutral' } : { text: type, tone: changeTone(type) };
+        status === 'rolled_back' &&
+        (type === 'create' || !notUndone.some((text) => text === change.label || text.startsWith(`${change.label} (`)));
+      const badge: Badge = isUndone
+        ? { text: `${type}, rolled back`, tone: 'neutral' }
+        : { text: type, tone: changeTone(type) };
       return [resourceId(line, change.key), { line, label: change.label, badge, fields: change.fields.map(fieldView) }];
     });
 }
@@ -57,7 +69,9 @@ function partialStackChanges({ lines, ledger }: Receipt): Change[] {
     if (!entry) return [];
     // A quoted instance key can contain the separator.
     const addresses = done.replace(/ and \d+ more$/, '').match(/(?:"(?:\\.|[^"\\])*"|[^,])+/g) ?? [];
-    return addresses.map((address) => address.trim()).map((label): Change => [resourceId(line, inStack(entry.key, label)), { line, label, badge, fields: [] }]);
+    return addresses
+      .map((address) => address.trim())
+      .map((label): Change => [resourceId(line, inStack(entry.key, label)), { line, label, badge, fields: [] }]);
   });
 }
 
@@ -66,9 +80,13 @@ function ledgerChanges(before: Snapshot, after: Snapshot, receipt: Receipt): Cha
   const earlierPlans = receipt.stops?.map(({ approved }) => approved);
   return [...new Map([...before, ...after])].flatMap(([id, entry]): Change[] => {
     const { line, label } = entry;
-    const badge = after.has(id) ? writeBadge(before.get(id), entry, receipt) : removalBadge(entry, lines.get(line), receipt);
+    const badge = after.has(id)
+      ? writeBadge(before.get(id), entry, receipt)
+      : removalBadge(entry, lines.get(line), receipt);
     const isEarlier =
-      earlierPlans && after.has(id) && !lines.get(line)?.changes.some(({ key, kind }) => kind !== 'unchanged' && (entry.stack || key === entry.key));
+      earlierPlans &&
+      after.has(id) &&
+      !lines.get(line)?.changes.some(({ key, kind }) => kind !== 'unchanged' && (entry.stack || key === entry.key));
     return badge ? [[id, { line, label, badge, fields: [], ...(isEarlier && { earlierPlans }) }]] : [];
   });
 }
@@ -76,7 +94,8 @@ function ledgerChanges(before: Snapshot, after: Snapshot, receipt: Receipt): Cha
 function writeBadge(before: Entry | undefined, after: Entry, { run, restores }: Receipt): Badge | undefined {
   if (before && before.id === after.id) {
     const content = ({ fingerprint, wrote, stack }: Entry): unknown[] => [fingerprint, wrote, stack?.state];
-    const isWritten = (restores || after.updatedBy === run || after.stack) && !isDeepStrictEqual(content(before), content(after));
+    const isWritten =
+      (restores || after.updatedBy === run || after.stack) && !isDeepStrictEqual(content(before), content(after));
     return isWritten ? { text: restores ? 'restore' : 'update', tone: 'warn' } : undefined;
   }
   if (after.use) return { text: 'use', tone: 'info' };
@@ -88,6 +107,8 @@ function writeBadge(before: Entry | undefined, after: Entry, { run, restores }: 
 function removalBadge({ label }: Entry, line: LineReport | undefined, { supersededBy, movesTo }: Receipt): Badge {
   if (movesTo !== undefined) return { text: `move to plan ${movesTo}`, tone: 'info' };
   if (supersededBy) return { text: `transfer to ${supersededBy}`, tone: 'info' };
-  const isDeleted = [line?.notes?.['destroyed'], line?.notes?.['undone']].some((labels) => `, ${labels}, `.includes(`, ${label}, `));
+  const isDeleted = [line?.notes?.['destroyed'], line?.notes?.['undone']].some((labels) =>
+    `, ${labels}, `.includes(`, ${label}, `),
+  );
   return isDeleted ? { text: 'delete', tone: 'bad' } : { text: 'stop managing', tone: 'neutral' };
 }

@@ -20,7 +20,11 @@ import type { Badge, LineView, RunView } from '../views.ts';
 import { changeTone, fieldView, isRunning, pairsOf, problemView, runSummary } from './display.ts';
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT */
-export async function runView({ store, repository, flags }: View, wanted: string, lacksWorkers?: () => Promise<boolean>): Promise<RunView> {
+export async function runView(
+  { store, repository, flags }: View,
+  wanted: string,
+  lacksWorkers?: () => Promise<boolean>,
+): Promise<RunView> {
   // Checked on both sides of the read, because a command may start or finish meanwhile.
   const lackedWorkers = await lacksWorkers?.();
   const run = await findRun(store, repository.id, wanted);
@@ -28,7 +32,9 @@ export async function runView({ store, repository, flags }: View, wanted: string
   const [lines, events, report] = await Promise.all([
     readLinesOfRound(store.table, run),
     readLog(store, run.id),
-    isRunning(run) || run.report === undefined ? undefined : loadRunReport(store, run).then((stored) => reportWithFlags(stored, flags)),
+    isRunning(run) || run.report === undefined
+      ? undefined
+      : loadRunReport(store, run).then((stored) => reportWithFlags(stored, flags)),
   ]);
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   const problem = report ? report.problem : run.problem;
@@ -36,10 +42,18 @@ export async function runView({ store, repository, flags }: View, wanted: string
     ...runSummary(run),
     activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
     summary: report && outcomeOf(report).title,
-    lines: report ? report.lines.map((line) => reportedLine(line, report, byId.get(line.id))) : liveLines(run, lines, !isInterrupted),
-    problems: problem && !report?.lines.some((line) => isProblemOf(line, problem)) ? everyProblem(problem).map(problemView) : [],
+    lines: report
+      ? report.lines.map((line) => reportedLine(line, report, byId.get(line.id)))
+      : liveLines(run, lines, !isInterrupted),
+    problems:
+      problem && !report?.lines.some((line) => isProblemOf(line, problem))
+        ? everyProblem(problem).map(problemView)
+        : [],
     notes: report ? notesOf(report) : [],
-    events: [{ at: run.startedAt, event: 'created', round: 1 } as const, ...events.filter(({ event }) => event !== 'created')].map(eventView),
+    events: [
+      { at: run.startedAt, event: 'created', round: 1 } as const,
+      ...events.filter(({ event }) => event !== 'created'),
+    ].map(eventView),
     ...(isInterrupted && interruption(run, flags)),
   };
 }
@@ -52,13 +66,17 @@ const interruption = ({ id }: Run, flags: View['flags']): Pick<RunView, 'badge' 
 const tones = { bad: 'bad', open: 'warn', done: 'good', same: 'neutral' } as const;
 
 /** A removal or rollback is not shown in the color of a successful write. */
-const lineBadge = ({ word, tone, symbol }: StatusStyle): Badge => ({ text: word, tone: symbol === '-' ? 'warn' : tones[tone] });
+const lineBadge = ({ word, tone, symbol }: StatusStyle): Badge => ({
+  text: word,
+  tone: symbol === '-' ? 'warn' : tones[tone],
+});
 
 /** Rollbacks and removals store the edges reversed. */
 const dependenciesOf = (line: RunLine, kind: RunKind | undefined): readonly string[] =>
   isRollingBack(line) || isRemoval(kind) ? line.spec.dependants : line.spec.needs;
 
-const hasToolOutput = (line: RunLine | undefined): boolean => [line?.result, line?.applied].some((result) => result?.stack?.words ?? result?.stack?.diff);
+const hasToolOutput = (line: RunLine | undefined): boolean =>
+  [line?.result, line?.applied].some((result) => result?.stack?.words ?? result?.stack?.diff);
 
 /** Shows only statuses and error codes. Until the round's report is written, one line's text may hold a secret that only another line knows. */
 function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): LineView[] {
@@ -87,7 +105,11 @@ function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): Li
 
 function reportedLine(line: LineReport, report: RunReport, stored: RunLine | undefined): LineView {
   const { id, adapter, op, outputs, notes = {}, manual, problem } = line;
-  const waiting = { 'Waiting for': line.waitingFor ?? line.waitingOn, 'Manual step': manual?.instructions, 'Confirm with': manual?.confirm };
+  const waiting = {
+    'Waiting for': line.waitingFor ?? line.waitingOn,
+    'Manual step': manual?.instructions,
+    'Confirm with': manual?.confirm,
+  };
   return {
     line: id,
     type: `${adapter}.${op}`,
@@ -127,6 +149,14 @@ const eventBadges: Partial<Record<RunEvent['event'], Badge>> = {
 };
 
 function eventView({ at, event, round, detail, problem }: RunEvent): RunView['events'][number] {
-  const texts = [detail?.replace(/^[0-9a-f]{64}$/, (digest) => `plan ${shortDigest(digest)}`), problem && `${problem.code}: ${problem.message}`];
-  return { at, round, badge: eventBadges[event] ?? { text: event, tone: problem ? 'bad' : 'neutral' }, detail: texts.filter(Boolean).join('; ') };
+  const texts = [
+    detail?.replace(/^[0-9a-f]{64}$/, (digest) => `plan ${shortDigest(digest)}`),
+    problem && `${problem.code}: ${problem.message}`,
+  ];
+  return {
+    at,
+    round,
+    badge: eventBadges[event] ?? { text: event, tone: problem ? 'bad' : 'neutral' },
+    detail: texts.filter(Boolean).join('; '),
+  };
 }

@@ -16,17 +16,26 @@ const addressOf = (head: Item): ScopeAddress => head['address'] as ScopeAddress;
 
 /** Every scope with a receipt: the default branch first, destroyed scopes last. */
 export async function listScopes(state: State): Promise<Queries['scopes']> {
-  const heads = (await listEveryHead(state.store.table, state.repository.id)).filter((head) => head['receipt'] !== undefined);
+  const heads = (await listEveryHead(state.store.table, state.repository.id)).filter(
+    (head) => head['receipt'] !== undefined,
+  );
   const scopes = heads.map((head) => ({ ...placeOf(addressOf(head)), destroyed: head['tombstone'] !== undefined }));
-  return scopes.sort((a, b) => Number(a.destroyed) - Number(b.destroyed) || Number(b.scope === mainScope) - Number(a.scope === mainScope));
+  return scopes.sort(
+    (a, b) =>
+      Number(a.destroyed) - Number(b.destroyed) || Number(b.scope === mainScope) - Number(a.scope === mainScope),
+  );
 }
 
 /** The scopes that manage resources, most recently changed first. */
 export async function listLiveScopes(state: State, cache: SummaryCache): Promise<ScopeSummary[]> {
   // A destroy that has not finished still has an open run.
-  const heads = (await listHeads(state.store.table, state.repository.id)).filter(({ receipt, tombstone, openRuns }) => receipt && (!tombstone || openRuns));
+  const heads = (await listHeads(state.store.table, state.repository.id)).filter(
+    ({ receipt, tombstone, openRuns }) => receipt && (!tombstone || openRuns),
+  );
   const scopes = await inBatches(heads, (head) => summarizeScope(state, head, cache));
-  return scopes.filter(({ latest }) => latest?.managed !== 0).sort((a, b) => (b.latest?.at ?? '').localeCompare(a.latest?.at ?? ''));
+  return scopes
+    .filter(({ latest }) => latest?.managed !== 0)
+    .sort((a, b) => (b.latest?.at ?? '').localeCompare(a.latest?.at ?? ''));
 }
 
 async function summarizeScope({ store }: State, item: Item, cache: SummaryCache): Promise<ScopeSummary> {
@@ -41,7 +50,12 @@ async function summarizeScope({ store }: State, item: Item, cache: SummaryCache)
       const { run, commit, finishedAt: at, managed, status } = receipt;
       const own = linksOf(receipt);
       const links = own.length > 0 || isCompleteApply(receipt) ? own : await earlierLinks(store, key);
-      return { ...place, since: head.history[0]?.at, badge: statusBadge(status), latest: { run, commit, at, managed, links } };
+      return {
+        ...place,
+        since: head.history[0]?.at,
+        badge: statusBadge(status),
+        latest: { run, commit, at, managed, links },
+      };
     });
   } catch (error) {
     // One damaged scope must not hide the others.
@@ -68,8 +82,12 @@ const maxLinks = 3;
 
 /** Public outputs that are web addresses, with those named like a preview first. */
 function linksOf({ lines }: RunReport): string[] {
-  const outputs = lines.flatMap((line) => Object.entries(line.outputs)).sort(([a], [b]) => Number(b.includes('preview')) - Number(a.includes('preview')));
+  const outputs = lines
+    .flatMap((line) => Object.entries(line.outputs))
+    .sort(([a], [b]) => Number(b.includes('preview')) - Number(a.includes('preview')));
   const urls = outputs.flatMap(([, value]) => URL.parse(String(value)) ?? []);
-  const links = urls.filter(({ protocol, username, password }) => /^https?:$/.test(protocol) && username + password === '');
+  const links = urls.filter(
+    ({ protocol, username, password }) => /^https?:$/.test(protocol) && username + password === '',
+  );
   return [...new Set(links.map(({ href }) => href))].slice(0, maxLinks);
 }

@@ -21,17 +21,29 @@ export function storeToken(): boolean {
 
 async function request<T>(path: string, init: RequestInit = {}): Promise<Result<T>> {
   try {
-    const response = await fetch(path, { ...init, headers: { authorization: `Bearer ${localStorage.getItem('token')}` } });
+    const response = await fetch(path, {
+      ...init,
+      headers: { authorization: `Bearer ${localStorage.getItem('token')}` },
+    });
     return response.ok ? { data: await response.json() } : { problem: await response.json() };
   } catch {
-    return { problem: { code: '', message: 'The console is not responding.', hint: 'If it has stopped, run `lockkeeper ui` and open the new address.' } };
+    return {
+      problem: {
+        code: '',
+        message: 'The console is not responding.',
+        hint: 'If it has stopped, run `lockkeeper ui` and open the new address.',
+      },
+    };
   }
 }
 
 const pathOf = (name: string, params: Params): string => `/api/${name}?${new URLSearchParams(params)}`;
 
-export const post = <Name extends keyof Actions>(name: Name, params: Params, body: Blob | null = null): Promise<Result<Actions[Name]>> =>
-  request(pathOf(name, params), { method: 'POST', body });
+export const post = <Name extends keyof Actions>(
+  name: Name,
+  params: Params,
+  body: Blob | null = null,
+): Promise<Result<Actions[Name]>> => request(pathOf(name, params), { method: 'POST', body });
 
 export const reloadQueries = (): void => void dispatchEvent(new Event('reload-queries'));
 

@@ -33,7 +33,10 @@ function Page({ page, id }: Route): VNode {
 function App(): VNode {
   const route = useRoute();
   const session = useQuery('session');
-  const settings = useMemo(() => session.data && { ...session.data, clockOffset: session.data.now - Date.now() }, [session.data]);
+  const settings = useMemo(
+    () => session.data && { ...session.data, clockOffset: session.data.now - Date.now() },
+    [session.data],
+  );
   const [message, announce] = useState<Badge>();
   const main = useRef<HTMLElement>(null);
   const path = `${route.page}/${route.id}`;

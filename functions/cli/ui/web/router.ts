@@ -41,4 +41,5 @@ export function useParam(name: string): [string, (value: string) => void] {
   return [useRoute().query.get(name) ?? '', set];
 }
 
-export const receiptsLink = ({ plan, environment, scope }: Omit<Place, 'title'>): string => `#/receipts?${new URLSearchParams({ plan, environment, scope })}`;
+export const receiptsLink = ({ plan, environment, scope }: Omit<Place, 'title'>): string =>
+  `#/receipts?${new URLSearchParams({ plan, environment, scope })}`;

@@ -46,7 +46,8 @@ export const action: Op<undefined> = {
 };
 
 /** Both forms of a line give the same key, fields and hash, so moving keys into `request` does not send it again. */
-const requestOf = (given: ResolvedParams): ResolvedParams => (partAt(given, 'request') as ResolvedParams | undefined) ?? given;
+const requestOf = (given: ResolvedParams): ResolvedParams =>
+  (partAt(given, 'request') as ResolvedParams | undefined) ?? given;
 const methodOf = (request: ResolvedParams): string => textAt(request, 'method') ?? 'POST';
 
 function pathOf(request: ResolvedParams): string {
@@ -71,7 +72,15 @@ function diff(given: ResolvedParams): readonly ResourceChange[] {
   }));
   const isKnown = leaves(given).every(({ value }) => value.kind === 'known');
   const key = `action:${method} ${path}`;
-  return [{ key, kind: 'create', label: `${textAt(given, 'api')}: ${method} ${path}`, ...(isKnown ? { hash: triggerOf(given, method, path) } : {}), fields }];
+  return [
+    {
+      key,
+      kind: 'create',
+      label: `${textAt(given, 'api')}: ${method} ${path}`,
+      ...(isKnown ? { hash: triggerOf(given, method, path) } : {}),
+      fields,
+    },
+  ];
 }
 
 function triggerOf(given: ResolvedParams, method: string, path: string): string {
@@ -121,7 +130,8 @@ function undo(given: ResolvedParams, outputs: Outputs = {}): StoredRequest | und
   const request = partAt(given, 'undo') as ResolvedParams | undefined;
   if (request === undefined) return undefined;
   for (const { path, value } of leaves({ undo: request })) {
-    if (value.kind === 'known' && value.sensitive) throw invalid(`\`${path}\` cannot be sensitive, because the undo request is stored until it is sent.`);
+    if (value.kind === 'known' && value.sensitive)
+      throw invalid(`\`${path}\` cannot be sensitive, because the undo request is stored until it is sent.`);
   }
   const body = bodyOf(request);
   const used = placeholdersIn(JSON.stringify([pathOf(request), body]));
@@ -144,7 +154,13 @@ function keyHeaderOf(request: ResolvedParams): Pick<StoredRequest, 'keyHeader'> 
   return header === undefined ? {} : { keyHeader: header === true ? 'Idempotency-Key' : String(header) };
 }
 
-function deliver(request: StoredRequest, body: unknown, call: OpCall, key: string, options: SendOptions = {}): Promise<unknown> {
+function deliver(
+  request: StoredRequest,
+  body: unknown,
+  call: OpCall,
+  key: string,
+  options: SendOptions = {},
+): Promise<unknown> {
   const { headers = {}, keyHeader } = request;
   const keyed = keyHeader === undefined ? { headers } : { headers: { ...headers, [keyHeader]: key }, idempotent: true };
   // An action is a write even if its method is GET.

@@ -22,10 +22,16 @@ import {
 } from '../request-params.ts';
 import { originOf, url } from './url.ts';
 
-const requestHeader = headerName.refine((name) => !/^(accept|authorization|idempotency-key)$/i.test(name), 'this header is set by Lockkeeper: remove it');
+const requestHeader = headerName.refine(
+  (name) => !/^(accept|authorization|idempotency-key)$/i.test(name),
+  'this header is set by Lockkeeper: remove it',
+);
 
 const undo = z.strictObject({
-  method: z.enum(['POST', 'PUT', 'PATCH', 'DELETE', 'GET']).optional().meta({ description: 'HTTP method. Default: `POST`.' }),
+  method: z
+    .enum(['POST', 'PUT', 'PATCH', 'DELETE', 'GET'])
+    .optional()
+    .meta({ description: 'HTTP method. Default: `POST`.' }),
   path: path.optional(),
   url: url.optional(),
   graphql: graphql.optional(),
@@ -36,24 +42,45 @@ const undo = z.strictObject({
 
 const request = undo.extend({
   idempotency_key: idempotencyKey.optional().meta({
-    description: 'Sends an idempotency key so that the API can ignore duplicates. Use `true` for the `Idempotency-Key` header, or give a header name.',
+    description:
+      'Sends an idempotency key so that the API can ignore duplicates. Use `true` for the `Idempotency-Key` header, or give a header name.',
   }),
 });
 
 /** The keys of `request` that may be written on the line instead. */
-const shorthand = request.pick({ method: true, path: true, body: true, content_type: true, idempotency_key: true }).shape;
+const shorthand = request.pick({
+  method: true,
+  path: true,
+  body: true,
+  content_type: true,
+  idempotency_key: true,
+}).shape;
 
 const line = z.strictObject({
   api: apiName.optional(),
-  request: request.optional().meta({ description: 'The request. A simple one can be written on the line instead, with `method`, `path` and `body`.' }),
+  request: request.optional().meta({
+    description: 'The request. A simple one can be written on the line instead, with `method`, `path` and `body`.',
+  }),
   ...shorthand,
   vars: variables.optional(),
-  trigger: valueTree.optional().meta({ description: 'The request is sent again when these values change. Default: the method, path and body.' }),
-  ok_status: statuses.optional().meta({ description: 'Error status codes to treat as success. They skip `expect` and give no outputs.' }),
+  trigger: valueTree
+    .optional()
+    .meta({ description: 'The request is sent again when these values change. Default: the method, path and body.' }),
+  ok_status: statuses
+    .optional()
+    .meta({ description: 'Error status codes to treat as success. They skip `expect` and give no outputs.' }),
   done_status: statuses.optional().meta({ description: 'Same as `ok_status`.' }),
-  expect: z.record(field, valueTree).optional().meta({ description: 'Values that the response must have. Otherwise the action fails and is not recorded.' }),
-  outputs: z.record(outputName, field).optional().meta({ description: 'Response fields for other lines and for placeholders in `undo`. Stored unencrypted.' }),
-  undo: undo.optional().meta({ description: 'Request to send on destroy if the action has run. Stored until then, so it cannot contain secrets.' }),
+  expect: z
+    .record(field, valueTree)
+    .optional()
+    .meta({ description: 'Values that the response must have. Otherwise the action fails and is not recorded.' }),
+  outputs: z
+    .record(outputName, field)
+    .optional()
+    .meta({ description: 'Response fields for other lines and for placeholders in `undo`. Stored unencrypted.' }),
+  undo: undo.optional().meta({
+    description: 'Request to send on destroy if the action has run. Stored until then, so it cannot contain secrets.',
+  }),
 });
 
 type Line = z.infer<typeof line>;
@@ -64,8 +91,15 @@ export const params = line.superRefine((given, context) => {
 });
 
 function formIssues(given: Line): readonly ParamIssue[] {
-  const found = (['request', 'undo'] as const).flatMap((name) => requestIssues(name, given[name], given[name]?.url === undefined));
-  if (given.request) found.push(...Object.keys(shorthand).flatMap((key): ParamIssue[] => (key in given ? [[[key], 'move this key into `request`']] : [])));
+  const found = (['request', 'undo'] as const).flatMap((name) =>
+    requestIssues(name, given[name], given[name]?.url === undefined),
+  );
+  if (given.request)
+    found.push(
+      ...Object.keys(shorthand).flatMap((key): ParamIssue[] =>
+        key in given ? [[[key], 'move this key into `request`']] : [],
+      ),
+    );
   else if (given.path === undefined) found.push([[], 'set `request` or `path`']);
   for (const [at, one] of [
     [[], given],
@@ -81,13 +115,23 @@ function targetIssues({ api, request: sent, undo: undone }: Line): readonly Para
     if (api === undefined) return [[[], 'set `api` to the name of an API under `providers.http`']];
     return undone?.url === undefined ? [] : [[['undo', 'url'], 'a line with `api` cannot use `url`: set `path`']];
   }
-  if (api !== undefined || sent.path || undone?.path) return [[['request', 'url'], 'a `url` is called without an API’s credential: remove `api` and `path`']];
-  return undone && originOf(undone.url) !== originOf(sent.url) ? [[['undo'], 'set a `url` with the same scheme and host as `request.url`']] : [];
+  if (api !== undefined || sent.path || undone?.path)
+    return [[['request', 'url'], 'a `url` is called without an API’s credential: remove `api` and `path`']];
+  return undone && originOf(undone.url) !== originOf(sent.url)
+    ? [[['undo'], 'set a `url` with the same scheme and host as `request.url`']]
+    : [];
 }
 
 function placeholderIssues({ vars = {}, outputs = {}, ...given }: Line): readonly ParamIssue[] {
-  const check = (at: readonly string[], one: Pick<z.infer<typeof undo>, 'path' | 'url'> | undefined, declared: object): ParamIssue[] =>
-    checkPlaceholders(String(one?.path ?? one?.url ?? ''), Object.keys(declared), false).map((message) => [[...at, one?.url ? 'url' : 'path'], message]);
+  const check = (
+    at: readonly string[],
+    one: Pick<z.infer<typeof undo>, 'path' | 'url'> | undefined,
+    declared: object,
+  ): ParamIssue[] =>
+    checkPlaceholders(String(one?.path ?? one?.url ?? ''), Object.keys(declared), false).map((message) => [
+      [...at, one?.url ? 'url' : 'path'],
+      message,
+    ]);
   return [
     ...check([], given, vars),
     ...check(['request'], given.request, vars),
@@ -110,5 +154,7 @@ export function validateActionParams(given: Params): Params {
 
 function hasKeep(value: PlanValue): boolean {
   if (isKeep(value)) return true;
-  return typeof value === 'object' && value !== null && Object.values(value).some((inside) => hasKeep(inside as PlanValue));
+  return (
+    typeof value === 'object' && value !== null && Object.values(value).some((inside) => hasKeep(inside as PlanValue))
+  );
 }

@@ -13,17 +13,24 @@ export function readResponse(given: ResolvedParams, response: unknown): Outputs 
   for (const [field, wanted] of entriesAt(given, 'expect')) {
     const found = valueAt(result, field);
     if (!sameJson(found, toJsonValue(wanted, `expect.${field}`)))
-      throw rejected(`does not match \`expect\`: \`${field}\` ${found === undefined ? 'is missing' : 'has another value'}`);
+      throw rejected(
+        `does not match \`expect\`: \`${field}\` ${found === undefined ? 'is missing' : 'has another value'}`,
+      );
   }
   const outputs = entriesAt(given, 'outputs').map(([name]) => {
     const field = textAt(given, 'outputs', name) ?? '';
     const found = valueAt(result, field);
-    if (found === undefined || found === null) throw rejected(`has no value at \`${field}\` for the output \`${name}\``);
+    if (found === undefined || found === null)
+      throw rejected(`has no value at \`${field}\` for the output \`${name}\``);
     return [name, asScalar(found)] as const;
   });
-  if (Buffer.byteLength(JSON.stringify(outputs)) > maxOutputBytes) throw rejected(`gives more than ${maxOutputBytes} bytes of outputs`);
+  if (Buffer.byteLength(JSON.stringify(outputs)) > maxOutputBytes)
+    throw rejected(`gives more than ${maxOutputBytes} bytes of outputs`);
   return Object.fromEntries(outputs);
 }
 
 const rejected = (problem: string): LockkeeperError =>
-  new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The request was sent, but its response ${problem}. The next apply sends it again.` });
+  new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `The request was sent, but its response ${problem}. The next apply sends it again.`,
+  });

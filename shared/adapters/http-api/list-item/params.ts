@@ -4,7 +4,16 @@ import { isKeep } from '../../../model/config/plan.ts';
 import { scalar, value } from '../../../plan/value-forms.ts';
 import { valueTree } from '../../params/value-tree.ts';
 import { valueAt } from '../pointer.ts';
-import { apiName, checkPlaceholders, contentType, field, ifMatch, type ParamIssue, path, variables } from '../request-params.ts';
+import {
+  apiName,
+  checkPlaceholders,
+  contentType,
+  field,
+  ifMatch,
+  type ParamIssue,
+  path,
+  variables,
+} from '../request-params.ts';
 
 const parent = z.strictObject({
   path: path.meta({ description: 'Path for updating the parent object.' }),
@@ -17,7 +26,9 @@ const parent = z.strictObject({
       description:
         'Update body: `field` (the collection only), `parent` (the whole object), or a list of fields to send with the collection. Default: `field`.',
     }),
-  item_path: field.optional().meta({ description: 'Location of the parent object in the response. Default: the whole response.' }),
+  item_path: field
+    .optional()
+    .meta({ description: 'Location of the parent object in the response. Default: the whole response.' }),
   content_type: contentType.optional(),
 });
 
@@ -27,15 +38,28 @@ export const params = z
     vars: variables.optional(),
     parent,
     if_match: ifMatch.optional(),
-    list_path: field.min(1).optional().meta({ description: 'Location of the collection in the parent. With `shape: map`, defaults to the parent itself.' }),
+    list_path: field.min(1).optional().meta({
+      description: 'Location of the collection in the parent. With `shape: map`, defaults to the parent itself.',
+    }),
     shape: z.enum(['array', 'delimited', 'map']).optional().meta({ description: 'Collection type. Default: `array`.' }),
-    separator: z.string().min(1).optional().meta({ description: 'Item separator for `shape: delimited`. Default: `,`.' }),
+    separator: z
+      .string()
+      .min(1)
+      .optional()
+      .meta({ description: 'Item separator for `shape: delimited`. Default: `,`.' }),
     item: z
       .union([value(scalar), z.record(z.string().min(1), valueTree)])
       .meta({ description: 'The item’s value, its fields (in a list of objects), or its key (in a map).' }),
-    key_field: z.string().min(1).optional().meta({ description: 'Field that identifies the item in a list of objects.' }),
+    key_field: z
+      .string()
+      .min(1)
+      .optional()
+      .meta({ description: 'Field that identifies the item in a list of objects.' }),
     value: valueTree.optional().meta({ description: 'Entry value for `shape: map`.' }),
-    destroy: z.enum(['delete', 'keep']).optional().meta({ description: 'Use `keep` to leave the item in place on destroy. Default: `delete`.' }),
+    destroy: z
+      .enum(['delete', 'keep'])
+      .optional()
+      .meta({ description: 'Use `keep` to leave the item in place on destroy. Default: `delete`.' }),
   })
   .superRefine((line, context) => {
     for (const [at, message] of findIssues(line)) context.addIssue({ code: 'custom', path: [...at], message });
@@ -51,15 +75,22 @@ function findIssues(line: Line): readonly ParamIssue[] {
       ['path', object.path],
       ['read_path', object.read_path],
     ] as const
-  ).flatMap(([key, text]) => checkPlaceholders(text ?? '', declared, false).map((message): ParamIssue => [['parent', key], message]));
+  ).flatMap(([key, text]) =>
+    checkPlaceholders(text ?? '', declared, false).map((message): ParamIssue => [['parent', key], message]),
+  );
   const found: ParamIssue[] = [...paths, ...itemIssues(line, shape)];
   if (list_path === undefined && shape !== 'map') found.push([['list_path'], 'required unless `shape` is `map`']);
-  if (separator !== undefined && shape !== 'delimited') found.push([['separator'], `\`separator\` does not apply to \`shape: ${shape}\`: remove it`]);
-  if (list_path === undefined && Array.isArray(object.send)) found.push([['parent', 'send'], 'must be `parent` or `field` when `list_path` is omitted']);
+  if (separator !== undefined && shape !== 'delimited')
+    found.push([['separator'], `\`separator\` does not apply to \`shape: ${shape}\`: remove it`]);
+  if (list_path === undefined && Array.isArray(object.send))
+    found.push([['parent', 'send'], 'must be `parent` or `field` when `list_path` is omitted']);
   return found;
 }
 
-function itemIssues({ item, key_field: key, value: held, separator = ',' }: Line, shape: NonNullable<Line['shape']>): readonly ParamIssue[] {
+function itemIssues(
+  { item, key_field: key, value: held, separator = ',' }: Line,
+  shape: NonNullable<Line['shape']>,
+): readonly ParamIssue[] {
   const found: ParamIssue[] = [];
   if (isKeep(item)) return [[['item'], 'this value identifies the item, so it cannot be `keep`']];
   const fields = isFields(item);
@@ -67,16 +98,26 @@ function itemIssues({ item, key_field: key, value: held, separator = ',' }: Line
   if (fields && key === undefined) found.push([['key_field'], 'required when `item` has fields']);
   if (fields && key !== undefined && !isSingleValue(valueAt(item, key)))
     found.push([['item', key], `${quoted(key)} identifies the item, so it must be a single value other than \`keep\``]);
-  if (!fields && key !== undefined) found.push([['key_field'], '`key_field` applies only when `item` has fields: remove it']);
+  if (!fields && key !== undefined)
+    found.push([['key_field'], '`key_field` applies only when `item` has fields: remove it']);
   if (shape === 'map' && held === undefined) found.push([['value'], 'required with `shape: map`']);
-  if (shape !== 'map' && held !== undefined) found.push([['value'], `\`value\` does not apply to \`shape: ${shape}\`: remove it`]);
+  if (shape !== 'map' && held !== undefined)
+    found.push([['value'], `\`value\` does not apply to \`shape: ${shape}\`: remove it`]);
   if (isKeep(held)) found.push([['value'], '`keep` would leave nothing to manage: set a value or remove the line']);
-  if (shape === 'delimited' && (typeof item === 'boolean' || (typeof item === 'string' && (item.includes(separator) || item !== item.trim() || item === ''))))
-    found.push([['item'], `a delimited item must be non-empty text without ${quoted(separator)} or surrounding whitespace`]);
+  if (
+    shape === 'delimited' &&
+    (typeof item === 'boolean' ||
+      (typeof item === 'string' && (item.includes(separator) || item !== item.trim() || item === '')))
+  )
+    found.push([
+      ['item'],
+      `a delimited item must be non-empty text without ${quoted(separator)} or surrounding whitespace`,
+    ]);
   return found;
 }
 
 /** True for a map other than a `from`, `secret` or `keep` value. */
 const isFields = (item: unknown): item is Record<string, unknown> =>
   isPlainMap(item) && typeof item['from'] !== 'string' && typeof item['secret'] !== 'string' && item['keep'] !== true;
-const isSingleValue = (held: unknown): boolean => held !== undefined && !Array.isArray(held) && !isFields(held) && !isKeep(held);
+const isSingleValue = (held: unknown): boolean =>
+  held !== undefined && !Array.isArray(held) && !isFields(held) && !isKeep(held);

@@ -5,13 +5,24 @@ import { writeUntil } from './parent.ts';
 import { type ItemRecall, recallOf } from './spec.ts';
 
 /** The whole item, and which of its fields the line manages. */
-export const captureItem = ({ fields }: ItemRecall, { held }: Item): Previous => ({ secret: JSON.stringify(held), form: { fields: JSON.stringify(fields) } });
+export const captureItem = ({ fields }: ItemRecall, { held }: Item): Previous => ({
+  secret: JSON.stringify(held),
+  form: { fields: JSON.stringify(fields) },
+});
 
 /** Restores the fields that the line manages and removes those it added. Other fields may have been edited since, and stay. */
 export async function restoreItem({ key, recall }: LiveResource, previous: Previous, call: OpCall): Promise<void> {
   const known = recallOf(recall, key);
-  const item: Item = { name: known.name, held: known.key_field === undefined ? (JSON.parse(previous.secret) as unknown) : managedFields(known, previous) };
-  await writeUntil(known, call, (collection) => itemMatches(findItem(collection, known, known.name) ?? item, item, known), { put: item });
+  const item: Item = {
+    name: known.name,
+    held: known.key_field === undefined ? (JSON.parse(previous.secret) as unknown) : managedFields(known, previous),
+  };
+  await writeUntil(
+    known,
+    call,
+    (collection) => itemMatches(findItem(collection, known, known.name) ?? item, item, known),
+    { put: item },
+  );
 }
 
 /** A capture by an older version lists no fields, so all of its fields are restored. */

@@ -10,11 +10,15 @@ export interface TemplateValues {
   readonly valueFor: (field: DesiredField) => unknown;
 }
 
-const literalOf = (node: Resolved): unknown => (isValue(node) && node.kind === 'known' && node.ref === undefined ? node.value : undefined);
+const literalOf = (node: Resolved): unknown =>
+  isValue(node) && node.kind === 'known' && node.ref === undefined ? node.value : undefined;
 
 /** The managed field that the member `name` stands for. */
 export const boundField = (node: Resolved, name: string, fields: readonly DesiredField[]): DesiredField | undefined =>
-  fields.find(({ field, tree }) => literalOf(node) === `{fields.${field}}` || (field.split('/').at(-1) === name && isDeepStrictEqual(tree, node)));
+  fields.find(
+    ({ field, tree }) =>
+      literalOf(node) === `{fields.${field}}` || (field.split('/').at(-1) === name && isDeepStrictEqual(tree, node)),
+  );
 
 /**
  * Builds a body or GraphQL variables. A member stands for a managed field if it is `"{fields.NAME}"`, or repeats the field's name and value.
@@ -27,5 +31,7 @@ export function fillTemplate(node: Resolved, values: TemplateValues, name = ''):
   if (Array.isArray(node)) return node.map((item: Resolved) => fillTemplate(item, values));
   // Unknown values occur only in a plan, which sends no writes.
   if (isValue(node)) return node.kind === 'pending' || node.kind === 'unresolved' ? null : toJsonValue(node, name);
-  return Object.fromEntries(Object.entries(node).map(([key, inside]) => [key, fillTemplate(inside as Resolved, values, key)]));
+  return Object.fromEntries(
+    Object.entries(node).map(([key, inside]) => [key, fillTemplate(inside as Resolved, values, key)]),
+  );
 }

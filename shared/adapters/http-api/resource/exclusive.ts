@@ -29,10 +29,18 @@ export async function findHolder(recall: ResourceRecall, call: OpCall): Promise<
 }
 
 /** Adds the transfer to a change, and names the object that loses the value. */
-export function withTransfer(change: ResourceChange, recall: ResourceRecall, found: LiveObject | undefined, holder: LiveObject | undefined): ResourceChange {
+export function withTransfer(
+  change: ResourceChange,
+  recall: ResourceRecall,
+  found: LiveObject | undefined,
+  holder: LiveObject | undefined,
+): ResourceChange {
   if (!recall.exclusive || !lacksExclusive(recall, found)) return change;
   const { field, value } = recall.exclusive;
-  const taking = { ...change, ...(holder && { takes: { from: holder.id ?? 'another object', what: `${field} \`${value}\`` } }) };
+  const taking = {
+    ...change,
+    ...(holder && { takes: { from: holder.id ?? 'another object', what: `${field} \`${value}\`` } }),
+  };
   if (!found) return taking;
   const moved = fieldChange(field, { kind: 'known', value, sensitive: false }, valueAt(found.item, field));
   return { ...taking, kind: 'update', unrestorable: true, fields: [...change.fields, moved] };
@@ -41,7 +49,12 @@ export function withTransfer(change: ResourceChange, recall: ResourceRecall, fou
 export async function transferTo({ exclusive }: ResourceRecall, { id }: LiveObject, call: OpCall): Promise<void> {
   if (!exclusive) return;
   const { path, method, body } = exclusive.transfer;
-  await sendWrite(call, { method, path: pathWith(path, id) }, withValueAt(JSON.parse(body), exclusive.field, exclusive.value), { idempotent: true });
+  await sendWrite(
+    call,
+    { method, path: pathWith(path, id) },
+    withValueAt(JSON.parse(body), exclusive.field, exclusive.value),
+    { idempotent: true },
+  );
 }
 
 /** Before an object is removed, passes its value to the first heir. Repeating this does nothing, because the object no longer has the value. */
@@ -49,7 +62,8 @@ export async function handOver(recall: ResourceRecall, id: string | undefined, c
   const { exclusive, gone } = recall;
   if (!exclusive || lacksExclusive(recall, await orGone(relocate(recall, id, call), gone))) return;
   const isHeir = (other: LiveObject): boolean =>
-    other.id !== id && Object.entries(exclusive.heirs.match).every(([field, wanted]) => sameJson(valueAt(other.item, field), wanted));
+    other.id !== id &&
+    Object.entries(exclusive.heirs.match).every(([field, wanted]) => sameJson(valueAt(other.item, field), wanted));
   const heir = (await listAt(recall, exclusive.heirs.path, call)).find(isHeir);
   if (heir) await transferTo(recall, heir, call);
 }

@@ -11,5 +11,6 @@ import type { ResourceRecall } from './recall.ts';
 export async function requireNotHidden({ find }: ResourceRecall, call: OpCall): Promise<void> {
   const [path, repository] = find?.path.match(/^\/repos\/([^/]+\/[^/]+)\/hooks(?=\?|$)/) ?? [];
   if (path === undefined || baseOf(apiOf(call.provider)) !== 'https://api.github.com') return;
-  if (!(await orAbsent(getWithHeader(call, { path: find?.path ?? path }, 'link')))) throw goneOrHidden(`GitHub repository ${repository}`);
+  if (!(await orAbsent(getWithHeader(call, { path: find?.path ?? path }, 'link'))))
+    throw goneOrHidden(`GitHub repository ${repository}`);
 }

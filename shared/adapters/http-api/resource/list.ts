@@ -16,12 +16,14 @@ type Find = NonNullable<ResourceRecall['find']>;
 export function listObjects(find: Find, gone: readonly number[], call: OpCall): Promise<readonly unknown[]> {
   let promised = false;
   return fetchAllPages(find.path, canonicalJson, async (cursor) => {
-    const page = cursor === undefined ? await readPage(find, cursor, call) : await orGone(readPage(find, cursor, call), gone);
+    const page =
+      cursor === undefined ? await readPage(find, cursor, call) : await orGone(readPage(find, cursor, call), gone);
     // Some APIs respond with 404 past the last page number.
     if (page === undefined && find.page_param && !promised) return { items: [] };
     if (page === undefined) throw listError(find, 'refers to a next page that does not exist. Try again');
     promised = page.more === true;
-    if (promised && (page.next ?? cursor) === cursor) throw listError(find, 'has more pages but no new cursor. Check the paging keys of `find`');
+    if (promised && (page.next ?? cursor) === cursor)
+      throw listError(find, 'has more pages but no new cursor. Check the paging keys of `find`');
     return page;
   });
 }
@@ -30,7 +32,15 @@ async function readPage(find: Find, cursor: string | undefined, call: OpCall): P
   const path = (find.link_header && cursor) || find.path;
   const query = pageParameters(find, cursor);
   const { body, header } = find.graphql
-    ? { body: await sendGraphql(call, find.graphql, { ...JSON.parse(find.graphql.variables), ...query }, { readOnly: true }, find.list_path) }
+    ? {
+        body: await sendGraphql(
+          call,
+          find.graphql,
+          { ...JSON.parse(find.graphql.variables), ...query },
+          { readOnly: true },
+          find.list_path,
+        ),
+      }
     : await getWithHeader(call, { path, query }, 'link');
   const items = itemsIn(find, body);
   const more = hasMore(find, cursor, body);
@@ -45,9 +55,20 @@ function itemsIn(find: Find, body: unknown): readonly unknown[] {
   const items = valueAt(body, list_path);
   if (Array.isArray(items)) return items;
   // GraphQL returns null for a missing parent.
-  if (find.graphql && list_path.split('/').some((_, index, steps) => valueAt(body, steps.slice(0, index + 1).join('/')) === null)) return [];
-  throw listError(find, `has no list${list_path === '' ? '' : ` at \`${list_path}\``}. Check \`find.${find.graphql ? 'graphql.data_path' : 'list_path'}\``);
+  if (
+    find.graphql &&
+    list_path.split('/').some((_, index, steps) => valueAt(body, steps.slice(0, index + 1).join('/')) === null)
+  )
+    return [];
+  throw listError(
+    find,
+    `has no list${list_path === '' ? '' : ` at \`${list_path}\``}. Check \`find.${find.graphql ? 'graphql.data_path' : 'list_path'}\``,
+  );
 }
 
 const listError = ({ path }: Find, problem: string): LockkeeperError =>
-  new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The response from ${path} ${problem}.`, details: { path } });
+  new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `The response from ${path} ${problem}.`,
+    details: { path },
+  });

@@ -38,25 +38,40 @@ export async function locateById(recall: ResourceRecall, id: string, call: OpCal
     const found = await readObject(recall, id, call);
     return found?.id === id ? found : undefined;
   }
-  const items = await orGone(listObjects(recall.find as NonNullable<ResourceRecall['find']>, recall.gone, call), recall.gone);
+  const items = await orGone(
+    listObjects(recall.find as NonNullable<ResourceRecall['find']>, recall.gone, call),
+    recall.gone,
+  );
   return (items ?? []).map((item) => toLiveObject(recall, item)).find((found) => found.id === id);
 }
 
 /** Finds an object again: by id if it has one. */
-export const relocate = (recall: ResourceRecall, id: string | undefined, call: OpCall): Promise<LiveObject | undefined> =>
-  id === undefined ? locate(recall, call) : locateById(recall, id, call);
+export const relocate = (
+  recall: ResourceRecall,
+  id: string | undefined,
+  call: OpCall,
+): Promise<LiveObject | undefined> => (id === undefined ? locate(recall, call) : locateById(recall, id, call));
 
-async function readObject(recall: ResourceRecall, id: string | undefined, call: OpCall): Promise<LiveObject | undefined> {
+async function readObject(
+  recall: ResourceRecall,
+  id: string | undefined,
+  call: OpCall,
+): Promise<LiveObject | undefined> {
   const { read = '', read_graphql: query, item_path, gone } = recall;
   if (query) {
-    const data = await orGone(sendGraphql(call, query, jsonWith(query.variables, id), { readOnly: true }, item_path), gone);
+    const data = await orGone(
+      sendGraphql(call, query, jsonWith(query.variables, id), { readOnly: true }, item_path),
+      gone,
+    );
     if (isSealed(data, query.query, item_path)) return { item: { value: null }, id: undefined, sealed: true };
     const item = data === undefined ? undefined : itemInData(data, item_path);
     return item === undefined ? undefined : toLiveObject(recall, item);
   }
   const path = pathWith(read, id);
   const response = await orGone(getWithHeader(call, { path }, 'etag'), gone);
-  return response?.body === undefined ? undefined : { ...toLiveObject(recall, itemIn(recall, response.body, path)), etag: response.header };
+  return response?.body === undefined
+    ? undefined
+    : { ...toLiveObject(recall, itemIn(recall, response.body, path)), etag: response.header };
 }
 
 /** A selected field is null if there is no such object. A key of a JSON map is left out in that case, so there null means that the value is hidden. */
@@ -79,25 +94,39 @@ export function itemIn(recall: Pick<ResourceRecall, 'item_path'>, answer: unknow
   const item = valueAt(answer, recall.item_path);
   if (typeof item === 'object' && item !== null) return item;
   const where = recall.item_path === '' ? '' : ` at \`${recall.item_path}\``;
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The response from ${path} has no object${where}. Check \`item_path\`.`, details: { path } });
+  throw new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `The response from ${path} has no object${where}. Check \`item_path\`.`,
+    details: { path },
+  });
 }
 
 export function toLiveObject({ id_path }: ResourceRecall, item: unknown): LiveObject {
   const id = valueAt(item, id_path ?? '/id');
   if (typeof id === 'string' || typeof id === 'number') return { item, id: String(id) };
   if (id_path === undefined) return { item, id: undefined };
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The object has no id at \`${id_path}\`. Check \`id_path\`.` });
+  throw new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `The object has no id at \`${id_path}\`. Check \`id_path\`.`,
+  });
 }
 
 export function pathWith(path: string, id: string | undefined): string {
   if (!path.includes('{id}')) return path;
   if (id !== undefined) return expandPath(path, { id });
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The object has no id to use in \`${path}\`. Set \`id_path\`.`, details: { path } });
+  throw new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: `The object has no id to use in \`${path}\`. Set \`id_path\`.`,
+    details: { path },
+  });
 }
 
 /** Parses JSON text and substitutes `{id}` in its strings. */
 export function jsonWith(json: string, id: string | undefined): unknown {
   if (id !== undefined) return expandJson(JSON.parse(json), { id });
   if (!json.includes('{id}')) return JSON.parse(json);
-  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: 'The object has no id to use for `{id}`. Set `id_path`.' });
+  throw new LockkeeperError({
+    code: 'PROVIDER_RESPONSE',
+    message: 'The object has no id to use for `{id}`. Set `id_path`.',
+  });
 }

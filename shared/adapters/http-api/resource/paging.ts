@@ -8,13 +8,24 @@ const parameter = z.string().min(1);
 
 /** The paging keys of `find`. They are stored in the ledger as written. */
 export const paging = z.object({
-  next: field.optional().meta({ description: 'Location of the next page’s cursor in the response. Default: no pagination.' }),
-  next_item: fieldName.optional().meta({ description: 'Field of a page’s last object that is the next page’s cursor.' }),
-  cursor_param: parameter.optional().meta({ description: 'Query parameter or GraphQL variable for the cursor. Default: `cursor`.' }),
-  link_header: z.boolean().optional().meta({ description: 'Follows `rel="next"` in the `Link` header. Links must be under `base_url`.' }),
+  next: field
+    .optional()
+    .meta({ description: 'Location of the next page’s cursor in the response. Default: no pagination.' }),
+  next_item: fieldName
+    .optional()
+    .meta({ description: 'Field of a page’s last object that is the next page’s cursor.' }),
+  cursor_param: parameter
+    .optional()
+    .meta({ description: 'Query parameter or GraphQL variable for the cursor. Default: `cursor`.' }),
+  link_header: z
+    .boolean()
+    .optional()
+    .meta({ description: 'Follows `rel="next"` in the `Link` header. Links must be under `base_url`.' }),
   page_param: parameter.optional().meta({ description: 'Parameter for the page number.' }),
   first_page: z.int().min(0).max(1).optional().meta({ description: 'Number of the first page. Default: `1`.' }),
-  total_pages: fieldName.optional().meta({ description: 'Location of the page count. Default: read until a page has no new objects.' }),
+  total_pages: fieldName
+    .optional()
+    .meta({ description: 'Location of the page count. Default: read until a page has no new objects.' }),
   offset_param: parameter.optional().meta({ description: 'Parameter for the number of objects to skip.' }),
   has_more: fieldName.optional().meta({ description: 'Location of a flag that is `false` on the last page.' }),
 });
@@ -48,7 +59,12 @@ export function hasMore(find: Paging, cursor: string | undefined, body: unknown)
   return typeof total === 'number' ? pageNumber(find, cursor) - pageNumber(find) + 1 < total : undefined;
 }
 
-export function nextCursor(find: Paging, cursor: string | undefined, body: unknown, items: readonly unknown[]): string | undefined {
+export function nextCursor(
+  find: Paging,
+  cursor: string | undefined,
+  body: unknown,
+  items: readonly unknown[],
+): string | undefined {
   if (find.page_param) return String(pageNumber(find, cursor) + 1);
   if (find.offset_param) return String(Number(cursor ?? 0) + items.length);
   if (find.next_item) return asCursor(valueAt(items.at(-1), find.next_item));
@@ -62,7 +78,9 @@ const asCursor = (value: unknown): string | undefined => String(value ?? '') || 
  * @throws LockkeeperError PROVIDER_RESPONSE if it is elsewhere. Following it would disclose the credential, and ignoring it would hide objects.
  */
 export function nextLink(header: string | undefined, baseUrl: string, path: string): string | undefined {
-  const target = [...(header ?? '').matchAll(/<([^<>]*)>((?:"(?:\\.|[^"\\])*"|[^,"])*)/g)].find(([, , parameters = '']) => isNext(parameters))?.[1];
+  const target = [...(header ?? '').matchAll(/<([^<>]*)>((?:"(?:\\.|[^"\\])*"|[^,"])*)/g)].find(
+    ([, , parameters = '']) => isNext(parameters),
+  )?.[1];
   if (target === undefined) return undefined;
   const url = URL.parse(target, baseUrl + path);
   if (url?.href.startsWith(`${baseUrl}/`)) return (url.origin + url.pathname + url.search).slice(baseUrl.length);

@@ -28,34 +28,47 @@ import { paging, pagingIssues } from './paging.ts';
 const find = z.strictObject({
   path: path.optional().meta({ description: 'Path that lists the objects.' }),
   graphql: graphql.optional(),
-  list_path: field.optional().meta({ description: 'Location of the list in the response. Default: the whole response.' }),
-  match: z.record(fieldName, value(scalar)).meta({ description: 'Field values that identify the object. Also sent on create.' }),
+  list_path: field
+    .optional()
+    .meta({ description: 'Location of the list in the response. Default: the whole response.' }),
+  match: z
+    .record(fieldName, value(scalar))
+    .meta({ description: 'Field values that identify the object. Also sent on create.' }),
   ...paging.shape,
 });
 
-const sendFields = z.boolean().meta({ description: 'Use `false` to send only `body`, in which `"{fields.NAME}"` is the value of a field.' });
+const sendFields = z
+  .boolean()
+  .meta({ description: 'Use `false` to send only `body`, in which `"{fields.NAME}"` is the value of a field.' });
 
 const create = z.strictObject({
   method: z.enum(['POST', 'PUT', 'PATCH']).optional().meta({ description: 'HTTP method. Default: `POST`.' }),
   path: path.optional(),
   graphql: graphql.optional(),
   send_fields: sendFields.optional(),
-  item_path: field.optional().meta({ description: 'Location of the object in the create response. Default: the line’s `item_path`.' }),
+  item_path: field
+    .optional()
+    .meta({ description: 'Location of the object in the create response. Default: the line’s `item_path`.' }),
   body: body.optional().meta({
-    description: 'Write-only fields, sent with `match` and `fields` on create. A later change is reported, or sent if `update.body` has the field too.',
+    description:
+      'Write-only fields, sent with `match` and `fields` on create. A later change is reported, or sent if `update.body` has the field too.',
   }),
   content_type: contentType.optional(),
   idempotency_key: idempotencyKey.optional().meta({
-    description: 'Sends an idempotency key, which allows the create to be retried. Use `true` for the `Idempotency-Key` header, or give a header name.',
+    description:
+      'Sends an idempotency key, which allows the create to be retried. Use `true` for the `Idempotency-Key` header, or give a header name.',
   }),
-  locate: z.literal(true).optional().meta({ description: 'Looks the object up after creating it, instead of using the create response.' }),
+  locate: z
+    .literal(true)
+    .optional()
+    .meta({ description: 'Looks the object up after creating it, instead of using the create response.' }),
 });
 
 const update = z.strictObject({
-  method: z
-    .enum(['PATCH', 'PUT', 'POST'])
-    .optional()
-    .meta({ description: '`PATCH` and `POST` send all fields except `keep` fields. `PUT` sends `match` and every field. Default: `PATCH`.' }),
+  method: z.enum(['PATCH', 'PUT', 'POST']).optional().meta({
+    description:
+      '`PATCH` and `POST` send all fields except `keep` fields. `PUT` sends `match` and every field. Default: `PATCH`.',
+  }),
   graphql: graphql.optional(),
   body: body.optional().meta({ description: 'Extra values, sent with every update.' }),
   send_fields: sendFields.optional(),
@@ -66,7 +79,9 @@ const update = z.strictObject({
 const remove = z.strictObject({
   method: z.enum(['DELETE', 'POST']).optional().meta({ description: 'HTTP method. Default: `DELETE`.' }),
   graphql: graphql.optional(),
-  body: body.optional().meta({ description: 'Request body. May contain `{id}`, but no secrets, because it is stored until sent.' }),
+  body: body
+    .optional()
+    .meta({ description: 'Request body. May contain `{id}`, but no secrets, because it is stored until sent.' }),
   path: path.optional().meta({ description: 'Request path. Default: `read.path`.' }),
 });
 
@@ -76,24 +91,38 @@ const output = z.union([
     path: field,
     sensitive: z.boolean().optional(),
     once: z.boolean().optional().meta({ description: 'The value appears only in the create response.' }),
-    domain: z.string().min(1).optional().meta({ description: 'Domain of a host name, appended if the value has no dot.' }),
+    domain: z
+      .string()
+      .min(1)
+      .optional()
+      .meta({ description: 'Domain of a host name, appended if the value has no dot.' }),
   }),
 ]);
 
 const exclusive = z.strictObject({
   field: fieldName,
   value: value(scalar),
-  holder: z.strictObject({ path }).meta({ description: 'Lists the object that has the value, with the paging of `find`.' }),
-  heirs: z
-    .strictObject({ path, match: z.record(fieldName, value(scalar)) })
-    .meta({ description: 'Lists the objects that had the value, newest first. The first match gets it when this object is removed.' }),
-  transfer: z.strictObject({ path, body: body.optional() }).meta({ description: 'Gives the value to the object `{id}`, with the method of `update`.' }),
+  holder: z
+    .strictObject({ path })
+    .meta({ description: 'Lists the object that has the value, with the paging of `find`.' }),
+  heirs: z.strictObject({ path, match: z.record(fieldName, value(scalar)) }).meta({
+    description:
+      'Lists the objects that had the value, newest first. The first match gets it when this object is removed.',
+  }),
+  transfer: z
+    .strictObject({ path, body: body.optional() })
+    .meta({ description: 'Gives the value to the object `{id}`, with the method of `update`.' }),
 });
 
 const ready = z.strictObject({
   path: path.optional().meta({ description: 'Path to poll. Default: the object itself.' }),
-  match: z.record(fieldName, templated(scalar)).meta({ description: 'Field values that must all match for the object to be ready.' }),
-  failed: z.record(fieldName, templated(scalar)).optional().meta({ description: 'Field values, any of which means that creation failed.' }),
+  match: z
+    .record(fieldName, templated(scalar))
+    .meta({ description: 'Field values that must all match for the object to be ready.' }),
+  failed: z
+    .record(fieldName, templated(scalar))
+    .optional()
+    .meta({ description: 'Field values, any of which means that creation failed.' }),
 });
 
 export const params = z
@@ -109,21 +138,43 @@ export const params = z
     update: update.optional(),
     delete: remove.optional(),
     if_match: ifMatch.optional(),
-    destroy: z.enum(['delete', 'keep']).optional().meta({ description: 'Use `keep` to leave the object in place on destroy. Default: `delete`.' }),
-    item_path: field.optional().meta({ description: 'Location of the object in read and create responses. Default: the whole response.' }),
+    destroy: z
+      .enum(['delete', 'keep'])
+      .optional()
+      .meta({ description: 'Use `keep` to leave the object in place on destroy. Default: `delete`.' }),
+    item_path: field
+      .optional()
+      .meta({ description: 'Location of the object in read and create responses. Default: the whole response.' }),
     id_path: field.optional().meta({ description: 'Location of the ID in the object. Default: `/id`.' }),
-    fields: z.record(fieldName, valueTree).optional().meta({ description: 'Desired field values. Only these fields are compared and restored.' }),
+    fields: z
+      .record(fieldName, valueTree)
+      .optional()
+      .meta({ description: 'Desired field values. Only these fields are compared and restored.' }),
     outputs: z
       .record(outputName, output)
       .optional()
       .meta({ description: 'Outputs for other lines, each a field or `{ path, sensitive, once }`. `id` is built in.' }),
     exists_status: statuses.optional().meta({ description: 'Extra status codes that mean the object already exists.' }),
-    gone_status: statuses.optional().meta({ description: 'Status codes besides 404 and 410 that mean the object does not exist.' }),
-    taken_status: statuses.optional().meta({ description: 'Status codes of a read that mean that another account has the name.' }),
-    exclusive: exclusive.optional().meta({ description: 'A value that a create takes from another object. It is taken only from an object of this line.' }),
-    permanent: z.boolean().optional().meta({ description: 'The object cannot be deleted, so a recorded one still exists when `find` stops listing it.' }),
-    ignore_changes: z.array(z.string()).optional().meta({ description: 'Names in `create.body` or its GraphQL variables whose changes do not matter.' }),
-    sensitive: z.array(z.string()).optional().meta({ description: 'Values that reports hide even if they are literals, such as `create.body.value`.' }),
+    gone_status: statuses
+      .optional()
+      .meta({ description: 'Status codes besides 404 and 410 that mean the object does not exist.' }),
+    taken_status: statuses
+      .optional()
+      .meta({ description: 'Status codes of a read that mean that another account has the name.' }),
+    exclusive: exclusive.optional().meta({
+      description: 'A value that a create takes from another object. It is taken only from an object of this line.',
+    }),
+    permanent: z.boolean().optional().meta({
+      description: 'The object cannot be deleted, so a recorded one still exists when `find` stops listing it.',
+    }),
+    ignore_changes: z
+      .array(z.string())
+      .optional()
+      .meta({ description: 'Names in `create.body` or its GraphQL variables whose changes do not matter.' }),
+    sensitive: z
+      .array(z.string())
+      .optional()
+      .meta({ description: 'Values that reports hide even if they are literals, such as `create.body.value`.' }),
     ready: ready.optional().meta({ description: 'Polls a new object until it is ready, for up to ten minutes.' }),
   })
   .superRefine((line, context) => {
@@ -150,12 +201,16 @@ function exclusiveIssues({ exclusive: given, find, vars = {} }: Line): readonly 
   if (!given) return [];
   if (!find?.path) return [[['exclusive'], '`exclusive` needs `find.path`']];
   return (['holder', 'heirs', 'transfer'] as const).flatMap((name) =>
-    checkPlaceholders(given[name].path, Object.keys(vars), name === 'transfer').map((message): ParamIssue => [['exclusive', name, 'path'], message]),
+    checkPlaceholders(given[name].path, Object.keys(vars), name === 'transfer').map(
+      (message): ParamIssue => [['exclusive', name, 'path'], message],
+    ),
   );
 }
 
 const permanentIssues = ({ permanent, destroy, fields, outputs }: Line): readonly ParamIssue[] =>
-  permanent && (destroy !== 'keep' || fields || outputs) ? [[['permanent'], '`permanent` needs `destroy: keep`, and no `fields` or `outputs`']] : [];
+  permanent && (destroy !== 'keep' || fields || outputs)
+    ? [[['permanent'], '`permanent` needs `destroy: keep`, and no `fields` or `outputs`']]
+    : [];
 
 function requestsIssues(line: Line): readonly ParamIssue[] {
   const found = (['find', 'read', 'create', 'update', 'delete'] as const).flatMap((name) => {
@@ -163,9 +218,13 @@ function requestsIssues(line: Line): readonly ParamIssue[] {
     const request: Pick<z.infer<typeof remove>, 'graphql' | 'body'> = line[name] ?? {};
     const values = (request.body ?? request.graphql?.variables ?? {}) as Params;
     const isStored = name !== 'create' && name !== 'update';
-    if (isStored && secretsIn(values).length > 0) issues.push([[name], 'this request is stored in the ledger, so it cannot contain a secret']);
+    if (isStored && secretsIn(values).length > 0)
+      issues.push([[name], 'this request is stored in the ledger, so it cannot contain a secret']);
     if ((name === 'find' || name === 'read') && mayMutate(request.graphql?.query ?? ''))
-      issues.push([[name, 'graphql', 'query'], 'this request runs during a plan, so it cannot contain the word `mutation`']);
+      issues.push([
+        [name, 'graphql', 'query'],
+        'this request runs during a plan, so it cannot contain the word `mutation`',
+      ]);
     return [...issues, ...bodyPlaceholderIssues(line, name, JSON.stringify(values), isStored)];
   });
   if (line.if_match && (line.read?.path === undefined || line.update?.graphql || line.delete?.graphql))
@@ -173,29 +232,43 @@ function requestsIssues(line: Line): readonly ParamIssue[] {
   return found;
 }
 
-function bodyPlaceholderIssues({ find, create, fields = {} }: Line, name: string, json: string, isStored: boolean): readonly ParamIssue[] {
+function bodyPlaceholderIssues(
+  { find, create, fields = {} }: Line,
+  name: string,
+  json: string,
+  isStored: boolean,
+): readonly ParamIssue[] {
   if (name === 'create' && !create.graphql && create.send_fields !== false) return [];
   const lacksId = name === 'find' || name === 'create' || (name === 'read' && !find);
   if (lacksId && json.includes('"{id}"')) return [[[name], '`{id}` is not available in this request']];
   return [...json.matchAll(/"\{fields\.([^"]+)\}"/g)]
     .filter(([, used = '']) => isStored || !Object.hasOwn(fields, used))
-    .map(([, used]) => [[name], `\`{fields.${used}}\` must name one of \`fields\`, and works only in \`create\` and \`update\``]);
+    .map(([, used]) => [
+      [name],
+      `\`{fields.${used}}\` must name one of \`fields\`, and works only in \`create\` and \`update\``,
+    ]);
 }
 
 function sourceIssues({ find, read, update, delete: removal, destroy }: Line): readonly ParamIssue[] {
   if (!find && !read) return [[[], 'set `find`, `read` or both, so that Lockkeeper can locate the object']];
   const found: ParamIssue[] = [];
-  if (find && Object.keys(find.match).length === 0) found.push([['find', 'match'], 'add at least one field that identifies the object']);
-  if (!find && read?.path && placeholdersIn(read.path).includes('id')) found.push([['read', 'path'], '`{id}` requires `find`']);
-  if (!read?.path && update && !update.path && !update.graphql) found.push([['update'], 'set `update.path` or `read.path`']);
-  if (!read?.path && destroy !== 'keep' && !removal?.path && !removal?.graphql) found.push([['delete'], 'set `delete.path`, `read.path` or `destroy: keep`']);
+  if (find && Object.keys(find.match).length === 0)
+    found.push([['find', 'match'], 'add at least one field that identifies the object']);
+  if (!find && read?.path && placeholdersIn(read.path).includes('id'))
+    found.push([['read', 'path'], '`{id}` requires `find`']);
+  if (!read?.path && update && !update.path && !update.graphql)
+    found.push([['update'], 'set `update.path` or `read.path`']);
+  if (!read?.path && destroy !== 'keep' && !removal?.path && !removal?.graphql)
+    found.push([['delete'], 'set `delete.path`, `read.path` or `destroy: keep`']);
   return found;
 }
 
 function placeholderIssues(line: Line): readonly ParamIssue[] {
   const { find, read, create, update, delete: removal, ready, vars = {} } = line;
   const declared = Object.keys(vars);
-  const own: readonly ParamIssue[] = declared.includes('id') ? [[['vars', 'id'], '`id` is reserved: rename the variable']] : [];
+  const own: readonly ParamIssue[] = declared.includes('id')
+    ? [[['vars', 'id'], '`id` is reserved: rename the variable']]
+    : [];
   const paths: readonly (readonly [string, string | undefined, boolean])[] = [
     ['find', find?.path, false],
     ['read', read?.path, true],
@@ -206,7 +279,9 @@ function placeholderIssues(line: Line): readonly ParamIssue[] {
   ];
   return [
     ...own,
-    ...paths.flatMap(([key, text, takesId]) => checkPlaceholders(text ?? '', declared, takesId).map((message): ParamIssue => [[key, 'path'], message])),
+    ...paths.flatMap(([key, text, takesId]) =>
+      checkPlaceholders(text ?? '', declared, takesId).map((message): ParamIssue => [[key, 'path'], message]),
+    ),
   ];
 }
 
@@ -216,7 +291,8 @@ function outputIssues({ outputs = {}, ready, create }: Line): readonly ParamIssu
     if (name === 'id') return [[at, '`id` is a built-in output: rename this one']];
     if (typeof given === 'string' || given.once !== true) return [];
     if (given.sensitive !== true) return [[at, '`once` requires `sensitive: true`']];
-    if (create.graphql && create.graphql.data_path === undefined) return [[at, '`once` needs the create response: set `create.graphql.data_path`']];
+    if (create.graphql && create.graphql.data_path === undefined)
+      return [[at, '`once` needs the create response: set `create.graphql.data_path`']];
     if (ready) return [[at, '`once` needs the create response, which `ready` discards: remove one of them']];
     return create.locate ? [[at, '`once` needs the create response, which `locate` ignores: remove one of them']] : [];
   });
@@ -226,7 +302,9 @@ function fieldIssues({ find, fields = {} }: Line): readonly ParamIssue[] {
   const kept = Object.entries(find?.match ?? {}).filter(([, given]) => isKeep(given));
   const both = Object.keys(fields).filter((name) => find !== undefined && Object.hasOwn(find.match, name));
   return [
-    ...kept.map(([name]): ParamIssue => [['find', 'match', name], 'this value identifies the object, so it cannot be `keep`']),
+    ...kept.map(
+      ([name]): ParamIssue => [['find', 'match', name], 'this value identifies the object, so it cannot be `keep`'],
+    ),
     ...both.map((name): ParamIssue => [['fields', name], 'this field is also in `find.match`: remove one of them']),
   ];
 }

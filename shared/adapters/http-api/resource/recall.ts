@@ -17,14 +17,29 @@ const query = operation.extend({ variables: z.string() });
  * has names only, no values.
  */
 const recallSchema = z.strictObject({
-  find: z.strictObject({ path: z.string(), list_path: z.string(), match: z.record(z.string(), scalar), ...paging.shape, graphql: query.optional() }).optional(),
+  find: z
+    .strictObject({
+      path: z.string(),
+      list_path: z.string(),
+      match: z.record(z.string(), scalar),
+      ...paging.shape,
+      graphql: query.optional(),
+    })
+    .optional(),
   read: z.string().optional(),
   read_graphql: query.optional(),
   if_match: z.literal(true).optional(),
   item_path: z.string(),
   id_path: z.string().optional(),
   fields: z.array(z.string()),
-  remove: z.strictObject({ method: z.enum(['DELETE', 'POST']), path: z.string(), body: z.string().optional(), graphql: operation.optional() }).optional(),
+  remove: z
+    .strictObject({
+      method: z.enum(['DELETE', 'POST']),
+      path: z.string(),
+      body: z.string().optional(),
+      graphql: operation.optional(),
+    })
+    .optional(),
   gone: z.array(z.number()),
   exclusive: z
     .strictObject({
@@ -43,7 +58,11 @@ export type ResourceRecall = z.infer<typeof recallSchema>;
 export function recallOf(stored: Recall | undefined, key: string): ResourceRecall {
   const parsed = recallSchema.safeParse(stored);
   if (parsed.success) return parsed.data;
-  throw new LockkeeperError({ code: 'INTENT_UNRESOLVED', message: `The ledger has no usable lookup data for ${key}.`, details: { key } });
+  throw new LockkeeperError({
+    code: 'INTENT_UNRESOLVED',
+    message: `The ledger has no usable lookup data for ${key}.`,
+    details: { key },
+  });
 }
 
 /** Drops undefined properties for storage. */
@@ -53,7 +72,8 @@ export const asRecall = (recall: object): Recall => JSON.parse(JSON.stringify(re
 export const hashOf = (fields: readonly string[], valueIn: (field: string) => unknown): string =>
   sha256(canonicalJson([...fields].sort().map((field) => [field, valueIn(field) ?? null])));
 
-export const hashOfItem = (recall: ResourceRecall, item: unknown): string => hashOf(recall.fields, (field) => valueAt(item, field));
+export const hashOfItem = (recall: ResourceRecall, item: unknown): string =>
+  hashOf(recall.fields, (field) => valueAt(item, field));
 
 /** Whether the object satisfies `find.match`. */
 export const isMatch = (recall: ResourceRecall, item: unknown): boolean =>

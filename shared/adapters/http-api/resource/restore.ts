@@ -15,7 +15,10 @@ import { type DesiredField, isKept, type ResourceSpec } from './spec.ts';
  * Captures the managed fields as an update body that restores them. A PUT body includes the identifying fields and omits missing ones. Other
  * methods send missing fields as `null`. Returns undefined if the update is a template in which some managed field cannot be found.
  */
-export function captureFields({ update, match, fields }: ResourceSpec, { item, id, sealed }: LiveObject): Previous | undefined {
+export function captureFields(
+  { update, match, fields }: ResourceSpec,
+  { item, id, sealed }: LiveObject,
+): Previous | undefined {
   if (update === undefined || sealed) return undefined;
   const { method, path, contentType, graphql, sendsFields } = update;
   const unbound = new Set(sendsFields ? [] : fields.filter(({ tree }) => !isKept(tree)));
@@ -27,18 +30,25 @@ export function captureFields({ update, match, fields }: ResourceSpec, { item, i
   if (unbound.size > 0) return undefined;
   const isPut = method === 'PUT';
   const named = isPut ? match.reduce<unknown>((body, { field, value }) => withValueAt(body, field, value), {}) : {};
-  const held = fields.map(({ field }) => ({ field, value: valueAt(item, field) })).filter(({ value }) => !isPut || value !== undefined);
+  const held = fields
+    .map(({ field }) => ({ field, value: valueAt(item, field) }))
+    .filter(({ value }) => !isPut || value !== undefined);
   const body = held.reduce<unknown>((partial, { field, value }) => withValueAt(partial, field, value ?? null), named);
   // A GraphQL capture has no method, so that an older version refuses it.
   const target = graphql ? { query: graphql.query, errors_path: graphql.errors_path ?? '' } : { method, path };
-  return { secret: JSON.stringify(deepMerge(sendsFields ? body : {}, template)), form: { ...target, ...(contentType === undefined ? {} : { contentType }) } };
+  return {
+    secret: JSON.stringify(deepMerge(sendsFields ? body : {}, template)),
+    form: { ...target, ...(contentType === undefined ? {} : { contentType }) },
+  };
 }
 
 const form = z.union([
   z.object({ method: z.enum(['PATCH', 'PUT', 'POST']), path: z.string(), contentType: z.string().optional() }),
-  z
-    .object({ query: z.string(), errors_path: z.string() })
-    .transform(({ query, errors_path }) => ({ method: 'POST', path: '', graphql: { query, errors_path: errors_path || undefined } })),
+  z.object({ query: z.string(), errors_path: z.string() }).transform(({ query, errors_path }) => ({
+    method: 'POST',
+    path: '',
+    graphql: { query, errors_path: errors_path || undefined },
+  })),
 ]);
 
 /** Sends the captured body. @throws LockkeeperError SEAL_UNREADABLE if its format is unknown. */
@@ -50,6 +60,7 @@ export async function restoreFields(live: LiveResource, previous: Previous, call
       message: 'Cannot restore the object: its previous values were saved by an incompatible Lockkeeper version.',
     });
   const endpoint = { ...data, path: pathWith(data.path, live.id) };
-  const send = (options: SendOptions) => sendWrite(call, endpoint, JSON.parse(previous.secret), { idempotent: data.method !== 'POST', ...options });
+  const send = (options: SendOptions) =>
+    sendWrite(call, endpoint, JSON.parse(previous.secret), { idempotent: data.method !== 'POST', ...options });
   await writeObject(recallOf(live.recall, live.key), { id: providerId(live), hash: live.hash }, call, send);
 }

@@ -22,7 +22,11 @@ export interface MarkedDifference extends Difference {
  * with sensitive names.
  * @param type the resource type, matched against `show`.
  */
-export function attributesOf(differs: readonly MarkedDifference[], type: string | undefined, disclosure: Disclosure): Attribute[] {
+export function attributesOf(
+  differs: readonly MarkedDifference[],
+  type: string | undefined,
+  disclosure: Disclosure,
+): Attribute[] {
   const byPath = new Map<string, Attribute>();
   for (const one of differs) {
     const path = formatAttributePath(one.segments);
@@ -31,18 +35,30 @@ export function attributesOf(differs: readonly MarkedDifference[], type: string 
   return [...byPath.values()];
 }
 
-export function valuesOf({ segments, before, after, sensitive }: MarkedDifference, type: string | undefined, disclosure: Disclosure): Omit<Attribute, 'path'> {
+export function valuesOf(
+  { segments, before, after, sensitive }: MarkedDifference,
+  type: string | undefined,
+  disclosure: Disclosure,
+): Omit<Attribute, 'path'> {
   const { show, key } = disclosure;
   const fingerprints = fingerprintsOf(before, after, key);
   const rest = fingerprints === undefined ? {} : { fingerprints };
   if (sensitive === true) return { sensitive, ...rest };
   if (!mayShow(show, type, segments) || tooDeep(before) || tooDeep(after)) return rest;
-  return { ...(before === undefined ? {} : { before: toPlainJson(before) }), ...(after === undefined ? {} : { after: toPlainJson(after) }) };
+  return {
+    ...(before === undefined ? {} : { before: toPlainJson(before) }),
+    ...(after === undefined ? {} : { after: toPlainJson(after) }),
+  };
 }
 
-function fingerprintsOf(before: Json | undefined, after: Json | undefined, key: FingerprintKey | undefined): AttributeFingerprints | undefined {
+function fingerprintsOf(
+  before: Json | undefined,
+  after: Json | undefined,
+  key: FingerprintKey | undefined,
+): AttributeFingerprints | undefined {
   if (key === undefined) return undefined;
-  const mac = (value: Json | undefined): string | undefined => (value === undefined ? undefined : fingerprint(key, canonicalJson(toPlainJson(value))).mac);
+  const mac = (value: Json | undefined): string | undefined =>
+    value === undefined ? undefined : fingerprint(key, canonicalJson(toPlainJson(value))).mac;
   const [was, is] = [mac(before), mac(after)];
   return { key: key.id, ...(was === undefined ? {} : { before: was }), ...(is === undefined ? {} : { after: is }) };
 }
@@ -51,7 +67,9 @@ function fingerprintsOf(before: Json | undefined, after: Json | undefined, key: 
 export function toPlainJson(value: Json): unknown {
   if (value instanceof ExactNumber) return value.digits;
   if (isList(value)) return value.map(toPlainJson);
-  return isMap(value) ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key, toPlainJson(child)])) : value;
+  return isMap(value)
+    ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key, toPlainJson(child)]))
+    : value;
 }
 
 /** Keeps values within the nesting limit of a drift record. */

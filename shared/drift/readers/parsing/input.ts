@@ -12,7 +12,12 @@ export const maxInputBytes = maxInputMiB * 1024 * 1024;
 export function inputBytes(bytes: Uint8Array): Uint8Array {
   if (bytes.length > maxInputBytes) throw new UnreadableError(`it is larger than ${maxInputMiB} MiB`);
   const wide = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
-  if (wide) throw new UnreadableError('it is UTF-16', {}, 'Write it as UTF-8: in PowerShell with `| Out-File -Encoding utf8 <file>`.');
+  if (wide)
+    throw new UnreadableError(
+      'it is UTF-16',
+      {},
+      'Write it as UTF-8: in PowerShell with `| Out-File -Encoding utf8 <file>`.',
+    );
   if (!isUtf8(bytes)) throw new UnreadableError('it is not UTF-8', { line: firstInvalidLine(bytes) });
   return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? bytes.subarray(3) : bytes;
 }

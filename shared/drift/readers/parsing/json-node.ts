@@ -19,7 +19,8 @@ export const optionalChild = (node: JsonNode, key: string): JsonNode =>
   hasValue(node) ? childNode(node, key) : { value: undefined, pointer: `${node.pointer}/${key}` };
 
 /** Builds a parse error that points at this node. */
-export const unreadable = ({ pointer }: JsonNode, reason: string, hint?: string): UnreadableError => new UnreadableError(reason, { pointer }, hint);
+export const unreadable = ({ pointer }: JsonNode, reason: string, hint?: string): UnreadableError =>
+  new UnreadableError(reason, { pointer }, hint);
 
 export const hasValue = ({ value }: JsonNode): boolean => value !== undefined && value !== null;
 
@@ -38,11 +39,15 @@ export function itemsIn(node: JsonNode): readonly JsonNode[] {
 /** Returns the entries of a map with user-defined keys; pointers use their index. Null or absent counts as empty. */
 export function membersIn(node: JsonNode): readonly (readonly [string, JsonNode])[] {
   if (!hasValue(node)) return [];
-  return Object.entries(mapIn(node)).map(([key, value], index) => [key, { value, pointer: `${node.pointer}/(member ${index + 1})` }]);
+  return Object.entries(mapIn(node)).map(([key, value], index) => [
+    key,
+    { value, pointer: `${node.pointer}/(member ${index + 1})` },
+  ]);
 }
 
 export function textIn(node: JsonNode): string {
-  if (typeof node.value !== 'string' || node.value === '') throw unreadable(node, `expected a non-empty string${missingSuffix(node)}`);
+  if (typeof node.value !== 'string' || node.value === '')
+    throw unreadable(node, `expected a non-empty string${missingSuffix(node)}`);
   return node.value;
 }
 
@@ -65,7 +70,8 @@ export function flagIn(node: JsonNode): boolean {
 }
 
 export function countIn(node: JsonNode): number {
-  if (typeof node.value !== 'number' || !Number.isSafeInteger(node.value) || node.value < 0) throw unreadable(node, 'expected a non-negative integer');
+  if (typeof node.value !== 'number' || !Number.isSafeInteger(node.value) || node.value < 0)
+    throw unreadable(node, 'expected a non-negative integer');
   return node.value;
 }
 

@@ -10,7 +10,11 @@ export const maxJsonDepth = 256;
  * @throws UnreadableError with line and column.
  */
 export function parseJson(bytes: Uint8Array): Json {
-  const parser = { bytes: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), at: 0, kept: new Map<number, string>() };
+  const parser = {
+    bytes: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length),
+    at: 0,
+    kept: new Map<number, string>(),
+  };
   const value = valueAt(parser, 0);
   skipSpace(parser);
   if (parser.at < bytes.length) throw syntaxError(parser, 'unexpected text after the JSON value');
@@ -28,7 +32,9 @@ interface Cursor {
   readonly at: number;
 }
 
-const [quote, backslash, colonSign, commaSign, openMap, closeMap, openList, closeList] = [0x22, 0x5c, 0x3a, 0x2c, 0x7b, 0x7d, 0x5b, 0x5d] as const;
+const [quote, backslash, colonSign, commaSign, openMap, closeMap, openList, closeList] = [
+  0x22, 0x5c, 0x3a, 0x2c, 0x7b, 0x7d, 0x5b, 0x5d,
+] as const;
 
 function syntaxError({ bytes, at }: Cursor, reason: string): UnreadableError {
   const lastBreak = at === 0 ? -1 : bytes.lastIndexOf(0x0a, at - 1);
@@ -108,11 +114,13 @@ function closes(parser: Parser, end: number): boolean {
 }
 
 function comma(parser: Parser): void {
-  if (parser.bytes[parser.at] !== commaSign) throw syntaxError(parser, missing(parser, 'a comma or the end of the map or list'));
+  if (parser.bytes[parser.at] !== commaSign)
+    throw syntaxError(parser, missing(parser, 'a comma or the end of the map or list'));
   parser.at++;
 }
 
-const missing = ({ bytes, at }: Cursor, what: string): string => (at >= bytes.length ? 'unexpected end of JSON input' : `${what} is missing`);
+const missing = ({ bytes, at }: Cursor, what: string): string =>
+  at >= bytes.length ? 'unexpected end of JSON input' : `${what} is missing`;
 
 function stringAt(parser: Parser): string {
   const { bytes } = parser;
@@ -181,7 +189,8 @@ const exactDigits = 15;
 
 /** Digits, signs, the point and the letter of an exponent. */
 const isNumberSign = (code: number | undefined): boolean =>
-  code !== undefined && ((code >= 0x30 && code <= 0x39) || code === 0x2b || code === 0x2d || code === 0x2e || code === 0x45 || code === 0x65);
+  code !== undefined &&
+  ((code >= 0x30 && code <= 0x39) || code === 0x2b || code === 0x2d || code === 0x2e || code === 0x45 || code === 0x65);
 
 function numberAt(parser: Parser): Json {
   let end = parser.at;
@@ -195,6 +204,9 @@ function numberAt(parser: Parser): Json {
     .replace(/[eE].*$/, '')
     .replace(/[-.]/g, '')
     .replace(/^0+/, '');
-  const fits = Number.isFinite(value) && (mantissa.length <= exactDigits || String(value) === digits) && (value !== 0 || mantissa === '');
+  const fits =
+    Number.isFinite(value) &&
+    (mantissa.length <= exactDigits || String(value) === digits) &&
+    (value !== 0 || mantissa === '');
   return fits ? value : new ExactNumber(digits);
 }

@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { type AttributePath, formatAttributePath, parseAttributePath } from './paths.ts';
 import { formatShowPattern, mayShow, parseShowPattern } from './show.ts';
 
-const key = fc.oneof(fc.string({ minLength: 1 }), fc.constantFrom('a.b', '"', '\\', '[0]', '0', '__proto__', 'constructor', 'ünï'));
+const key = fc.oneof(
+  fc.string({ minLength: 1 }),
+  fc.constantFrom('a.b', '"', '\\', '[0]', '0', '__proto__', 'constructor', 'ünï'),
+);
 const segments: fc.Arbitrary<AttributePath> = fc.array(fc.oneof(key, fc.nat(99)), { minLength: 1, maxLength: 6 });
 
 describe('a path', () => {
@@ -22,7 +25,11 @@ describe('a path', () => {
 
 describe('a show pattern', () => {
   it('names a type and a path in it', () => {
-    for (const text of ['aws_instance#tags.Name', 'aws:s3/bucket:Bucket#versioning[0]["a.b"]', 'kubernetes:networking.k8s.io/v1:Ingress#spec']) {
+    for (const text of [
+      'aws_instance#tags.Name',
+      'aws:s3/bucket:Bucket#versioning[0]["a.b"]',
+      'kubernetes:networking.k8s.io/v1:Ingress#spec',
+    ]) {
       const shown = parseShowPattern(text);
       expect(shown && formatShowPattern(shown)).toBe(text);
     }
@@ -38,7 +45,11 @@ describe('a show pattern', () => {
         ['tags', 'a', 'b', 0],
       ].map((one) => mayShow(list, 'aws_instance', one)),
     ).toEqual([true, true]);
-    expect([['tags'], ['tags', 'ab'], ['tags', 'b', 'a']].map((one) => mayShow(list, 'aws_instance', one))).toEqual([false, false, false]);
+    expect([['tags'], ['tags', 'ab'], ['tags', 'b', 'a']].map((one) => mayShow(list, 'aws_instance', one))).toEqual([
+      false,
+      false,
+      false,
+    ]);
     expect([mayShow(list, 'aws_vpc', ['tags', 'a']), mayShow(list, undefined, ['tags', 'a'])]).toEqual([false, false]);
   });
 });

@@ -57,7 +57,11 @@ export interface Difference {
   readonly after: Json | undefined;
 }
 
-export function differences(before: Json | undefined, after: Json | undefined, segments: AttributePath = []): Difference[] {
+export function differences(
+  before: Json | undefined,
+  after: Json | undefined,
+  segments: AttributePath = [],
+): Difference[] {
   if (isMap(before) && isMap(after)) {
     const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
     return keys.flatMap((key) => differences(memberOf(before, key), memberOf(after, key), [...segments, key]));

@@ -29,7 +29,9 @@ export interface DriftReading {
 }
 
 /** A drift record without the fields that all records of a document share. */
-export type Finding = Omit<DriftFields, 'member' | 'engine' | 'node' | 'instanceOf' | 'observedAt' | 'read'> & { readonly observedAt?: string };
+export type Finding = Omit<DriftFields, 'member' | 'engine' | 'node' | 'instanceOf' | 'observedAt' | 'read'> & {
+  readonly observedAt?: string;
+};
 
 export interface Source {
   readonly engine: Engine;
@@ -45,7 +47,17 @@ export function buildReading(findings: readonly Finding[], source: Source, conte
   const { engine, read, evidence, masking, notes = [] } = source;
   const records = findings.map(({ evidence: own, observedAt = context.observedAt, ...finding }) => {
     const place = nodeOf({ member: context.member, address: withoutDeposedKey(finding.address) }, context.graph);
-    return driftRecord(masking.mask({ member: context.member, engine, read, observedAt, ...place, ...finding, evidence: { ...evidence, ...own } }));
+    return driftRecord(
+      masking.mask({
+        member: context.member,
+        engine,
+        read,
+        observedAt,
+        ...place,
+        ...finding,
+        evidence: { ...evidence, ...own },
+      }),
+    );
   });
   return { engine, read, records, notes };
 }

@@ -5,8 +5,10 @@ import type { AttributePath } from './paths.ts';
 /** Registers the sensitive parts of `value`. `marks` mirrors the value's shape, with `true` for each sensitive subtree. */
 export function markSensitive(masking: Pick<Masking, 'mark'>, value: Json | undefined, marks: Json | undefined): void {
   if (marks === true) masking.mark(value);
-  else if (isList(marks) && isList(value)) for (const [index, mark] of marks.entries()) markSensitive(masking, value[index], mark);
-  else if (isMap(marks) && isMap(value)) for (const [key, mark] of Object.entries(marks)) markSensitive(masking, memberOf(value, key), mark);
+  else if (isList(marks) && isList(value))
+    for (const [index, mark] of marks.entries()) markSensitive(masking, value[index], mark);
+  else if (isMap(marks) && isMap(value))
+    for (const [key, mark] of Object.entries(marks)) markSensitive(masking, memberOf(value, key), mark);
 }
 
 /** Whether the value at this path, or any part of it, is marked. */

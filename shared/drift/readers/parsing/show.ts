@@ -12,16 +12,20 @@ export interface ShowPattern {
 export function parseShowPattern(text: string): ShowPattern | undefined {
   const [type = '', path, ...more] = (text === '*' ? '*#*' : text).split('#');
   if (path === undefined || more.length > 0 || !/^[^\s\p{Cc}]+$/u.test(type)) return undefined;
-  const segments = parseAttributePath(path.replace(/"(?:[^"\\]|\\.)*"|\[\*\]/g, (part) => (part === '[*]' ? '.*' : part)));
+  const segments = parseAttributePath(
+    path.replace(/"(?:[^"\\]|\\.)*"|\[\*\]/g, (part) => (part === '[*]' ? '.*' : part)),
+  );
   if (segments === undefined) return undefined;
   const wildcards = segments.map(String).filter((step) => step.includes('*') && !path.includes(JSON.stringify(step)));
   return { type, segments, ...(wildcards.length === 0 ? {} : { wildcards }) };
 }
 
-export const formatShowPattern = ({ type, segments }: ShowPattern): string => `${type}#${formatAttributePath(segments)}`;
+export const formatShowPattern = ({ type, segments }: ShowPattern): string =>
+  `${type}#${formatAttributePath(segments)}`;
 
 /** Whether an entry applies to resources of this type. */
-export const coversType = (entry: ShowPattern, type: string | undefined): boolean => type !== undefined && matches(entry.type, type);
+export const coversType = (entry: ShowPattern, type: string | undefined): boolean =>
+  type !== undefined && matches(entry.type, type);
 
 /** Whether `list` allows showing the value at this path, directly or through an ancestor. */
 export const mayShow = (list: readonly ShowPattern[], type: string | undefined, segments: AttributePath): boolean =>
@@ -29,7 +33,11 @@ export const mayShow = (list: readonly ShowPattern[], type: string | undefined, 
 
 const coversPath = ({ segments: listed, wildcards = [] }: ShowPattern, segments: AttributePath): boolean =>
   listed.length <= segments.length &&
-  listed.map(String).every((step, index) => (wildcards.includes(step) ? matches(step, String(segments[index])) : step === String(segments[index])));
+  listed
+    .map(String)
+    .every((step, index) =>
+      wildcards.includes(step) ? matches(step, String(segments[index])) : step === String(segments[index]),
+    );
 
 function matches(pattern: string, text: string): boolean {
   const [first = '', ...middle] = pattern.split('*');

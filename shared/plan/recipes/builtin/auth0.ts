@@ -28,7 +28,12 @@ export const auth0: Recipe = {
   },
   base_url_example: 'https://shop.us.auth0.com/api/v2',
   ops: {
-    callback_url: clientList('Allows a login callback URL.', 'callbacks', 'url', previewUrl('Where users return after login.', '/callback')),
+    callback_url: clientList(
+      'Allows a login callback URL.',
+      'callbacks',
+      'url',
+      previewUrl('Where users return after login.', '/callback'),
+    ),
     logout_url: clientList(
       'Allows a logout URL, of which an application may have 100. For a preview, use `branch_url`: `preview_url` changes with every push.',
       'allowed_logout_urls',

@@ -18,7 +18,13 @@ export const cloudflare: Recipe = {
         name: requiredText('Full lowercase name, including the zone.', '${ctx.slug}.example.com', hostName),
         target: requiredText('Lowercase host name to point to.', 'origin.example.net', hostName),
         proxied: { type: 'boolean', default: false, description: 'Routes traffic through Cloudflare.' },
-        ttl: { type: 'integer', default: 1, min: 1, max: 86_400, description: 'Seconds. Use 1 (automatic) for a proxied record.' },
+        ttl: {
+          type: 'integer',
+          default: 1,
+          min: 1,
+          max: 86_400,
+          description: 'Seconds. Use 1 (automatic) for a proxied record.',
+        },
         comment: optionalText('Shown in the dashboard.'),
       },
       http: {
@@ -27,7 +33,12 @@ export const cloudflare: Recipe = {
         create: { path: records },
         update: { body: record },
         item_path: '/result',
-        fields: { content: { param: 'target' }, proxied: { param: 'proxied' }, ttl: { param: 'ttl' }, comment: { param: 'comment' } },
+        fields: {
+          content: { param: 'target' },
+          proxied: { param: 'proxied' },
+          ttl: { param: 'ttl' },
+          comment: { param: 'comment' },
+        },
         outputs: { hostname: '/name' },
       },
     },

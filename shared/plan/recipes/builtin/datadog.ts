@@ -22,7 +22,11 @@ export const datadog: Recipe = {
         url: previewUrl('URL to test.', '/health'),
         locations: { type: 'list', required: true, example: ['aws:eu-west-1'], description: 'Where the test runs.' },
         method: optionalText('Request method.', 'GET', ['GET', 'HEAD', 'OPTIONS', 'POST', 'PUT', 'PATCH', 'DELETE']),
-        assertions: { type: 'list', default: [{ type: 'statusCode', operator: 'is', target: 200 }], description: 'Conditions for passing.' },
+        assertions: {
+          type: 'list',
+          default: [{ type: 'statusCode', operator: 'is', target: 200 }],
+          description: 'Conditions for passing.',
+        },
         tick_every: { type: 'integer', default: 300, min: 30, max: 604_800, description: 'Seconds between runs.' },
         message: optionalText('Alert text.', ''),
         status: optionalText('Whether the test runs.', 'live', ['live', 'paused']),

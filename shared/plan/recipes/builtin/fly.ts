@@ -15,7 +15,12 @@ export const fly: Recipe = {
       params: {
         app: requiredText('Name of the app.', 'shop-${ctx.slug}'),
         name: { ...variableName, example: 'SESSION_SECRET' },
-        value: { type: 'string', required: true, example: { secret: 'env://SESSION_SECRET' }, description: 'The value. Changes made at Fly are not detected.' },
+        value: {
+          type: 'string',
+          required: true,
+          example: { secret: 'env://SESSION_SECRET' },
+          description: 'The value. Changes made at Fly are not detected.',
+        },
       },
       http: {
         read: { path },

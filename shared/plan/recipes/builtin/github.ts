@@ -8,7 +8,11 @@ const config = { url: { param: 'url' }, secret: { param: 'secret' } };
 export const github: Recipe = {
   title: 'GitHub',
   source: 'https://github.com/github/rest-api-description',
-  api: { base_url: 'https://api.github.com', auth: { bearer_env: 'GITHUB_TOKEN' }, headers: { 'X-GitHub-Api-Version': '2022-11-28' } },
+  api: {
+    base_url: 'https://api.github.com',
+    auth: { bearer_env: 'GITHUB_TOKEN' },
+    headers: { 'X-GitHub-Api-Version': '2022-11-28' },
+  },
   ops: {
     repo_webhook: {
       kind: 'resource',

@@ -6,8 +6,15 @@ function clientUri(list: string, summary: string): RecipeOp {
   return {
     kind: 'list_item',
     summary,
-    params: { app_id: requiredText('ID of the OIDC application.', '0oashop'), url: previewUrl('The URI to allow.', '/callback') },
-    http: { item: { param: 'url' }, list_path: `/settings/oauthClient/${list}`, parent: { method: 'PUT', path: '/apps/{app_id}', send: 'parent' } },
+    params: {
+      app_id: requiredText('ID of the OIDC application.', '0oashop'),
+      url: previewUrl('The URI to allow.', '/callback'),
+    },
+    http: {
+      item: { param: 'url' },
+      list_path: `/settings/oauthClient/${list}`,
+      parent: { method: 'PUT', path: '/apps/{app_id}', send: 'parent' },
+    },
   };
 }
 
@@ -15,7 +22,8 @@ const scopes = { scopes: { param: 'scopes' } };
 
 export const okta: Recipe = {
   title: 'Okta',
-  source: 'https://github.com/okta/okta-management-openapi-spec/blob/fdda229/dist/current/management-oneOfInheritance-noExamples.yaml',
+  source:
+    'https://github.com/okta/okta-management-openapi-spec/blob/fdda229/dist/current/management-oneOfInheritance-noExamples.yaml',
   api: { auth: { header: 'Authorization', prefix: 'SSWS ', value_env: 'OKTA_API_TOKEN' } },
   base_url_example: 'https://shop.okta.com/api/v1',
   ops: {
@@ -27,7 +35,11 @@ export const okta: Recipe = {
       params: {
         name: requiredText('Unique display name.', 'preview-${ctx.slug}'),
         origin: previewOrigin,
-        scopes: { type: 'list', default: [{ type: 'CORS' }, { type: 'REDIRECT' }], description: 'Allowed uses. Changes made at Okta are not detected.' },
+        scopes: {
+          type: 'list',
+          default: [{ type: 'CORS' }, { type: 'REDIRECT' }],
+          description: 'Allowed uses. Changes made at Okta are not detected.',
+        },
       },
       http: {
         find: { path: '/trustedOrigins?limit=200', link_header: true, match: { origin: { param: 'origin' } } },

@@ -16,7 +16,13 @@ export const posthog: Recipe = {
         value: requiredText('Value to match. Identifies the condition.', '${ctx.slug}'),
         property_type: optionalText('Owner of the property.', 'person', ['person', 'group']),
         operator: optionalText('Comparison.', 'exact', ['exact', 'is_not', 'icontains', 'regex']),
-        rollout_percentage: { type: 'integer', default: 100, min: 0, max: 100, description: 'Percentage of matches that get the flag.' },
+        rollout_percentage: {
+          type: 'integer',
+          default: 100,
+          min: 0,
+          max: 100,
+          description: 'Percentage of matches that get the flag.',
+        },
         variant: optionalText('Variant to serve.'),
       },
       http: {
@@ -25,7 +31,14 @@ export const posthog: Recipe = {
         list_path: '/filters/groups',
         key_field: '/properties/0/value',
         item: {
-          properties: [{ key: { param: 'property' }, value: { param: 'value' }, type: { param: 'property_type' }, operator: { param: 'operator' } }],
+          properties: [
+            {
+              key: { param: 'property' },
+              value: { param: 'value' },
+              type: { param: 'property_type' },
+              operator: { param: 'operator' },
+            },
+          ],
           rollout_percentage: { param: 'rollout_percentage' },
           variant: { param: 'variant' },
         },

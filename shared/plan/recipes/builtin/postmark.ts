@@ -3,8 +3,12 @@ import type { Recipe } from '../schema.ts';
 
 export const postmark: Recipe = {
   title: 'Postmark',
-  source: 'https://github.com/jentic/jentic-public-apis/blob/bc155f73/apis/openapi/postmarkapp.com/account/0.9.0/openapi.json',
-  api: { base_url: 'https://api.postmarkapp.com', auth: { header: 'X-Postmark-Account-Token', value_env: 'POSTMARK_ACCOUNT_TOKEN' } },
+  source:
+    'https://github.com/jentic/jentic-public-apis/blob/bc155f73/apis/openapi/postmarkapp.com/account/0.9.0/openapi.json',
+  api: {
+    base_url: 'https://api.postmarkapp.com',
+    auth: { header: 'X-Postmark-Account-Token', value_env: 'POSTMARK_ACCOUNT_TOKEN' },
+  },
   ops: {
     server: {
       kind: 'resource',
@@ -18,12 +22,21 @@ export const postmark: Recipe = {
         track_links: optionalText('Where links are tracked.', 'None', ['None', 'HtmlAndText', 'HtmlOnly', 'TextOnly']),
       },
       http: {
-        find: { path: '/servers?count=500', list_path: '/Servers', match: { Name: { param: 'name' } }, offset_param: 'offset' },
+        find: {
+          path: '/servers?count=500',
+          list_path: '/Servers',
+          match: { Name: { param: 'name' } },
+          offset_param: 'offset',
+        },
         create: { path: '/servers', body: { DeliveryType: { param: 'delivery_type' }, Color: { param: 'color' } } },
         update: { method: 'PUT', path: '/servers/{id}' },
         delete: { path: '/servers/{id}' },
         id_path: '/ID',
-        fields: { InboundHookUrl: { param: 'inbound_hook_url' }, TrackOpens: { param: 'track_opens' }, TrackLinks: { param: 'track_links' } },
+        fields: {
+          InboundHookUrl: { param: 'inbound_hook_url' },
+          TrackOpens: { param: 'track_opens' },
+          TrackLinks: { param: 'track_links' },
+        },
         outputs: { server_token: { path: '/ApiTokens/0', sensitive: true } },
       },
     },

@@ -1,12 +1,18 @@
 import { optionalText, requiredText, variableName, variableValue } from '../params.ts';
 import type { Recipe } from '../schema.ts';
 
-const place = { environmentId: { param: 'environment_id' }, projectId: { param: 'project_id' }, serviceId: { param: 'service_id' } };
+const place = {
+  environmentId: { param: 'environment_id' },
+  projectId: { param: 'project_id' },
+  serviceId: { param: 'service_id' },
+};
 
 /** Each variable mutation takes one `input`, whose type is named after it, and returns a boolean. */
 function mutation(verb: 'Upsert' | 'Delete', members: object = {}): object {
   const query = `mutation ($input: Variable${verb}Input!) { variable${verb}(input: $input) }`;
-  return { graphql: { query, variables: { input: { ...place, name: { param: 'name' }, ...members } }, idempotent: true } };
+  return {
+    graphql: { query, variables: { input: { ...place, name: { param: 'name' }, ...members } }, idempotent: true },
+  };
 }
 
 const write = mutation('Upsert', { skipDeploys: { param: 'skip_deploys' }, value: '{fields.value}' });
@@ -34,7 +40,9 @@ export const railway: Recipe = {
       },
       http: {
         fields: { value: { param: 'value' } },
-        read: { graphql: { query: allVariables, variables: place, data_path: { join: ['/variables/', { param: 'name' }] } } },
+        read: {
+          graphql: { query: allVariables, variables: place, data_path: { join: ['/variables/', { param: 'name' }] } },
+        },
         create: write,
         update: write,
         delete: mutation('Delete'),

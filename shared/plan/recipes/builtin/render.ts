@@ -12,7 +12,13 @@ export const render: Recipe = {
       kind: 'resource',
       summary: 'Sets an environment variable of a service. Starts no deploy.',
       params: { service_id: requiredText('ID of the service.', 'srv-shop'), key: variableName, value: variableValue },
-      http: { read: { path }, create: { method: 'PUT', path }, update: { method: 'PUT' }, id_path: '/key', fields: { value: { param: 'value' } } },
+      http: {
+        read: { path },
+        create: { method: 'PUT', path },
+        update: { method: 'PUT' },
+        id_path: '/key',
+        fields: { value: { param: 'value' } },
+      },
     },
   },
 };

@@ -2,7 +2,10 @@ import { optionalText, requiredText } from '../params.ts';
 import type { Recipe } from '../schema.ts';
 
 const releases = '/organizations/{organization}/releases/';
-const release = { organization: requiredText('Organization slug.', 'shop'), version: requiredText('Release version.', '${ctx.git.sha}', '^[^/]+$') };
+const release = {
+  organization: requiredText('Organization slug.', 'shop'),
+  version: requiredText('Release version.', '${ctx.git.sha}', '^[^/]+$'),
+};
 
 export const sentry: Recipe = {
   title: 'Sentry',
@@ -21,7 +24,11 @@ export const sentry: Recipe = {
       },
       http: {
         read: { path: `${releases}{version}/` },
-        create: { path: releases, body: { version: { param: 'version' }, projects: [{ param: 'project' }], ref: { param: 'ref' } }, locate: true },
+        create: {
+          path: releases,
+          body: { version: { param: 'version' }, projects: [{ param: 'project' }], ref: { param: 'ref' } },
+          locate: true,
+        },
         update: { method: 'PUT' },
         id_path: '/version',
         fields: { url: { param: 'url' } },
@@ -38,7 +45,11 @@ export const sentry: Recipe = {
         url: optionalText('Link to the deployment. Create only.'),
       },
       http: {
-        find: { path: `${releases}{version}/deploys/`, match: { environment: { param: 'environment' }, name: { param: 'name' } }, link_header: true },
+        find: {
+          path: `${releases}{version}/deploys/`,
+          match: { environment: { param: 'environment' }, name: { param: 'name' } },
+          link_header: true,
+        },
         create: { path: `${releases}{version}/deploys/`, body: { url: { param: 'url' } } },
         // The list has only the last deploy of each project and environment.
         permanent: true,

@@ -18,11 +18,23 @@ export const statsig: Recipe = {
       params: {
         gate_id: requiredText('ID of the gate.', 'wishlist'),
         name: requiredText('Identifies the rule.', '${ctx.slug}'),
-        condition_type: optionalText('What to test.', 'custom_field', ['custom_field', 'email', 'environment_tier', 'url', 'user_id']),
+        condition_type: optionalText('What to test.', 'custom_field', [
+          'custom_field',
+          'email',
+          'environment_tier',
+          'url',
+          'user_id',
+        ]),
         field: { ...optionalText('Needed with `custom_field`.'), example: 'deployment' },
         operator: optionalText('Comparison.', 'any'),
         values: { type: 'list', required: true, example: ['${ctx.slug}'], description: 'Values to match.' },
-        pass_percentage: { type: 'number', default: 100, min: 0, max: 100, description: 'Percentage of matches that pass.' },
+        pass_percentage: {
+          type: 'number',
+          default: 100,
+          min: 0,
+          max: 100,
+          description: 'Percentage of matches that pass.',
+        },
         environment_names: { type: 'list', description: 'Statsig environments. Omit for all.' },
       },
       http: {
@@ -31,7 +43,14 @@ export const statsig: Recipe = {
         update: { path: `${gate}/rules/{id}` },
         delete: { path: `${gate}/rules/{id}` },
         fields: {
-          conditions: [{ type: { param: 'condition_type' }, field: { param: 'field' }, operator: { param: 'operator' }, targetValue: { param: 'values' } }],
+          conditions: [
+            {
+              type: { param: 'condition_type' },
+              field: { param: 'field' },
+              operator: { param: 'operator' },
+              targetValue: { param: 'values' },
+            },
+          ],
           passPercentage: { param: 'pass_percentage' },
           environments: { param: 'environment_names' },
         },

@@ -15,17 +15,34 @@ export const stripe: Recipe = {
   ops: {
     webhook_endpoint: {
       kind: 'resource',
-      summary: 'Creates a webhook endpoint, of which an account may have 16. Its signing secret is available only to the run that creates it.',
+      summary:
+        'Creates a webhook endpoint, of which an account may have 16. Its signing secret is available only to the run that creates it.',
       params: {
-        name: requiredText('Identifies the endpoint, so that its URL can change. Stored in its metadata.', 'shop-${ctx.slug}'),
-        url: requiredText('URL of the deployment, without a trailing slash.', 'https://${ctx.slug}.example.com', '^https?://\\S*[^/]$'),
+        name: requiredText(
+          'Identifies the endpoint, so that its URL can change. Stored in its metadata.',
+          'shop-${ctx.slug}',
+        ),
+        url: requiredText(
+          'URL of the deployment, without a trailing slash.',
+          'https://${ctx.slug}.example.com',
+          '^https?://\\S*[^/]$',
+        ),
         path: { ...optionalText('Appended to `url`.', '/api/webhooks/stripe'), pattern: '^(/\\S*)?$' },
-        enabled_events: { type: 'list', default: ['*'], example: ['invoice.paid'], description: 'Event types to send.' },
+        enabled_events: {
+          type: 'list',
+          default: ['*'],
+          example: ['invoice.paid'],
+          description: 'Event types to send.',
+        },
         description: optionalText('Shown in the dashboard.'),
         api_version: optionalText('API version of the events. Create only.'),
       },
       http: {
-        find: { path: '/webhook_endpoints?limit=100', ...everyPage, match: { '/metadata/lockkeeper_name': { param: 'name' } } },
+        find: {
+          path: '/webhook_endpoints?limit=100',
+          ...everyPage,
+          match: { '/metadata/lockkeeper_name': { param: 'name' } },
+        },
         fields: { url: { join: [{ param: 'url' }, { param: 'path' }] }, ...passed('enabled_events', 'description') },
         create: { path: '/webhook_endpoints', body: passed('api_version') },
         update: { method: 'POST', path: '/webhook_endpoints/{id}' },
@@ -51,13 +68,28 @@ export const stripe: Recipe = {
     },
     price: {
       kind: 'resource',
-      summary: 'Creates a price. A new amount creates a new price and moves the lookup key to it. Destroy archives it and moves the key back.',
+      summary:
+        'Creates a price. A new amount creates a new price and moves the lookup key to it. Destroy archives it and moves the key back.',
       params: {
-        lookup: requiredText('Lookup key. The line is blocked while an active price that it does not manage has the key.', 'team-monthly-${ctx.slug}'),
+        lookup: requiredText(
+          'Lookup key. The line is blocked while an active price that it does not manage has the key.',
+          'team-monthly-${ctx.slug}',
+        ),
         product: requiredText('ID of the product.', 'prod_team'),
         currency: requiredText('ISO currency code.', 'eur', '^[a-z]{3}$'),
-        unit_amount: { type: 'integer', required: true, min: 0, example: 900, description: 'Amount in minor units, such as cents.' },
-        interval: optionalText('Billing period. Omit for a one-time price.', undefined, ['day', 'week', 'month', 'year']),
+        unit_amount: {
+          type: 'integer',
+          required: true,
+          min: 0,
+          example: 900,
+          description: 'Amount in minor units, such as cents.',
+        },
+        interval: optionalText('Billing period. Omit for a one-time price.', undefined, [
+          'day',
+          'week',
+          'month',
+          'year',
+        ]),
         nickname: optionalText('Internal label.'),
       },
       http: {
@@ -65,10 +97,17 @@ export const stripe: Recipe = {
         find: {
           path: '/prices?product={product}&active=true&limit=100',
           ...everyPage,
-          match: { '/metadata/lockkeeper_name': { param: 'lookup' }, '/recurring/interval': { param: 'interval' }, ...passed('currency', 'unit_amount') },
+          match: {
+            '/metadata/lockkeeper_name': { param: 'lookup' },
+            '/recurring/interval': { param: 'interval' },
+            ...passed('currency', 'unit_amount'),
+          },
         },
         fields: passed('nickname'),
-        create: { path: '/prices', body: { ...passed('product'), lookup_key: { param: 'lookup' }, transfer_lookup_key: true } },
+        create: {
+          path: '/prices',
+          body: { ...passed('product'), lookup_key: { param: 'lookup' }, transfer_lookup_key: true },
+        },
         update: { method: 'POST', path: '/prices/{id}' },
         delete: { ...deactivate, path: '/prices/{id}' },
         exclusive: {
@@ -87,7 +126,11 @@ export const stripe: Recipe = {
         coupon_id: requiredText('An ID of your choice.', 'trial-${ctx.slug}'),
         name: optionalText('Name that customers see.'),
         percent_off: { type: 'number', min: 0, max: 100, example: 10, description: 'Relative discount.' },
-        amount_off: { type: 'integer', min: 1, description: 'Fixed discount in minor units, instead of `percent_off`.' },
+        amount_off: {
+          type: 'integer',
+          min: 1,
+          description: 'Fixed discount in minor units, instead of `percent_off`.',
+        },
         currency: optionalText('Needed with `amount_off`.'),
         duration: optionalText('Which invoices get the discount.', 'once', ['once', 'repeating', 'forever']),
         duration_in_months: { type: 'integer', min: 1, description: 'Needed with `repeating`.' },
@@ -98,7 +141,10 @@ export const stripe: Recipe = {
         // Stripe's update takes none of the discount's terms.
         create: {
           path: '/coupons',
-          body: { id: { param: 'coupon_id' }, ...passed('amount_off', 'currency', 'duration', 'duration_in_months', 'percent_off') },
+          body: {
+            id: { param: 'coupon_id' },
+            ...passed('amount_off', 'currency', 'duration', 'duration_in_months', 'percent_off'),
+          },
         },
         update: { method: 'POST' },
       },

@@ -24,7 +24,12 @@ export const svix: Recipe = {
         read: { path: `${endpoints}/{uid}` },
         create: { path: endpoints, body: { uid: { param: 'uid' }, secret: { param: 'secret' } } },
         update: { method: 'PATCH' },
-        fields: { url: { param: 'url' }, description: { param: 'description' }, eventTypes: { param: 'event_types' }, disabled: { param: 'disabled' } },
+        fields: {
+          url: { param: 'url' },
+          description: { param: 'description' },
+          eventTypes: { param: 'event_types' },
+          disabled: { param: 'disabled' },
+        },
       },
     },
   },

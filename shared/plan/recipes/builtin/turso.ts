@@ -19,7 +19,10 @@ export const turso: Recipe = {
         timestamp: optionalText('ISO 8601 time to copy from. Create only.'),
       },
       http: {
-        create: { path: '/organizations/{organization}/databases', body: { name: { param: 'name' }, group: { param: 'group' }, seed } },
+        create: {
+          path: '/organizations/{organization}/databases',
+          body: { name: { param: 'name' }, group: { param: 'group' }, seed },
+        },
         read: { path: '/organizations/{organization}/databases/{name}' },
         item_path: 'database',
         // With the name as the id, destroy could not tell that someone had replaced the database.

@@ -4,7 +4,10 @@ import type { Recipe } from '../schema.ts';
 export const upstash: Recipe = {
   title: 'Upstash',
   source: 'https://github.com/upstash/docs/blob/ef0ce438/devops/developer-api/openapi.yml',
-  api: { base_url: 'https://api.upstash.com/v2', auth: { basic: { user_env: 'UPSTASH_EMAIL', password_env: 'UPSTASH_API_KEY' } } },
+  api: {
+    base_url: 'https://api.upstash.com/v2',
+    auth: { basic: { user_env: 'UPSTASH_EMAIL', password_env: 'UPSTASH_API_KEY' } },
+  },
   ops: {
     redis_database: {
       kind: 'resource',

@@ -13,7 +13,13 @@ export const workos: Recipe = {
       summary: 'Allows an AuthKit redirect URI in the environment of the API key.',
       params: { uri: previewUrl('The URI to allow.', '/callback') },
       http: {
-        find: { path: `${uris}?limit=100`, list_path: '/data', match: { uri: { param: 'uri' } }, next: '/list_metadata/after', cursor_param: 'after' },
+        find: {
+          path: `${uris}?limit=100`,
+          list_path: '/data',
+          match: { uri: { param: 'uri' } },
+          next: '/list_metadata/after',
+          cursor_param: 'after',
+        },
         create: { path: uris },
         delete: { path: `${uris}/{id}` },
       },

@@ -16,7 +16,9 @@ export const federationConfig = z.object({
   subject_token_type: z.literal(awsRequestType),
   service_account_impersonation_url: z
     .string()
-    .regex(/^https:\/\/iamcredentials\.googleapis\.com\/v1\/projects\/-\/serviceAccounts\/[\w.@-]+:generateAccessToken$/)
+    .regex(
+      /^https:\/\/iamcredentials\.googleapis\.com\/v1\/projects\/-\/serviceAccounts\/[\w.@-]+:generateAccessToken$/,
+    )
     .optional(),
 });
 
@@ -30,8 +32,15 @@ export async function federatedToken(session: Session, config: z.infer<typeof fe
     subject_token: session.protect(await signedIdentityRequest(session, config.audience)),
   });
   const { access_token: token } = await session
-    .json('https://sts.googleapis.com/v1/token', z.object({ access_token: z.string().min(1) }), { method: 'POST', body })
-    .catch(explain({ 400: 'Google refused the installation’s AWS role: check the pool provider’s account id and attribute condition' }));
+    .json('https://sts.googleapis.com/v1/token', z.object({ access_token: z.string().min(1) }), {
+      method: 'POST',
+      body,
+    })
+    .catch(
+      explain({
+        400: 'Google refused the installation’s AWS role: check the pool provider’s account id and attribute condition',
+      }),
+    );
   if (config.service_account_impersonation_url === undefined) return token;
   const headers = { authorization: `Bearer ${session.protect(token)}`, 'content-type': 'application/json' };
   const request = { method: 'POST', headers, body: JSON.stringify({ scope: [cloudScope] }) };
@@ -46,11 +55,24 @@ async function signedIdentityRequest({ aws, now, protect }: Session, audience: s
   if (!aws) throw new LookupFailed('workload identity federation works only in an installation');
   const hostname = `sts.${await aws.region()}.amazonaws.com`;
   const query = { Action: 'GetCallerIdentity', Version: '2011-06-15' };
-  const request = { method: 'POST', protocol: 'https:', hostname, path: '/', query, headers: { host: hostname, 'x-goog-cloud-target-resource': audience } };
+  const request = {
+    method: 'POST',
+    protocol: 'https:',
+    hostname,
+    path: '/',
+    query,
+    headers: { host: hostname, 'x-goog-cloud-target-resource': audience },
+  };
   // The SDK adds this header, but Google's clients do not send it.
   const omitted = new Set(['x-amz-content-sha256']);
-  const signed = await (await aws.signer()).sign(request, { signingService: 'sts', signingDate: new Date(now()), unsignableHeaders: omitted });
+  const signed = await (await aws.signer()).sign(request, {
+    signingService: 'sts',
+    signingDate: new Date(now()),
+    unsignableHeaders: omitted,
+  });
   protect(signed.headers['authorization'] ?? '');
   const headers = Object.entries(signed.headers).flatMap(([key, value]) => (omitted.has(key) ? [] : [{ key, value }]));
-  return encodeURIComponent(JSON.stringify({ url: `https://${hostname}?${new URLSearchParams(query)}`, method: 'POST', headers }));
+  return encodeURIComponent(
+    JSON.stringify({ url: `https://${hostname}?${new URLSearchParams(query)}`, method: 'POST', headers }),
+  );
 }

@@ -12,8 +12,13 @@ const grant = z.object({ access_token: z.string().min(1) });
 
 export async function readGcp(session: Session, { project, name, version }: ReferenceTo<'gcp-sm'>): Promise<string> {
   const credentials = parseJson(await session.credential(setting), z.union([serviceAccountKey, federationConfig]));
-  if (!credentials) throw new LookupFailed(`${setting} must be a service account key or a workload identity configuration for AWS, in JSON format`);
-  const token = await session.accessToken(() => ('audience' in credentials ? federatedToken(session, credentials) : keyToken(session, credentials)));
+  if (!credentials)
+    throw new LookupFailed(
+      `${setting} must be a service account key or a workload identity configuration for AWS, in JSON format`,
+    );
+  const token = await session.accessToken(() =>
+    'audience' in credentials ? federatedToken(session, credentials) : keyToken(session, credentials),
+  );
   const url = `https://secretmanager.googleapis.com/v1/projects/${project}/secrets/${name}/versions/${version}:access`;
   const { text } = await session
     .json(url, gcpPayload, { headers: { authorization: `Bearer ${token}` } })
@@ -23,15 +28,22 @@ export async function readGcp(session: Session, { project, name, version }: Refe
 }
 
 async function keyToken(session: Session, key: z.infer<typeof serviceAccountKey>): Promise<string> {
-  const body = new URLSearchParams({ grant_type: 'urn:ietf:params:oauth:grant-type:jwt-bearer', assertion: signAssertion(session, key) });
-  const refused = explain({ 400: `Google refused the key in ${setting}: check that the key and its service account are enabled` });
+  const body = new URLSearchParams({
+    grant_type: 'urn:ietf:params:oauth:grant-type:jwt-bearer',
+    assertion: signAssertion(session, key),
+  });
+  const refused = explain({
+    400: `Google refused the key in ${setting}: check that the key and its service account are enabled`,
+  });
   return (await session.json(tokenUrl, grant, { method: 'POST', body }).catch(refused)).access_token;
 }
 
 function signAssertion(session: Session, key: z.infer<typeof serviceAccountKey>): string {
   const iat = Math.floor(session.now() / 1000);
   const claims = { iss: key.client_email, scope: cloudScope, aud: tokenUrl, iat, exp: iat + 600 };
-  const unsigned = [{ alg: 'RS256', typ: 'JWT' }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+  const unsigned = [{ alg: 'RS256', typ: 'JWT' }, claims]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.');
   try {
     return `${unsigned}.${session.protect(sign('sha256', Buffer.from(unsigned), session.protect(key.private_key)).toString('base64url'))}`;
   } catch {

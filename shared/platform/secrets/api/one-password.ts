@@ -5,7 +5,10 @@ import { LookupFailed, type Session } from './session.ts';
 const text = z.string().optional();
 const named = z.object({ id: text, name: text, title: text, label: text });
 const listing = z.array(named.extend({ id: z.string().regex(/^\w+$/) }));
-const details = z.object({ sections: z.array(named).nullish(), fields: z.array(named.extend({ value: text, section: named.nullish() })).nullish() });
+const details = z.object({
+  sections: z.array(named).nullish(),
+  fields: z.array(named.extend({ value: text, section: named.nullish() })).nullish(),
+});
 
 /** Reads a field from a Connect server. Names are matched here, so no text from the plan reaches a URL or a filter expression. */
 export async function readOnePassword(session: Session, { address }: ReferenceTo<'op'>): Promise<string> {
@@ -25,7 +28,10 @@ export async function readOnePassword(session: Session, { address }: ReferenceTo
 /** Matches by id, then by case-insensitive name. */
 function select<T extends z.infer<typeof named>>(kind: string, wanted: string, all: readonly T[]): T {
   const byId = all.filter(({ id }) => id === wanted);
-  const [match, other] = byId.length > 0 ? byId : all.filter(({ name, title, label }) => (name ?? title ?? label)?.toLowerCase() === wanted.toLowerCase());
+  const [match, other] =
+    byId.length > 0
+      ? byId
+      : all.filter(({ name, title, label }) => (name ?? title ?? label)?.toLowerCase() === wanted.toLowerCase());
   if (!match) throw new LookupFailed(`the ${kind} ${wanted} was not found`);
   if (other) throw new LookupFailed(`more than one ${kind} is named ${wanted}: use its id`);
   return match;

@@ -12,8 +12,14 @@ const retryPolicy: RetryPolicy = { retries: 2, baseMs: 400, random: Math.random 
 /** Retries rate limits, server errors and lost responses. Never follows a redirect, which would forward the token. @throws LookupFailed */
 export async function requestJson<T>(url: string, schema: z.ZodType<T>, request: RequestInit): Promise<T> {
   const response = await sendWithRetries(url, request);
-  if (!response) throw new LookupFailed(request.signal?.aborted ? 'the request timed out' : 'the request failed: check the server address and its certificate');
-  if (response.status !== 200) throw new LookupFailed(`${describeStatus(response.status)} (HTTP ${response.status})`, response.status);
+  if (!response)
+    throw new LookupFailed(
+      request.signal?.aborted
+        ? 'the request timed out'
+        : 'the request failed: check the server address and its certificate',
+    );
+  if (response.status !== 200)
+    throw new LookupFailed(`${describeStatus(response.status)} (HTTP ${response.status})`, response.status);
   if (response.text === undefined) throw new LookupFailed('the response is not UTF-8');
   const body = parseJson(response.text, schema);
   if (body === undefined) throw new LookupFailed('the response has an unexpected format');
@@ -31,7 +37,11 @@ async function sendWithRetries(url: string, request: RequestInit): Promise<Store
   for (let attempt = 0; ; attempt += 1) {
     const response = await send(url, request);
     // A lookup changes nothing, so even a 500 is safe to retry.
-    const next = nextStep({ ...response, busy: (response?.status ?? 0) >= 500, idempotent: true, attempt }, retryPolicy, systemClock.now());
+    const next = nextStep(
+      { ...response, busy: (response?.status ?? 0) >= 500, idempotent: true, attempt },
+      retryPolicy,
+      systemClock.now(),
+    );
     if (next.step !== 'wait' || request.signal?.aborted) return response;
     await delay(next.ms);
   }
@@ -40,15 +50,21 @@ async function sendWithRetries(url: string, request: RequestInit): Promise<Store
 async function send(url: string, request: RequestInit): Promise<StoreResponse | undefined> {
   try {
     const { status, headers, body } = await fetch(url, { ...request, redirect: 'manual' });
-    return { status, retryAfter: headers.get('retry-after'), text: decodeUtf8(await readBytes(body, maxBytes.secretStoreResponse)) };
+    return {
+      status,
+      retryAfter: headers.get('retry-after'),
+      text: decodeUtf8(await readBytes(body, maxBytes.secretStoreResponse)),
+    };
   } catch (error) {
-    if (error instanceof ResponseTooLarge) throw new LookupFailed(`the response is larger than ${formatSize(maxBytes.secretStoreResponse)}`);
+    if (error instanceof ResponseTooLarge)
+      throw new LookupFailed(`the response is larger than ${formatSize(maxBytes.secretStoreResponse)}`);
     return undefined;
   }
 }
 
 function describeStatus(status: number): string {
-  if (status === 401 || status === 403) return 'access denied: check that the credential is valid and may read this secret';
+  if (status === 401 || status === 403)
+    return 'access denied: check that the credential is valid and may read this secret';
   if (status === 404) return 'the secret does not exist';
   if (status === 429 || status >= 500) return 'the server is unavailable: try again later';
   return status >= 300 && status < 400

@@ -17,7 +17,8 @@ const keys = generateKeyPairSync('rsa', { modulusLength: 2048 });
 const mounts = '/v1/sys/internal/ui/mounts';
 const gcp = '/secretmanager.googleapis.com/v1/projects/shop/secrets/db/versions';
 const doppler = '/api.doppler.com/v3/configs/config/secret?project=shop&config=dev&name=';
-const impersonation = 'iamcredentials.googleapis.com/v1/projects/-/serviceAccounts/reader@shop.test:generateAccessToken';
+const impersonation =
+  'iamcredentials.googleapis.com/v1/projects/-/serviceAccounts/reader@shop.test:generateAccessToken';
 const routes: Record<string, unknown> = {
   [`${doppler}KEY`]: { value: { raw: 'unexpanded', computed: value } },
   [`${doppler}GONE`]: { value: { raw: null, computed: null } },
@@ -62,7 +63,9 @@ beforeEach(() => {
   faults = [];
   redactor = createRedactor();
   // Every request goes to the loopback server. A vendor's host becomes the first path segment.
-  vi.stubGlobal('fetch', (url: string, init: RequestInit) => realFetch(`${origin}/${url.replace(`${origin}/`, '').replace('https://', '')}`, init));
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) =>
+    realFetch(`${origin}/${url.replace(`${origin}/`, '').replace('https://', '')}`, init),
+  );
 });
 afterAll(() => {
   vi.unstubAllGlobals();
@@ -76,29 +79,52 @@ const settings = {
   VAULT_ADDR: `${origin}/`,
   VAULT_TOKEN: token,
   VAULT_NAMESPACE: 'admin',
-  GCP_CREDENTIALS: JSON.stringify({ client_email: 'reader@shop.test', private_key: keys.privateKey.export({ type: 'pkcs8', format: 'pem' }) }),
+  GCP_CREDENTIALS: JSON.stringify({
+    client_email: 'reader@shop.test',
+    private_key: keys.privateKey.export({ type: 'pkcs8', format: 'pem' }),
+  }),
 };
 
 /** Returns the value, or the reason for the failure. */
-async function resolve(address: string, overrides: Partial<typeof settings> = {}, environment = 'preview'): Promise<string | undefined> {
-  const stored = new Map(Object.entries({ ...settings, ...overrides }).map(([name, setting]) => [`preview/LOCKKEEPER_${name}`, setting]));
-  const set = await resolveSecretSet(secretStores(stored, redactor), environment, [address], ['LOCKKEEPER_VAULT_TOKEN'], redactor);
+async function resolve(
+  address: string,
+  overrides: Partial<typeof settings> = {},
+  environment = 'preview',
+): Promise<string | undefined> {
+  const stored = new Map(
+    Object.entries({ ...settings, ...overrides }).map(([name, setting]) => [`preview/LOCKKEEPER_${name}`, setting]),
+  );
+  const set = await resolveSecretSet(
+    secretStores(stored, redactor),
+    environment,
+    [address],
+    ['LOCKKEEPER_VAULT_TOKEN'],
+    redactor,
+  );
   expect(JSON.stringify(set)).not.toContain(token);
   expect(JSON.stringify(set.failures)).not.toContain(value);
   return set.references[address] ?? set.failures[address];
 }
 
-test.each(['doppler://shop/dev/KEY', 'op://shop/Main DB/live/key', 'op://v1/i1/f1', 'vault://old/db#key', 'vault://team/kv/db#key', 'gcp-sm://shop/db'])(
-  'resolves %s with the environment’s own token, and masks the token and the value',
-  async (address) => {
-    expect(await resolve(address)).toBe(value);
-    expect(requests.at(-1)?.headers).toMatchObject(
-      address.startsWith('vault') ? { 'x-vault-token': token, 'x-vault-namespace': 'admin' } : { authorization: `Bearer ${token}` },
-    );
-    expect(redactor.mask(`${token} ${value}`)).not.toMatch(/canary|hush/);
-    expect(await resolve(address, {}, 'production')).toContain('not configured: the secret lockkeeper/production/LOCKKEEPER_');
-  },
-);
+test.each([
+  'doppler://shop/dev/KEY',
+  'op://shop/Main DB/live/key',
+  'op://v1/i1/f1',
+  'vault://old/db#key',
+  'vault://team/kv/db#key',
+  'gcp-sm://shop/db',
+])('resolves %s with the environment’s own token, and masks the token and the value', async (address) => {
+  expect(await resolve(address)).toBe(value);
+  expect(requests.at(-1)?.headers).toMatchObject(
+    address.startsWith('vault')
+      ? { 'x-vault-token': token, 'x-vault-namespace': 'admin' }
+      : { authorization: `Bearer ${token}` },
+  );
+  expect(redactor.mask(`${token} ${value}`)).not.toMatch(/canary|hush/);
+  expect(await resolve(address, {}, 'production')).toContain(
+    'not configured: the secret lockkeeper/production/LOCKKEEPER_',
+  );
+});
 
 test.each([
   ['doppler://shop/dev/GONE', 'does not exist'],
@@ -118,7 +144,10 @@ test.each([
   ['gcp-sm://shop/db/3', 'does not exist'],
   ['env://LOCKKEEPER_VAULT_TOKEN', 'reserved'],
   ['aws-sm://lockkeeper/preview/LOCKKEEPER_GCP_CREDENTIALS#private_key', 'reserved'],
-  ['aws-sm://arn:aws:secretsmanager:eu-west-1:111122223333:secret:lockkeeper/preview/LOCKKEEPER_DOPPLER_TOKEN-AbCdEf', 'reserved'],
+  [
+    'aws-sm://arn:aws:secretsmanager:eu-west-1:111122223333:secret:lockkeeper/preview/LOCKKEEPER_DOPPLER_TOKEN-AbCdEf',
+    'reserved',
+  ],
   ['ssm:///aws/reference/secretsmanager/lockkeeper/preview/LOCKKEEPER_OP_CONNECT_TOKEN', 'reserved'],
 ])('refuses %s: %s', async (address, reason) => {
   expect(await resolve(address)).toContain(reason);
@@ -147,12 +176,20 @@ test.each([
 });
 
 test('requests one Google token per environment, and another after a failure', async () => {
-  const stored = new Map(['preview', 'production'].map((environment) => [`${environment}/LOCKKEEPER_GCP_CREDENTIALS`, settings.GCP_CREDENTIALS]));
+  const stored = new Map(
+    ['preview', 'production'].map((environment) => [
+      `${environment}/LOCKKEEPER_GCP_CREDENTIALS`,
+      settings.GCP_CREDENTIALS,
+    ]),
+  );
   const source = secretStores(stored, redactor);
-  const read = (environment: string) => source.resolve(environment, { scheme: 'gcp-sm', project: 'shop', name: 'db', version: 'latest' });
+  const read = (environment: string) =>
+    source.resolve(environment, { scheme: 'gcp-sm', project: 'shop', name: 'db', version: 'latest' });
   faults = [400];
   expect(await read('preview')).toMatchObject({ found: false });
-  expect(await Promise.all(['preview', 'preview', 'preview', 'production'].map(read))).toEqual(Array(4).fill({ found: true, value }));
+  expect(await Promise.all(['preview', 'preview', 'preview', 'production'].map(read))).toEqual(
+    Array(4).fill({ found: true, value }),
+  );
   expect(requests.filter(({ body }) => body.includes('assertion'))).toHaveLength(3);
 });
 
@@ -164,33 +201,62 @@ test('rejects invalid settings before any request', async () => {
 
 test('signs the Google token request with the service account key', async () => {
   await resolve('gcp-sm://shop/db');
-  const [header, claims = '', signature = ''] = String(new URLSearchParams(requests[0]?.body).get('assertion')).split('.');
-  expect(verify('sha256', Buffer.from(`${header}.${claims}`), keys.publicKey, Buffer.from(signature, 'base64url'))).toBe(true);
-  expect(JSON.parse(Buffer.from(claims, 'base64url').toString())).toMatchObject({ iss: 'reader@shop.test', aud: 'https://oauth2.googleapis.com/token' });
+  const [header, claims = '', signature = ''] = String(new URLSearchParams(requests[0]?.body).get('assertion')).split(
+    '.',
+  );
+  expect(
+    verify('sha256', Buffer.from(`${header}.${claims}`), keys.publicKey, Buffer.from(signature, 'base64url')),
+  ).toBe(true);
+  expect(JSON.parse(Buffer.from(claims, 'base64url').toString())).toMatchObject({
+    iss: 'reader@shop.test',
+    aud: 'https://oauth2.googleapis.com/token',
+  });
 });
 
 test.each(['VAULT', 'LOCKKEEPER_VAULT'])('a local run reads Vault with the %s variables', async (prefix) => {
-  const { vault } = localStores({ environment: { [`${prefix}_ADDR`]: origin, [`${prefix}_TOKEN`]: token }, redactor, timeoutMs: 600_000 });
-  expect(await vault.resolve('preview', { scheme: 'vault', path: 'old/db', key: 'key' })).toEqual({ found: true, value });
+  const { vault } = localStores({
+    environment: { [`${prefix}_ADDR`]: origin, [`${prefix}_TOKEN`]: token },
+    redactor,
+    timeoutMs: 600_000,
+  });
+  expect(await vault.resolve('preview', { scheme: 'vault', path: 'old/db', key: 'key' })).toEqual({
+    found: true,
+    value,
+  });
 });
 
 const audience = '//iam.googleapis.com/projects/1/locations/global/workloadIdentityPools/aws/providers/shop';
 function readFederated(more: object): Promise<unknown> {
-  const config = JSON.stringify({ type: 'external_account', audience, subject_token_type: 'urn:ietf:params:aws:token-type:aws4_request', ...more });
+  const config = JSON.stringify({
+    type: 'external_account',
+    audience,
+    subject_token_type: 'urn:ietf:params:aws:token-type:aws4_request',
+    ...more,
+  });
   const credentials = { accessKeyId: 'AKIDEXAMPLE', secretAccessKey: 'canary-aws-key', sessionToken: 'canary-session' };
   const aws = new SecretsManagerClient({ region: 'eu-west-1', credentials }).config;
-  const source = apiSource({ settings: { resolve: async () => ({ found: true, value: config }) }, redactor, aws, timeoutMs: 600_000 });
+  const source = apiSource({
+    settings: { resolve: async () => ({ found: true, value: config }) },
+    redactor,
+    aws,
+    timeoutMs: 600_000,
+  });
   return source.resolve('preview', { scheme: 'gcp-sm', project: 'shop', name: 'db', version: 'latest' });
 }
 
 test('exchanges a request signed by the AWS role for a Google token', async () => {
   expect(await readFederated({})).toEqual({ found: true, value });
   const subject = String(new URLSearchParams(requests[0]?.body).get('subject_token'));
-  const { url, headers } = JSON.parse(decodeURIComponent(subject)) as { url: string; headers: { key: string; value: string }[] };
+  const { url, headers } = JSON.parse(decodeURIComponent(subject)) as {
+    url: string;
+    headers: { key: string; value: string }[];
+  };
   expect(url).toBe('https://sts.eu-west-1.amazonaws.com?Action=GetCallerIdentity&Version=2011-06-15');
   expect(Object.fromEntries(headers.map((header) => [header.key, header.value]))).toEqual({
     host: 'sts.eu-west-1.amazonaws.com',
-    authorization: expect.stringContaining('/eu-west-1/sts/aws4_request, SignedHeaders=host;x-amz-date;x-amz-security-token;x-goog-cloud-target-resource,'),
+    authorization: expect.stringContaining(
+      '/eu-west-1/sts/aws4_request, SignedHeaders=host;x-amz-date;x-amz-security-token;x-goog-cloud-target-resource,',
+    ),
     'x-amz-date': expect.any(String),
     'x-amz-security-token': 'canary-session',
     'x-goog-cloud-target-resource': audience,
@@ -200,14 +266,26 @@ test('exchanges a request signed by the AWS role for a Google token', async () =
 });
 
 test('impersonates a service account, but only at Google', async () => {
-  expect(await readFederated({ service_account_impersonation_url: `${origin}/elsewhere` })).toMatchObject({ found: false });
+  expect(await readFederated({ service_account_impersonation_url: `${origin}/elsewhere` })).toMatchObject({
+    found: false,
+  });
   expect(requests).toEqual([]);
-  expect(await readFederated({ service_account_impersonation_url: `https://${impersonation}` })).toEqual({ found: true, value });
-  expect(requests.map(({ headers }) => headers.authorization)).toEqual([undefined, 'Bearer canary-federated', `Bearer ${token}`]);
+  expect(await readFederated({ service_account_impersonation_url: `https://${impersonation}` })).toEqual({
+    found: true,
+    value,
+  });
+  expect(requests.map(({ headers }) => headers.authorization)).toEqual([
+    undefined,
+    'Bearer canary-federated',
+    `Bearer ${token}`,
+  ]);
 });
 
 test('keeps the digits of a number in a JSON secret', async () => {
   const source = secretStores(new Map([['aws-sm://shop', '{"id":12345678901234567890,"version":1.10}']]));
   const read = (key: string) => source.resolve('preview', { scheme: 'aws-sm', id: 'shop', key });
-  expect([await read('id'), await read('version')]).toMatchObject([{ value: '12345678901234567890' }, { value: '1.10' }]);
+  expect([await read('id'), await read('version')]).toMatchObject([
+    { value: '12345678901234567890' },
+    { value: '1.10' },
+  ]);
 });

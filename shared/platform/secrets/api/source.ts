@@ -37,9 +37,12 @@ export function apiSource(options: ApiSourceOptions): SecretSource {
       const signal = AbortSignal.timeout(Math.ceil(options.timeoutMs));
       const credentials: string[] = [];
       try {
-        const session = openSession(options, environment, signal, credentials, (request) => sharedToken(store, request));
+        const session = openSession(options, environment, signal, credentials, (request) =>
+          sharedToken(store, request),
+        );
         const value = await read(session, reference);
-        if (credentials.some((credential) => value.trim() === credential.trim())) return { found: false, why: 'the secret is the store’s own credential' };
+        if (credentials.some((credential) => value.trim() === credential.trim()))
+          return { found: false, why: 'the secret is the store’s own credential' };
         return value === '' ? { found: false, why: 'the secret is empty' } : { found: true, value };
       } catch (error) {
         if (!(error instanceof LookupFailed)) throw error;
@@ -69,7 +72,8 @@ function openSession(
   const lookUp = (name: string): Promise<Resolution> => settings.resolve(environment, { scheme: 'env', name });
   async function required(name: string): Promise<string> {
     const setting = await lookUp(name);
-    if (!setting.found) throw new LookupFailed(`the store is not configured: ${setting.why}; see docs/reference/secrets.md`);
+    if (!setting.found)
+      throw new LookupFailed(`the store is not configured: ${setting.why}; see docs/reference/secrets.md`);
     return setting.value.trim();
   }
   function protect(value: string): string {
@@ -92,6 +96,7 @@ function openSession(
 function serverUrl(text: string): string {
   const url = URL.parse(text);
   const isLoopback = url?.protocol === 'http:' && ['127.0.0.1', '[::1]', 'localhost'].includes(url.hostname);
-  if (!url || (url.protocol !== 'https:' && !isLoopback)) throw new LookupFailed('the store’s configured address must be an https:// URL');
+  if (!url || (url.protocol !== 'https:' && !isLoopback))
+    throw new LookupFailed('the store’s configured address must be an https:// URL');
   return `${url.origin}${url.pathname}`.replace(/\/+$/, '');
 }

@@ -55,7 +55,8 @@ describe('on an installation', () => {
   test('an unauthorized rejection leaves the request open', async () => {
     const harness = deployed();
     const run = await runAwaitingApproval(harness, changes);
-    for (const person of [throughAws('bob'), localUser]) expect((await answer(harness, run, 'reject', person)).phase).toBe('awaiting');
+    for (const person of [throughAws('bob'), localUser])
+      expect((await answer(harness, run, 'reject', person)).phase).toBe('awaiting');
   });
 
   test('an approver list excludes all other users', async () => {
@@ -78,10 +79,15 @@ describe('on an installation', () => {
 
   test('a preview line that changes production needs production approvers [SEC-17] [MUT-11]', async () => {
     const harness = deployed(['bob']);
-    const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' }, environment: 'production' }], 'one', {
-      environment: 'preview',
-      scope: 'branch-x',
-    });
+    const run = await runAwaitingApproval(
+      harness,
+      [{ id: 'a', things: { x: '1' }, environment: 'production' }],
+      'one',
+      {
+        environment: 'preview',
+        scope: 'branch-x',
+      },
+    );
     expect(run).toMatchObject({ phase: 'awaiting', protects: ['production'] });
     expect((await answer(harness, run, 'approve', throughAws('ada'))).phase).toBe('awaiting');
     expect((await answer(harness, run, 'approve', throughAws('bob'))).outcome).toBe('complete');
@@ -102,7 +108,8 @@ describe('on an installation', () => {
     const run = await runAwaitingApproval(harness, changes);
     const silentUntil = harness.clock.now() + 20 * 60_000;
     harness.code.onAsk = (question) => {
-      if (question === 'permission' && harness.clock.now() < silentUntil) throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'no' });
+      if (question === 'permission' && harness.clock.now() < silentUntil)
+        throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'no' });
     };
     expect(await answer(harness, run, 'approve', throughAws('ada'))).toMatchObject({ phase: 'awaiting' });
     for (let tick = 0; tick < 3; tick += 1) await harness.sweep();
@@ -156,7 +163,8 @@ function governed(production: object): Harness {
 }
 
 const onGithub = (name: string) => ({ name, through: 'github' }) as const;
-const check = (harness: Harness) => [...harness.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ');
+const check = (harness: Harness) =>
+  [...harness.code.checks.values()].map(({ text = '', summary }) => `${summary} ${text}`).join(' ');
 
 describe('with several required approvals', () => {
   test('the run waits for the second and the receipt names both [MUT-6]', async () => {
@@ -205,7 +213,10 @@ describe('with several required approvals', () => {
     await writeDecision(harness, run, 'approve', throughAws('ada'));
     putPolicy(
       harness,
-      JSON.stringify({ version: 1, environments: { production: { required: 2 }, x: { approvers: [{ github: 'ada', aws: principalOf('ada') }] } } }),
+      JSON.stringify({
+        version: 1,
+        environments: { production: { required: 2 }, x: { approvers: [{ github: 'ada', aws: principalOf('ada') }] } },
+      }),
     );
     await wake(harness, run);
     await harness.quiet();
@@ -231,7 +242,9 @@ describe('with an approver team', () => {
     const harness = governed(releases);
     const run = await runAwaitingApproval(harness, changes);
     expect((await answer(harness, run, 'approve', throughAws('bob'))).phase).toBe('awaiting');
-    expect((await ignored(harness, run.id)).join(' ')).toContain('the App needs the organization permission Members (read)');
+    expect((await ignored(harness, run.id)).join(' ')).toContain(
+      'the App needs the organization permission Members (read)',
+    );
     expect(harness.provider.writes).toEqual([]);
   });
 
@@ -241,7 +254,8 @@ describe('with an approver team', () => {
     const run = await runAwaitingApproval(harness, changes);
     const silentUntil = harness.clock.now() + 20 * 60_000;
     harness.code.onAsk = (question) => {
-      if (question === 'inTeam' && harness.clock.now() < silentUntil) throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'no' });
+      if (question === 'inTeam' && harness.clock.now() < silentUntil)
+        throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'no' });
     };
     expect((await answer(harness, run, 'approve', throughAws('bob'))).phase).toBe('awaiting');
     for (let tick = 0; tick < 4; tick += 1) await harness.sweep();

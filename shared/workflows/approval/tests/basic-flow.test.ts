@@ -18,7 +18,11 @@ async function asked(harness: Harness, more: object = {}): Promise<Run> {
 
 async function answer(harness: Harness, run: Run, verdict: 'approve' | 'reject' = 'approve'): Promise<Run> {
   const { q, digest } = run.question as NonNullable<Run['question']>;
-  await recordDecision(harness.world(), { q, digest, run: run.id }, { verdict, person: { name: 'kim', through: 'github' }, at: '2026-01-01T00:00:00.000Z' });
+  await recordDecision(
+    harness.world(),
+    { q, digest, run: run.id },
+    { verdict, person: { name: 'kim', through: 'github' }, at: '2026-01-01T00:00:00.000Z' },
+  );
   await harness.world().queues.control({ format: 1, run: run.id, group: run.repository.id });
   await harness.quiet();
   return harness.run(run.id);
@@ -90,7 +94,14 @@ test('a ledger change after planning emits plan.stale and requires approval of a
   expect(done.outcome).toBe('complete');
   expect(harness.provider.names()).toEqual(['x=2', 'y=2']);
   expect((await harness.report(id)).stops).toEqual([
-    { round: 1, step: 'guard', cause: 'state', approved: before.question?.digest, replanned: again.question?.digest, differs: false },
+    {
+      round: 1,
+      step: 'guard',
+      cause: 'state',
+      approved: before.question?.digest,
+      replanned: again.question?.digest,
+      differs: false,
+    },
   ]);
   expect(harness.states.started.at(-1)).toBe(`${id}-1`);
 });
@@ -109,7 +120,9 @@ test('drift after approval stops the line, keeps applied changes and requests no
   const again = await answer(harness, await harness.run(id));
   expect(again).toMatchObject({ phase: 'done', outcome: 'failed' });
   expect(harness.provider.names()).toEqual(['x=2', 'y=by hand']);
-  expect((await harness.report(id)).stops).toMatchObject([{ step: 'b', cause: 'drift', replanned: null, differs: null }]);
+  expect((await harness.report(id)).stops).toMatchObject([
+    { step: 'b', cause: 'drift', replanned: null, differs: null },
+  ]);
 });
 
 test('a resource created after approval is not adopted without a new approval (I7)', async () => {

@@ -5,7 +5,8 @@ import type { Harness } from '../../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../../test/support/invariants/consistency.ts';
 import type { Run } from '../../../model/run/run.ts';
 
-const open = (harness: Harness) => harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
+const open = (harness: Harness) =>
+  harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
 
 /** Writes that reached the provider, and took effect, by name. */
 const written = (harness: Harness) => harness.provider.writes.map(({ name }) => name).sort();
@@ -23,7 +24,9 @@ async function parked(harness: Harness, id: string, q: number): Promise<Run | un
   if (run.outcome === 'failed' && mayFail(harness)) return undefined;
   expect(run).toMatchObject({ phase: 'awaiting', question: { q } });
   if (open(harness).length === 0) await harness.sweep(); // After a crash, the sweep creates the missing request.
-  expect(open(harness).map((item) => [item['run'], item['q'], item['digest']])).toEqual([[id, q, run.question?.digest]]);
+  expect(open(harness).map((item) => [item['run'], item['q'], item['digest']])).toEqual([
+    [id, q, run.question?.digest],
+  ]);
   expect(harness.states.open.size).toBeLessThanOrEqual(1);
   return run;
 }
@@ -49,7 +52,12 @@ async function atRest(harness: Harness, id: string): Promise<Run> {
 async function ended(harness: Harness, id: string): Promise<Run> {
   await harness.quiet();
   for (let times = 0; times < 3 && (await harness.run(id)).phase !== 'done'; times += 1) await harness.sweep();
-  for (let times = 0; times < 2 && (consistencyViolations(harness).length > 1 || harness.states.open.size > 0); times += 1) await harness.sweep();
+  for (
+    let times = 0;
+    times < 2 && (consistencyViolations(harness).length > 1 || harness.states.open.size > 0);
+    times += 1
+  )
+    await harness.sweep();
   expect(consistencyViolations(harness)).toEqual(['b is in the ledger and not at the provider']);
   expect([open(harness), [...harness.states.open]]).toEqual([[], []]);
   return harness.run(id);
@@ -134,7 +142,11 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
     ...nextAsks,
     async (harness, id) => {
       const line = harness.memory.items().find((item) => item.sk === 'LEDGER#b') as { pk: string };
-      await harness.memory.table.write({ pk: line.pk, sk: 'LEDGER#b' }, { set: { version: 'of another run', lastRun: 'another' } }, { is: 'always' });
+      await harness.memory.table.write(
+        { pk: line.pk, sk: 'LEDGER#b' },
+        { set: { version: 'of another run', lastRun: 'another' } },
+        { is: 'always' },
+      );
       const before = written(harness).length;
       await answered(harness, await harness.run(id), 'approve');
       if (!(await parked(harness, id, 2))) return undefined;
@@ -170,7 +182,11 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
       const { outcome } = await ended(harness, id);
       expect(outcome).toBe('rejected');
       expect(harness.provider.names()).toEqual(['a=2']);
-      expect(await harness.report(id)).toMatchObject({ status: 'rejected', decisions: [{ verdict: 'reject' }], stops: [{ step: 'b', cause: 'drift' }] });
+      expect(await harness.report(id)).toMatchObject({
+        status: 'rejected',
+        decisions: [{ verdict: 'reject' }],
+        stops: [{ step: 'b', cause: 'drift' }],
+      });
     },
   ],
 

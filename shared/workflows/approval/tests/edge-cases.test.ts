@@ -1,5 +1,13 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { answer, configureApprovers, putPolicy, runAwaitingApproval, throughAws, wake, writeDecision } from '../../../../test/support/harness/approvals.ts';
+import {
+  answer,
+  configureApprovers,
+  putPolicy,
+  runAwaitingApproval,
+  throughAws,
+  wake,
+  writeDecision,
+} from '../../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, maintainer, repository } from '../../../../test/support/harness/harness.ts';
 import { approvedRun, nextRun } from '../../../../test/support/harness/rounds.ts';
 import { consistencyViolations } from '../../../../test/support/invariants/consistency.ts';
@@ -59,7 +67,12 @@ const cancel = async (run: Run): Promise<Run> => {
 };
 
 const withdraw = async (run: Run, by: Person = maintainer): Promise<void> => {
-  await withdrawDecisionByDigest({ ...harness.world(), table: harness.memory.table }, repository.id, run.question?.digest.slice(0, 12) ?? '', by);
+  await withdrawDecisionByDigest(
+    { ...harness.world(), table: harness.memory.table },
+    repository.id,
+    run.question?.digest.slice(0, 12) ?? '',
+    by,
+  );
 };
 
 describe('an approval', () => {
@@ -173,7 +186,9 @@ describe('a stale approved plan', () => {
     expect(stopped).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
     const { stops } = await harness.report(run.id);
     expect(stops).toHaveLength(1);
-    expect(stops).toMatchObject([{ round: 1, cause: 'drift', approved: run.question?.digest, replanned: stopped.question?.digest, differs: true }]);
+    expect(stops).toMatchObject([
+      { round: 1, cause: 'drift', approved: run.question?.digest, replanned: stopped.question?.digest, differs: true },
+    ]);
     expect(harness.logged.filter(({ level, message }) => level === 'bus' && message === 'plan.stale')).toHaveLength(1);
   });
 
@@ -199,12 +214,23 @@ describe('a stale approved plan', () => {
     await approvedRun(harness, 'one', one);
     const run = await nextRun(harness, 'two', two);
     const [line] = harness.memory.items().filter(({ sk, pk }) => sk === 'LEDGER#a' && pk.includes('production'));
-    await harness.memory.table.write({ pk: line?.pk as string, sk: 'LEDGER#a' }, { set: { version: 'another', lastRun: 'another' } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: line?.pk as string, sk: 'LEDGER#a' },
+      { set: { version: 'another', lastRun: 'another' } },
+      { is: 'always' },
+    );
     outside = true;
     harness.provider.edit('x', 'by hand');
     expect(await answer(harness, run)).toMatchObject({ phase: 'done', outcome: 'failed' });
     const report = await harness.report(run.id);
-    const bytes = { round: 1, step: 'guard', cause: 'state', approved: run.question?.digest, replanned: null, differs: null };
+    const bytes = {
+      round: 1,
+      step: 'guard',
+      cause: 'state',
+      approved: run.question?.digest,
+      replanned: null,
+      differs: null,
+    };
     expect(canonicalJson(report.stops)).toBe(canonicalJson([bytes]));
     expect(report.lines).toMatchObject([{ id: 'a', problem: { code: 'DRIFT_CHANGED' } }, { id: 'b' }]);
     expect(harness.logged.filter(({ level, message }) => level === 'bus' && message === 'plan.stale')).toEqual([]);
@@ -215,12 +241,18 @@ describe('a stale approved plan', () => {
     await approvedRun(harness, 'one', one);
     const run = await nextRun(harness, 'two', two);
     const [line] = harness.memory.items().filter(({ sk, pk }) => sk === 'LEDGER#a' && pk.includes('production'));
-    await harness.memory.table.write({ pk: line?.pk as string, sk: 'LEDGER#a' }, { set: { version: 'another', lastRun: 'another' } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: line?.pk as string, sk: 'LEDGER#a' },
+      { set: { version: 'another', lastRun: 'another' } },
+      { is: 'always' },
+    );
     const before = harness.memory.writes.length;
     await answer(harness, run);
     const writes = harness.memory.writes.slice(before).filter(({ key }) => key.pk === `RUN#${run.id}`);
     const stop = writes.findIndex(({ key }) => key.sk.startsWith('STALE#'));
-    const raised = writes.findIndex(({ key, change }) => key.sk === 'META' && 'set' in change && change.set?.['round'] === 2);
+    const raised = writes.findIndex(
+      ({ key, change }) => key.sk === 'META' && 'set' in change && change.set?.['round'] === 2,
+    );
     expect(stop).toBeGreaterThan(-1);
     expect(raised).toBeGreaterThan(stop);
   });
@@ -253,7 +285,12 @@ describe('a withdrawal', () => {
     let once = true;
     const honours = written('PLAN#', 'DECISION#');
     harness.memory.faults.before(
-      (call) => once && honours(call) && call.op === 'write' && 'set' in call.change && call.change.set?.['honoured'] !== undefined,
+      (call) =>
+        once &&
+        honours(call) &&
+        call.op === 'write' &&
+        'set' in call.change &&
+        call.change.set?.['honoured'] !== undefined,
       async () => {
         once = false;
         await withdraw(run);
@@ -269,12 +306,19 @@ describe('a withdrawal', () => {
     for (const then of ['withdraws', 'rejects'] as const) {
       open('deployed');
       const people = ['ada', 'bob'].map((github) => ({ github, aws: throughAws(github).principal }));
-      putPolicy(harness, JSON.stringify({ version: 1, environments: { production: { required: 2, approvers: people } } }));
+      putPolicy(
+        harness,
+        JSON.stringify({ version: 1, environments: { production: { required: 2, approvers: people } } }),
+      );
       const run = await runAwaitingApproval(harness, one);
       for (const login of ['ada', 'bob']) await writeDecision(harness, run, 'approve', throughAws(login));
       let made = 0;
       harness.memory.faults.before(
-        (call) => call.op === 'write' && call.key.sk.startsWith('DECISION#') && 'set' in call.change && call.change.set?.['honoured'] !== undefined,
+        (call) =>
+          call.op === 'write' &&
+          call.key.sk.startsWith('DECISION#') &&
+          'set' in call.change &&
+          call.change.set?.['honoured'] !== undefined,
         async () => {
           made += 1;
           if (made === 2) await withdraw(run, throughAws('bob'));
@@ -303,7 +347,11 @@ describe('a withdrawal', () => {
     let said: unknown;
     harness.memory.faults.before(
       (call) =>
-        call.op === 'write' && call.key.pk === `RUN#${run.id}` && call.key.sk === 'META' && 'set' in call.change && call.change.set?.['phase'] === 'applying',
+        call.op === 'write' &&
+        call.key.pk === `RUN#${run.id}` &&
+        call.key.sk === 'META' &&
+        'set' in call.change &&
+        call.change.set?.['phase'] === 'applying',
       async () => {
         said = await withdraw(run).catch((error: unknown) => error);
       },
@@ -324,16 +372,20 @@ describe('a withdrawal', () => {
 });
 
 describe('a run that is cancelled', () => {
-  test.each(['awaiting', 'guarding', 'preparing', 'planning'] as const)('in %s ends before it writes anything', async (phase) => {
-    open();
-    const run = phase === 'preparing' || phase === 'planning' ? await begun(phase) : await runAwaitingApproval(harness, one);
-    if (phase === 'guarding') {
-      await harness.memory.table.write({ pk: `RUN#${run.id}`, sk: 'META' }, { set: { phase } }, { is: 'always' });
-      await writeDecision(harness, run, 'approve');
-    }
-    expect(await cancel(run)).toMatchObject({ phase: 'done', outcome: 'cancelled', problem: { code: 'CANCELLED' } });
-    expect(harness.provider.writes).toEqual([]);
-  });
+  test.each(['awaiting', 'guarding', 'preparing', 'planning'] as const)(
+    'in %s ends before it writes anything',
+    async (phase) => {
+      open();
+      const run =
+        phase === 'preparing' || phase === 'planning' ? await begun(phase) : await runAwaitingApproval(harness, one);
+      if (phase === 'guarding') {
+        await harness.memory.table.write({ pk: `RUN#${run.id}`, sk: 'META' }, { set: { phase } }, { is: 'always' });
+        await writeDecision(harness, run, 'approve');
+      }
+      expect(await cancel(run)).toMatchObject({ phase: 'done', outcome: 'cancelled', problem: { code: 'CANCELLED' } });
+      expect(harness.provider.writes).toEqual([]);
+    },
+  );
 
   test('between lines starts no more and records the applied changes (I6)', async () => {
     open();
@@ -401,7 +453,8 @@ async function begun(phase: 'preparing' | 'planning'): Promise<Run> {
 function stopAfter(run: Run, thing: string): void {
   let stopped = false;
   harness.memory.faults.before(
-    (call) => !stopped && call.op === 'write' && call.key.sk.startsWith('LINE#') && harness.provider.find(thing) !== undefined,
+    (call) =>
+      !stopped && call.op === 'write' && call.key.sk.startsWith('LINE#') && harness.provider.find(thing) !== undefined,
     async () => {
       stopped = true;
       await cancelRun({ ...harness.world(), table: harness.memory.table }, await harness.run(run.id), { name: 'kim' });

@@ -1,5 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { answer, putPolicy, runAwaitingApproval, wake, writeDecision } from '../../../../test/support/harness/approvals.ts';
+import {
+  answer,
+  putPolicy,
+  runAwaitingApproval,
+  wake,
+  writeDecision,
+} from '../../../../test/support/harness/approvals.ts';
 import { comesFrom, deliverUntil } from '../../../../test/support/harness/deliver-until.ts';
 import { commitOf, createHarness, type Harness, scopeOf } from '../../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../../test/support/invariants/consistency.ts';
@@ -47,7 +53,9 @@ function receipt(harness: Harness): Record<string, unknown> {
 
 /** Asserts that the run left no open request, execution, message or unexpected dead letter. */
 function expectNothingLeft(harness: Harness, run: Run): void {
-  expect(harness.memory.items().filter((item) => item.sk.startsWith(`QUESTION#${run.id}`) && item['state'] === 'open')).toEqual([]);
+  expect(
+    harness.memory.items().filter((item) => item.sk.startsWith(`QUESTION#${run.id}`) && item['state'] === 'open'),
+  ).toEqual([]);
   expect([...harness.states.open.keys()].filter((name) => name.startsWith(run.id))).toEqual([]);
   expect(harness.memory.items().find((item) => item.sk === 'HEAD')?.['openRuns'] ?? new Set()).not.toContain(run.id);
   expect(consistencyViolations(harness).filter((one) => !one.startsWith('y is in the ledger'))).toEqual([]);
@@ -59,7 +67,11 @@ describe('a corrupt stored plan', () => {
     const run = await runAwaitingApproval(harness, lines);
     harness.bucket.plant(planKey(digestOf(run)), '{}');
     const before = harness.clock.now();
-    expect(await answer(harness, run)).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'PLAN_CORRUPT' } });
+    expect(await answer(harness, run)).toMatchObject({
+      phase: 'done',
+      outcome: 'failed',
+      problem: { code: 'PLAN_CORRUPT' },
+    });
     expect(harness.clock.now() - before).toBeLessThan(1_000);
     expect(harness.provider.names()).toEqual([]);
     expectNothingLeft(harness, run);
@@ -70,7 +82,12 @@ describe('a corrupt stored plan', () => {
     const run = await atSecondRequest(harness);
     harness.bucket.plant(planKey(digestOf(run)), '{}');
     expect(await answer(harness, run)).toMatchObject({ outcome: 'failed', problem: { code: 'PLAN_CORRUPT' } });
-    expect(receipt(harness)).toMatchObject({ run: run.id, status: 'failed', problem: { code: 'PLAN_CORRUPT' }, stops: [{ round: 1, step: 'b' }] });
+    expect(receipt(harness)).toMatchObject({
+      run: run.id,
+      status: 'failed',
+      problem: { code: 'PLAN_CORRUPT' },
+      stops: [{ round: 1, step: 'b' }],
+    });
     expectNothingLeft(harness, run);
   });
 });
@@ -89,7 +106,12 @@ describe('a run that ends at its second approval request', () => {
     await harness.quiet();
     expect(await harness.run(run.id)).toMatchObject({ phase: 'done', outcome: 'rejected' });
     expect(Date.parse((await harness.report(run.id)).finishedAt) - released).toBeLessThan(5_000);
-    expect(receipt(harness)).toMatchObject({ run: run.id, status: 'rejected', decisions: [{ verdict: 'reject' }], stops: [{ round: 1, step: 'b' }] });
+    expect(receipt(harness)).toMatchObject({
+      run: run.id,
+      status: 'rejected',
+      decisions: [{ verdict: 'reject' }],
+      stops: [{ round: 1, step: 'b' }],
+    });
     expectNothingLeft(harness, run);
   });
 
@@ -98,7 +120,11 @@ describe('a run that ends at its second approval request', () => {
     const run = await atSecondRequest(harness);
     const head = harness.memory.items().find((item) => item.sk === 'HEAD') as { pk: string; sk: string };
     const history = [{ sha: 'theirs', at: '2026-01-01T00:00:00.000Z' }];
-    await harness.memory.table.write({ pk: head.pk, sk: 'HEAD' }, { set: { settled: { run: 'another', fence: 99 }, history } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: head.pk, sk: 'HEAD' },
+      { set: { settled: { run: 'another', fence: 99 }, history } },
+      { is: 'always' },
+    );
     expect((await answer(harness, run, 'reject')).outcome).toBe('rejected');
     expect(harness.memory.items().find((item) => item.sk === 'HEAD')?.['history']).toEqual(history);
   });
@@ -107,7 +133,10 @@ describe('a run that ends at its second approval request', () => {
     const harness = createHarness();
     const run = await atSecondRequest(harness);
     await answer(harness, run, 'reject');
-    expect(harness.memory.items().find((item) => item.sk === 'HEAD')?.['history']).toMatchObject([{}, { sha: run.commit }]);
+    expect(harness.memory.items().find((item) => item.sk === 'HEAD')?.['history']).toMatchObject([
+      {},
+      { sha: run.commit },
+    ]);
   });
 
   test('releases the state machine despite a crash before the receipt', async () => {
@@ -121,16 +150,25 @@ describe('a run that ends at its second approval request', () => {
   test('keeps adopted resources that the unapproved plan omits', async () => {
     const harness = createHarness();
     const run = await atSecondRequest(harness);
-    const item = harness.memory.items().find((one) => one.sk === 'LEDGER#b') as unknown as { pk: string; sk: string; entries: object[] };
+    const item = harness.memory.items().find((one) => one.sk === 'LEDGER#b') as unknown as {
+      pk: string;
+      sk: string;
+      entries: object[];
+    };
     const adopted = { ...item.entries[0], createdBy: 'adopted' };
-    await harness.memory.table.write({ pk: item.pk, sk: 'LEDGER#old' }, { put: { ...item, line: 'old', entries: [adopted] } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: item.pk, sk: 'LEDGER#old' },
+      { put: { ...item, line: 'old', entries: [adopted] } },
+      { is: 'always' },
+    );
     await answer(harness, run, 'reject');
     expect(harness.memory.items().find((one) => one.sk === 'LEDGER#old')?.['entries']).toEqual([adopted]);
   });
 });
 
 describe('a dead letter after an approved first round', () => {
-  const die = (harness: Harness, run: Run) => handleDeadStep(harness.world(), { format: 1, run: run.id, group: run.repository.id });
+  const die = (harness: Harness, run: Run) =>
+    handleDeadStep(harness.world(), { format: 1, run: run.id, group: run.repository.id });
 
   test.each(['preparing', 'planning', 'awaiting', 'guarding'] as const)(
     'in %s keeps the changes and fails with a receipt, even when repeated [MUT-16]',
@@ -152,7 +190,11 @@ describe('a dead letter after an approved first round', () => {
         }
         await harness.quiet();
         await harness.sweep();
-        expect(await harness.run(run.id)).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'INTERRUPTED' } });
+        expect(await harness.run(run.id)).toMatchObject({
+          phase: 'done',
+          outcome: 'failed',
+          problem: { code: 'INTERRUPTED' },
+        });
         expect(harness.provider.names()).toEqual(['x=2', 'z=1']);
         expect(receipt(harness)).toMatchObject({ run: run.id, status: 'failed' });
         expectNothingLeft(harness, run);
@@ -163,7 +205,11 @@ describe('a dead letter after an approved first round', () => {
   async function toGuard(harness: Harness, run: Run): Promise<void> {
     await harness.quiet();
     await grantLease(harness.world({ leaseTtl: 900_000 }), scope, 'another');
-    await harness.memory.table.write({ pk: `RUN#${run.id}`, sk: 'META' }, { set: { options: { busy: 'wait' } } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: `RUN#${run.id}`, sk: 'META' },
+      { set: { options: { busy: 'wait' } } },
+      { is: 'always' },
+    );
     const asked = await harness.run(run.id);
     await writeDecision(harness, asked, 'approve');
     await wake(harness, asked);
@@ -233,7 +279,11 @@ test('a run keeps requiring approval after policy removes the protection', async
 
 test('a request for several environments uses their shortest expiry', async () => {
   const harness = createHarness();
-  const environments = { preview: { expires: '14d' }, staging: { protected: true, expires: '2h' }, production: { expires: '6h' } };
+  const environments = {
+    preview: { expires: '14d' },
+    staging: { protected: true, expires: '2h' },
+    production: { expires: '6h' },
+  };
   putPolicy(harness, JSON.stringify({ version: 1, environments }));
   const both = [
     { id: 'a', things: { x: '1' }, environment: 'staging' },
@@ -254,7 +304,8 @@ test('a crash right after the run ends leaves no open request (I12)', async () =
   const run = await harness.run(id);
   await writeDecision(harness, run, 'approve');
   harness.code.tips.set('main', commitOf('two'));
-  const question = () => harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
+  const question = () =>
+    harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
   harness.memory.faults.fail(written('PLAN#', 'QUESTION#'), new Error('died'), 1);
   await wake(harness, run);
   await harness.quiet();

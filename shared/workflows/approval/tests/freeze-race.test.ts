@@ -20,16 +20,21 @@ const origin = (harness: Harness) => ({
   start: `word ${++words}`,
   at: new Date(harness.clock.now()).toISOString(),
 });
-const startFreeze = (harness: Harness) => freeze(writer(harness), repository.id, 'production', origin(harness), '2h', 'year end');
+const startFreeze = (harness: Harness) =>
+  freeze(writer(harness), repository.id, 'production', origin(harness), '2h', 'year end');
 async function endFreeze(harness: Harness): Promise<void> {
   harness.clock.advance(1000);
   await unfreeze(writer(harness), repository.id, 'production', origin(harness));
 }
 
-const openRequests = (harness: Harness) => harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
+const openRequests = (harness: Harness) =>
+  harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
 
 /** Crashes the approval check at its nth write, then freezes production. Undefined if it has fewer writes. */
-async function frozenAt(nth: number, policy?: string): Promise<{ harness: Harness; id: string; began: boolean } | undefined> {
+async function frozenAt(
+  nth: number,
+  policy?: string,
+): Promise<{ harness: Harness; id: string; began: boolean } | undefined> {
   const harness = createHarness();
   if (policy) putPolicy(harness, policy);
   const run = await runAwaitingApproval(harness, one);
@@ -60,12 +65,30 @@ describe.each([
       if (began) continue;
       parked.push(nth);
       const run = await harness.run(id);
-      expect([nth, run.phase, run.question?.q, run.honoured, harness.provider.writes.length]).toEqual([nth, 'awaiting', 1, undefined, 0]);
-      expect([nth, ...openRequests(harness).map((item) => [item['run'], item['repo']])]).toEqual([nth, [id, repository.id]]);
+      expect([nth, run.phase, run.question?.q, run.honoured, harness.provider.writes.length]).toEqual([
+        nth,
+        'awaiting',
+        1,
+        undefined,
+        0,
+      ]);
+      expect([nth, ...openRequests(harness).map((item) => [item['run'], item['repo']])]).toEqual([
+        nth,
+        [id, repository.id],
+      ]);
       await endFreeze(harness);
       await harness.sweep();
-      expect([nth, (await harness.run(id)).outcome, (await harness.report(id)).decisions?.length]).toEqual([nth, 'complete', 1]);
-      expect([nth, openRequests(harness), consistencyViolations(harness), [...harness.states.open]]).toEqual([nth, [], [], []]);
+      expect([nth, (await harness.run(id)).outcome, (await harness.report(id)).decisions?.length]).toEqual([
+        nth,
+        'complete',
+        1,
+      ]);
+      expect([nth, openRequests(harness), consistencyViolations(harness), [...harness.states.open]]).toEqual([
+        nth,
+        [],
+        [],
+        [],
+      ]);
     }
     // Covers the claim, consuming the decision and closing the request.
     expect(parked.length).toBeGreaterThan(5);
@@ -78,7 +101,12 @@ describe.each([
       const { harness, id, began } = stood;
       if (began) continue;
       const run = await harness.run(id);
-      await withdrawDecisionByDigest({ ...harness.world(), table: harness.memory.table }, repository.id, run.question?.digest.slice(0, 12) ?? '', maintainer);
+      await withdrawDecisionByDigest(
+        { ...harness.world(), table: harness.memory.table },
+        repository.id,
+        run.question?.digest.slice(0, 12) ?? '',
+        maintainer,
+      );
       await endFreeze(harness);
       await harness.sweep();
       expect([nth, (await harness.run(id)).phase, harness.provider.writes.length]).toEqual([nth, 'awaiting', 0]);

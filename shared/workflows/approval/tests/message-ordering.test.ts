@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { answer, configureApprovers, runAwaitingApproval, throughAws, wake, writeDecision } from '../../../../test/support/harness/approvals.ts';
+import {
+  answer,
+  configureApprovers,
+  runAwaitingApproval,
+  throughAws,
+  wake,
+  writeDecision,
+} from '../../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, maintainer } from '../../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../../test/support/invariants/consistency.ts';
 import type { Queued } from '../../../../test/support/ports/memory-queues.ts';
@@ -21,10 +28,12 @@ async function deliverUntil(harness: Harness, stop: () => Promise<boolean>): Pro
   }
 }
 
-const isGuard = (one: Queued): boolean => one.queue === 'control' && one.message.format === 2 && one.message.step === 'guard';
+const isGuard = (one: Queued): boolean =>
+  one.queue === 'control' && one.message.format === 2 && one.message.step === 'guard';
 
 /** Delivers until the run is in a phase. */
-const until = (harness: Harness, run: Run, phase: Run['phase']) => deliverUntil(harness, async () => (await harness.run(run.id)).phase === phase);
+const until = (harness: Harness, run: Run, phase: Run['phase']) =>
+  deliverUntil(harness, async () => (await harness.run(run.id)).phase === phase);
 
 /** A run whose approval check is waiting for the lease. */
 async function atApprovalCheck(harness: Harness): Promise<Run> {
@@ -38,8 +47,18 @@ async function atApprovalCheck(harness: Harness): Promise<Run> {
 
 async function holdLease(harness: Harness, held: boolean): Promise<void> {
   const pk = harness.memory.items().find((item) => item.sk === 'HEAD')?.pk as string;
-  const lease = { holder: 'another', fence: 1, sealedAt: 1, grantedAt: harness.clock.now(), expiresAt: harness.clock.now() + 60_000 };
-  await harness.memory.table.write({ pk, sk: 'LEASE' }, { put: { ...lease, ...(held ? {} : { released: true }) } }, { is: 'always' });
+  const lease = {
+    holder: 'another',
+    fence: 1,
+    sealedAt: 1,
+    grantedAt: harness.clock.now(),
+    expiresAt: harness.clock.now() + 60_000,
+  };
+  await harness.memory.table.write(
+    { pk, sk: 'LEASE' },
+    { put: { ...lease, ...(held ? {} : { released: true }) } },
+    { is: 'always' },
+  );
 }
 
 describe('between the Guard state and the approval check', () => {
@@ -52,7 +71,10 @@ describe('between the Guard state and the approval check', () => {
     await wake(harness, run);
     await harness.quiet();
     expect(await harness.run(run.id)).toMatchObject({ phase: 'done', outcome: 'rejected' });
-    expect((await harness.report(run.id)).decisions?.map(({ verdict, person }) => [verdict, person])).toContainEqual(['reject', 'mona']);
+    expect((await harness.report(run.id)).decisions?.map(({ verdict, person }) => [verdict, person])).toContainEqual([
+      'reject',
+      'mona',
+    ]);
     expect([harness.provider.writes, harness.states.open.size]).toEqual([[], 0]);
   });
 
@@ -81,10 +103,16 @@ describe('between the Guard state and the approval check', () => {
     const run = await runAwaitingApproval(harness, one);
     const head = harness.memory.items().find((item) => item.sk === 'HEAD') as { pk: string };
     harness.code.history.push(run.commit, 'newer');
-    await harness.memory.table.write({ pk: head.pk, sk: 'HEAD' }, { set: { history: [{ sha: 'newer', at: run.startedAt }] } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: head.pk, sk: 'HEAD' },
+      { set: { history: [{ sha: 'newer', at: run.startedAt }] } },
+      { is: 'always' },
+    );
     expect((await answer(harness, run)).outcome).toBe('stale');
     expect(harness.memory.items().find((item) => item.sk === 'HEAD')?.['openRuns'] ?? new Set()).not.toContain(run.id);
-    expect(harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open')).toEqual([]);
+    expect(
+      harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open'),
+    ).toEqual([]);
     expect(harness.states.open.size).toBe(0);
   });
 
@@ -92,7 +120,14 @@ describe('between the Guard state and the approval check', () => {
     const harness = createHarness();
     const run = await atApprovalCheck(harness);
     const { guard } = await harness.run(run.id);
-    const older = { format: 2, run: run.id, group: run.repository.id, step: 'guard', token: 'an older one', entered: '2020-01-01T00:00:00.000Z#0' } as const;
+    const older = {
+      format: 2,
+      run: run.id,
+      group: run.repository.id,
+      step: 'guard',
+      token: 'an older one',
+      entered: '2020-01-01T00:00:00.000Z#0',
+    } as const;
     await harness.deliver({ queue: 'control', message: older, at: harness.clock.now() });
     expect((await harness.run(run.id)).guard).toEqual(guard);
     await holdLease(harness, false);
@@ -125,16 +160,23 @@ describe('between the Guard state and the approval check', () => {
     const harness = createHarness();
     await answer(harness, await runAwaitingApproval(harness, one));
     harness.clock.advance(1000);
-    const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }], 'two', { options: { busy: 'wait' } });
+    const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }], 'two', {
+      options: { busy: 'wait' },
+    });
     const line = harness.memory.items().find((item) => item.sk === 'LEDGER#a') as { pk: string };
-    await harness.memory.table.write({ pk: line.pk, sk: 'LEDGER#a' }, { set: { version: 'moved', lastRun: 'another' } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: line.pk, sk: 'LEDGER#a' },
+      { set: { version: 'moved', lastRun: 'another' } },
+      { is: 'always' },
+    );
     await holdLease(harness, true);
     await writeDecision(harness, run, 'approve');
     await wake(harness, run);
     await until(harness, run, 'guarding');
     await deliverUntil(harness, async () => (await harness.run(run.id)).waitsUntil !== undefined);
     await holdLease(harness, false);
-    const release = (call: { op: string; change?: object }) => call.op === 'write' && (call.change as { set?: { released?: true } }).set?.released === true;
+    const release = (call: { op: string; change?: object }) =>
+      call.op === 'write' && (call.change as { set?: { released?: true } }).set?.released === true;
     harness.memory.faults.fail(release, new Error('crashed before notifying the state machine'));
     await harness.quiet();
     expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
@@ -161,7 +203,8 @@ describe('a consumed approval', () => {
     const run = await runAwaitingApproval(harness, one);
     await writeDecision(harness, run, 'approve');
     await wake(harness, run);
-    const swap = (call: { op: string; change?: { set?: object } }) => call.op === 'write' && (call.change?.set as { phase?: string })?.phase === 'applying';
+    const swap = (call: { op: string; change?: { set?: object } }) =>
+      call.op === 'write' && (call.change?.set as { phase?: string })?.phase === 'applying';
     harness.memory.faults.fail(swap as never, new Error('died before the swap'), 1);
     await deliverUntil(harness, async () => (await harness.run(run.id)).honoured !== undefined);
     harness.clock.set((run.question?.expiresAt ?? 0) + 1);
@@ -219,7 +262,9 @@ describe('a round after the first', () => {
         harness.code.history.push(run.commit, 'newer');
         const head = harness.memory.items().find((item) => item.sk === 'HEAD') as { pk: string };
         const history = [{ sha: 'newer', at: '2026-01-01T00:00:00.000Z' }];
-        return harness.memory.table.write({ pk: head.pk, sk: 'HEAD' }, { set: { history } }, { is: 'always' }).then(() => answer(harness, run));
+        return harness.memory.table
+          .write({ pk: head.pk, sk: 'HEAD' }, { set: { history } }, { is: 'always' })
+          .then(() => answer(harness, run));
       },
     ],
     [
@@ -241,7 +286,9 @@ describe('a round after the first', () => {
       .flatMap((key) => harness.bucket.bodies(key).at(-1) ?? []);
     expect(JSON.parse(receipt[0] as string)).toMatchObject({ run: run.id, status: outcome });
     expect(harness.memory.items().find((item) => item.sk === 'HEAD')?.['openRuns'] ?? new Set()).not.toContain(run.id);
-    expect(harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open')).toEqual([]);
+    expect(
+      harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open'),
+    ).toEqual([]);
     expect(harness.states.open.size).toBe(0);
   });
 
@@ -271,30 +318,37 @@ async function deliverAll(harness: Harness, seen: Queued[]): Promise<void> {
   }
 }
 
-test.each([1, 2, 3])('replaying state machine messages across two approvals changes nothing: %i (I10)', async (times) => {
-  const harness = createHarness();
-  await answer(harness, await runAwaitingApproval(harness, two));
-  harness.clock.advance(1000);
-  harness.pull(7, 'two', [{ id: 'a', things: { x: '2' } }, two[1] as object]);
-  const id = await harness.command({ commit: 'two', environment: 'production', scope: 'main' });
-  const seen: Queued[] = [];
-  await deliverAll(harness, seen);
-  for (let time = 1; time < times; time += 1) {
-    const line = harness.memory.items().find((item) => item.sk === 'LEDGER#b') as { pk: string };
-    await harness.memory.table.write({ pk: line.pk, sk: 'LEDGER#b' }, { set: { version: `another ${time}`, lastRun: 'another' } }, { is: 'always' });
+test.each([1, 2, 3])(
+  'replaying state machine messages across two approvals changes nothing: %i (I10)',
+  async (times) => {
+    const harness = createHarness();
+    await answer(harness, await runAwaitingApproval(harness, two));
+    harness.clock.advance(1000);
+    harness.pull(7, 'two', [{ id: 'a', things: { x: '2' } }, two[1] as object]);
+    const id = await harness.command({ commit: 'two', environment: 'production', scope: 'main' });
+    const seen: Queued[] = [];
+    await deliverAll(harness, seen);
+    for (let time = 1; time < times; time += 1) {
+      const line = harness.memory.items().find((item) => item.sk === 'LEDGER#b') as { pk: string };
+      await harness.memory.table.write(
+        { pk: line.pk, sk: 'LEDGER#b' },
+        { set: { version: `another ${time}`, lastRun: 'another' } },
+        { is: 'always' },
+      );
+      await writeDecision(harness, await harness.run(id), 'approve');
+      await wake(harness, await harness.run(id));
+      await deliverAll(harness, seen);
+      expect(await harness.run(id)).toMatchObject({ phase: 'awaiting', question: { q: time + 1 } });
+      expect([...harness.states.open.values()]).toEqual(['ask']);
+    }
     await writeDecision(harness, await harness.run(id), 'approve');
     await wake(harness, await harness.run(id));
     await deliverAll(harness, seen);
-    expect(await harness.run(id)).toMatchObject({ phase: 'awaiting', question: { q: time + 1 } });
-    expect([...harness.states.open.values()]).toEqual(['ask']);
-  }
-  await writeDecision(harness, await harness.run(id), 'approve');
-  await wake(harness, await harness.run(id));
-  await deliverAll(harness, seen);
-  expect((await harness.run(id)).outcome).toBe('complete');
-  expect(harness.states.open.size).toBe(0);
-  expect(consistencyViolations(harness)).toEqual([]);
-});
+    expect((await harness.run(id)).outcome).toBe('complete');
+    expect(harness.states.open.size).toBe(0);
+    expect(consistencyViolations(harness)).toEqual([]);
+  },
+);
 
 describe('a lost state machine execution', () => {
   test('does not block an approved run', async () => {
@@ -321,32 +375,35 @@ test('a stopped round stays stopped even if the state reverts (I12)', async () =
   expect(harness.provider.writes).toEqual([]);
 });
 
-test.each(Array.from({ length: 14 }, (_, at) => at))('a restart after %i deliveries requests approval once and applies once (I11, I12)', async (count) => {
-  const harness = createHarness();
-  harness.pull(7, 'one', two);
-  const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
-  let answered = false;
-  const approve = async () => {
-    const run = await harness.run(id);
-    if (answered || run.phase !== 'awaiting') return;
-    answered = true;
-    await writeDecision(harness, run, 'approve'); // Crash before waking the run.
-  };
-  for (let at = 0; at < count; at += 1) {
-    await approve();
-    const next = harness.queues.take();
-    if (next) await harness.deliver(next);
-  }
-  harness.states.restart();
-  for (let times = 0; times < 4; times += 1) {
-    await harness.sweep();
-    await approve();
-  }
-  expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 } });
-  expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
-  expect(harness.provider.writes).toHaveLength(2);
-  expect([consistencyViolations(harness), harness.states.open.size]).toEqual([[], 0]);
-});
+test.each(Array.from({ length: 14 }, (_, at) => at))(
+  'a restart after %i deliveries requests approval once and applies once (I11, I12)',
+  async (count) => {
+    const harness = createHarness();
+    harness.pull(7, 'one', two);
+    const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
+    let answered = false;
+    const approve = async () => {
+      const run = await harness.run(id);
+      if (answered || run.phase !== 'awaiting') return;
+      answered = true;
+      await writeDecision(harness, run, 'approve'); // Crash before waking the run.
+    };
+    for (let at = 0; at < count; at += 1) {
+      await approve();
+      const next = harness.queues.take();
+      if (next) await harness.deliver(next);
+    }
+    harness.states.restart();
+    for (let times = 0; times < 4; times += 1) {
+      await harness.sweep();
+      await approve();
+    }
+    expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 } });
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
+    expect(harness.provider.writes).toHaveLength(2);
+    expect([consistencyViolations(harness), harness.states.open.size]).toEqual([[], 0]);
+  },
+);
 
 test('a dead-lettered Guard step fails the run and releases the state machine', async () => {
   const harness = createHarness();
@@ -359,7 +416,11 @@ test('a dead-lettered Guard step fails the run and releases the state machine', 
   await harness.quiet();
   harness.code.onAsk = undefined;
   for (let times = 0; times < 3; times += 1) await harness.sweep();
-  expect(await harness.run(run.id)).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'INTERRUPTED' } });
+  expect(await harness.run(run.id)).toMatchObject({
+    phase: 'done',
+    outcome: 'failed',
+    problem: { code: 'INTERRUPTED' },
+  });
   expect([harness.provider.writes, harness.states.open.size]).toEqual([[], 0]);
   expect(consistencyViolations(harness)).toEqual([]);
 });
@@ -375,6 +436,10 @@ test('a dead-lettered waiting step ends the run as failed, not superseded', asyn
   await wake(harness, run);
   await harness.quiet();
   for (let times = 0; times < 3; times += 1) await harness.sweep();
-  expect(await harness.run(run.id)).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'INTERRUPTED' } });
+  expect(await harness.run(run.id)).toMatchObject({
+    phase: 'done',
+    outcome: 'failed',
+    problem: { code: 'INTERRUPTED' },
+  });
   expect(harness.states.open.size).toBe(0);
 });

@@ -21,7 +21,12 @@ const openQuestions = (harness: Harness): unknown[] =>
     .map((item) => item['run']);
 
 /** Creates a production run without delivering its messages. */
-async function started(harness: Harness, commit: string, changes: readonly object[], more: object = {}): Promise<string> {
+async function started(
+  harness: Harness,
+  commit: string,
+  changes: readonly object[],
+  more: object = {},
+): Promise<string> {
   harness.pull(7, commit, changes);
   return harness.command({ commit, environment: 'production', scope: 'main', ...more });
 }
@@ -68,7 +73,10 @@ describe('only the newest run in a scope has an open approval request', () => {
           const [key, change] = given;
           if (!done && key.sk === 'HEAD' && 'add' in change && change.add?.['openRuns']?.includes(late)) {
             done = true;
-            await deliverUntil(harness, async () => (await harness.run(other)).phase === 'awaiting' && openQuestions(harness).includes(other));
+            await deliverUntil(
+              harness,
+              async () => (await harness.run(other)).phase === 'awaiting' && openQuestions(harness).includes(other),
+            );
           }
           return write(...given);
         },
@@ -112,7 +120,10 @@ describe('only the newest run in a scope has an open approval request', () => {
     harness.clock.advance(1000);
     const younger = await started(harness, 'two', newer);
     await deliverUntil(harness, async () => (await harness.run(younger)).phase === 'awaiting');
-    const decision = harness.memory.items().find((item) => item.sk.startsWith(`DECISION#${older.id}`)) as { pk: string; sk: string };
+    const decision = harness.memory.items().find((item) => item.sk.startsWith(`DECISION#${older.id}`)) as {
+      pk: string;
+      sk: string;
+    };
     await harness.memory.table.write(decision, { delete: true }, { is: 'always' });
     await giveBack();
     await harness.quiet();
@@ -124,7 +135,10 @@ describe('only the newest run in a scope has an open approval request', () => {
   test('no approval is requested if the branch moved during planning (P6)', async () => {
     const harness = createHarness();
     const id = await harness.push('one', lines);
-    await deliverUntil(harness, async () => (await harness.memory.table.get({ pk: `RUN#${id}`, sk: 'META' }))?.['phase'] === 'planning');
+    await deliverUntil(
+      harness,
+      async () => (await harness.memory.table.get({ pk: `RUN#${id}`, sk: 'META' }))?.['phase'] === 'planning',
+    );
     harness.code.tips.set('main', commitOf('two'));
     await harness.quiet();
     expect(await harness.run(id)).toMatchObject({ phase: 'done', outcome: 'superseded' });
@@ -135,7 +149,10 @@ describe('only the newest run in a scope has an open approval request', () => {
     const harness = createHarness();
     harness.pull(7, 'one', [{ id: 'a', things: { x: '1' }, environment: 'production' }]);
     const id = await harness.event('opened', 7, 'one');
-    await deliverUntil(harness, async () => (await harness.memory.table.get({ pk: `RUN#${id}`, sk: 'META' }))?.['phase'] === 'planning');
+    await deliverUntil(
+      harness,
+      async () => (await harness.memory.table.get({ pk: `RUN#${id}`, sk: 'META' }))?.['phase'] === 'planning',
+    );
     const pull = harness.code.pulls.get(7);
     if (pull) harness.code.pulls.set(7, { ...pull, open: false });
     await harness.quiet();
@@ -183,7 +200,9 @@ describe('a run marked to stop', () => {
     const harness = createHarness();
     await answer(harness, await runAwaitingApproval(harness, lines, 'zero'));
     harness.clock.advance(1000);
-    const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }, lines[1] as object], 'one', { options: { busy: 'wait' } });
+    const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }, lines[1] as object], 'one', {
+      options: { busy: 'wait' },
+    });
     const giveBack = phase === 'guarding' ? await holdScope(harness) : undefined;
     if (giveBack) await moveState(harness);
     await writeDecision(harness, run, 'approve');
@@ -259,12 +278,20 @@ describe('a run marked to stop', () => {
     });
     await harness.quiet();
     expect(done).toBe(true);
-    expect([(await harness.run(older.id)).outcome, await harness.statuses(older.id)]).toEqual(['complete', { a: 'applied', b: 'applied' }]);
+    expect([(await harness.run(older.id)).outcome, await harness.statuses(older.id)]).toEqual([
+      'complete',
+      { a: 'applied', b: 'applied' },
+    ]);
     expect((await harness.run(id)).phase).toBe('awaiting');
   });
 });
 
 async function moveState(harness: Harness, line = 'b'): Promise<void> {
   const item = harness.memory.items().find((one) => one.sk === `LEDGER#${line}`);
-  if (item) await harness.memory.table.write({ pk: item.pk, sk: item.sk }, { set: { version: 'moved', lastRun: 'another' } }, { is: 'always' });
+  if (item)
+    await harness.memory.table.write(
+      { pk: item.pk, sk: item.sk },
+      { set: { version: 'moved', lastRun: 'another' } },
+      { is: 'always' },
+    );
 }

@@ -4,7 +4,8 @@ import { mayFail, runUntilIdle, sweepFaults } from '../../../../test/support/har
 import type { Harness } from '../../../../test/support/harness/harness.ts';
 import type { Run } from '../../../model/run/run.ts';
 
-const open = (harness: Harness) => harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
+const open = (harness: Harness) =>
+  harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
 
 /** Waits for the approval request. Undefined if a provider fault failed the run. */
 async function parked(harness: Harness, id: string, q: number): Promise<Run | undefined> {
@@ -30,7 +31,12 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
       putPolicy(harness, JSON.stringify({ version: 1, environments: { production: { recheck: true } } }));
       harness.provider.edit('x', '2');
       harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
-      const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main', options: { busy: 'wait' } });
+      const id = await harness.command({
+        commit: 'one',
+        environment: 'production',
+        scope: 'main',
+        options: { busy: 'wait' },
+      });
       return (await parked(harness, id, 1)) && id;
     },
     async (harness, id) => {
@@ -48,7 +54,9 @@ sweepFaults('wherever one fault falls (I7, I11, I12)', {
       if ((await harness.run(id)).outcome !== 'complete' && mayFail(harness)) return;
       expect((await harness.run(id)).outcome).toBe('complete');
       expect([harness.provider.names(), open(harness), [...harness.states.open]]).toEqual([['x=1'], [], []]);
-      expect((await harness.report(id)).stops).toMatchObject([{ step: 'guard', cause: 'drift', differs: true, replanned: again.question?.digest }]);
+      expect((await harness.report(id)).stops).toMatchObject([
+        { step: 'guard', cause: 'drift', differs: true, replanned: again.question?.digest },
+      ]);
       expect(harness.logged.filter(({ message }) => message === 'plan.stale').length).toBeGreaterThan(0);
     },
   ],

@@ -26,9 +26,17 @@ describe('a resource name with an unresolved output', () => {
         waitsFor: ['a.id'],
       },
       { address: '["example",[["place","here"]],"thing:{a.id}-l"]', waitsFor: ['a.id'] },
-      { address: '["example",[["place","here"]],"thing:{a.id}-m"]', paths: [{ path: 'value', waitsFor: 'a.token' }], waitsFor: ['a.id', 'a.token'] },
+      {
+        address: '["example",[["place","here"]],"thing:{a.id}-m"]',
+        paths: [{ path: 'value', waitsFor: 'a.token' }],
+        waitsFor: ['a.id', 'a.token'],
+      },
     ]);
-    expect((await harness.report(run.id)).lines[1]?.changes.map(({ label }) => label)).toEqual(['thing {a.id}-k', 'thing {a.id}-l', 'thing {a.id}-m']);
+    expect((await harness.report(run.id)).lines[1]?.changes.map(({ label }) => label)).toEqual([
+      'thing {a.id}-k',
+      'thing {a.id}-l',
+      'thing {a.id}-m',
+    ]);
     const ended = await answer(harness, run);
     expect(ended).toMatchObject({ outcome: 'complete', question: { q: 1 } });
     expect(harness.provider.names()).toEqual(['id-1-k=first-secret-value', 'id-1-l=2', 'id-1-m=token-of-id-1', 'x=1']);
@@ -79,7 +87,9 @@ describe('a resource name with an unresolved output', () => {
     const run = await nextRun(harness, 'one', [{ id: 'a', prefix: { secret: 'env://S' }, things: { x: '1' } }]);
     expect(run).toMatchObject({ phase: 'done', outcome: 'failed' });
     expect((await harness.report(run.id)).lines[0]?.problem?.code).toBe('SECRET_IN_IDENTITY');
-    const written = harness.memory.writes.map((one) => JSON.stringify(one, (_key, field: unknown) => (field instanceof Set ? [...field] : field)));
+    const written = harness.memory.writes.map((one) =>
+      JSON.stringify(one, (_key, field: unknown) => (field instanceof Set ? [...field] : field)),
+    );
     expect(written.filter((one) => one.includes('first-secret-value'))).toEqual([]);
   });
 });
@@ -157,7 +167,10 @@ describe('a template with outputs', () => {
     harness.provider.edit('x', 'first');
     const run = await nextRun(harness, 'one', lines);
     expect(effectsOf(plannedIn(harness, run), 'c')).toMatchObject([
-      { paths: [{ waitsFor: '${lines.b.id} of ${lines.a.value}', known: { 'a.value': { mac: expect.any(String) } } }], waitsFor: ['b.id'] },
+      {
+        paths: [{ waitsFor: '${lines.b.id} of ${lines.a.value}', known: { 'a.value': { mac: expect.any(String) } } }],
+        waitsFor: ['b.id'],
+      },
     ]);
     harness.provider.edit('x', 'by hand');
     const again = await answer(harness, run);
@@ -177,7 +190,11 @@ describe('a template with outputs', () => {
     ]);
     expect(await answer(harness, run)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
     expect(harness.provider.find('z')?.value).toBe('https://u:token-of-id-1@id-2');
-    const stored = JSON.stringify([harness.memory.items(), ...harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key)), harness.logged]);
+    const stored = JSON.stringify([
+      harness.memory.items(),
+      ...harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key)),
+      harness.logged,
+    ]);
     expect(stored).not.toContain('token-of-id-1');
   });
 
@@ -188,7 +205,11 @@ describe('a template with outputs', () => {
       { id: 'b', things: { y: '${lines.a.url}/callback' } },
     ]);
     expect(waiting).toMatchObject({ phase: 'waiting', outcome: 'partial' });
-    expect((await harness.report(waiting.id)).lines[1]).toMatchObject({ status: 'waiting', waitingOn: 'a', waitingFor: 'deploy' });
+    expect((await harness.report(waiting.id)).lines[1]).toMatchObject({
+      status: 'waiting',
+      waitingOn: 'a',
+      waitingFor: 'deploy',
+    });
     await harness.deployed('one', 'success');
     await harness.quiet();
     expect((await harness.run(waiting.id)).outcome).toBe('complete');
@@ -196,15 +217,18 @@ describe('a template with outputs', () => {
   });
 });
 
-test.each(['create', 'value', 'example', 'a.id'])('a secret with the value `%s` does not make the plan stale', async (secret) => {
-  const harness = createHarness();
-  harness.secrets.set('S', secret);
-  const lines = [
-    { id: 'a', things: { x: '1' } },
-    { id: 'b', things: { y: { secret: 'env://S' }, z: { from: 'a.id' } } },
-  ];
-  expect(await approvedRun(harness, 'one', lines)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
-});
+test.each(['create', 'value', 'example', 'a.id'])(
+  'a secret with the value `%s` does not make the plan stale',
+  async (secret) => {
+    const harness = createHarness();
+    harness.secrets.set('S', secret);
+    const lines = [
+      { id: 'a', things: { x: '1' } },
+      { id: 'b', things: { y: { secret: 'env://S' }, z: { from: 'a.id' } } },
+    ];
+    expect(await approvedRun(harness, 'one', lines)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+  },
+);
 
 test('no unkeyed hash of a value is stored (I1)', async () => {
   const harness = createHarness();
@@ -216,7 +240,10 @@ test('no unkeyed hash of a value is stored (I1)', async () => {
     { id: 'c', things: { w: '1' } },
   ]);
   await answer(harness, run);
-  const stored = JSON.stringify([harness.memory.items(), ...harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key))]);
+  const stored = JSON.stringify([
+    harness.memory.items(),
+    ...harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key)),
+  ]);
   for (const value of ['first-secret-value', '1', '2']) expect(stored).not.toContain(hashOfValue(value));
 });
 

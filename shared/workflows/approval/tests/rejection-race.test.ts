@@ -7,7 +7,10 @@ const changes = [{ id: 'a', things: { x: '1' } }];
 const isWrite = (name: string): boolean => name === 'table.write';
 
 /** Pauses the approval check before its nth write while another user rejects. Undefined if it has fewer writes. */
-async function rejectedAt(nth: number, policy?: object): Promise<{ outcome: string; written: number; honoured: boolean } | undefined> {
+async function rejectedAt(
+  nth: number,
+  policy?: object,
+): Promise<{ outcome: string; written: number; honoured: boolean } | undefined> {
   const harness = createHarness();
   if (policy) harness.code.commit('tip', 'lockkeeper.yaml', JSON.stringify(policy));
   if (policy) harness.code.tips.set('main', 'tip');
@@ -18,7 +21,9 @@ async function rejectedAt(nth: number, policy?: object): Promise<{ outcome: stri
   if (!message) throw new Error('no guard');
   harness.fates.plan(nth, 'frozen', isWrite);
   const still = harness.fates.frozen().then(() => true);
-  const guarding = harness.deliver(harness.queues.takeAt(harness.queues.waiting().indexOf(message)) ?? message).then(() => false);
+  const guarding = harness
+    .deliver(harness.queues.takeAt(harness.queues.waiting().indexOf(message)) ?? message)
+    .then(() => false);
   if (!(await Promise.race([still, guarding]))) return undefined;
   const honoured = (await harness.run(run.id)).honoured !== undefined;
   harness.code.people.set('lee', 'maintain');
@@ -33,14 +38,17 @@ async function rejectedAt(nth: number, policy?: object): Promise<{ outcome: stri
 test.each([
   ['', undefined],
   [', and lines are looked at again', { version: 1, environments: { production: { recheck: true } } }],
-])('a rejection during the approval check wins unless the approval is already consumed%s (I7)', async (_more, policy) => {
-  const ends: string[] = [];
-  for (let nth = 0; ; nth += 1) {
-    const end = await rejectedAt(nth, policy);
-    if (end === undefined) break;
-    if (!end.honoured) expect([nth, end.outcome, end.written]).toEqual([nth, 'rejected', 0]);
-    ends.push(`${end.outcome} ${end.honoured}`);
-  }
-  expect(ends).toContain('rejected false');
-  expect(ends).toContain(policy ? 'rejected true' : 'complete true');
-});
+])(
+  'a rejection during the approval check wins unless the approval is already consumed%s (I7)',
+  async (_more, policy) => {
+    const ends: string[] = [];
+    for (let nth = 0; ; nth += 1) {
+      const end = await rejectedAt(nth, policy);
+      if (end === undefined) break;
+      if (!end.honoured) expect([nth, end.outcome, end.written]).toEqual([nth, 'rejected', 0]);
+      ends.push(`${end.outcome} ${end.honoured}`);
+    }
+    expect(ends).toContain('rejected false');
+    expect(ends).toContain(policy ? 'rejected true' : 'complete true');
+  },
+);

@@ -4,7 +4,8 @@ import { mayFail, runUntilIdle, sweepFaults } from '../../../../test/support/har
 import type { Harness } from '../../../../test/support/harness/harness.ts';
 import type { Run } from '../../../model/run/run.ts';
 
-const open = (harness: Harness) => harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
+const open = (harness: Harness) =>
+  harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
 
 /** Waits until the removal has the only open approval request (I12). */
 async function parked(harness: Harness, id: string): Promise<Run> {
@@ -35,7 +36,8 @@ async function askedThenMoved(harness: Harness): Promise<void> {
   harness.provider.edit('a', 'by hand');
 }
 
-const removal = (harness: Harness): Run => harness.memory.items().find((item) => item['kind'] === 'destroy' && item.sk === 'META') as unknown as Run;
+const removal = (harness: Harness): Run =>
+  harness.memory.items().find((item) => item['kind'] === 'destroy' && item.sk === 'META') as unknown as Run;
 
 sweepFaults(
   'wherever one fault falls (I7, I8, I11, I12)',
@@ -53,12 +55,14 @@ sweepFaults(
         for (let times = 0; times < 4 && (await harness.run(id)).outcome !== 'complete'; times += 1) {
           await harness.sweep();
           // The schedule retries a failed removal, which requests approval for the rest.
-          if (mayFail(harness) && (await harness.run(id)).phase === 'awaiting') await approved(harness, await parked(harness, id));
+          if (mayFail(harness) && (await harness.run(id)).phase === 'awaiting')
+            await approved(harness, await parked(harness, id));
         }
         await runUntilIdle(harness);
         expect((await harness.run(id)).outcome).toBe('complete');
         expect([harness.provider.names(), open(harness), [...harness.states.open]]).toEqual([[], [], []]);
-        if (!mayFail(harness)) expect(await harness.report(id)).toMatchObject({ stops: [{ step: 'a', cause: 'drift' }] });
+        if (!mayFail(harness))
+          expect(await harness.report(id)).toMatchObject({ stops: [{ step: 'a', cause: 'drift' }] });
       },
     ],
   },

@@ -1,5 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { answer, configureApprovers, putPolicy, runAwaitingApproval, throughAws, wake, writeDecision } from '../../../../test/support/harness/approvals.ts';
+import {
+  answer,
+  configureApprovers,
+  putPolicy,
+  runAwaitingApproval,
+  throughAws,
+  wake,
+  writeDecision,
+} from '../../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, scopeOf } from '../../../../test/support/harness/harness.ts';
 import { consistencyViolations } from '../../../../test/support/invariants/consistency.ts';
 import { LockkeeperError } from '../../../errors/error.ts';
@@ -16,7 +24,9 @@ const inProduction = { commit: 'one', environment: 'production', scope: 'main', 
 /** An approved production release of x, y and z. */
 async function released(harness = createHarness()): Promise<Harness> {
   configureApprovers(harness, ['kim', 'ada'], ['kim', 'ada']);
-  expect((await answer(harness, await runAwaitingApproval(harness, lines), 'approve', throughAws('kim'))).outcome).toBe('complete');
+  expect((await answer(harness, await runAwaitingApproval(harness, lines), 'approve', throughAws('kim'))).outcome).toBe(
+    'complete',
+  );
   harness.clock.advance(1000);
   return harness;
 }
@@ -27,7 +37,8 @@ async function destroyed(harness: Harness, more: object = {}): Promise<Run> {
   return harness.run(id);
 }
 
-const documentOf = async (harness: Harness, { question }: Run) => (await findPlanDocument(harness.world().objects, question?.digest ?? '')).document;
+const documentOf = async (harness: Harness, { question }: Run) =>
+  (await findPlanDocument(harness.world().objects, question?.digest ?? '')).document;
 
 describe('a removal that requires approval (P7)', () => {
   test('records its kind and deletions in the plan document', async () => {
@@ -35,7 +46,9 @@ describe('a removal that requires approval (P7)', () => {
     const asked = await destroyed(harness);
     const document = await documentOf(harness, asked);
     expect(document).toMatchObject({ kind: 'destroy', plan: { hash: '' }, state: [{ line: 'a' }, { line: 'b' }] });
-    expect(document?.lines.map(({ id, effects }) => [id, effects.map(({ action, before }) => [action, before?.mac.length])])).toEqual([
+    expect(
+      document?.lines.map(({ id, effects }) => [id, effects.map(({ action, before }) => [action, before?.mac.length])]),
+    ).toEqual([
       [
         'a',
         [
@@ -45,7 +58,9 @@ describe('a removal that requires approval (P7)', () => {
       ],
       ['b', [['delete', 64]]],
     ]);
-    const release = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2', y: '1' } }], 'two', { options: { busy: 'wait' } });
+    const release = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2', y: '1' } }], 'two', {
+      options: { busy: 'wait' },
+    });
     expect(await documentOf(harness, release)).not.toHaveProperty('kind');
   });
 
@@ -72,8 +87,14 @@ describe('a removal that requires approval (P7)', () => {
     const harness = await released();
     const run = await answer(harness, await destroyed(harness));
     expect(run).toMatchObject({ outcome: 'complete', kind: 'destroy' });
-    expect(harness.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name)).toEqual(['z', 'y', 'x']);
-    expect((await readHead(harness.memory.table, scopeOf('main', 'production')))?.tombstone).toMatchObject({ run: run.id });
+    expect(harness.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name)).toEqual([
+      'z',
+      'y',
+      'x',
+    ]);
+    expect((await readHead(harness.memory.table, scopeOf('main', 'production')))?.tombstone).toMatchObject({
+      run: run.id,
+    });
     expect((await harness.report(run.id)).decisions).toMatchObject([{ verdict: 'approve', standing: 'verified' }]);
     expect(consistencyViolations(harness)).toEqual([]);
   });
@@ -90,7 +111,12 @@ describe('a removal that requires approval (P7)', () => {
   test('is not covered by the approval of an apply (P7)', async () => {
     const harness = await released();
     const asked = await destroyed(harness);
-    const release = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2', y: '1' } }, lines[1] as object], 'two', { options: { busy: 'wait' } });
+    const release = await runAwaitingApproval(
+      harness,
+      [{ id: 'a', things: { x: '2', y: '1' } }, lines[1] as object],
+      'two',
+      { options: { busy: 'wait' } },
+    );
     await writeDecision(harness, release, 'approve');
     await wake(harness, asked);
     await harness.quiet();
@@ -104,7 +130,11 @@ describe('changes between approval and deletion (I7, I12)', () => {
     const harness = await released();
     const asked = await destroyed(harness);
     const line = harness.memory.items().find((item) => item.sk === 'LEDGER#b') as { pk: string };
-    await harness.memory.table.write({ pk: line.pk, sk: 'LEDGER#b' }, { set: { version: 'of another run', lastRun: 'another' } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: line.pk, sk: 'LEDGER#b' },
+      { set: { version: 'of another run', lastRun: 'another' } },
+      { is: 'always' },
+    );
     const again = await answer(harness, asked);
     expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
     expect((await harness.report(again.id)).stops).toMatchObject([{ step: 'guard', cause: 'state', differs: false }]);
@@ -121,7 +151,11 @@ describe('changes between approval and deletion (I7, I12)', () => {
     expect(harness.provider.names()).toEqual(['x=by hand', 'y=1']);
     const ended = await answer(harness, again, 'reject');
     expect(ended.outcome).toBe('rejected');
-    expect(await harness.report(ended.id)).toMatchObject({ status: 'rejected', managed: 2, stops: [{ step: 'a', cause: 'drift' }] });
+    expect(await harness.report(ended.id)).toMatchObject({
+      status: 'rejected',
+      managed: 2,
+      stops: [{ step: 'a', cause: 'drift' }],
+    });
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
@@ -151,7 +185,11 @@ describe('changes between approval and deletion (I7, I12)', () => {
     const asked = await destroyed(harness);
     for (const name of ['x', 'y', 'z']) harness.provider.remove(name);
     const line = harness.memory.items().find((item) => item.sk === 'LEDGER#b') as { pk: string };
-    await harness.memory.table.write({ pk: line.pk, sk: 'LEDGER#b' }, { set: { version: 'of another run', lastRun: 'another' } }, { is: 'always' });
+    await harness.memory.table.write(
+      { pk: line.pk, sk: 'LEDGER#b' },
+      { set: { version: 'of another run', lastRun: 'another' } },
+      { is: 'always' },
+    );
     const ended = await answer(harness, asked);
     expect(ended).toMatchObject({ outcome: 'complete' });
     expect((await harness.report(ended.id)).stops).toMatchObject([{ cause: 'state', replanned: expect.any(String) }]);
@@ -179,14 +217,21 @@ describe('changes between approval and deletion (I7, I12)', () => {
 
 describe('concurrent approval requests', () => {
   const prune = async (harness: Harness) => {
-    const id = await harness.command({ ...inProduction, commit: 'two', intent: 'prune', options: { busy: 'wait', confirmed: true } });
+    const id = await harness.command({
+      ...inProduction,
+      commit: 'two',
+      intent: 'prune',
+      options: { busy: 'wait', confirmed: true },
+    });
     await harness.quiet();
     return harness.run(id);
   };
 
   test('a manual removal supersedes only a removal of the same kind [MUT-31]', async () => {
     const harness = await released();
-    const release = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }], 'two', { options: { busy: 'wait' } });
+    const release = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }], 'two', {
+      options: { busy: 'wait' },
+    });
     harness.clock.advance(1000);
     const first = await destroyed(harness, { commit: 'two' });
     expect((await harness.run(release.id)).phase).toBe('awaiting');
@@ -194,7 +239,10 @@ describe('concurrent approval requests', () => {
     const second = await destroyed(harness, { commit: 'two' });
     await harness.sweep(1);
     expect((await harness.run(first.id)).outcome).toBe('superseded');
-    expect([(await harness.run(release.id)).phase, (await harness.run(second.id)).phase]).toEqual(['awaiting', 'awaiting']);
+    expect([(await harness.run(release.id)).phase, (await harness.run(second.id)).phase]).toEqual([
+      'awaiting',
+      'awaiting',
+    ]);
     expect(await answer(harness, second)).toMatchObject({ outcome: 'complete' });
     await harness.sweep(1);
     expect((await harness.run(release.id)).outcome).not.toBe('complete');
@@ -204,10 +252,19 @@ describe('concurrent approval requests', () => {
   test('a release approved first makes a waiting prune replan', async () => {
     const harness = await released();
     expect(
-      (await answer(harness, await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2', y: '1' } }], 'two', { options: { busy: 'wait' } }))).outcome,
+      (
+        await answer(
+          harness,
+          await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2', y: '1' } }], 'two', {
+            options: { busy: 'wait' },
+          }),
+        )
+      ).outcome,
     ).toBe('complete');
     harness.clock.advance(1000);
-    const release = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '3', y: '1' } }], 'three', { options: { busy: 'wait' } });
+    const release = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '3', y: '1' } }], 'three', {
+      options: { busy: 'wait' },
+    });
     harness.clock.advance(1000);
     const pruning = await prune(harness);
     expect(await harness.statuses(pruning.id)).toEqual({ b: 'delete' });

@@ -35,10 +35,12 @@ describe('a line whose plan is stale', () => {
     harness.provider.remove('y');
     const again = await answer(harness, run);
     expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
-    expect(plannedIn(harness, again).lines.map(({ id, effects }) => [id, effects.map(({ action }) => action)])).toEqual([
-      ['a', ['no-op']],
-      ['b', ['create']],
-    ]);
+    expect(plannedIn(harness, again).lines.map(({ id, effects }) => [id, effects.map(({ action }) => action)])).toEqual(
+      [
+        ['a', ['no-op']],
+        ['b', ['create']],
+      ],
+    );
     const [line] = harness.memory.items().filter((item) => item.sk === 'LEDGER#a');
     expect(line?.['entries']).toMatchObject([{ key: 'thing:x', createdBy: 'lockkeeper' }]);
     expect(harness.provider.writes.filter(({ name }) => name === 'x')).toHaveLength(1);

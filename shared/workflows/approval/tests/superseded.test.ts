@@ -1,5 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { answer, configureApprovers, putPolicy, runAwaitingApproval, throughAws, wake, writeDecision } from '../../../../test/support/harness/approvals.ts';
+import {
+  answer,
+  configureApprovers,
+  putPolicy,
+  runAwaitingApproval,
+  throughAws,
+  wake,
+  writeDecision,
+} from '../../../../test/support/harness/approvals.ts';
 import { commitOf, createHarness, type Harness, planPath } from '../../../../test/support/harness/harness.ts';
 import { approvedRun, deployedTo, nextRun } from '../../../../test/support/harness/rounds.ts';
 import type { Queued } from '../../../../test/support/ports/memory-queues.ts';
@@ -42,7 +50,13 @@ describe('a run of an older commit supersedes nothing', () => {
   test('a no-op run leaves the newest request open', async () => {
     const harness = createHarness();
     const tip = await tipAsked(harness);
-    const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main', branch: 'main', options: { busy: 'wait' } });
+    const id = await harness.command({
+      commit: 'one',
+      environment: 'production',
+      scope: 'main',
+      branch: 'main',
+      options: { busy: 'wait' },
+    });
     await harness.quiet();
     expect((await harness.run(id)).outcome).toBe('complete');
     await harness.sweep();
@@ -139,7 +153,10 @@ describe('a GitHub outage after an approval', () => {
 
 test('a rejection after the approval was consumed has no effect, and the run can still expire (P7)', async () => {
   const harness = createHarness();
-  const waits = await answer(harness, await runAwaitingApproval(harness, [...one, { id: 'b', things: { b: { from: 'a.url' } } }]));
+  const waits = await answer(
+    harness,
+    await runAwaitingApproval(harness, [...one, { id: 'b', things: { b: { from: 'a.url' } } }]),
+  );
   await writeDecision(harness, waits, 'reject');
   harness.clock.advance(25 * 3_600_000);
   expect(await deployedTo(harness, waits, 'one')).toMatchObject({ outcome: 'expired', problem: { code: 'EXPIRED' } });
@@ -149,7 +166,8 @@ test('a rejection after the approval was consumed has no effect, and the run can
 
 test('a destroy that resumes after a refusal reports its own outcome (I11)', async () => {
   const harness = createHarness();
-  const policy = (is: boolean) => putPolicy(harness, JSON.stringify({ version: 1, environments: { preview: { protected: is } } }));
+  const policy = (is: boolean) =>
+    putPolicy(harness, JSON.stringify({ version: 1, environments: { preview: { protected: is } } }));
   const lines = (value: string, more: object = {}) => [
     { id: 'a', things: { a: value, ...more } },
     { id: 'b', things: { b: value }, depends_on: ['a'] },
@@ -171,7 +189,11 @@ test('a destroy that resumes after a refusal reports its own outcome (I11)', asy
     }
     await harness.deliver(harness.queues.takeAt(0) as never);
   }
-  expect(await harness.run(id)).toMatchObject({ outcome: 'failed', ending: 'failed', problem: { code: 'ENV_NOT_APPROVED' } });
+  expect(await harness.run(id)).toMatchObject({
+    outcome: 'failed',
+    ending: 'failed',
+    problem: { code: 'ENV_NOT_APPROVED' },
+  });
   policy(true);
   await harness.sweep(25 * 60);
   const asked = await harness.run(id);
@@ -192,7 +214,12 @@ test('approved changes get a receipt even if a newer run has overwritten them (I
   expect(await answer(harness, older)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
   harness.clock.advance(1000);
   harness.pull(7, 'three', lines('3', { c: '9' }));
-  const id = await harness.command({ commit: 'three', environment: 'production', scope: 'main', options: { busy: 'wait' } });
+  const id = await harness.command({
+    commit: 'three',
+    environment: 'production',
+    scope: 'main',
+    options: { busy: 'wait' },
+  });
   const slow: Queued[] = [];
   const exceptOlder = async () => {
     for (let at = harness.queues.nextAt(); at !== undefined; at = harness.queues.nextAt()) {

@@ -35,14 +35,17 @@ test('a request closed by a crashed approval check reopens if no valid approval 
   const run = await runAwaitingApproval(harness, changes);
   const isItem = written(`RUN#${run.id}`, 'META');
   harness.memory.faults.fail((call) => {
-    const honours = call.op === 'write' && isItem(call) && 'set' in call.change && call.change.set?.['honoured'] !== undefined;
+    const honours =
+      call.op === 'write' && isItem(call) && 'set' in call.change && call.change.set?.['honoured'] !== undefined;
     if (honours) configureApprovers(harness, ['ada', 'bob'], ['bob']);
     return honours;
   }, new Error('gone'));
   await answer(harness, run, 'approve', throughAws('ada'));
   await looked(harness);
   expect((await harness.run(run.id)).phase).toBe('awaiting');
-  expect(await listPendingApprovals(harness.world(), repository.id)).toMatchObject([{ q: 1, digest: run.question?.digest }]);
+  expect(await listPendingApprovals(harness.world(), repository.id)).toMatchObject([
+    { q: 1, digest: run.question?.digest },
+  ]);
   expect(await takeBack(harness, run, 'ada')).toBe('withdrawn');
   expect((await answer(harness, run, 'approve', throughAws('bob'))).outcome).toBe('complete');
 });
@@ -56,7 +59,12 @@ test('when one of two approvals is withdrawn in time, the other can be withdrawn
   const isAnswer = written('PLAN#', 'DECISION#');
   let sure = 0;
   harness.memory.faults.before(
-    (call) => call.op === 'write' && isAnswer(call) && 'set' in call.change && call.change.set?.['honoured'] !== undefined && ++sure === 2,
+    (call) =>
+      call.op === 'write' &&
+      isAnswer(call) &&
+      'set' in call.change &&
+      call.change.set?.['honoured'] !== undefined &&
+      ++sure === 2,
     () => takeBack(harness, run, 'bob'),
   );
   await wake(harness, run);

@@ -15,7 +15,8 @@ function textOf({ type, text, elements = [], fields = [] }: Block): string {
   return parts.filter(Boolean).join('\n');
 }
 
-const linesOf = (text: string): string[] => text.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('```'));
+const linesOf = (text: string): string[] =>
+  text.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('```'));
 
 export const cardLines = ({ blocks }: Message): string[] =>
   linesOf(
@@ -26,4 +27,8 @@ export const cardLines = ({ blocks }: Message): string[] =>
   );
 
 export const commentLines = (body: string): string[] =>
-  linesOf(body.replace(/<!--.*?-->|<\/?(?:details|summary|sub|code|b)(?: open)?>/gs, '').replace(/\[([^\]]+)\]\(http[^)]+\)/g, '$1'));
+  linesOf(
+    body
+      .replace(/<!--.*?-->|<\/?(?:details|summary|sub|code|b)(?: open)?>/gs, '')
+      .replace(/\[([^\]]+)\]\(http[^)]+\)/g, '$1'),
+  );

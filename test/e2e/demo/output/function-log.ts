@@ -21,7 +21,11 @@ export function divertOutput(file: string): FunctionLog {
   return {
     file,
     print: (text) => void print(text),
-    note: (message, error) => appendFileSync(file, `${message}${error === undefined ? '' : ` ${error instanceof Error ? error.stack : String(error)}`}\n`),
+    note: (message, error) =>
+      appendFileSync(
+        file,
+        `${message}${error === undefined ? '' : ` ${error instanceof Error ? error.stack : String(error)}`}\n`,
+      ),
     restore: () => {
       process.stdout.write = original;
     },

@@ -22,7 +22,14 @@ export interface Screen {
 }
 
 /** Used for `--json`. */
-export const silent: Printer = { chapter() {}, skipped() {}, step() {}, show() {}, wait: (_what, _expectedMs, coming) => coming, end() {} };
+export const silent: Printer = {
+  chapter() {},
+  skipped() {},
+  step() {},
+  show() {},
+  wait: (_what, _expectedMs, coming) => coming,
+  end() {},
+};
 
 export function textPrinter(screen: Screen): Printer {
   const paint = pc.createColors(screen.colour);
@@ -46,7 +53,8 @@ export function textPrinter(screen: Screen): Printer {
     },
     show(title, lines) {
       line(`      ${paint.dim(`┌ ${title}`)}`);
-      for (const row of lines.flatMap((text) => wrap(text, Math.min(screen.columns, 110) - 8))) line(`      ${paint.dim('│')} ${row}`);
+      for (const row of lines.flatMap((text) => wrap(text, Math.min(screen.columns, 110) - 8)))
+        line(`      ${paint.dim('│')} ${row}`);
       line(`      ${paint.dim('└')}`);
     },
     wait: (what, expectedMs, coming) => progressBar(screen, what, expectedMs, coming),

@@ -6,7 +6,12 @@ const redrawMs = 100;
 const clearLine = '\r\x1b[2K';
 
 /** Shows a progress bar while waiting, or one plain line if stdout is not a terminal. */
-export async function progressBar<T>({ print, live, colour }: Screen, what: string, expectedMs: number, coming: Promise<T>): Promise<T> {
+export async function progressBar<T>(
+  { print, live, colour }: Screen,
+  what: string,
+  expectedMs: number,
+  coming: Promise<T>,
+): Promise<T> {
   const expected = Math.max(1, expectedMs);
   if (!live) {
     print(`      waiting ${what} (about ${Math.ceil(expected / 1000)} s)\n`);
@@ -18,7 +23,9 @@ export async function progressBar<T>({ print, live, colour }: Screen, what: stri
     const gone = performance.now() - started;
     const full = Math.min(width, Math.round((gone / expected) * width));
     const left = Math.max(0, Math.ceil((expected - gone) / 1000));
-    print(`${clearLine}      ${paint.cyan('█'.repeat(full))}${paint.dim('░'.repeat(width - full))} ${String(left).padStart(2)} s ${what}`);
+    print(
+      `${clearLine}      ${paint.cyan('█'.repeat(full))}${paint.dim('░'.repeat(width - full))} ${String(left).padStart(2)} s ${what}`,
+    );
   };
   draw();
   const timer = setInterval(draw, redrawMs);

@@ -30,7 +30,8 @@ export function summaryTable({ chapters, total, cost, proven }: DemoResult, pain
   ]);
   const last = ['', 'total', '', String(total.providerWrites), ...cells(total.aws), total.seconds.toFixed(1)];
   const widths = head.map((_, at) => Math.max(...[head, ...rows, last].map((row) => (row[at] ?? '').length)));
-  const text = (row: readonly string[]) => row.map((cell, at) => (at < words ? cell.padEnd(widths[at] ?? 0) : cell.padStart(widths[at] ?? 0))).join(' ');
+  const text = (row: readonly string[]) =>
+    row.map((cell, at) => (at < words ? cell.padEnd(widths[at] ?? 0) : cell.padStart(widths[at] ?? 0))).join(' ');
   const rule = paint.dim('─'.repeat(text(head).length));
   return [
     paint.dim(text(head)),
@@ -47,5 +48,6 @@ export function summaryTable({ chapters, total, cost, proven }: DemoResult, pain
   ];
 }
 
-const cells = (requests: Requests): string[] => columns.map(({ kinds }) => String(kinds.reduce((count, kind) => count + requests.byKind[kind], 0)));
+const cells = (requests: Requests): string[] =>
+  columns.map(({ kinds }) => String(kinds.reduce((count, kind) => count + requests.byKind[kind], 0)));
 const all = (requests: Requests): number => Object.values(requests.byKind).reduce((count, n) => count + n, 0);

@@ -1,4 +1,15 @@
-import { checksOf, commentOf, mark, push, reportOf, runOf, short, statuses, variablesOf, writesSince } from '../actions.ts';
+import {
+  checksOf,
+  commentOf,
+  mark,
+  push,
+  reportOf,
+  runOf,
+  short,
+  statuses,
+  variablesOf,
+  writesSince,
+} from '../actions.ts';
 import type { Chapter } from '../chapter.ts';
 import { check } from '../chapter.ts';
 
@@ -14,14 +25,22 @@ export const consoleEdit: Chapter = {
     page.run(run, 'DRIFT_CHANGED');
     const report = await reportOf(context, run);
     const refused = report.lines.find((line) => line.id === 'variables');
-    check(run.outcome === 'failed' && refused?.problem?.code === 'DRIFT_CHANGED', 'the line is refused with DRIFT_CHANGED', statuses(report));
+    check(
+      run.outcome === 'failed' && refused?.problem?.code === 'DRIFT_CHANGED',
+      'the line is refused with DRIFT_CHANGED',
+      statuses(report),
+    );
     check(
       report.drift.some((item) => item.kind === 'changed' && item.line === 'variables'),
       'the report lists the drift',
       report.drift,
     );
     check(variablesOf(context, 'checkout')['CHECKOUT_MODE'] === 'debug', 'the edited value is kept');
-    check(writesSince(context, before).length === 0, 'nothing is written at any provider', writesSince(context, before));
+    check(
+      writesSince(context, before).length === 0,
+      'nothing is written at any provider',
+      writesSince(context, before),
+    );
     check(commentOf(context, pull).includes('DRIFT_CHANGED'), 'the comment reports the drift');
     const [shown] = checksOf(context, pull.sha);
     check(shown?.conclusion === 'failure', 'the check run fails', shown?.conclusion);

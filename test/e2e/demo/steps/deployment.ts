@@ -2,7 +2,18 @@ import { SendMessageCommand } from '@aws-sdk/client-sqs';
 import type { LineMessage } from '../../../../events/line-message.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { until } from '../../harness/until.ts';
-import { checksOf, mark, push, redirects, reportOf, runOf, short, statuses, untilHeld, writesSince } from '../actions.ts';
+import {
+  checksOf,
+  mark,
+  push,
+  redirects,
+  reportOf,
+  runOf,
+  short,
+  statuses,
+  untilHeld,
+  writesSince,
+} from '../actions.ts';
 import type { Chapter } from '../chapter.ts';
 import { check } from '../chapter.ts';
 import { type DemoContext, untilIdle } from '../context.ts';
@@ -16,7 +27,9 @@ export const deployment: Chapter = {
   async run(context, page) {
     const { sim, webhookUrl, webhookSecret } = context.harness;
     const before = mark(context);
-    const { pull } = await push(context, 'checkout', 'Checkout in debug mode', { 'release.plan.yaml': checkoutPlan('debug') });
+    const { pull } = await push(context, 'checkout', 'Checkout in debug mode', {
+      'release.plan.yaml': checkoutPlan('debug'),
+    });
     const waiting = await runOf(context, pull.sha);
     check(waiting.outcome === 'partial', 'the live value matches the plan', waiting.outcome);
     check(writesSince(context, before).length === 0, 'nothing is written', writesSince(context, before));
@@ -41,12 +54,22 @@ export const deployment: Chapter = {
     const creates = writesSince(context, before).filter((write) => write.provider === 'clerk');
     check(run.outcome === 'complete', 'the run that waited is complete', run.outcome);
     check(statuses(await reportOf(context, run))['login'] === 'applied', 'the line that waited is applied');
-    check(redirects(context).filter((one) => one.startsWith(`https://${url}`)).length === 1, 'the redirect is on Clerk’s list', redirects(context));
+    check(
+      redirects(context).filter((one) => one.startsWith(`https://${url}`)).length === 1,
+      'the redirect is on Clerk’s list',
+      redirects(context),
+    );
     check(creates.length === 1, 'Clerk receives exactly one write', creates.length);
     const [shown] = checksOf(context, pull.sha);
     check(shown?.conclusion === 'success', 'the check run turns green', shown?.conclusion);
-    page.step('Vercel finishes the deployment, and deployment_status is delivered twice', 'The run resumes once and creates the redirect; the check passes');
-    page.step('Clerk responds slowly, and SQS delivers the same job again', 'The second worker sees that the job is claimed, so only one redirect is created');
+    page.step(
+      'Vercel finishes the deployment, and deployment_status is delivered twice',
+      'The run resumes once and creates the redirect; the check passes',
+    );
+    page.step(
+      'Clerk responds slowly, and SQS delivers the same job again',
+      'The second worker sees that the job is claimed, so only one redirect is created',
+    );
   },
 };
 
@@ -56,8 +79,12 @@ async function deliverTwice(context: DemoContext, run: Run): Promise<Invocation>
   const first = context.journal.invocations().find((one) => isJob(one) && !one.over);
   check(first !== undefined, 'a worker is creating the redirect');
   const earlier = new Set(context.journal.invocations().map(({ id }) => id));
-  await context.linesQueue.client.send(new SendMessageCommand({ QueueUrl: context.linesQueue.url, MessageBody: String(first.bodies[0]) }));
-  return until('the second delivery', () => context.journal.invocations().find((one) => isJob(one) && !earlier.has(one.id) && one.over));
+  await context.linesQueue.client.send(
+    new SendMessageCommand({ QueueUrl: context.linesQueue.url, MessageBody: String(first.bodies[0]) }),
+  );
+  return until('the second delivery', () =>
+    context.journal.invocations().find((one) => isJob(one) && !earlier.has(one.id) && one.over),
+  );
 }
 
 function isLogin(body: string, run: string): boolean {

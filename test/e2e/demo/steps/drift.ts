@@ -45,9 +45,16 @@ export const drift: Chapter = {
     check(ticked?.box === 'repair', 'the receipt records the checkbox', ticked);
     check(productionVariables(context)['CHECKOUT_MODE'] === released, 'production has the released value again');
     const writes = writesSince(context, before).map(({ method, path }) => `${method} ${path.split('/')[2]}`);
-    check(writes.join() === 'PATCH projects,POST deployments', 'the only writes restore the variable and redeploy the site', writes);
+    check(
+      writes.join() === 'PATCH projects,POST deployments',
+      'the only writes restore the variable and redeploy the site',
+      writes,
+    );
     const after = await dashboardOf(context, '1 in sync');
     check(!after.body.includes('[x]'), 'the checkbox is cleared', after.body);
-    page.step('robin selects the “Repair” checkbox', 'Lockkeeper restores the variable and redeploys the site; the receipt records robin’s approval');
+    page.step(
+      'robin selects the “Repair” checkbox',
+      'Lockkeeper restores the variable and redeploys the site; the receipt records robin’s approval',
+    );
   },
 };

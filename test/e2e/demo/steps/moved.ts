@@ -34,7 +34,11 @@ export const moved: Chapter = {
     );
     const applied = await runOf(context, first, (run) => run.phase === 'done');
     page.run(applied, 'approved');
-    check(applied.outcome === 'complete' && redirects(context).includes(walletCallback), 'the first run is complete', applied.outcome);
+    check(
+      applied.outcome === 'complete' && redirects(context).includes(walletCallback),
+      'the first run is complete',
+      applied.outcome,
+    );
     check(approvalsIn(await reportOf(context, applied)) === 'alex through github', 'the receipt records the comment');
 
     const asked = await untilApprovalRequested(context, second);
@@ -53,10 +57,20 @@ export const moved: Chapter = {
     page.run(run, 'approved twice');
     const { stops = [] } = await reportOf(context, run);
     check(run.outcome === 'complete', 'the run is complete', run.outcome);
-    check(approvalsIn(await reportOf(context, run)).endsWith('robin through aws'), 'the receipt records the signed request');
-    check(stops.map(({ step, cause }) => `${step}: ${cause}`).join() === 'guard: state', 'the receipt records the stale plan', stops);
+    check(
+      approvalsIn(await reportOf(context, run)).endsWith('robin through aws'),
+      'the receipt records the signed request',
+    );
+    check(
+      stops.map(({ step, cause }) => `${step}: ${cause}`).join() === 'guard: state',
+      'the receipt records the stale plan',
+      stops,
+    );
     check(productionVariables(context)['CHECKOUT_MODE'] === 'express', 'production has the value approved last');
     check(checksOf(context, second).length === 1, 'the commit has one check run', checksOf(context, second).length);
-    page.step('robin reviews and approves the new plan', 'Lockkeeper applies it; the receipt records both digests and why the first plan was stale');
+    page.step(
+      'robin reviews and approves the new plan',
+      'Lockkeeper applies it; the receipt records both digests and why the first plan was stale',
+    );
   },
 };

@@ -1,6 +1,13 @@
 import { newestCard } from '../../harness/slack.ts';
 import { checksOf, commentsOf, mark, push, redirects, reportOf, runOf, short, writesSince } from '../actions.ts';
-import { approvalsIn, digestOf, ensurePolicy, merge, productionVariables, untilApprovalRequested } from '../approvals.ts';
+import {
+  approvalsIn,
+  digestOf,
+  ensurePolicy,
+  merge,
+  productionVariables,
+  untilApprovalRequested,
+} from '../approvals.ts';
 import type { Chapter } from '../chapter.ts';
 import { check } from '../chapter.ts';
 import { untilIdle } from '../context.ts';
@@ -14,17 +21,29 @@ export const production: Chapter = {
   after: [],
   async run(context, page) {
     ensurePolicy(context);
-    const { pull } = await push(context, 'release', 'Take the checkout live', { 'release.plan.yaml': productionPlan('classic') });
+    const { pull } = await push(context, 'release', 'Take the checkout live', {
+      'release.plan.yaml': productionPlan('classic'),
+    });
     page.run(await runOf(context, pull.sha));
     const before = mark(context);
     const sha = await merge(context, pull);
     const asked = await untilApprovalRequested(context, sha);
-    page.step(`kim merges #${pull.number} into main as ${short(sha)}`, 'Lockkeeper plans the production changes without applying them');
-    check(writesSince(context, before).length === 0, 'nothing is written before approval', writesSince(context, before));
+    page.step(
+      `kim merges #${pull.number} into main as ${short(sha)}`,
+      'Lockkeeper plans the production changes without applying them',
+    );
+    check(
+      writesSince(context, before).length === 0,
+      'nothing is written before approval',
+      writesSince(context, before),
+    );
     const [shown] = checksOf(context, sha);
     const digest = digestOf(asked);
     check(shown?.conclusion === 'action_required', 'the check requests approval', shown?.conclusion);
-    check((await context.harness.objects.get(`plans/${digest}.json`)) !== undefined, 'the plan is stored under its digest');
+    check(
+      (await context.harness.objects.get(`plans/${digest}.json`)) !== undefined,
+      'the plan is stored under its digest',
+    );
     const requests = commentsOf(context, pull).filter(({ body }) => body.includes(digest.slice(0, 12)));
     check(requests.length === 1, 'the approval request is posted on the merged pull request', requests.length);
     page.step('The run waits for approval without a lease', `Lockkeeper asks on #${pull.number} and in Slack`);
@@ -36,8 +55,15 @@ export const production: Chapter = {
     const refusal = context.harness.sim.state().slack.whispers.find(({ user }) => user === slackIds.kim)?.text ?? '';
     check(refusal.includes('may not approve'), 'kim is told that an author may not approve', refusal);
     check((await runOf(context, sha, () => true)).phase === 'awaiting', 'the run still waits');
-    check(writesSince(context, before).length === 0, 'the author’s approval writes nothing', writesSince(context, before));
-    page.step('kim, who wrote the change, presses Approve in Slack', `Lockkeeper refuses: “${refusal.replaceAll('\n', ' ')}”`);
+    check(
+      writesSince(context, before).length === 0,
+      'the author’s approval writes nothing',
+      writesSince(context, before),
+    );
+    page.step(
+      'kim, who wrote the change, presses Approve in Slack',
+      `Lockkeeper refuses: “${refusal.replaceAll('\n', ' ')}”`,
+    );
 
     await approveInSlack(context, 'robin');
     const run = await runOf(context, sha, (one) => one.phase === 'done');
@@ -45,9 +71,20 @@ export const production: Chapter = {
     const report = await reportOf(context, run);
     check(run.outcome === 'complete', 'the approved run is complete', report.lines);
     check(approvalsIn(report) === 'robin through slack', 'the receipt says who approved', report.decisions);
-    check(productionVariables(context)['CHECKOUT_MODE'] === 'classic', 'production has the approved value', Object.keys(productionVariables(context)));
+    check(
+      productionVariables(context)['CHECKOUT_MODE'] === 'classic',
+      'production has the approved value',
+      Object.keys(productionVariables(context)),
+    );
     check(redirects(context).includes(shopCallback), 'the redirect exists', redirects(context));
-    check(checksOf(context, sha)[0]?.conclusion === 'success', 'the check turns green', checksOf(context, sha)[0]?.conclusion);
-    page.step('robin presses Approve in Slack', 'Lockkeeper verifies that the plan is still current and applies it; the receipt records robin’s approval');
+    check(
+      checksOf(context, sha)[0]?.conclusion === 'success',
+      'the check turns green',
+      checksOf(context, sha)[0]?.conclusion,
+    );
+    page.step(
+      'robin presses Approve in Slack',
+      'Lockkeeper verifies that the plan is still current and applies it; the receipt records robin’s approval',
+    );
   },
 };

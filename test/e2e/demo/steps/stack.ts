@@ -33,18 +33,35 @@ export const stack: Chapter = {
     const run = await runOf(context, first, (one) => one.phase === 'done');
     page.run(run, 'approved');
     check(run.outcome === 'complete', 'the approved run is complete', statuses(await reportOf(context, run)));
-    check(productionVariables(context)['ORDERS_QUEUE'] === 'shop-orders', 'the output of the stack is a variable of the site', productionVariables(context));
-    page.step('alex approves the plan in Slack', 'Lockkeeper applies the saved plan and copies its output to the Vercel variable ORDERS_QUEUE');
+    check(
+      productionVariables(context)['ORDERS_QUEUE'] === 'shop-orders',
+      'the output of the stack is a variable of the site',
+      productionVariables(context),
+    );
+    page.step(
+      'alex approves the plan in Slack',
+      'Lockkeeper applies the saved plan and copies its output to the Vercel variable ORDERS_QUEUE',
+    );
 
     await applyByHand(context, tool, root, 3);
     const { number } = await dashboardOf(context, '0 pending');
     page.run(await rescan(context, number, 'robin'));
     await dashboardOf(context, '1 pending');
-    page.step('lou applies the module manually with a different size, and robin selects “Rescan all”', `#${number} shows the stack with pending changes`);
+    page.step(
+      'lou applies the module manually with a different size, and robin selects “Rescan all”',
+      `#${number} shows the stack with pending changes`,
+    );
     const tick = await selectCheckbox(context, number, 'apply', 'robin', 'shop');
     page.run(tick, 'ticked');
-    check(tick.outcome === 'complete', 'the run requested from the dashboard is complete', statuses(await reportOf(context, tick)));
+    check(
+      tick.outcome === 'complete',
+      'the run requested from the dashboard is complete',
+      statuses(await reportOf(context, tick)),
+    );
     await dashboardOf(context, '0 pending');
-    page.step('robin selects the stack’s checkbox', 'Lockkeeper plans again, confirms that the changes match the dashboard, and applies them');
+    page.step(
+      'robin selects the stack’s checkbox',
+      'Lockkeeper plans again, confirms that the changes match the dashboard, and applies them',
+    );
   },
 };

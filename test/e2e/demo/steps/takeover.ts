@@ -3,7 +3,19 @@ import type { LineMessage } from '../../../../events/line-message.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { Lease } from '../../../../shared/store/lease/lease.ts';
 import { until, untilWaiting } from '../../harness/until.ts';
-import { branchNames, leaseOf, ledgerOf, mark, push, redirects, reportOf, runOf, short, untilHeld, writesSince } from '../actions.ts';
+import {
+  branchNames,
+  leaseOf,
+  ledgerOf,
+  mark,
+  push,
+  redirects,
+  reportOf,
+  runOf,
+  short,
+  untilHeld,
+  writesSince,
+} from '../actions.ts';
 import type { Chapter, Page } from '../chapter.ts';
 import { check } from '../chapter.ts';
 import { type DemoContext, type Pull, untilIdle } from '../context.ts';
@@ -18,13 +30,31 @@ export const takeover: Chapter = {
     const before = mark(context);
     const { dead, bodies } = await killTwoWorkers(context, page);
     const { pull, run } = await nextRun(context, page, dead);
-    const creates = (path: string) => writesSince(context, before).filter((write) => write.path.endsWith(path) && write.method === 'POST').length;
-    check(run.outcome === 'complete' && run.tookOver === dead.id, 'the next run takes over and is complete', [run.outcome, run.tookOver]);
+    const creates = (path: string) =>
+      writesSince(context, before).filter((write) => write.path.endsWith(path) && write.method === 'POST').length;
+    check(run.outcome === 'complete' && run.tookOver === dead.id, 'the next run takes over and is complete', [
+      run.outcome,
+      run.tookOver,
+    ]);
     check((await reportOf(context, run)).tookOver === dead.id, 'its receipt says whose lease it took over');
-    check(branchNames(context).filter((name) => name.endsWith(`/pr-${pull.number}`)).length === 1, 'there is exactly one Neon branch', branchNames(context));
-    check(creates('/branches') === 1 && creates('/redirect_urls') === 1, 'the branch and the redirect were each created once');
-    check(redirects(context).filter((url) => url === searchCallback).length === 1, 'there is exactly one redirect', redirects(context));
-    page.step('The crashed workers left a Neon branch and a Clerk redirect', 'The new run finds and records both instead of creating duplicates');
+    check(
+      branchNames(context).filter((name) => name.endsWith(`/pr-${pull.number}`)).length === 1,
+      'there is exactly one Neon branch',
+      branchNames(context),
+    );
+    check(
+      creates('/branches') === 1 && creates('/redirect_urls') === 1,
+      'the branch and the redirect were each created once',
+    );
+    check(
+      redirects(context).filter((url) => url === searchCallback).length === 1,
+      'there is exactly one redirect',
+      redirects(context),
+    );
+    page.step(
+      'The crashed workers left a Neon branch and a Clerk redirect',
+      'The new run finds and records both instead of creating duplicates',
+    );
     await redeliverOldMessages(context, page, dead, pull, bodies);
   },
 };
@@ -39,7 +69,9 @@ async function killTwoWorkers(context: DemoContext, page: Page): Promise<{ dead:
     .then(() => {
       stuck = killed(workerOf(context, 'callback'));
     });
-  const { pull } = await push(context, 'search', 'Search with a login of its own', { 'release.plan.yaml': callbackPlan });
+  const { pull } = await push(context, 'search', 'Search with a login of its own', {
+    'release.plan.yaml': callbackPlan,
+  });
   const [first, second] = await Promise.all([
     untilHeld(context, 'the request for Neon’s branches').then(() => killedByNeon(context)),
     until('a worker’s last ledger write', () => stuck),
@@ -81,13 +113,22 @@ function killed(worker: Invocation): Invocation {
 async function nextRun(context: DemoContext, page: Page, dead: Run): Promise<{ pull: Pull; run: Run }> {
   const { control } = context.harness.sim;
   control.rule({ provider: 'clerk', on: 'GET /redirect_urls', hold: true });
-  const { pull } = await push(context, 'search', 'Search, next try', { 'src/search.js': 'export const fast = true;\n' });
+  const { pull } = await push(context, 'search', 'Search, next try', {
+    'src/search.js': 'export const fast = true;\n',
+  });
   const waiting = await runOf(context, pull.sha, (run) => run.waitsUntil !== undefined);
   const lease = (await leaseOf(context, pull)) as Lease;
-  page.step(`lou pushes ${short(pull.sha)}`, `The new run waits for the lease, which expires in ${Math.ceil((lease.expiresAt - Date.now()) / 60_000)} minutes`);
+  page.step(
+    `lou pushes ${short(pull.sha)}`,
+    `The new run waits for the lease, which expires in ${Math.ceil((lease.expiresAt - Date.now()) / 60_000)} minutes`,
+  );
   await untilHeld(context, 'the takeover of the lease');
   const taken = await leaseOf(context, pull);
-  check(taken?.holder === waiting.id && taken.fence === lease.fence + 1, 'the lease is granted under the next fence', taken);
+  check(
+    taken?.holder === waiting.id && taken.fence === lease.fence + 1,
+    'the lease is granted under the next fence',
+    taken,
+  );
 
   page.step(
     'The demo advances the clock until the lease expires',
@@ -99,31 +140,50 @@ async function nextRun(context: DemoContext, page: Page, dead: Run): Promise<{ p
     'the late write of the dead worker is refused (I9)',
     `DynamoDB returned ${late.status}`,
   );
-  page.step('The dead worker’s delayed write reaches DynamoDB', `DynamoDB rejects it, because its fence is ${lease.fence} and the ledger’s is ${taken.fence}`);
+  page.step(
+    'The dead worker’s delayed write reaches DynamoDB',
+    `DynamoDB rejects it, because its fence is ${lease.fence} and the ledger’s is ${taken.fence}`,
+  );
   control.release();
   const run = await runOf(context, pull.sha);
   page.run(run, 'took over');
-  const foreign = (await ledgerOf(context, pull)).flatMap((line) => line.entries).filter((entry) => entry.createdBy === 'intent' || entry.id === undefined);
+  const foreign = (await ledgerOf(context, pull))
+    .flatMap((line) => line.entries)
+    .filter((entry) => entry.createdBy === 'intent' || entry.id === undefined);
   check(dead.id !== run.id && foreign.length === 0, 'no intent is left', foreign);
   return { pull, run };
 }
 
 /** SQS may deliver any message twice, also one that was thought lost. */
-async function redeliverOldMessages(context: DemoContext, page: Page, dead: Run, pull: Pull, bodies: readonly string[]): Promise<void> {
+async function redeliverOldMessages(
+  context: DemoContext,
+  page: Page,
+  dead: Run,
+  pull: Pull,
+  bodies: readonly string[],
+): Promise<void> {
   const before = mark(context);
   const ledger = JSON.stringify(await ledgerOf(context, pull));
-  for (const body of bodies) await context.linesQueue.client.send(new SendMessageCommand({ QueueUrl: context.linesQueue.url, MessageBody: body }));
+  for (const body of bodies)
+    await context.linesQueue.client.send(
+      new SendMessageCommand({ QueueUrl: context.linesQueue.url, MessageBody: body }),
+    );
   const ended = await runOf(context, dead.commit, (run) => run.phase === 'done');
   await untilIdle(context);
   page.run(ended, 'LOCK_LOST');
   check(ended.outcome === 'fenced-out', 'the dead run ends fenced out', ended.outcome);
   check(writesSince(context, before).length === 0, 'it writes nothing at any provider', writesSince(context, before));
   check(JSON.stringify(await ledgerOf(context, pull)) === ledger, 'it writes nothing in the ledger');
-  page.step('SQS delivers duplicates of the purged messages', 'The old run has lost its lease, so it ends as fenced-out without writing');
+  page.step(
+    'SQS delivers duplicates of the purged messages',
+    'The old run has lost its lease, so it ends as fenced-out without writing',
+  );
 }
 
 function workerOf(context: DemoContext, line: string): Invocation {
-  const found = context.journal.invocations().find((one) => !one.over && one.bodies.some((body) => (JSON.parse(body) as LineMessage).line === line));
+  const found = context.journal
+    .invocations()
+    .find((one) => !one.over && one.bodies.some((body) => (JSON.parse(body) as LineMessage).line === line));
   check(found !== undefined, `a worker is running line ${line}`);
   return found;
 }

@@ -10,9 +10,17 @@ export interface Usage {
 }
 
 /** Measures a process from spawn to exit. @throws Error if it fails. */
-export async function timeProcess([program = '', ...args]: readonly string[], cwd: string, variables: Record<string, string> = {}): Promise<Usage> {
+export async function timeProcess(
+  [program = '', ...args]: readonly string[],
+  cwd: string,
+  variables: Record<string, string> = {},
+): Promise<Usage> {
   const began = performance.now();
-  const child = spawn(program, args, { cwd, env: { PATH: process.env['PATH'], HOME: cwd, ...variables }, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(program, args, {
+    cwd,
+    env: { PATH: process.env['PATH'], HOME: cwd, ...variables },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   let tail = '';
   let megabytes = 0;
   const sample = (chunk = ''): void => {
@@ -36,7 +44,11 @@ function peakMegabytes(pid: number | undefined): number {
 }
 
 /** Alternates two measurements, so that a change in the machine's load affects both. Returns the median time and highest memory of each. */
-export async function alternate(runs: number, first: () => Promise<Usage>, second: () => Promise<Usage>): Promise<[Usage, Usage]> {
+export async function alternate(
+  runs: number,
+  first: () => Promise<Usage>,
+  second: () => Promise<Usage>,
+): Promise<[Usage, Usage]> {
   const pairs: [Usage, Usage][] = [];
   while (pairs.length < runs) pairs.push([await first(), await second()]);
   const summarize = (side: 0 | 1): Usage => ({

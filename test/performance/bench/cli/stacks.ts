@@ -20,7 +20,10 @@ function hasTerraform(): boolean {
 const stateOf = (folder: string, root: string): string => join(folder, `${root}.tfstate`);
 
 function commit(folder: string): void {
-  for (const command of ['add .', '-c user.name=bench -c user.email=bench@example.test commit -q --no-gpg-sign -m roots'])
+  for (const command of [
+    'add .',
+    '-c user.name=bench -c user.email=bench@example.test commit -q --no-gpg-sign -m roots',
+  ])
     execFileSync('git', command.split(' '), { cwd: folder });
 }
 
@@ -28,11 +31,15 @@ function commit(folder: string): void {
 function withRoots<T>(count: number, params: object, use: (folder: string) => Promise<T>): Promise<T> {
   return withProject(0, (folder) => {
     const roots = Array.from({ length: count }, (_, index) => `r${index}`);
-    const main = (root: string): string => `terraform {\n backend "local" { path = "${stateOf(folder, root)}" }\n}\nmodule "m" { source = "../module" }\n`;
+    const main = (root: string): string =>
+      `terraform {\n backend "local" { path = "${stateOf(folder, root)}" }\n}\nmodule "m" { source = "../module" }\n`;
     const files: Record<string, string> = {
       '.gitignore': '.*\n*.tfstate*\n',
       'lockkeeper.yaml': 'version: 1\nenvironments: { preview: { stacks: {} } }\n',
-      'release.plan.yaml': JSON.stringify({ version: 1, changes: roots.map((id) => ({ id, adapter: 'terraform', op: 'root', path: id, ...params })) }),
+      'release.plan.yaml': JSON.stringify({
+        version: 1,
+        changes: roots.map((id) => ({ id, adapter: 'terraform', op: 'root', path: id, ...params })),
+      }),
       'module/main.tf': 'resource "terraform_data" "shared" {}\n',
       ...Object.fromEntries(roots.map((root) => [`${root}/main.tf`, main(root)])),
     };
@@ -48,7 +55,8 @@ function withRoots<T>(count: number, params: object, use: (folder: string) => Pr
 /** @throws Error unless the first root's state has the resource afterwards. */
 async function apply(checkout: string, folder: string, resource = 'shared'): Promise<Usage> {
   const usage = await timeProcess([...lockkeeperIn(checkout), 'apply', '--pr', '1'], folder);
-  if (!readFileSync(stateOf(folder, 'r0'), 'utf8').includes(`"${resource}"`)) throw new Error(`The apply did not create ${resource}.`);
+  if (!readFileSync(stateOf(folder, 'r0'), 'utf8').includes(`"${resource}"`))
+    throw new Error(`The apply did not create ${resource}.`);
   return usage;
 }
 
@@ -57,9 +65,18 @@ export async function stackOverhead({ checkout, runs = 5 }: CliOptions): Promise
   const applyOne = (): Promise<Usage> => withRoots(1, {}, (folder) => apply(checkout, folder));
   // The first command may build the CLI.
   await applyOne();
-  const [ours, bare] = await alternate(runs, applyOne, () => withRoots(1, {}, (folder) => timeProcess(['sh', '-c', bareApply], join(folder, 'r0'), quiet)));
+  const [ours, bare] = await alternate(runs, applyOne, () =>
+    withRoots(1, {}, (folder) => timeProcess(['sh', '-c', bareApply], join(folder, 'r0'), quiet)),
+  );
   const details = [`Lockkeeper: ${secondsText(ours)}`, `terraform init, plan and apply: ${secondsText(bare)}`];
-  return [withoutBudget('stacks: overhead for one root', { value: ours.seconds - bare.seconds, digits: 2, unit: ' s', details })];
+  return [
+    withoutBudget('stacks: overhead for one root', {
+      value: ours.seconds - bare.seconds,
+      digits: 2,
+      unit: ' s',
+      details,
+    }),
+  ];
 }
 
 export async function whenChanged({ checkout, runs = 1 }: CliOptions): Promise<Row[]> {
@@ -77,5 +94,12 @@ export async function whenChanged({ checkout, runs = 1 }: CliOptions): Promise<R
     () => changeOne({}),
   );
   const details = [`With when_changed: ${secondsText(skipping)}`, `Without: ${secondsText(all)}`];
-  return [withoutBudget('stacks: 1 of 20 roots changed', { value: skipping.seconds / all.seconds, digits: 2, unit: ' ×', details })];
+  return [
+    withoutBudget('stacks: 1 of 20 roots changed', {
+      value: skipping.seconds / all.seconds,
+      digits: 2,
+      unit: ' ×',
+      details,
+    }),
+  ];
 }

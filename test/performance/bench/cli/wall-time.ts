@@ -20,7 +20,8 @@ const comparisons = [
 ];
 const startUpTargets = { '--version': 4, '--help': 4, validate: 8 };
 
-const usageText = ({ seconds, megabytes }: Usage): string => `${seconds.toFixed(2)} s${megabytes > 0 ? `, ${megabytes.toFixed(0)} MB` : ''}`;
+const usageText = ({ seconds, megabytes }: Usage): string =>
+  `${seconds.toFixed(2)} s${megabytes > 0 ? `, ${megabytes.toFixed(0)} MB` : ''}`;
 const milliseconds = ({ seconds }: Usage): string => `${(seconds * 1000).toFixed(0)} ms`;
 
 function ratio(what: string, target: number | undefined, value: number, ...details: string[]): Row {
@@ -32,7 +33,10 @@ function ratio(what: string, target: number | undefined, value: number, ...detai
 const warmUp = (checkout: string): Promise<Usage> => applyWithLockkeeper(checkout, 1);
 
 export async function againstTerraform({ checkout, runs }: CliOptions): Promise<Row[]> {
-  const { stdout, status } = spawnSync('terraform', ['version'], { encoding: 'utf8', env: { ...process.env, CHECKPOINT_DISABLE: '1' } });
+  const { stdout, status } = spawnSync('terraform', ['version'], {
+    encoding: 'utf8',
+    env: { ...process.env, CHECKPOINT_DISABLE: '1' },
+  });
   if (status !== 0) {
     process.stderr.write('Skipped the comparison with Terraform: install `terraform` on the PATH.\n');
     return [];
@@ -63,7 +67,13 @@ export async function startUp({ checkout, runs = 11 }: CliOptions): Promise<Row[
         () => timeProcess([process.execPath, '-e', ''], folder),
       );
       rows.push(
-        ratio(`start-up: ${command}`, target, ours.seconds / empty.seconds, `Lockkeeper: ${milliseconds(ours)}`, `Empty Node.js: ${milliseconds(empty)}`),
+        ratio(
+          `start-up: ${command}`,
+          target,
+          ours.seconds / empty.seconds,
+          `Lockkeeper: ${milliseconds(ours)}`,
+          `Empty Node.js: ${milliseconds(empty)}`,
+        ),
       );
     }
     return rows;
@@ -78,7 +88,13 @@ export async function scale({ checkout, runs = 1 }: CliOptions): Promise<Row[]> 
     () => applyWithLockkeeper(checkout, 10_000),
   );
   return [
-    ratio('scale: time per line', 1.3, large.seconds / 10 / small.seconds, `10,000 lines: ${usageText(large)}`, `1,000 lines: ${usageText(small)}`),
+    ratio(
+      'scale: time per line',
+      1.3,
+      large.seconds / 10 / small.seconds,
+      `10,000 lines: ${usageText(large)}`,
+      `1,000 lines: ${usageText(small)}`,
+    ),
     ...(large.megabytes > 0 ? [atMost('scale: peak memory', 512, { value: large.megabytes, unit: ' MB' })] : []),
   ];
 }

@@ -7,15 +7,28 @@ import { timeProcess, type Usage } from './process.ts';
 
 const concurrency = 50;
 
-export const lockkeeperIn = (checkout: string): string[] => [process.execPath, join(checkout, 'functions/cli/lockkeeper.mjs')];
+export const lockkeeperIn = (checkout: string): string[] => [
+  process.execPath,
+  join(checkout, 'functions/cli/lockkeeper.mjs'),
+];
 
 /** Runs `use` in a new git repository whose plan has `lines` Neon branches. */
 export async function withProject<T>(lines: number, use: (folder: string) => Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-bench-'));
   try {
-    const changes = Array.from({ length: lines }, (_, index) => `  - { id: db${index}, adapter: neon, op: branch, name: b${index} }\n`);
-    writeFileSync(join(folder, 'release.plan.yaml'), `version: 1\nproviders: { neon: { project: bench } }\nchanges:\n${changes.join('')}`);
-    for (const command of ['init -q -b main', 'add .', '-c user.name=bench -c user.email=bench@example.test commit -q --no-gpg-sign -m plan'])
+    const changes = Array.from(
+      { length: lines },
+      (_, index) => `  - { id: db${index}, adapter: neon, op: branch, name: b${index} }\n`,
+    );
+    writeFileSync(
+      join(folder, 'release.plan.yaml'),
+      `version: 1\nproviders: { neon: { project: bench } }\nchanges:\n${changes.join('')}`,
+    );
+    for (const command of [
+      'init -q -b main',
+      'add .',
+      '-c user.name=bench -c user.email=bench@example.test commit -q --no-gpg-sign -m plan',
+    ])
       execFileSync('git', command.split(' '), { cwd: folder });
     return await use(folder);
   } finally {
@@ -38,7 +51,8 @@ export function applyWithTerraform(count: number): Promise<Usage> {
   return withProject(0, async (folder) => {
     const line = { count, provisioner: [{ 'local-exec': { command: `sleep ${(2 * latencyMs) / 1000}` } }] };
     writeFileSync(join(folder, 'main.tf.json'), JSON.stringify({ resource: { terraform_data: { line } } }));
-    const terraform = (...args: string[]): Promise<Usage> => timeProcess(['terraform', ...args], folder, { CHECKPOINT_DISABLE: '1' });
+    const terraform = (...args: string[]): Promise<Usage> =>
+      timeProcess(['terraform', ...args], folder, { CHECKPOINT_DISABLE: '1' });
     await terraform('init');
     return terraform('apply', '-auto-approve', `-parallelism=${concurrency}`);
   });

@@ -55,16 +55,34 @@ function one(bench: DomainBench, kind: Exclude<Kind, 'gated'>, lines: number): P
 function gated(lines: number): Promise<Cost> {
   const { bench, entered } = openApprovalBench();
   const asked = async (): Promise<RunCounts> => {
-    const before = await bench.run(linesOf('cost', lines), { intent: 'apply', name: 'cost', environment: 'production' });
+    const before = await bench.run(linesOf('cost', lines), {
+      intent: 'apply',
+      name: 'cost',
+      environment: 'production',
+    });
     const after = await bench.approve(before.run);
     const both = (of: Exclude<keyof RunCounts, 'run'>): number => before[of] + after[of];
     const [writes, reads, itemsRead] = [both('writes'), both('reads'), both('itemsRead')];
-    return { run: after.run, writes, reads, itemsRead, messages: both('messages'), providerCalls: both('providerCalls'), ms: both('ms') };
+    return {
+      run: after.run,
+      writes,
+      reads,
+      itemsRead,
+      messages: both('messages'),
+      providerCalls: both('providerCalls'),
+      ms: both('ms'),
+    };
   };
   return played(bench, 'gated', lines, asked, () => entered().length);
 }
 
-async function played(bench: DomainBench, kind: Kind, lines: number, play: () => Promise<RunCounts>, transitions = (): number => 0): Promise<Cost> {
+async function played(
+  bench: DomainBench,
+  kind: Kind,
+  lines: number,
+  play: () => Promise<RunCounts>,
+  transitions = (): number => 0,
+): Promise<Cost> {
   const { memory: table, fates } = bench.workbench;
   const [wrote, called] = [table.writes.length, fates.calls.length];
   const before = process.cpuUsage();
@@ -77,7 +95,9 @@ async function played(bench: DomainBench, kind: Kind, lines: number, play: () =>
   const objects = { put: named('objects.put'), get: named('objects.get') + named('objects.versions') };
   const sends = named('queues.control') + named('queues.lines');
   return perLine(kind, lines, counted, {
-    writeUnits: table.writes.slice(wrote).reduce((sum, { key }) => sum + Math.max(1, Math.ceil(sizeOf(key) / kilobyte)), 0),
+    writeUnits: table.writes
+      .slice(wrote)
+      .reduce((sum, { key }) => sum + Math.max(1, Math.ceil(sizeOf(key) / kilobyte)), 0),
     readUnits: Math.max(counted.reads, Math.ceil((counted.itemsRead * average) / (4 * kilobyte))),
     sends,
     queue: sends + 2 * counted.messages,
@@ -92,10 +112,20 @@ function perLine(
   kind: Kind,
   lines: number,
   { run, writes, reads, messages, providerCalls }: RunCounts,
-  { sends, ...more }: { readonly sends: number } & Pick<Cost, 'writeUnits' | 'readUnits' | 'queue' | 'put' | 'get' | 'transitions' | 'processor'>,
+  {
+    sends,
+    ...more
+  }: { readonly sends: number } & Pick<
+    Cost,
+    'writeUnits' | 'readUnits' | 'queue' | 'put' | 'get' | 'transitions' | 'processor'
+  >,
 ): Cost {
   if (run.outcome !== 'complete') throw new Error(`${kind} of ${lines} lines ended ${run.outcome}`);
-  const waited = (writes + reads) * latency.table + sends * latency.queue + (more.put + more.get) * latency.object + providerCalls * latency.provider;
+  const waited =
+    (writes + reads) * latency.table +
+    sends * latency.queue +
+    (more.put + more.get) * latency.object +
+    providerCalls * latency.provider;
   const dollars =
     more.writeUnits * prices.write +
     more.readUnits * prices.read +
@@ -106,7 +136,12 @@ function perLine(
     messages * prices.invocation +
     ((waited + more.processor) / 1000) * memory * prices.gigabyteSecond;
   const all = { ...more, writes, reads, invocations: messages, provider: providerCalls, waited, dollars };
-  return { kind, lines, ...(Object.fromEntries(Object.entries(all).map(([name, value]) => [name, value / lines])) as typeof all) };
+  return {
+    kind,
+    lines,
+    ...(Object.fromEntries(Object.entries(all).map(([name, value]) => [name, value / lines])) as typeof all),
+  };
 }
 
-const bytesOf = (item: object): number => Buffer.byteLength(JSON.stringify(item, (_key, field: unknown) => (field instanceof Set ? [...field] : field)));
+const bytesOf = (item: object): number =>
+  Buffer.byteLength(JSON.stringify(item, (_key, field: unknown) => (field instanceof Set ? [...field] : field)));

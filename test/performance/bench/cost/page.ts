@@ -6,7 +6,9 @@ import type { BenchRecord } from './recorded.ts';
 type Rows = BenchRecord['rows'];
 
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
-  [head, head.map((_, column) => (column === 0 ? '---' : '---:')), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+  [head, head.map((_, column) => (column === 0 ? '---' : '---:')), ...rows]
+    .map((cells) => `| ${cells.join(' | ')} |`)
+    .join('\n');
 
 const target = ({ budget, ok }: Rows[number]): string => (budget === 'none' ? '' : `${budget}${ok ? '' : ' (missed)'}`);
 const label = (text: string): string => text.slice(0, text.indexOf(': '));
@@ -16,7 +18,12 @@ const value = (text: string): string => text.slice(text.indexOf(': ') + 2);
 function comparison(all: Rows, part: string, heading: string): string {
   const rows = all.filter(({ what }) => label(what) === part);
   const columns = rows[0]?.details.map(label) ?? [];
-  const cells = rows.map((row) => [value(row.what), ...columns.map((_, column) => value(row.details[column] ?? '')), row.measured, target(row)]);
+  const cells = rows.map((row) => [
+    value(row.what),
+    ...columns.map((_, column) => value(row.details[column] ?? '')),
+    row.measured,
+    target(row),
+  ]);
   return table([heading, ...columns, 'Result', 'Target'], cells);
 }
 
@@ -28,7 +35,11 @@ function figures(rows: Rows, names: RegExp): string {
 function costTable({ costs }: BenchRecord): string {
   const cells = costs
     .filter(({ lines }) => lines === 1_000)
-    .map((cost) => [cost.kind, ...[cost.writes, cost.reads, cost.queue, cost.provider].map((count) => count.toFixed(1)), (cost.dollars * 1_000).toFixed(4)]);
+    .map((cost) => [
+      cost.kind,
+      ...[cost.writes, cost.reads, cost.queue, cost.provider].map((count) => count.toFixed(1)),
+      (cost.dollars * 1_000).toFixed(4),
+    ]);
   return table(['Run', 'Table writes', 'Table reads', 'SQS requests', 'Provider requests', '$ per 1,000 lines'], cells);
 }
 

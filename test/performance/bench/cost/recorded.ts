@@ -9,7 +9,16 @@ const number = z.number();
 const cost = z.strictObject({
   kind: z.enum(kinds),
   lines: number,
-  ...{ writes: number, writeUnits: number, reads: number, readUnits: number, queue: number, put: number, get: number, transitions: number },
+  ...{
+    writes: number,
+    writeUnits: number,
+    reads: number,
+    readUnits: number,
+    queue: number,
+    put: number,
+    get: number,
+    transitions: number,
+  },
   ...{ invocations: number, provider: number, waited: number, processor: number, dollars: number },
 });
 
@@ -19,7 +28,15 @@ export const record = z.strictObject({
   node: z.string(),
   seed: z.string(),
   costs: z.array(cost),
-  rows: z.array(z.strictObject({ what: z.string(), measured: z.string(), budget: z.string(), ok: z.boolean(), details: z.array(z.string()) })),
+  rows: z.array(
+    z.strictObject({
+      what: z.string(),
+      measured: z.string(),
+      budget: z.string(),
+      ok: z.boolean(),
+      details: z.array(z.string()),
+    }),
+  ),
 });
 export type BenchRecord = z.infer<typeof record>;
 

@@ -12,11 +12,16 @@ export async function growth(): Promise<Row[]> {
   for (const lines of sizes) {
     const bench = openDomain();
     for (const what of ['plan', 'create', 'unchanged'] as const) {
-      const counted = await bench.run(linesOf('all', lines), { intent: what === 'plan' ? 'plan' : 'apply', name: 'all' });
+      const counted = await bench.run(linesOf('all', lines), {
+        intent: what === 'plan' ? 'plan' : 'apply',
+        name: 'all',
+      });
       runs.set(what, [...(runs.get(what) ?? []), counted]);
     }
   }
-  return [...runs].flatMap(([what, counted]) => (['writes', 'reads', 'itemsRead', 'messages'] as const).map((kind) => grown(what, kind, counted)));
+  return [...runs].flatMap(([what, counted]) =>
+    (['writes', 'reads', 'itemsRead', 'messages'] as const).map((kind) => grown(what, kind, counted)),
+  );
 }
 
 function grown(what: string, kind: 'writes' | 'reads' | 'itemsRead' | 'messages', counted: readonly RunCounts[]): Row {

@@ -3,7 +3,15 @@
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { recordDecision } from '../../../../shared/store/approvals/decision.ts';
 import { runKey, runPartition } from '../../../../shared/table/keys.ts';
-import { commitOf, createHarness, type Harness, type HarnessOptions, planOf, planPath, repository } from '../../../support/harness/harness.ts';
+import {
+  commitOf,
+  createHarness,
+  type Harness,
+  type HarnessOptions,
+  planOf,
+  planPath,
+  repository,
+} from '../../../support/harness/harness.ts';
 import { itemRegistry } from './item-op.ts';
 import { itemProvider } from './item-provider.ts';
 import { type Concurrency, type ExternalWork, playOut, simulatedWaits } from './simulated-time.ts';
@@ -48,11 +56,20 @@ export interface DomainOptions {
 /** The template's concurrency limits. */
 export const templateSlots: Concurrency = { control: 10, lines: 50 };
 
-export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, storeLatency = 0, machine }: DomainOptions = {}): DomainBench {
+export function openDomain({
+  lines: atOnce = templateSlots.lines,
+  latency = 0,
+  storeLatency = 0,
+  machine,
+}: DomainOptions = {}): DomainBench {
   const time = { now: (): number => workbench.clock.now() };
   const waits = simulatedWaits(time.now);
   const provider = itemProvider(time, latency > 0 ? () => waits.wait(latency) : async () => undefined);
-  const workbench: Harness = createHarness('embedded', { registry: itemRegistry, provider: provider.http, ...(machine ? { machine: machine.port } : {}) });
+  const workbench: Harness = createHarness('embedded', {
+    registry: itemRegistry,
+    provider: provider.http,
+    ...(machine ? { machine: machine.port } : {}),
+  });
   const { memory, queues, clock } = workbench;
   if (storeLatency > 0)
     memory.faults.before(
@@ -72,7 +89,9 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
 
   /** When the run last finished or requested approval. Ignores no-op messages that arrive later. */
   function finishedAt(id: string): number {
-    const log = memory.items().filter((item) => item.pk === runPartition(id) && (item['event'] === 'settled' || item['event'] === 'asked'));
+    const log = memory
+      .items()
+      .filter((item) => item.pk === runPartition(id) && (item['event'] === 'settled' || item['event'] === 'asked'));
     return Math.max(...log.map((item) => Date.parse(String(item['at']))));
   }
 
@@ -82,7 +101,9 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
     const starting = start();
     await playOut(workbench, waits, { ...templateSlots, lines: atOnce }, machine);
     const after = marks();
-    const grown = Object.fromEntries(Object.entries(after).map(([name, value]) => [name, value - before[name as keyof typeof before]]));
+    const grown = Object.fromEntries(
+      Object.entries(after).map(([name, value]) => [name, value - before[name as keyof typeof before]]),
+    );
     const id = await starting;
     const { pk, sk } = runKey(id);
     return { run: memory.peek(pk, sk) as unknown as Run, ...(grown as typeof after), ms: finishedAt(id) - before.ms };
@@ -96,12 +117,20 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
     run(lines, { intent, name, environment = 'preview' }) {
       clock.advance(1000);
       const commit = `${name} at ${clock.now()}`;
-      workbench.code.commit(commitOf(commit), planPath, planOf(lines.map((line) => ({ adapter: 'bench', op: 'item', ...line }))));
+      workbench.code.commit(
+        commitOf(commit),
+        planPath,
+        planOf(lines.map((line) => ({ adapter: 'bench', op: 'item', ...line }))),
+      );
       return counted(() => workbench.command({ intent, commit, scope: name, branch: name, environment }));
     },
     approve(run) {
       const { q, digest } = run.question as NonNullable<Run['question']>;
-      const decision = { verdict: 'approve', person: { name: 'kim', through: 'machine' }, at: new Date(clock.now()).toISOString() } as const;
+      const decision = {
+        verdict: 'approve',
+        person: { name: 'kim', through: 'machine' },
+        at: new Date(clock.now()).toISOString(),
+      } as const;
       return counted(async () => {
         await recordDecision(workbench.world(), { q, digest, run: run.id }, decision);
         await queues.queues.control({ format: 1, run: run.id, group: repository.id });

@@ -68,7 +68,10 @@ export async function playOut(
     return elsewhere.moves();
   }
 
-  const nextAt = (): number => Math.min(...[waits.nextAt(), ...free().map((queue) => queues.nextAt(queue))].map((at) => at ?? Number.POSITIVE_INFINITY));
+  const nextAt = (): number =>
+    Math.min(
+      ...[waits.nextAt(), ...free().map((queue) => queues.nextAt(queue))].map((at) => at ?? Number.POSITIVE_INFINITY),
+    );
 
   await turn(); // Let started work reach its first wait.
   for (;;) {
@@ -77,7 +80,8 @@ export async function playOut(
     if (next === Number.POSITIVE_INFINITY) break;
     clock.set(next);
   }
-  if (working.control + working.lines > 0) throw new Error(`deadlock: ${working.control} control steps and ${working.lines} lines are blocked`);
+  if (working.control + working.lines > 0)
+    throw new Error(`deadlock: ${working.control} control steps and ${working.lines} lines are blocked`);
 }
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

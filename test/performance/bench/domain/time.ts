@@ -68,11 +68,19 @@ interface Timed {
   readonly sound: boolean;
 }
 
-function timed(kind: Kind, { lines, latency, concurrency, depth }: Setting, { run, ms, providerCalls }: RunCounts): Timed {
+function timed(
+  kind: Kind,
+  { lines, latency, concurrency, depth }: Setting,
+  { run, ms, providerCalls }: RunCounts,
+): Timed {
   const calls = providerCalls / lines;
   const bound = Math.max(Math.ceil(lines / concurrency), depth) * calls * latency;
   const percent = (100 * bound) / ms;
-  return { percent, sound: run.outcome === 'complete', text: `${kind}: k ${calls}, bound ${bound} ms, took ${ms} ms, ${percent.toFixed(0)} %` };
+  return {
+    percent,
+    sound: run.outcome === 'complete',
+    text: `${kind}: k ${calls}, bound ${bound} ms, took ${ms} ms, ${percent.toFixed(0)} %`,
+  };
 }
 
 function row({ lines, latency, concurrency, depth }: Setting, runs: readonly Timed[]): Row {

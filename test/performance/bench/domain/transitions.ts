@@ -39,8 +39,15 @@ async function measureTwoApprovals(lines: number): Promise<Row> {
   const before = entered().length;
   const second = await parked(bench, lines, 'twice', '2');
   const { table } = bench.workbench.memory;
-  const line = bench.workbench.memory.items().find((item) => item.sk === 'LEDGER#l0' && item['lastRun'] !== second.run.id);
-  if (line) await table.write({ pk: line.pk, sk: line.sk }, { set: { version: 'moved', lastRun: 'another' } }, { is: 'always' });
+  const line = bench.workbench.memory
+    .items()
+    .find((item) => item.sk === 'LEDGER#l0' && item['lastRun'] !== second.run.id);
+  if (line)
+    await table.write(
+      { pk: line.pk, sk: line.sk },
+      { set: { version: 'moved', lastRun: 'another' } },
+      { is: 'always' },
+    );
   const again = await bench.approve(second.run);
   const done = await bench.approve(again.run);
   return atMost(`transitions per approval request: ${lines} lines, replanned once`, perQuestion, {
@@ -66,8 +73,16 @@ export function openApprovalBench(): ApprovalBench {
   const machines = createMachines(() => undefined);
   const started: string[] = [];
   const port = (send: SendState): StateMachine => {
-    const definition = readDefinition('Approvals', JSON.stringify(approvalStates({ controlQueueUrl: 'control', partition: 'aws' })));
-    machines.add(arn, { id: 'Approvals', name: 'approvals', definition, send: async ({ body }) => send(messageOf(body)) });
+    const definition = readDefinition(
+      'Approvals',
+      JSON.stringify(approvalStates({ controlQueueUrl: 'control', partition: 'aws' })),
+    );
+    machines.add(arn, {
+      id: 'Approvals',
+      name: 'approvals',
+      definition,
+      send: async ({ body }) => send(messageOf(body)),
+    });
     return {
       async start(name, input) {
         const answer = machines.start(arn, name, input);

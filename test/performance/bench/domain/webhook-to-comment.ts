@@ -15,7 +15,9 @@ const budgetMs = 330;
 
 /** Simulated time from a pull request's webhook to its comment, for five new resources. Code and GitHub take no time. */
 export async function webhookToComment(): Promise<Row[]> {
-  const details = [`table ${latency.table} ms, bucket ${latency.bucket} ms, queue ${latency.send} ms to send and ${latency.delivery} ms to deliver`];
+  const details = [
+    `table ${latency.table} ms, bucket ${latency.bucket} ms, queue ${latency.send} ms to send and ${latency.delivery} ms to deliver`,
+  ];
   return [
     atMost('webhook to comment, 5 lines, stores and queues only', budgetMs, { ...(await measure(0, 1)), details }),
     withoutBudget('webhook to comment, 5 lines in a chain, stores and queues only', await measure(0, 5)),
@@ -23,7 +25,10 @@ export async function webhookToComment(): Promise<Row[]> {
   ];
 }
 
-async function measure(providerLatency: number, depth: number): Promise<{ value: number; unit: string; sound: boolean }> {
+async function measure(
+  providerLatency: number,
+  depth: number,
+): Promise<{ value: number; unit: string; sound: boolean }> {
   const now = (): number => harness.clock.now();
   const waits = simulatedWaits(now);
   const provider = itemProvider({ now }, () => waits.wait(providerLatency));
@@ -47,14 +52,29 @@ async function measure(providerLatency: number, depth: number): Promise<{ value:
     if (code.comments.size > earlier) commentedAt = Math.min(commentedAt, now());
     return false;
   };
-  await Promise.all([handlersOf(harness).webhook(openedWebhook()), playOut({ ...harness, deliver }, waits, templateSlots, { moves })]);
-  const sound = provider.calls() === 2 * lines.length && memory.items().some((item) => item['outcome'] === 'complete' && item['pullRequest'] === 1);
+  await Promise.all([
+    handlersOf(harness).webhook(openedWebhook()),
+    playOut({ ...harness, deliver }, waits, templateSlots, { moves }),
+  ]);
+  const sound =
+    provider.calls() === 2 * lines.length &&
+    memory.items().some((item) => item['outcome'] === 'complete' && item['pullRequest'] === 1);
   return { value: commentedAt - startedAt, unit: ' ms', sound };
 }
 
 function openedWebhook(): APIGatewayProxyEventV2 {
   const body = JSON.stringify(pullHook('opened', 1, 'head').payload);
   const signature = `sha256=${createHmac('sha256', webhookSecret).update(body).digest('hex')}`;
-  const headers = { 'content-type': 'application/json', 'x-github-event': 'pull_request', 'x-github-delivery': 'bench', 'x-hub-signature-256': signature };
-  return { headers, body, isBase64Encoded: false, requestContext: { http: { method: 'POST' } } } as unknown as APIGatewayProxyEventV2;
+  const headers = {
+    'content-type': 'application/json',
+    'x-github-event': 'pull_request',
+    'x-github-delivery': 'bench',
+    'x-hub-signature-256': signature,
+  };
+  return {
+    headers,
+    body,
+    isBase64Encoded: false,
+    requestContext: { http: { method: 'POST' } },
+  } as unknown as APIGatewayProxyEventV2;
 }

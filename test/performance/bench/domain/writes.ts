@@ -40,10 +40,20 @@ interface PerLine {
   readonly sound: boolean;
 }
 
-async function perLine(bench: DomainBench, intent: 'plan' | 'apply' | 'destroy', name: string, shape: Shape = {}): Promise<PerLine> {
+async function perLine(
+  bench: DomainBench,
+  intent: 'plan' | 'apply' | 'destroy',
+  name: string,
+  shape: Shape = {},
+): Promise<PerLine> {
   const [small, large] = [await sized(few), await sized(many)];
   const per = (of: 'writes' | 'reads' | 'messages') => (large[of] - small[of]) / (many - few);
-  return { writes: per('writes'), reads: per('reads'), messages: per('messages'), sound: isComplete(small) && isComplete(large) };
+  return {
+    writes: per('writes'),
+    reads: per('reads'),
+    messages: per('messages'),
+    sound: isComplete(small) && isComplete(large),
+  };
 
   function sized(lines: number): Promise<RunCounts> {
     const scope = `${name}-${lines}`;

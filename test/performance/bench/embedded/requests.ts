@@ -36,16 +36,23 @@ async function eachKind(bench: Bench, op: Line, sizes: readonly [number, number]
   const found: Partial<Record<Kind, PerLine>> = {};
   for (const kind of kinds) {
     const measured: Measured[] = [];
-    for (const lines of sizes) measured.push(await bench.run(intents[kind], lines, `${op.replace(/\W/g, '-')}-${lines}`, op));
+    for (const lines of sizes)
+      measured.push(await bench.run(intents[kind], lines, `${op.replace(/\W/g, '-')}-${lines}`, op));
     found[kind] = differenceOf(measured as [Measured, Measured], sizes[1] - sizes[0]);
   }
   return found as Record<Kind, PerLine>;
 }
 
 function differenceOf([small, large]: readonly [Measured, Measured], lines: number): PerLine {
-  const requests = Object.entries(large.requests).map(([kind, count]) => [kind, (count - (small.requests[kind] ?? 0)) / lines] as const);
+  const requests = Object.entries(large.requests).map(
+    ([kind, count]) => [kind, (count - (small.requests[kind] ?? 0)) / lines] as const,
+  );
   const providerCalls = (large.providerCalls - small.providerCalls) / lines;
-  return { requests: Object.fromEntries(requests), providerCalls, sound: small.status === 'complete' && large.status === 'complete' };
+  return {
+    requests: Object.fromEntries(requests),
+    providerCalls,
+    sound: small.status === 'complete' && large.status === 'complete',
+  };
 }
 
 function writesRow(kind: Kind, { requests, sound }: PerLine): Row {

@@ -34,15 +34,27 @@ export type Line = keyof typeof lineOf;
 
 const lineOf = {
   'neon.branch': (at: number, scope: string) => `  - { id: l${at}, adapter: neon, op: branch, name: ${scope}-${at} }`,
-  'clerk.redirect_allow': (at: number, scope: string) => `  - { id: l${at}, adapter: clerk, op: redirect_allow, url: "https://${scope}-${at}.example/cb" }`,
-  'vercel.env': (at: number, scope: string) => `  - { id: l${at}, adapter: vercel, op: env, target: preview, branch: ${scope}, values: { V${at}: x } }`,
+  'clerk.redirect_allow': (at: number, scope: string) =>
+    `  - { id: l${at}, adapter: clerk, op: redirect_allow, url: "https://${scope}-${at}.example/cb" }`,
+  'vercel.env': (at: number, scope: string) =>
+    `  - { id: l${at}, adapter: vercel, op: env, target: preview, branch: ${scope}, values: { V${at}: x } }`,
 };
 
 const providers = `providers: { neon: { project: ${demo.neonProject} }, vercel: { project: ${demo.vercelProject}, team: ${demo.vercelTeam} } }`;
 
 /** Starts an emulator with the given line concurrency and provider latency. */
-export async function openBench({ concurrency, latencyMs }: { concurrency: number; latencyMs: number }): Promise<Bench> {
-  const harness = await openEmulatorHarness({ captureStdout: false, timing: localTiming, template: (template) => withConcurrency(template, concurrency) });
+export async function openBench({
+  concurrency,
+  latencyMs,
+}: {
+  concurrency: number;
+  latencyMs: number;
+}): Promise<Bench> {
+  const harness = await openEmulatorHarness({
+    captureStdout: false,
+    timing: localTiming,
+    template: (template) => withConcurrency(template, concurrency),
+  });
   if (latencyMs > 0) harness.sim.control.rule({ on: '* /**', latencyMs });
   const { stack } = harness;
   const variables = stack.functionEnvironment('run-controller');
@@ -55,7 +67,12 @@ export async function openBench({ concurrency, latencyMs }: { concurrency: numbe
   });
   const world = { table, queues, clock: systemClock, ids: ulids() };
 
-  const run = async (intent: 'plan' | 'apply' | 'destroy', lines: number, scope: string, provider: Line = 'neon.branch'): Promise<Measured> => {
+  const run = async (
+    intent: 'plan' | 'apply' | 'destroy',
+    lines: number,
+    scope: string,
+    provider: Line = 'neon.branch',
+  ): Promise<Measured> => {
     const object = await putPlan(harness, planOf(lines, scope, provider));
     await stack.resetCounts();
     const earlier = harness.sim.requests().length;
@@ -95,17 +112,32 @@ async function putPlan(harness: EmulatorHarness, plan: string): Promise<string> 
 }
 
 function planOf(lines: number, scope: string, provider: Line): string {
-  return ['version: 1', providers, 'changes:', ...Array.from({ length: lines }, (_, at) => lineOf[provider](at, scope)), ''].join('\n');
+  return [
+    'version: 1',
+    providers,
+    'changes:',
+    ...Array.from({ length: lines }, (_, at) => lineOf[provider](at, scope)),
+    '',
+  ].join('\n');
 }
 
 type Template = Parameters<NonNullable<NonNullable<Parameters<typeof openEmulatorHarness>[0]>['template']>>[0];
 
 /** Overrides the line worker's concurrency in the template. */
 function withConcurrency(template: Template, maximum: number): Template {
-  const worker = Object.entries(template.Resources).find(([, resource]) => resource.Metadata?.['lockkeeper:entry'] === 'line-worker')?.[0];
+  const worker = Object.entries(template.Resources).find(
+    ([, resource]) => resource.Metadata?.['lockkeeper:entry'] === 'line-worker',
+  )?.[0];
   const resources = Object.entries(template.Resources).map(([id, resource]) => {
-    const reads = resource.Type === 'AWS::Lambda::EventSourceMapping' && JSON.stringify(resource.Properties?.['FunctionName']).includes(`"${worker}"`);
-    return [id, reads ? { ...resource, Properties: { ...resource.Properties, ScalingConfig: { MaximumConcurrency: maximum } } } : resource];
+    const reads =
+      resource.Type === 'AWS::Lambda::EventSourceMapping' &&
+      JSON.stringify(resource.Properties?.['FunctionName']).includes(`"${worker}"`);
+    return [
+      id,
+      reads
+        ? { ...resource, Properties: { ...resource.Properties, ScalingConfig: { MaximumConcurrency: maximum } } }
+        : resource,
+    ];
   });
   return { ...template, Resources: Object.fromEntries(resources) };
 }

@@ -14,7 +14,9 @@ const unnoticed = 10;
 const sizes = z.record(z.string(), z.int().positive());
 
 /** Builds every function as it is deployed into a folder of its own, hands it to `use`, and removes it. */
-export async function withBundles<T>(use: (bundles: { readonly folder: string; readonly made: readonly Bundle[] }) => Promise<T>): Promise<T> {
+export async function withBundles<T>(
+  use: (bundles: { readonly folder: string; readonly made: readonly Bundle[] }) => Promise<T>,
+): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-bench-'));
   try {
     const { bundles } = await bundle(root, folder, 'error');
@@ -39,5 +41,8 @@ export function bundleSizes(made: readonly Bundle[]): Row[] {
 }
 
 export function recordSizes(made: readonly Bundle[]): void {
-  writeFileSync(record, `${JSON.stringify(Object.fromEntries(made.map(({ name, bytes }) => [name, bytes])), null, 2)}\n`);
+  writeFileSync(
+    record,
+    `${JSON.stringify(Object.fromEntries(made.map(({ name, bytes }) => [name, bytes])), null, 2)}\n`,
+  );
 }

@@ -16,14 +16,21 @@ const samples = 15;
 
 /** The AWS calls that the deployed webhook and Slack bundles make before they answer. */
 export const callsBeforeAnswer = (folder: string): Promise<Row[]> =>
-  withPrograms(folder, async ({ webhook, slack }, aws) => [await callsRow('webhook', webhook, '202', aws), await callsRow('slack', slack, '200', aws)]);
+  withPrograms(folder, async ({ webhook, slack }, aws) => [
+    await callsRow('webhook', webhook, '202', aws),
+    await callsRow('slack', slack, '200', aws),
+  ]);
 
 /** The time a fresh process of the deployed bundle takes until its 202, against an empty process. */
-export const freshProcess = (folder: string): Promise<Row[]> => withPrograms(folder, async ({ webhook }, aws) => [await ratioRow(webhook, aws)]);
+export const freshProcess = (folder: string): Promise<Row[]> =>
+  withPrograms(folder, async ({ webhook }, aws) => [await ratioRow(webhook, aws)]);
 
 type Programs = Readonly<Record<'webhook' | 'slack', readonly string[]>>;
 
-async function withPrograms(folder: string, measure: (programs: Programs, aws: ScriptedEndpoint) => Promise<Row[]>): Promise<Row[]> {
+async function withPrograms(
+  folder: string,
+  measure: (programs: Programs, aws: ScriptedEndpoint) => Promise<Row[]>,
+): Promise<Row[]> {
   const aws = await scriptedEndpoint(({ operation, input }) => ({ body: answerOf(operation, input) }));
   try {
     const event = join(folder, 'event.json');
@@ -41,8 +48,14 @@ async function withPrograms(folder: string, measure: (programs: Programs, aws: S
 /** The SQS client verifies the message digest, so the stub must return it. */
 function answerOf(operation: string, input: Record<string, unknown>): object {
   if (operation === 'GetSecretValue')
-    return { SecretString: input['SecretId'] === 'slack' ? JSON.stringify({ botToken: 'xoxb-a-token-of-the-bench', signingSecret: secret }) : secret };
-  if (operation === 'SendMessage') return { MessageId: 'm-1', MD5OfMessageBody: createHash('md5').update(String(input['MessageBody'])).digest('hex') };
+    return {
+      SecretString:
+        input['SecretId'] === 'slack'
+          ? JSON.stringify({ botToken: 'xoxb-a-token-of-the-bench', signingSecret: secret })
+          : secret,
+    };
+  if (operation === 'SendMessage')
+    return { MessageId: 'm-1', MD5OfMessageBody: createHash('md5').update(String(input['MessageBody'])).digest('hex') };
   return {};
 }
 
@@ -86,7 +99,10 @@ async function ratioRow(webhook: readonly string[], aws: ScriptedEndpoint): Prom
 /** Milliseconds from spawn to the first line, and every line until the end. */
 async function firstLineOf(program: readonly string[], endpoint: string): Promise<{ ms: number; lines: string[] }> {
   const began = performance.now();
-  const child = spawn(process.execPath, [...program], { stdio: ['ignore', 'pipe', 'inherit'], env: environmentOf(endpoint) });
+  const child = spawn(process.execPath, [...program], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    env: environmentOf(endpoint),
+  });
   let ms = Number.NaN;
   let said = '';
   child.stdout.on('data', (piece: Buffer) => {
@@ -118,7 +134,18 @@ function signedEvent(): object {
 
 /** Repeats one click. The stub table does not deduplicate. */
 function signedClick(): object {
-  const value = JSON.stringify({ repository: '1296269', run: '5d41402abc4b2a76b9719d911017c592', q: 1, digest: 'a'.repeat(64) });
-  const payload = payloadOf({ user: 'U0000ROBIN', team: 'T0000ACME', channel: 'C0RELEASES', ts: '1.2', action: { action_id: 'lockkeeper-approve', value } });
+  const value = JSON.stringify({
+    repository: '1296269',
+    run: '5d41402abc4b2a76b9719d911017c592',
+    q: 1,
+    digest: 'a'.repeat(64),
+  });
+  const payload = payloadOf({
+    user: 'U0000ROBIN',
+    team: 'T0000ACME',
+    channel: 'C0RELEASES',
+    ts: '1.2',
+    action: { action_id: 'lockkeeper-approve', value },
+  });
   return { version: '2.0', ...signed(payload, secret, Date.now()), isBase64Encoded: false };
 }

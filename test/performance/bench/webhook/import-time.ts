@@ -10,11 +10,16 @@ const samples = 7;
 export async function importTimes(folder: string, made: readonly Bundle[]): Promise<Row[]> {
   const rows: Row[] = [];
   const functions = made.filter(({ name }) => !['functions/cli', 'functions/tool-job'].includes(name));
-  const times = new Map<string, number[]>([['empty', []], ...functions.map(({ name }): [string, number[]] => [name, []])]);
+  const times = new Map<string, number[]>([
+    ['empty', []],
+    ...functions.map(({ name }): [string, number[]] => [name, []]),
+  ]);
   // Alternate so that background load affects all equally. The first of each warms the file cache.
   for (let sample = 0; sample <= samples; sample += 1)
     for (const [name, taken] of times) {
-      const ms = await timeOf(name === 'empty' ? '' : `await import(${JSON.stringify(join(folder, name, 'index.mjs'))})`);
+      const ms = await timeOf(
+        name === 'empty' ? '' : `await import(${JSON.stringify(join(folder, name, 'index.mjs'))})`,
+      );
       if (sample > 0) taken.push(ms);
     }
   const bare = median(times.get('empty') as number[]);
@@ -34,7 +39,10 @@ export async function importTimes(folder: string, made: readonly Bundle[]): Prom
 
 async function timeOf(code: string): Promise<number> {
   const began = performance.now();
-  const child = spawn(process.execPath, ['--input-type=module', '-e', `${code || '0'}; process.exit()`], { stdio: 'ignore', env: { AWS_REGION: 'us-east-1' } });
+  const child = spawn(process.execPath, ['--input-type=module', '-e', `${code || '0'}; process.exit()`], {
+    stdio: 'ignore',
+    env: { AWS_REGION: 'us-east-1' },
+  });
   await new Promise((resolve) => child.on('close', resolve));
   return performance.now() - began;
 }

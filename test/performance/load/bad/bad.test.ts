@@ -13,12 +13,20 @@ test('bad input at every entry point gets a clear error and leaves consistent st
   });
   expect(wrong).toEqual([]);
   expect(count).toBeGreaterThan(500);
-  expect([...followed]).toEqual(expect.arrayContaining(['complete', 'superseded', 'rejected', 'nothing is to be done, says the log']));
+  expect([...followed]).toEqual(
+    expect.arrayContaining(['complete', 'superseded', 'rejected', 'nothing is to be done, says the log']),
+  );
 });
 
 test('canary secrets are detected in every encoding (I1)', () => {
   const secret = Object.values(stackSecrets)[0] as string;
-  for (const told of [secret, { said: secret }, new Set([secret]), encodeURIComponent(secret), Buffer.from(secret).toString('base64')]) {
+  for (const told of [
+    secret,
+    { said: secret },
+    new Set([secret]),
+    encodeURIComponent(secret),
+    Buffer.from(secret).toString('base64'),
+  ]) {
     expect(canaryIn({ told })).toMatch(/^I1: /);
   }
   expect(canaryIn({ told: 'env://DATABASE_URL' })).toBeUndefined();

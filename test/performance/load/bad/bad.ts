@@ -39,16 +39,24 @@ export interface CheckedInput {
 export async function sendOne(id: string): Promise<CheckedInput> {
   const [, name = id, number = ''] = /^(.+)\/(\d+)$/.exec(id) ?? [];
   const entryPoint = entryPoints.find((one) => one.name === name);
-  if (!entryPoint) throw new Error(`unknown input ${id}: use an id such as webhook/12. The entry points are ${entryPoints.map((one) => one.name).join(', ')}`);
+  if (!entryPoint)
+    throw new Error(
+      `unknown input ${id}: use an id such as webhook/12. The entry points are ${entryPoints.map((one) => one.name).join(', ')}`,
+    );
   const random = randomOf(Number(number) + 1_000_000 * entryPoints.indexOf(entryPoint));
   try {
     return { id, ...(await entryPoint.send(random)) };
   } catch (error) {
-    return { id, answer: 'thrown', wrong: error instanceof Error ? (error.stack ?? error.message).slice(0, 600) : String(error) };
+    return {
+      id,
+      answer: 'thrown',
+      wrong: error instanceof Error ? (error.stack ?? error.message).slice(0, 600) : String(error),
+    };
   }
 }
 
 /** @param share the fraction of inputs to send. */
 export async function sendAll(share: number, told: (judged: CheckedInput) => void): Promise<void> {
-  for (const { name, count } of entryPoints) for (let at = 0; at < Math.ceil(count * share); at += 1) told(await sendOne(`${name}/${at}`));
+  for (const { name, count } of entryPoints)
+    for (let at = 0; at < Math.ceil(count * share); at += 1) told(await sendOne(`${name}/${at}`));
 }

@@ -68,7 +68,9 @@ const readers: Readonly<Record<string, Reader>> = {
     return harness.event('closed', 7, 'two');
   }),
   'recover shows': run((harness) => harness.command({ ...at, intent: 'recover', options: { busy: 'fail' } })),
-  'recover does': run((harness) => harness.command({ ...at, intent: 'recover', options: { busy: 'fail', confirmed: true } })),
+  'recover does': run((harness) =>
+    harness.command({ ...at, intent: 'recover', options: { busy: 'fail', confirmed: true } }),
+  ),
   'a decision': async (harness) => {
     const asking = runsOf(harness).find(({ phase }) => phase === 'awaiting');
     return asking && (await answer(harness, asking)).id;
@@ -93,18 +95,24 @@ async function read(harness: Harness, name: string, random: Random): Promise<Inp
   const said = harness.logged.length;
   try {
     const id = await readers[name]?.(harness, random);
-    const raw = harness.logged.slice(said).find(({ level, message }) => level === 'thrown' && !message.startsWith('LockkeeperError'));
+    const raw = harness.logged
+      .slice(said)
+      .find(({ level, message }) => level === 'thrown' && !message.startsWith('LockkeeperError'));
     if (raw) return { answer: 'thrown', wrong: raw.message };
     if (!id) return { answer: 'read' };
     const ended = await harness.run(id);
     const codes = codesOf(harness, ended);
     const how = `${ended.outcome ?? ended.phase}${codes.length > 0 ? ` ${codes}` : ''}`;
     if (codes.some((code) => unclear.has(code))) return { answer: how, wrong: JSON.stringify(ended.problem ?? codes) };
-    if (ended.outcome === 'failed' && codes.length === 0) return { answer: how, wrong: 'a run failed, and there is no code that says why' };
+    if (ended.outcome === 'failed' && codes.length === 0)
+      return { answer: how, wrong: 'a run failed, and there is no code that says why' };
     return { answer: how };
   } catch (error) {
     if (error instanceof LockkeeperError && !unclear.has(error.code)) return { answer: error.code };
-    return { answer: 'thrown', wrong: error instanceof Error ? (error.stack ?? error.message).slice(0, 500) : String(error) };
+    return {
+      answer: 'thrown',
+      wrong: error instanceof Error ? (error.stack ?? error.message).slice(0, 500) : String(error),
+    };
   }
 }
 
@@ -116,7 +124,9 @@ export const objects: EntryPoint = {
     const latest = harness.bucket.keys().filter((key) => key.endsWith('/latest.json'));
     const key = random.chance(0.6) ? random.one(latest) : random.one(harness.bucket.keys());
     const good = harness.bucket.bodies(key).at(-1) as string;
-    const bad = random.chance(0.2) ? damagedText(good, random).toString() : (JSON.stringify(damagedValue(JSON.parse(good), random)) ?? '');
+    const bad = random.chance(0.2)
+      ? damagedText(good, random).toString()
+      : (JSON.stringify(damagedValue(JSON.parse(good), random)) ?? '');
     harness.bucket.plant(key, bad);
     const [name, said] = [random.one(Object.keys(readers)), harness.logged.length];
     const { answer: came, wrong } = await read(harness, name, random);

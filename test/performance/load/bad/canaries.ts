@@ -9,7 +9,10 @@ import { signingSecret } from '../../../support/harness/slack.ts';
 export const webhookSecret = 'canary-of-the-webhook-secret-4711';
 
 /** The harness's `env://` secrets and provider credential. */
-export const stackSecrets: Readonly<Record<string, string>> = { ...secrets, EXAMPLE_TOKEN: 'token-of-the-example-provider' };
+export const stackSecrets: Readonly<Record<string, string>> = {
+  ...secrets,
+  EXAMPLE_TOKEN: 'token-of-the-example-provider',
+};
 
 /** A value that only the input has: a literal in a plan, a token in a message. */
 export const carried = 'sk-live-c4n4ry0f7h31npu7';

@@ -61,7 +61,8 @@ const flags = [
 
 /** Generates arguments that are sometimes valid. */
 function typed(random: Random): string[] {
-  const word = (): string => random.one([...oddTexts, ...Object.keys(commands), 'ingest', '1', '-1', '1e9', '99999999999', 'a', 'main', 'pr-7']);
+  const word = (): string =>
+    random.one([...oddTexts, ...Object.keys(commands), 'ingest', '1', '-1', '1e9', '99999999999', 'a', 'main', 'pr-7']);
   const words = Array.from({ length: random.below(7) }, () => (random.chance(0.5) ? random.one(flags) : word()));
   return random.chance(0.8) ? [random.one(Object.keys(commands)), ...words] : words;
 }
@@ -116,8 +117,21 @@ async function runRandomCommand(random: Random): Promise<InputResult> {
       answer = validate(invocationOf(['validate']), { cwd });
     } else {
       put('tool.json', toolOutput(random));
-      const argv = ['drift', 'ingest', join(cwd, 'tool.json'), '--member', 'network', ...(random.chance(0.3) ? ['--text'] : [])];
-      answer = await ingestCommand(invocationOf(argv), { cwd, reporter: console, redactor, environment: {}, version: '0.0.0' });
+      const argv = [
+        'drift',
+        'ingest',
+        join(cwd, 'tool.json'),
+        '--member',
+        'network',
+        ...(random.chance(0.3) ? ['--text'] : []),
+      ];
+      answer = await ingestCommand(invocationOf(argv), {
+        cwd,
+        reporter: console,
+        redactor,
+        environment: {},
+        version: '0.0.0',
+      });
     }
     printDiagnostics(console, answer);
     console.result(answer.text(console.screen));
@@ -137,7 +151,10 @@ function checkOutput(answer: string, outputText: string, hidden: boolean): Input
   if (leaked) return { answer, wrong: leaked };
   const control = /(?!\n)[\p{Cc}\p{Cf}]/u.exec(outputText);
   if (control)
-    return { answer, wrong: `a control character is printed: ${JSON.stringify(outputText.slice(Math.max(0, control.index - 80), control.index + 20))}` };
+    return {
+      answer,
+      wrong: `a control character is printed: ${JSON.stringify(outputText.slice(Math.max(0, control.index - 80), control.index + 20))}`,
+    };
   return { answer, ...(outputText.trim() === '' ? { wrong: 'nothing is printed' } : {}) };
 }
 

@@ -85,11 +85,14 @@ const oddNumbers: readonly number[] = [1, 2, 7, 2 ** 31, Number.MAX_SAFE_INTEGER
 /** Replaces one or two leaves with unusual values of the same type, which pass schema validation. */
 export function oddValue<T>(value: T, random: Random): T {
   const odd = structuredClone(value);
-  const leaves = placesIn(odd).filter(({ holder, key }) => ['string', 'number', 'boolean'].includes(typeof holder[key]));
+  const leaves = placesIn(odd).filter(({ holder, key }) =>
+    ['string', 'number', 'boolean'].includes(typeof holder[key]),
+  );
   for (let times = 1 + random.below(2); times > 0; times -= 1) {
     const { holder, key } = random.one(leaves);
     const was = holder[key];
-    if (typeof was === 'string') holder[key] = random.chance(0.25) ? `${was}${random.one(oddTexts)}` : random.one(oddTexts);
+    if (typeof was === 'string')
+      holder[key] = random.chance(0.25) ? `${was}${random.one(oddTexts)}` : random.one(oddTexts);
     else holder[key] = typeof was === 'number' ? random.one(oddNumbers) : !was;
   }
   return odd;
@@ -100,11 +103,34 @@ export function damagedText(text: string, random: Random): Buffer {
   const bytes = Buffer.from(text);
   const at = random.below(bytes.length + 1);
   const to = Math.min(bytes.length, at + random.below(40));
-  const patches = ['\u0000', '\t', '\r\n', '\ufeff', '*a', '&a ', '<<: ', '!!js/function ', '{', ']', '---\n', '"', '#', ': ', '- ', '  ', huge];
+  const patches = [
+    '\u0000',
+    '\t',
+    '\r\n',
+    '\ufeff',
+    '*a',
+    '&a ',
+    '<<: ',
+    '!!js/function ',
+    '{',
+    ']',
+    '---\n',
+    '"',
+    '#',
+    ': ',
+    '- ',
+    '  ',
+    huge,
+  ];
   const how = random.below(6);
   if (how === 0) return bytes.subarray(0, at);
-  if (how === 1) return Buffer.concat([bytes.subarray(0, at), Buffer.from([0xff, 0xfe, 0xc3, 0x28]), bytes.subarray(at)]);
+  if (how === 1)
+    return Buffer.concat([bytes.subarray(0, at), Buffer.from([0xff, 0xfe, 0xc3, 0x28]), bytes.subarray(at)]);
   if (how === 2) return Buffer.concat([bytes.subarray(0, to), bytes.subarray(at)]);
   if (how === 3) return Buffer.concat([bytes.subarray(0, at), bytes.subarray(to)]);
-  return Buffer.concat([bytes.subarray(0, at), Buffer.from(random.one(patches)), bytes.subarray(random.chance(0.5) ? at : to)]);
+  return Buffer.concat([
+    bytes.subarray(0, at),
+    Buffer.from(random.one(patches)),
+    bytes.subarray(random.chance(0.5) ? at : to),
+  ]);
 }

@@ -95,8 +95,12 @@ export const dashboards: EntryPoint = {
     await harness.quiet();
     for (let times = 0; times < 2; times += 1) await harness.sweep();
     const newLogLines = harness.logged.slice(said);
-    const raw = newLogLines.find(({ level, message }) => level === 'thrown' || (level === 'error' && /INTERNAL/.test(JSON.stringify(message))));
-    const isTicked = parseCheckboxes(saved).some(({ marker, ticked: is }) => is && known.has(formatCheckboxMarker(marker)));
+    const raw = newLogLines.find(
+      ({ level, message }) => level === 'thrown' || (level === 'error' && /INTERNAL/.test(JSON.stringify(message))),
+    );
+    const isTicked = parseCheckboxes(saved).some(
+      ({ marker, ticked: is }) => is && known.has(formatCheckboxMarker(marker)),
+    );
     const wrote = harness.provider.writes.length > written;
     const begun = runsOf(harness).filter(({ id, intent }) => !before.has(id) && intent !== 'drift');
     const codes = [...new Set(begun.flatMap((run) => codesOf(harness, run)))].sort();
@@ -109,7 +113,8 @@ export const dashboards: EntryPoint = {
           : 'left as it is';
     const leaked = canaryIn([newLogLines, [...harness.code.comments], [...harness.code.checks]]);
     if (raw) return { answer, wrong: `${raw.message} ${JSON.stringify(raw.fields ?? {}).slice(0, 300)}` };
-    if (wrote && !isTicked) return { answer, wrong: 'I7: the provider was changed although no valid checkbox was selected' };
+    if (wrote && !isTicked)
+      return { answer, wrong: 'I7: the provider was changed although no valid checkbox was selected' };
     if (codes.includes('INTERNAL')) return { answer, wrong: 'a run ended INTERNAL' };
     return { answer, ...(leaked ? { wrong: leaked } : {}) };
   },

@@ -14,7 +14,10 @@ import { damagedText, damagedValue } from './damage.ts';
 import type { EntryPoint, InputResult } from './entry-point.ts';
 
 const folder = new URL('../../../../events/samples/', import.meta.url);
-const samples = readdirSync(folder).map((file) => ({ file, value: JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as unknown }));
+const samples = readdirSync(folder).map((file) => ({
+  file,
+  value: JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as unknown,
+}));
 const hooks = samples.filter(({ file }) => file.startsWith('github-'));
 const click = samples.find(({ file }) => file === 'slack-block-actions.json')?.value as object;
 
@@ -33,11 +36,19 @@ function bodyOf(value: unknown, random: Random): Buffer {
   return random.chance(0.15) ? damagedText(text, random) : Buffer.from(text);
 }
 
-const requestOf = (bytes: Buffer, headers: Record<string, string | undefined>, random: Random): APIGatewayProxyEventV2 => {
+const requestOf = (
+  bytes: Buffer,
+  headers: Record<string, string | undefined>,
+  random: Random,
+): APIGatewayProxyEventV2 => {
   // API Gateway encodes non-UTF-8 bodies as base64.
   const isBase64Encoded = random.chance(0.2) || !Buffer.from(bytes.toString()).equals(bytes);
   const shown = Object.fromEntries(Object.entries(headers).filter(([, value]) => value !== undefined));
-  return { headers: shown, body: bytes.toString(isBase64Encoded ? 'base64' : 'utf8'), isBase64Encoded } as unknown as APIGatewayProxyEventV2;
+  return {
+    headers: shown,
+    body: bytes.toString(isBase64Encoded ? 'base64' : 'utf8'),
+    isBase64Encoded,
+  } as unknown as APIGatewayProxyEventV2;
 };
 
 /** The status must be an expected one, and rejected requests must store nothing. */
@@ -56,7 +67,8 @@ async function checkResponse(
   harness.logged.length = 0;
   for (let mail = harness.queues.take(); mail; mail = harness.queues.take());
   if (!statuses.includes(statusCode)) return { answer: String(statusCode), wrong: `answered ${statusCode} ${body}` };
-  if (stored && !taking.includes(statusCode)) return { answer: String(statusCode), wrong: `answered ${statusCode}, and something was stored` };
+  if (stored && !taking.includes(statusCode))
+    return { answer: String(statusCode), wrong: `answered ${statusCode}, and something was stored` };
   const leaked = canaryIn(outputText);
   return { answer: String(statusCode), ...(leaked ? { wrong: leaked } : {}) };
 }
@@ -73,8 +85,17 @@ export const webhooks: EntryPoint = {
       webhookSecret,
       random.chance(0.05) ? '../x' : `d-${random.below(1e9)}`,
     );
-    if (random.chance(0.1)) headers['x-hub-signature-256'] = random.one(['', 'sha256=', 'sha1=00', `sha256=${'0'.repeat(64)}`, 'sha256=é', undefined]);
-    if (random.chance(0.1)) headers['x-github-event'] = random.one(['', 'push', 'no_such_event', '__proto__', 'constructor', undefined]);
+    if (random.chance(0.1))
+      headers['x-hub-signature-256'] = random.one([
+        '',
+        'sha256=',
+        'sha1=00',
+        `sha256=${'0'.repeat(64)}`,
+        'sha256=é',
+        undefined,
+      ]);
+    if (random.chance(0.1))
+      headers['x-github-event'] = random.one(['', 'push', 'no_such_event', '__proto__', 'constructor', undefined]);
     const request = requestOf(bytes, headers, random);
     return checkResponse([200, 202, 204, 400, 401, 403, 413], [202], () => handleHook(request, {} as Context));
   },
@@ -85,7 +106,11 @@ export const clicks: EntryPoint = {
   count: 700,
   async send(random) {
     const payload = damagedValue(click, random);
-    const { headers, body } = signed((payload ?? {}) as object, signingSecret, harness.clock.now() + random.one([0, 0, 0, 0, 0, 0, 0, 0, -400_000, 400_000]));
+    const { headers, body } = signed(
+      (payload ?? {}) as object,
+      signingSecret,
+      harness.clock.now() + random.one([0, 0, 0, 0, 0, 0, 0, 0, -400_000, 400_000]),
+    );
     const bytes = random.chance(0.15) ? damagedText(body, random) : Buffer.from(body);
     const shown: Record<string, string | undefined> = { ...headers };
     if (random.chance(0.1)) shown['x-slack-signature'] = random.one(['', 'v0=', `v0=${'0'.repeat(64)}`, undefined]);
@@ -93,7 +118,10 @@ export const clicks: EntryPoint = {
     const { table, queues, ids, log } = harness.world();
     const request = requestOf(bytes, shown, random);
     return checkResponse([200, 400, 401, 404, 413], [200], () =>
-      handleInteraction({ table, queues, ids, log, clock: harness.clock, signingSecret: async () => signingSecret }, request),
+      handleInteraction(
+        { table, queues, ids, log, clock: harness.clock, signingSecret: async () => signingSecret },
+        request,
+      ),
     );
   },
 };

@@ -46,7 +46,8 @@ const bombs: readonly ((size: number) => string)[] = [
   (size) =>
     `a0: &a0 [x, x]\n${Array.from({ length: size }, (_, at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}, *a${at}, *a${at}]\n`).join('')}version: 1\nchanges: *a${size}\n`,
   (size) => `version: 1\nchanges: ${'['.repeat(size * 40)}${']'.repeat(size * 40)}\n`,
-  (size) => `version: 1\nchanges:\n${Array.from({ length: size * 20 }, (_, at) => `${'  '.repeat(at)}- a:\n`).join('')}`,
+  (size) =>
+    `version: 1\nchanges:\n${Array.from({ length: size * 20 }, (_, at) => `${'  '.repeat(at)}- a:\n`).join('')}`,
   (size) => `version: 1\nchanges:\n${'  - { id: db, adapter: neon, op: branch, name: x }\n'.repeat(size * 10)}`,
   (size) => `version: 1\nchanges:\n  - { id: ${'y'.repeat(size * 2_000)}, adapter: neon, op: branch, name: x }\n`,
   (size) => `version: 1\n? { a: [1, 2] }\n: ${'- '.repeat(size)}x\n`,
@@ -68,12 +69,20 @@ const reader = (name: string, count: number, good: string, read: (bytes: Uint8Ar
     if (accepted) return { answer: 'accepted: still a good one' };
     const [first] = problems;
     if (!first) return { answer: 'refused', wrong: 'refused without a reason' };
-    const areProblemsUsable = problems.every(({ message, at }) => /\S/.test(message) && message.length < 2_000 && (at?.line ?? 1) >= 1);
-    return { answer: first.code, ...(areProblemsUsable ? {} : { wrong: `malformed error or missing position: ${JSON.stringify(first).slice(0, 200)}` }) };
+    const areProblemsUsable = problems.every(
+      ({ message, at }) => /\S/.test(message) && message.length < 2_000 && (at?.line ?? 1) >= 1,
+    );
+    return {
+      answer: first.code,
+      ...(areProblemsUsable
+        ? {}
+        : { wrong: `malformed error or missing position: ${JSON.stringify(first).slice(0, 200)}` }),
+    };
   },
 });
 
-const twice = (text: string, more: boolean, damage: (text: string) => Buffer): Buffer => (more ? damage(damage(text).toString('latin1')) : damage(text));
+const twice = (text: string, more: boolean, damage: (text: string) => Buffer): Buffer =>
+  more ? damage(damage(text).toString('latin1')) : damage(text);
 
 export const plans = reader('plan', 1_400, goodPlan, (bytes) => {
   const { plan: read, problems } = readPlan(bytes, 'release.plan.yaml', registry);

@@ -30,7 +30,10 @@ async function hook(simulator: Simulator, random: Random): Promise<string> {
 const approvers: ReadonlySet<string> = new Set(['U0000ROBIN', 'U0000ALEX', 'U00000KIM']);
 
 async function click(simulator: Simulator, random: Random): Promise<string> {
-  const press = { user: random.one(['U0000ROBIN', 'U0000ALEX', 'U0STRANGER']), button: random.one(['Approve', 'Reject'] as const) };
+  const press = {
+    user: random.one(['U0000ROBIN', 'U0000ALEX', 'U0STRANGER']),
+    button: random.one(['Approve', 'Reject'] as const),
+  };
   const payload = odd(pressed(simulator.harness.slack.state, press), random);
   const asking = runsOf(simulator.harness).find(({ phase }) => phase === 'awaiting');
   // The I7 oracle needs a record of each approver's decision.
@@ -60,7 +63,12 @@ async function accepted(simulator: Simulator, random: Random, send: Sender): Pro
 }
 
 /** @param recorded the log message for an accepted event, and its id field. */
-const followed = (name: string, count: number, send: Sender, recorded: readonly [message: string, id: string]): EntryPoint => ({
+const followed = (
+  name: string,
+  count: number,
+  send: Sender,
+  recorded: readonly [message: string, id: string],
+): EntryPoint => ({
   name,
   count,
   async send(random) {
@@ -80,7 +88,12 @@ const followed = (name: string, count: number, send: Sender, recorded: readonly 
       harness.memory.items(),
     ];
     const leaked = canaryIn(sinks, webhookSecret);
-    const wrong = [...simulator.violations(), ...(leaked ? [leaked] : []), ...(silent ? [silent] : []), ...(await lost(simulator))][0];
+    const wrong = [
+      ...simulator.violations(),
+      ...(leaked ? [leaked] : []),
+      ...(silent ? [silent] : []),
+      ...(await lost(simulator)),
+    ][0];
     return { answer: `${what}: ${outcome}`, ...(wrong ? { wrong } : {}) };
   },
 });
@@ -89,7 +102,8 @@ export const followedHooks = followed('accepted webhook', 400, hook, ['event rec
 export const followedClicks = followed('accepted click', 150, click, ['slack click recorded and queued', 'delivery']);
 
 /** Each run's outcome or phase. */
-const standingOf = ({ harness }: Simulator): ReadonlyMap<string, string> => new Map(runsOf(harness).map(({ id, phase, outcome }) => [id, outcome ?? phase]));
+const standingOf = ({ harness }: Simulator): ReadonlyMap<string, string> =>
+  new Map(runsOf(harness).map(({ id, phase, outcome }) => [id, outcome ?? phase]));
 
 /** Categorizes the outcome and reports events or failures that went unexplained. */
 function outcomeOf(
@@ -103,19 +117,26 @@ function outcomeOf(
   const event = newLogLines.find(({ message }) => message === recorded)?.fields?.[id];
   const dealt = newLogLines.some(({ message, fields }) => message !== recorded && fields?.[id] === event);
   const moved = runsOf(harness).filter((run) => before.get(run.id) !== (run.outcome ?? run.phase));
-  if (!dealt && moved.length === 0) return ['silence', `the event's outcome was not logged: ${JSON.stringify(newLogLines).slice(0, 300)}`];
+  if (!dealt && moved.length === 0)
+    return ['silence', `the event's outcome was not logged: ${JSON.stringify(newLogLines).slice(0, 300)}`];
   const [failed] = moved.filter((run) => run.outcome === 'failed' && codesOf(harness, run).length === 0);
   if (failed) return ['failed', `run ${failed.id} failed, and there is no code that says why`];
-  const ends = moved.map((run) => (run.outcome === 'failed' ? `failed ${codesOf(harness, run)}` : (run.outcome ?? run.phase)));
+  const ends = moved.map((run) =>
+    run.outcome === 'failed' ? `failed ${codesOf(harness, run)}` : (run.outcome ?? run.phase),
+  );
   return [moved.length > 0 ? [...new Set(ends)].sort().join(' and ') : 'nothing is to be done, says the log'];
 }
 
 /** Finds unfinished events, dead letters, internal errors and changes caused by redelivery. */
 async function lost(simulator: Simulator): Promise<string[]> {
   const { harness, delivered } = simulator;
-  const open = harness.memory.items().filter(({ kind, status }) => (kind === 'intake' || kind === 'slack') && status !== 'done');
+  const open = harness.memory
+    .items()
+    .filter(({ kind, status }) => (kind === 'intake' || kind === 'slack') && status !== 'done');
   const dead = delivered.filter((mail) => mail.dead);
-  const raw = harness.logged.filter(({ level, fields }) => level === 'error' && JSON.stringify(fields ?? {}).includes('INTERNAL'));
+  const raw = harness.logged.filter(
+    ({ level, fields }) => level === 'error' && JSON.stringify(fields ?? {}).includes('INTERNAL'),
+  );
   const now = stateSnapshot(simulator);
   await simulator.resend();
   await simulator.runUntilIdle();

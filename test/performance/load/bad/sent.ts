@@ -69,7 +69,8 @@ const words: readonly ((run: Run) => string)[] = [
 
 /** One good event of each kind that starts something. */
 export const hooks: readonly HookBuilder[] = [
-  (_simulator, random) => pullHook(random.one(['opened', 'synchronize', 'reopened', 'closed']), 7, random.one(['one', 'two', 'main'])),
+  (_simulator, random) =>
+    pullHook(random.one(['opened', 'synchronize', 'reopened', 'closed']), 7, random.one(['one', 'two', 'main'])),
   () => {
     const { event, payload } = pullHook('opened', 7, 'one');
     return { event, payload: { ...payload, action: 'edited', changes: { base: { ref: { from: 'old' } } } } };
@@ -78,7 +79,10 @@ export const hooks: readonly HookBuilder[] = [
   (_simulator, random) => deploymentHook(random.one(['one', 'main']), random.one(['success', 'failure'])),
   (simulator, random) => {
     const run = random.one([asking(simulator), over(simulator)]);
-    return { event: 'check_run', payload: { action: 'rerequested', check_run: { id: 4, head_sha: run.commit, external_id: run.id }, ...around() } };
+    return {
+      event: 'check_run',
+      payload: { action: 'rerequested', check_run: { id: 4, head_sha: run.commit, external_id: run.id }, ...around() },
+    };
   },
   (simulator, random) => {
     const run = asking(simulator);
@@ -88,21 +92,34 @@ export const hooks: readonly HookBuilder[] = [
       ? formatButtonId({ verb: 'reconcile' })
       : formatButtonId({ verb, digest: digest.slice(0, 12), question: approvalRequestTag({ run: run.id, q }) });
     const check_run = { id: 4, head_sha: run.commit, external_id: run.id };
-    return { event: 'check_run', payload: { action: 'requested_action', check_run, requested_action: { identifier }, ...around() } };
+    return {
+      event: 'check_run',
+      payload: { action: 'requested_action', check_run, requested_action: { identifier }, ...around() },
+    };
   },
   (_simulator, random) => ({
     event: 'check_suite',
-    payload: { action: 'rerequested', check_suite: { head_sha: commitOf(random.one(['one', 'main', 'gone'])) }, ...around() },
+    payload: {
+      action: 'rerequested',
+      check_suite: { head_sha: commitOf(random.one(['one', 'main', 'gone'])) },
+      ...around(),
+    },
   }),
   (simulator, random) => {
     const body = random.one(words)(asking(simulator));
     simulator.harness.code.written.set(commentId, { login: author, body });
     const issue = { number: 7, state: 'open', pull_request: {} };
-    return { event: 'issue_comment', payload: { action: 'created', issue, comment: { id: commentId, body }, ...around() } };
+    return {
+      event: 'issue_comment',
+      payload: { action: 'created', issue, comment: { id: commentId, body }, ...around() },
+    };
   },
   () => {
     const user = { login: 'lockkeeper[bot]', type: 'Bot' };
     const body = '<!-- lockkeeper:dashboard v="1" -->\r\n**0 pending**';
-    return { event: 'issues', payload: { action: 'edited', issue: { number: 11, body, user }, changes: { body: { from: body } }, ...around() } };
+    return {
+      event: 'issues',
+      payload: { action: 'edited', issue: { number: 11, body, user }, changes: { body: { from: body } }, ...around() },
+    };
   },
 ];

@@ -51,13 +51,17 @@ export const receipts: EntryPoint = {
     const key = harness.bucket.keys().find((one) => one.endsWith('/latest.json')) as string;
     const bodies = harness.bucket.bodies(key);
     const good = bodies.at(-1) as string;
-    const bad = random.chance(0.3) ? damagedText(good, random).toString() : (JSON.stringify(damagedValue(JSON.parse(good), random)) ?? '');
+    const bad = random.chance(0.3)
+      ? damagedText(good, random).toString()
+      : (JSON.stringify(damagedValue(JSON.parse(good), random)) ?? '');
     const read = await clear(() => parseReceipt(bad));
     if (read.wrong) return read;
     const told = await clear(() => findChainFault([bad, ...bodies]));
     if (told.wrong) return told;
     const objects = { ...harness.bucket.objects, get: async () => ({ body: bad, etag: 'e', version: 'v' }) };
-    const found = await clear(() => findReadableReceipt(objects, key.slice('receipts/'.length, -'/latest.json'.length)));
+    const found = await clear(() =>
+      findReadableReceipt(objects, key.slice('receipts/'.length, -'/latest.json'.length)),
+    );
     return found.wrong ? found : read;
   },
 };
@@ -69,10 +73,14 @@ export const items: EntryPoint = {
     const harness = await scope();
     const all = harness.memory
       .items()
-      .filter(({ sk, pk }) => (pk.startsWith('SCOPE#') && !sk.startsWith('SURFACE')) || (pk.startsWith('RUN#') && sk === 'META'));
+      .filter(
+        ({ sk, pk }) =>
+          (pk.startsWith('SCOPE#') && !sk.startsWith('SURFACE')) || (pk.startsWith('RUN#') && sk === 'META'),
+      );
     const { pk, sk, ...attributes } = random.one(all);
     const bad = damagedValue(attributes, random);
-    if (typeof bad !== 'object' || bad === null || Array.isArray(bad)) return { answer: 'no item: the table would not hold it' };
+    if (typeof bad !== 'object' || bad === null || Array.isArray(bad))
+      return { answer: 'no item: the table would not hold it' };
     await harness.memory.table.write({ pk, sk }, { put: bad as Record<string, unknown> }, { is: 'always' });
     const sent = harness.provider.writes.length;
     harness.pull(7, 'three', [...chain, { id: 'c', things: { c: '3' } }]);
@@ -83,8 +91,14 @@ export const items: EntryPoint = {
     } catch (error) {
       return { answer: 'thrown', wrong: `${pk} ${sk}: ${String(error).slice(0, 300)}` };
     }
-    const raw = harness.logged.slice(said).find(({ level, message }) => level === 'thrown' && !/^(LockkeeperError|ResponseLost|Again)/.test(message));
-    if (raw) return { answer: 'thrown', wrong: `${pk} ${sk} ${JSON.stringify(bad).slice(0, 160)}: ${raw.message.slice(0, 200)}` };
+    const raw = harness.logged
+      .slice(said)
+      .find(({ level, message }) => level === 'thrown' && !/^(LockkeeperError|ResponseLost|Again)/.test(message));
+    if (raw)
+      return {
+        answer: 'thrown',
+        wrong: `${pk} ${sk} ${JSON.stringify(bad).slice(0, 160)}: ${raw.message.slice(0, 200)}`,
+      };
     const leaked = canaryIn([harness.logged.slice(said), [...harness.code.checks], [...harness.code.comments]]);
     if (leaked) return { answer: 'told', wrong: `${pk} ${sk}: ${leaked}` };
     const gone = harness.provider.find('a') === undefined;

@@ -1,5 +1,18 @@
 /** Plan files that are valid YAML but have a corrupted structure. */
-import { Alias, type Document, isCollection, isMap, isNode, isPair, isScalar, type Node, parse, parseDocument, stringify, visit } from 'yaml';
+import {
+  Alias,
+  type Document,
+  isCollection,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  type Node,
+  parse,
+  parseDocument,
+  stringify,
+  visit,
+} from 'yaml';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Problem } from '../../../../shared/errors/error.ts';
 import { readPlan } from '../../../../shared/plan/read.ts';
@@ -65,7 +78,14 @@ const notAPlans = new Set(['INTERNAL', 'STORE_UNREACHABLE', 'PROVIDER_TRANSIENT'
 function misplaced(problems: readonly Problem[], text: string): string | undefined {
   const lines = text.split('\n').length;
   const wrong = problems.find(
-    ({ code, message, at }) => notAPlans.has(code) || !/\S/.test(message) || message.length > 2_000 || !at || at.line < 1 || at.line > lines || at.column < 1,
+    ({ code, message, at }) =>
+      notAPlans.has(code) ||
+      !/\S/.test(message) ||
+      message.length > 2_000 ||
+      !at ||
+      at.line < 1 ||
+      at.line > lines ||
+      at.column < 1,
   );
   return wrong && `malformed error, or missing code or position: ${JSON.stringify(wrong).slice(0, 300)}`;
 }
@@ -90,7 +110,8 @@ async function planned(text: string): Promise<InputResult> {
   if (harness.provider.writes.length > written) return { answer, wrong: 'I4: a plan wrote to the provider' };
   if (run.phase !== 'done' || (run.outcome !== 'complete' && codes.length === 0))
     return { answer, wrong: `the run rests in ${run.phase}, ${run.outcome}, and has no code` };
-  if (codes.some((code) => notAPlans.has(code)) || raw) return { answer, wrong: `${JSON.stringify(run.problem ?? raw ?? report).slice(0, 500)}` };
+  if (codes.some((code) => notAPlans.has(code)) || raw)
+    return { answer, wrong: `${JSON.stringify(run.problem ?? raw ?? report).slice(0, 500)}` };
   return { answer, ...(leaked ? { wrong: leaked } : {}) };
 }
 
@@ -102,7 +123,9 @@ export const trees: EntryPoint = {
     const literal = isPlanned ? plannable : goodPlan.replace('{ secret: env://KEY }', carried);
     const text = damagedTree(random.chance(0.8) ? (isPlanned ? plannable : goodPlan) : literal, random);
     const { plan, problems, warnings } = readPlan(text, planPath, isPlanned ? exampleRegistry : registry);
-    const wrong = misplaced([...problems, ...warnings], text) ?? (/KEY: "?sk-live/.test(text) ? canaryIn([problems, warnings]) : undefined);
+    const wrong =
+      misplaced([...problems, ...warnings], text) ??
+      (/KEY: "?sk-live/.test(text) ? canaryIn([problems, warnings]) : undefined);
     if (!plan)
       return {
         answer: problems[0]?.code ?? 'refused',

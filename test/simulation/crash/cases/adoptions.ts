@@ -21,10 +21,21 @@ async function startAdoption(simulator: Simulator): Promise<Worker> {
   harness.pull(7, 'one', [{ id: 'a', things: { a: 'ours' } }]);
   const start = 'a command';
   const run = runIdOf(start, { plan: { name: 'main' }, environment: 'preview' });
-  const said = overrideForLineCommand({ verb: 'adopt', line: 'a' }, { name: 'kim', through: 'machine' }, new Date(harness.clock.now()).toISOString());
+  const said = overrideForLineCommand(
+    { verb: 'adopt', line: 'a' },
+    { name: 'kim', through: 'machine' },
+    new Date(harness.clock.now()).toISOString(),
+  );
   const writer = { table: harness.memory.table, clock: harness.clock, ids: { fresh: () => 'of a word' } };
   await recordOverrideForRun(writer, scopeOf(7), start, run, said as NewOverride);
-  await harness.command({ start, commit: 'one', scope: 'pr-7', branch: 'feat-7', pullRequest: 7, options: { busy: 'fail', adopt: 'a' } });
+  await harness.command({
+    start,
+    commit: 'one',
+    scope: 'pr-7',
+    branch: 'feat-7',
+    pullRequest: 7,
+    options: { busy: 'fail', adopt: 'a' },
+  });
   const worker = await deliverUntil(simulator, line('a'));
   await worker.until(patches);
   return worker;
@@ -52,7 +63,8 @@ export const adoptionCases: readonly Case[] = [
     async play(simulator) {
       await crashAfterOverwrite(simulator);
       const left = await closed(simulator);
-      if (left !== 'first') throw new Error(`I2: expected the original value after the destroy, found ${left ?? 'nothing'}`);
+      if (left !== 'first')
+        throw new Error(`I2: expected the original value after the destroy, found ${left ?? 'nothing'}`);
     },
   },
   {
@@ -70,7 +82,8 @@ export const adoptionCases: readonly Case[] = [
       await worker.step('after');
       await simulator.runUntilIdle();
       const left = await closed(simulator, 'two');
-      if (left !== 'first') throw new Error(`I2: expected the original value after the destroy, found ${left ?? 'nothing'}`);
+      if (left !== 'first')
+        throw new Error(`I2: expected the original value after the destroy, found ${left ?? 'nothing'}`);
     },
   },
   {
@@ -82,7 +95,8 @@ export const adoptionCases: readonly Case[] = [
       await crashAfterOverwrite(simulator);
       simulator.harness.provider.edit('a', 'by hand');
       const left = await closed(simulator);
-      if (left !== 'by hand') throw new Error(`I5: expected the manual change after the destroy, found ${left ?? 'nothing'}`);
+      if (left !== 'by hand')
+        throw new Error(`I5: expected the manual change after the destroy, found ${left ?? 'nothing'}`);
     },
   },
 ];

@@ -28,18 +28,28 @@ export const approvalRequestCases: readonly Case[] = [
       const worker = await runUntilCall(simulator, 'table.write "state":"closed"');
       const run = newest(simulator);
       if (run)
-        await cancelRun({ ...simulator.harness.world(), table: simulator.harness.memory.table, queues: simulator.harness.queues.queues }, run, {
-          name: 'olga',
-        });
+        await cancelRun(
+          {
+            ...simulator.harness.world(),
+            table: simulator.harness.memory.table,
+            queues: simulator.harness.queues.queues,
+          },
+          run,
+          {
+            name: 'olga',
+          },
+        );
       await worker.run();
       await simulator.runUntilIdle();
-      if (runsOf(simulator.harness).some(({ phase }) => phase === 'awaiting')) throw new Error('I12: a cancelled run requested approval again');
+      if (runsOf(simulator.harness).some(({ phase }) => phase === 'awaiting'))
+        throw new Error('I12: a cancelled run requested approval again');
     },
   },
   {
     id: 'release-during-planning',
     name: 'another run writes between planning a line and requesting approval',
-    source: 'm4-approval 4-g, combined gated GM ledger read last, combined gated GM guard does not compare the state digest',
+    source:
+      'm4-approval 4-g, combined gated GM ledger read last, combined gated GM guard does not compare the state digest',
     guards: ['I12'],
     async play(simulator) {
       const { harness } = simulator;
@@ -47,13 +57,20 @@ export const approvalRequestCases: readonly Case[] = [
       const worker = await runUntilCall(simulator, 'objects.get /state-');
       // Simulate another run recording its change to b.
       const found = harness.memory.items().find(({ sk, pk }) => sk === 'LEDGER#b' && pk.includes('production'));
-      if (found) await harness.memory.table.write({ pk: found.pk, sk: found.sk }, { set: { version: 'of another run' } }, { is: 'always' });
+      if (found)
+        await harness.memory.table.write(
+          { pk: found.pk, sk: found.sk },
+          { set: { version: 'of another run' } },
+          { is: 'always' },
+        );
       await worker.run();
       await simulator.runUntilIdle();
       await simulator.click({ user: 'U0000ROBIN', button: 'Approve' });
       await simulator.runUntilIdle();
       const run = newest(simulator);
-      const asked = harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === run?.id).length;
+      const asked = harness.memory
+        .items()
+        .filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === run?.id).length;
       if (asked < 2) throw new Error('I12: a stale plan was applied without a new approval');
       await approveAll(simulator);
     },

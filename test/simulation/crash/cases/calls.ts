@@ -16,7 +16,9 @@ export const writesResult = (line: string): Match => writes(`LINE#${line}`, '"se
 export const deletesOpenWork =
   (line: string): Match =>
   ({ port, about }) =>
-    port === 'table' && /"sk":"OPEN#[^"]*"/.exec(about)?.[0].endsWith(`#${line}"`) === true && about.includes('"delete":true');
+    port === 'table' &&
+    /"sk":"OPEN#[^"]*"/.exec(about)?.[0].endsWith(`#${line}"`) === true &&
+    about.includes('"delete":true');
 
 /** A request that creates the thing. */
 export const posts =

@@ -20,7 +20,10 @@ async function late(simulator: Simulator): Promise<Worker> {
   await awaitingApproval(simulator);
   simulator.harness.provider.remove('b');
   await simulator.click(approve);
-  const worker = await runUntilCall(simulator, ({ port, method, about }) => port === 'chat' && method === 'update' && about.includes('"Approve"'));
+  const worker = await runUntilCall(
+    simulator,
+    ({ port, method, about }) => port === 'chat' && method === 'update' && about.includes('"Approve"'),
+  );
   simulator.harness.clock.advance(pastLease);
   await pushed(simulator, 'three', next);
   await deliverDue(simulator);
@@ -30,12 +33,16 @@ async function late(simulator: Simulator): Promise<Worker> {
 function assertCardIsCurrent(simulator: Simulator): void {
   const asking = runsOf(simulator.harness).find(({ phase }) => phase === 'awaiting');
   const { run } = decisionIn(simulator.button(approve));
-  if (asking?.id !== run) throw new Error(`I11: the Slack card is for run ${run}, but ${asking ? `run ${asking.id}` : 'no run'} is waiting for approval`);
+  if (asking?.id !== run)
+    throw new Error(
+      `I11: the Slack card is for run ${run}, but ${asking ? `run ${asking.id}` : 'no run'} is waiting for approval`,
+    );
 }
 
 function mustComplete(simulator: Simulator): void {
   const run = newest(simulator);
-  if (run?.outcome !== 'complete') throw new Error(`I11: every Slack request was approved, but the newest run is ${run?.outcome} in ${run?.phase}`);
+  if (run?.outcome !== 'complete')
+    throw new Error(`I11: every Slack request was approved, but the newest run is ${run?.outcome} in ${run?.phase}`);
 }
 
 export const cardCases: readonly Case[] = [

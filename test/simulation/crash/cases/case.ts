@@ -42,4 +42,5 @@ async function finishCase(simulator: Simulator): Promise<readonly string[]> {
 }
 
 /** Runs a case and returns its violations. */
-export const playCase = async (one: Pick<Case, 'options' | 'play'>): Promise<readonly string[]> => (await runCase(one)).broken;
+export const playCase = async (one: Pick<Case, 'options' | 'play'>): Promise<readonly string[]> =>
+  (await runCase(one)).broken;

@@ -5,7 +5,9 @@ import { cases } from './cases.ts';
 import { counterexamples } from './counterexamples.ts';
 
 /** The prefixes that a `source` may use, longest first. */
-const models = [...new Set(counterexamples.map(({ id }) => modelOf(id))), 'findings', 'protocol'].sort((one, other) => other.length - one.length);
+const models = [...new Set(counterexamples.map(({ id }) => modelOf(id))), 'findings', 'protocol'].sort(
+  (one, other) => other.length - one.length,
+);
 
 function modelOf(id: string): string {
   const [first = '', second = ''] = id.split(' ');
@@ -15,7 +17,9 @@ function modelOf(id: string): string {
 /** Splits a source into ids: `m1-lease 1a, 1b` gives two. */
 function named(source: string): string[] {
   const starts = models
-    .flatMap((model) => [...source.matchAll(new RegExp(`(?<=^|, )${model} `, 'g'))].map(({ index }) => ({ index, model })))
+    .flatMap((model) =>
+      [...source.matchAll(new RegExp(`(?<=^|, )${model} `, 'g'))].map(({ index }) => ({ index, model })),
+    )
     .sort((one, other) => one.index - other.index);
   return starts.flatMap(({ index, model }, at) => {
     const text = source.slice(index + model.length + 1, starts[at + 1]?.index).replace(/, $/, '');
@@ -27,7 +31,15 @@ function named(source: string): string[] {
 const played = new Set(cases.flatMap(({ source }) => named(source)));
 
 /** Model checks that passed but have a case anyway. */
-const holding = ['m1-lease 1k', 'm3-phase 3-i', 'm3-phase 3-l', 'm3-phase 3-p', 'm6-wakeup 6-c', 'm6-wakeup 6-d', 'm6-wakeup 6-f'];
+const holding = [
+  'm1-lease 1k',
+  'm3-phase 3-i',
+  'm3-phase 3-l',
+  'm3-phase 3-p',
+  'm6-wakeup 6-c',
+  'm6-wakeup 6-d',
+  'm6-wakeup 6-f',
+];
 
 test('counterexample ids are unique', () => {
   expect(new Set(counterexamples.map(({ id }) => id)).size).toBe(counterexamples.length);

@@ -6,7 +6,16 @@ import { thingsAt } from '../scenario.ts';
 import type { Simulator } from '../simulator.ts';
 import { deletes, posts, writes } from './calls.ts';
 import type { Case } from './case.ts';
-import { close, crashWithoutRedelivery, deliverDue, deliverUntil, isOfRun, line, open, pastLease } from './deliveries.ts';
+import {
+  close,
+  crashWithoutRedelivery,
+  deliverDue,
+  deliverUntil,
+  isOfRun,
+  line,
+  open,
+  pastLease,
+} from './deliveries.ts';
 
 const one = [{ id: 'a', things: { a: '1' } }];
 
@@ -19,11 +28,13 @@ export async function openOther(simulator: Simulator): Promise<void> {
 
 export async function closeOther(simulator: Simulator): Promise<void> {
   const pull = simulator.harness.code.pulls.get(8);
-  if (pull) simulator.harness.code.pulls.set(8, { ...pull, open: false, head: { ...pull.head, sha: commitOf('other') } });
+  if (pull)
+    simulator.harness.code.pulls.set(8, { ...pull, open: false, head: { ...pull.head, sha: commitOf('other') } });
   await simulator.hook(pullHook('closed', 8, 'other'));
 }
 
-const readsClaim = ({ port, method, about }: Call): boolean => port === 'table' && method === 'get' && about.includes('"CLAIM"');
+const readsClaim = ({ port, method, about }: Call): boolean =>
+  port === 'table' && method === 'get' && about.includes('"CLAIM"');
 
 /** Closes all pull requests and checks that no resources remain. */
 async function assertAllDestroyed(simulator: Simulator, commit = 'one'): Promise<void> {
@@ -164,7 +175,8 @@ export const claimCases: readonly Case[] = [
       await deliverDue(simulator);
       const made = simulator.harness.provider.find('a') !== undefined;
       await simulator.runUntilIdle();
-      if (made && !simulator.harness.provider.find('a')) throw new Error('I5: the destroy of pull request 7 deleted a resource of pull request 8');
+      if (made && !simulator.harness.provider.find('a'))
+        throw new Error('I5: the destroy of pull request 7 deleted a resource of pull request 8');
     },
   },
   {
@@ -182,7 +194,8 @@ export const claimCases: readonly Case[] = [
       await settling.run();
       // No sweep: its poll would hide a lost event.
       await simulator.quiet();
-      if (!simulator.harness.provider.find('w')) throw new Error('I11: the deployment is ready, but the waiting line was never applied');
+      if (!simulator.harness.provider.find('w'))
+        throw new Error('I11: the deployment is ready, but the waiting line was never applied');
     },
   },
 ];

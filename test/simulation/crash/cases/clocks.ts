@@ -43,6 +43,16 @@ function betweenClocks(id: string, name: string, source: string, wait: number): 
 }
 
 export const clockCases: readonly Case[] = [
-  betweenClocks('skew-with-stored-lease', 'a line writes at the end of a stored lease, with clock skew', 'm7-small 7d sibling, findings 16', 0),
-  betweenClocks('skew-with-renewed-lease', 'a line writes at the end of a renewed lease, with clock skew', 'm7-small 7d own clock, findings 16', leaseTtl / 2),
+  betweenClocks(
+    'skew-with-stored-lease',
+    'a line writes at the end of a stored lease, with clock skew',
+    'm7-small 7d sibling, findings 16',
+    0,
+  ),
+  betweenClocks(
+    'skew-with-renewed-lease',
+    'a line writes at the end of a renewed lease, with clock skew',
+    'm7-small 7d own clock, findings 16',
+    leaseTtl / 2,
+  ),
 ];

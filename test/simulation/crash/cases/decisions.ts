@@ -38,12 +38,16 @@ async function awaitingApproval(simulator: Simulator): Promise<Run> {
 const own = (simulator: Simulator, { id }: Run) => runsOf(simulator.harness).find((run) => run.id === id) as Run;
 
 const counted = (simulator: Simulator, { id }: Run, prefix: string): number =>
-  simulator.harness.memory.items().filter((item) => item.sk.startsWith(prefix) && (item['run'] === id || item.pk === `RUN#${id}`)).length;
+  simulator.harness.memory
+    .items()
+    .filter((item) => item.sk.startsWith(prefix) && (item['run'] === id || item.pk === `RUN#${id}`)).length;
 
 function mustHave(simulator: Simulator, run: Run, { stops, questions }: { stops: number; questions: number }): void {
   const found = [counted(simulator, run, 'STALE#'), counted(simulator, run, 'QUESTION#')];
   if (found.join() !== `${stops},${questions}`)
-    throw new Error(`I12: expected ${stops} stale records and ${questions} approval requests, found ${found[0]} and ${found[1]}`);
+    throw new Error(
+      `I12: expected ${stops} stale records and ${questions} approval requests, found ${found[0]} and ${found[1]}`,
+    );
 }
 
 /** Approves a plan before its card is posted. */
@@ -52,7 +56,11 @@ async function approveByDigest({ harness, answers }: Simulator, run: Run): Promi
   const at = harness.clock.now();
   const person = { name: 'robin', through: 'github' } as const;
   const made = { verdict: 'approve', person, at: new Date(at).toISOString() } as const;
-  await recordDecision({ table: harness.memory.table, ids: { fresh: () => 'of a click' } }, { q, digest, run: run.id }, made);
+  await recordDecision(
+    { table: harness.memory.table, ids: { fresh: () => 'of a click' } },
+    { q, digest, run: run.id },
+    made,
+  );
   answers.push({ run: run.id, q, digest, verdict: 'approve', inTime: true, at });
   await harness.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
 }
@@ -82,7 +90,9 @@ export const decisionCases: readonly Case[] = [
     async play(simulator) {
       await released(simulator);
       const late = await deliverUntil(simulator, ({ message }) => 'step' in message && message.step === 'ask');
-      await late.until(({ port, method, about }) => port === 'table' && method === 'query' && about.includes('DECISION#'));
+      await late.until(
+        ({ port, method, about }) => port === 'table' && method === 'query' && about.includes('DECISION#'),
+      );
       await late.step();
       const run = newest(simulator) as Run;
       simulator.harness.clock.advance(pastClaim);
@@ -91,7 +101,8 @@ export const decisionCases: readonly Case[] = [
       await late.run();
       await simulator.runUntilIdle();
       const { open } = simulator.harness.states;
-      if (own(simulator, run).phase === 'done' && open.size > 0) throw new Error(`I11: the run has ended, but ${open.size} executions are still waiting`);
+      if (own(simulator, run).phase === 'done' && open.size > 0)
+        throw new Error(`I11: the run has ended, but ${open.size} executions are still waiting`);
     },
   },
   {
@@ -105,7 +116,8 @@ export const decisionCases: readonly Case[] = [
       const deciding = await runUntilCall(simulator, 'table.write DECISION#');
       await deciding.step('after');
       await simulator.runUntilIdle();
-      if (own(simulator, run).phase !== 'done') throw new Error(`I11: the run was approved, but is stuck in ${own(simulator, run).phase}`);
+      if (own(simulator, run).phase !== 'done')
+        throw new Error(`I11: the run was approved, but is stuck in ${own(simulator, run).phase}`);
     },
   },
   {
@@ -121,12 +133,15 @@ export const decisionCases: readonly Case[] = [
       crashWithoutRedelivery(simulator, deciding);
       simulator.harness.clock.set(Number(run.question?.expiresAt) + 1000);
       await simulator.runUntilIdle();
-      if (own(simulator, run).outcome !== 'expired') throw new Error(`I7: the request expired, but its run ended ${own(simulator, run).outcome}`);
+      if (own(simulator, run).outcome !== 'expired')
+        throw new Error(`I7: the request expired, but its run ended ${own(simulator, run).outcome}`);
       await pushed(simulator, 'two', next);
       await simulator.runUntilIdle();
       const again = newest(simulator) as Run;
-      if (again.question?.digest !== run.question?.digest) throw new Error('invalid setup: the same plan produced a different digest');
-      if (again.phase !== 'awaiting') throw new Error(`I7: the new request has no decision, but its run is ${again.outcome ?? again.phase}`);
+      if (again.question?.digest !== run.question?.digest)
+        throw new Error('invalid setup: the same plan produced a different digest');
+      if (again.phase !== 'awaiting')
+        throw new Error(`I7: the new request has no decision, but its run is ${again.outcome ?? again.phase}`);
       await approveAll(simulator);
       if (own(simulator, again).outcome !== 'complete')
         throw new Error(`I11: the new request was approved, but its run ended ${own(simulator, again).outcome}`);
@@ -142,7 +157,8 @@ export const decisionCases: readonly Case[] = [
       simulator.harness.provider.remove('b');
       await simulator.click(approve);
       await simulator.runUntilIdle();
-      if (own(simulator, run).phase !== 'awaiting') throw new Error(`I7: the second request has no decision, but its run is ${own(simulator, run).phase}`);
+      if (own(simulator, run).phase !== 'awaiting')
+        throw new Error(`I7: the second request has no decision, but its run is ${own(simulator, run).phase}`);
       await approveAll(simulator);
       mustHave(simulator, run, { stops: 1, questions: 2 });
     },
@@ -205,7 +221,8 @@ export const decisionCases: readonly Case[] = [
       await worker.step('after');
       simulator.harness.provider.edit('b', '1');
       await simulator.runUntilIdle();
-      if (simulator.harness.provider.find('b')?.value === '2') throw new Error('I12: a stale line was applied under the old approval');
+      if (simulator.harness.provider.find('b')?.value === '2')
+        throw new Error('I12: a stale line was applied under the old approval');
       await approveAll(simulator);
       mustHave(simulator, run, { stops: 1, questions: 2 });
     },
@@ -244,9 +261,12 @@ export const decisionCases: readonly Case[] = [
       await failing.run();
       await simulator.runUntilIdle();
       if (own(simulator, run).outcome !== 'failed')
-        throw new Error(`I12: a line was refused, and the run is ${own(simulator, run).outcome ?? own(simulator, run).phase}`);
+        throw new Error(
+          `I12: a line was refused, and the run is ${own(simulator, run).outcome ?? own(simulator, run).phase}`,
+        );
       if (thingsAt(simulator.harness).includes('a')) throw new Error('I2: a remains after the rollback');
-      if (counted(simulator, run, 'QUESTION#') > 1) throw new Error('I12: approval was requested again after a line failed');
+      if (counted(simulator, run, 'QUESTION#') > 1)
+        throw new Error('I12: approval was requested again after a line failed');
     },
   },
 ];

@@ -32,17 +32,22 @@ export const control =
 export const isOfRun =
   ({ harness }: Simulator): Fits =>
   (mail) =>
-    control()(mail) && 'run' in mail.message && harness.memory.peek(`RUN#${mail.message.run}`, 'META')?.['item'] === 'run';
+    control()(mail) &&
+    'run' in mail.message &&
+    harness.memory.peek(`RUN#${mail.message.run}`, 'META')?.['item'] === 'run';
 
 /** The run that a worker was started for. */
 export const runOf = ({ what }: Worker): string => String(/"run":"(\w+)"/.exec(what)?.[1]);
 
 const isDue = (simulator: Simulator, fits: Fits = () => true): boolean =>
-  (simulator.harness.queues.waiting() as readonly ReceivedMessage[]).some((mail) => mail.at <= simulator.harness.clock.now() && fits(mail));
+  (simulator.harness.queues.waiting() as readonly ReceivedMessage[]).some(
+    (mail) => mail.at <= simulator.harness.clock.now() && fits(mail),
+  );
 
 /** Delivers all due messages and their follow-ups without advancing the clock. */
 export async function deliverDue(simulator: Simulator, fits: Fits = () => true): Promise<void> {
-  while (isDue(simulator, fits)) await (await simulator.take((mail) => mail.at <= simulator.harness.clock.now() && fits(mail))).run();
+  while (isDue(simulator, fits))
+    await (await simulator.take((mail) => mail.at <= simulator.harness.clock.now() && fits(mail))).run();
 }
 
 /** Delivers due messages until one matches, and returns its paused worker. */

@@ -10,6 +10,8 @@ export function refuseInsertsWithoutLease({ harness }: Simulator, from: number):
     const lease = harness.memory.peek(key.pk, 'LEASE');
     const run = change.put['lastRun'];
     if (lease?.['holder'] !== run || lease?.['released'] === true)
-      throw new Error(`I9: run ${String(run)} made ${key.sk}, and ${lease?.['released'] === true ? 'nobody' : String(lease?.['holder'])} has the lease`);
+      throw new Error(
+        `I9: run ${String(run)} made ${key.sk}, and ${lease?.['released'] === true ? 'nobody' : String(lease?.['holder'])} has the lease`,
+      );
   }
 }

@@ -20,7 +20,8 @@ function setPullRequest({ harness }: Simulator, commit: string, isOpen: boolean)
 /** The environment must match the pull request's final state. */
 function assertEnvironment({ harness }: Simulator, commit: string | undefined): void {
   const held = harness.provider.names().join();
-  if (commit === undefined && held !== '') throw new Error(`I8: the pull request is closed, and its environment holds ${held}`);
+  if (commit === undefined && held !== '')
+    throw new Error(`I8: the pull request is closed, and its environment holds ${held}`);
   if (commit !== undefined && held !== `a=${commit}`)
     throw new Error(`I10: the pull request is open at ${commit}, and its environment holds ${held || 'nothing'}`);
 }
@@ -55,31 +56,46 @@ function outOfOrder(
 }
 
 export const intakeCases: readonly Case[] = [
-  outOfOrder('push-event-after-close', 'a push event arrives after the close event', 'm5-intake 5-event open, sync, close', {
-    first: ['opened', 'one'],
-    last: ['two', false],
-    told: [
-      ['closed', 'two'],
-      ['synchronize', 'two'],
-    ],
-  }),
-  outOfOrder('close-event-after-reopen', 'a close event arrives after the reopen event', 'm5-intake 5-event open, close, reopen', {
-    first: ['opened', 'one'],
-    last: ['one', true],
-    told: [
-      ['reopened', 'one'],
-      ['closed', 'one'],
-    ],
-  }),
-  outOfOrder('reopen-event-after-close', 'a reopen event arrives after the second close event', 'm5-intake 5-event open, close, reopen, close', {
-    first: ['opened', 'one'],
-    last: ['one', false],
-    told: [
-      ['closed', 'one'],
-      ['closed', 'one'],
-      ['reopened', 'one'],
-    ],
-  }),
+  outOfOrder(
+    'push-event-after-close',
+    'a push event arrives after the close event',
+    'm5-intake 5-event open, sync, close',
+    {
+      first: ['opened', 'one'],
+      last: ['two', false],
+      told: [
+        ['closed', 'two'],
+        ['synchronize', 'two'],
+      ],
+    },
+  ),
+  outOfOrder(
+    'close-event-after-reopen',
+    'a close event arrives after the reopen event',
+    'm5-intake 5-event open, close, reopen',
+    {
+      first: ['opened', 'one'],
+      last: ['one', true],
+      told: [
+        ['reopened', 'one'],
+        ['closed', 'one'],
+      ],
+    },
+  ),
+  outOfOrder(
+    'reopen-event-after-close',
+    'a reopen event arrives after the second close event',
+    'm5-intake 5-event open, close, reopen, close',
+    {
+      first: ['opened', 'one'],
+      last: ['one', false],
+      told: [
+        ['closed', 'one'],
+        ['closed', 'one'],
+        ['reopened', 'one'],
+      ],
+    },
+  ),
   outOfOrder(
     'force-push-out-of-order',
     'the event for a commit arrives after it was force-pushed away',

@@ -31,10 +31,12 @@ async function resolving(simulator: Simulator): Promise<Worker> {
 async function assertOtherScopeIntact(simulator: Simulator): Promise<void> {
   const made = simulator.sent.find(({ method, done, run }) => method === 'POST' && done && run.scope === 'pr-8')?.id;
   await simulator.runUntilIdle();
-  if (made && simulator.harness.provider.find('a')?.id !== made) throw new Error('I5: pull request 8 has made a, and the destroy of 7 has deleted it');
+  if (made && simulator.harness.provider.find('a')?.id !== made)
+    throw new Error('I5: pull request 8 has made a, and the destroy of 7 has deleted it');
   await closeOther(simulator);
   await simulator.runUntilIdle();
-  if (thingsAt(simulator.harness).length > 0) throw new Error(`I8: every pull request is closed, and ${thingsAt(simulator.harness).join()} is there`);
+  if (thingsAt(simulator.harness).length > 0)
+    throw new Error(`I8: every pull request is closed, and ${thingsAt(simulator.harness).join()} is there`);
 }
 
 export const intentCases: readonly Case[] = [
@@ -80,7 +82,10 @@ export const intentCases: readonly Case[] = [
       await simulator.runUntilIdle();
       await closeOther(simulator);
       await simulator.runUntilIdle();
-      if (thingsAt(harness).length > 0) throw new Error(`I8: the pull requests that made and used it are closed, and ${thingsAt(harness).join()} is there`);
+      if (thingsAt(harness).length > 0)
+        throw new Error(
+          `I8: the pull requests that made and used it are closed, and ${thingsAt(harness).join()} is there`,
+        );
     },
   },
   {

@@ -1,7 +1,16 @@
 /** Two workers on one job, separated by its claim, deadline and attempt number (P1). */
 import { deletes, posts, writes, writesResult } from './calls.ts';
 import type { Case } from './case.ts';
-import { close, crashWithoutRedelivery, deliverDue, deliverUntil, isOfRun, line, open, pastClaim } from './deliveries.ts';
+import {
+  close,
+  crashWithoutRedelivery,
+  deliverDue,
+  deliverUntil,
+  isOfRun,
+  line,
+  open,
+  pastClaim,
+} from './deliveries.ts';
 import { refuseInsertsWithoutLease } from './inserts.ts';
 import { refused } from './refused.ts';
 

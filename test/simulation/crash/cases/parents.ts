@@ -20,9 +20,15 @@ export const parentCases: readonly Case[] = [
       const { harness } = simulator;
       list.begin();
       const tip = '9'.repeat(40);
-      harness.code.commit(tip, 'lockkeeper.yaml', JSON.stringify({ version: 1, environments: { preview: { http_hosts: ['api.login.example'] } } }));
+      harness.code.commit(
+        tip,
+        'lockkeeper.yaml',
+        JSON.stringify({ version: 1, environments: { preview: { http_hosts: ['api.login.example'] } } }),
+      );
       harness.code.tips.set('main', tip);
-      harness.pull(7, 'one', [item('a'), item('b')], { providers: { http: { login: { base_url: 'https://api.login.example' } } } });
+      harness.pull(7, 'one', [item('a'), item('b')], {
+        providers: { http: { login: { base_url: 'https://api.login.example' } } },
+      });
       await simulator.hook(pullHook('opened', 7, 'one'));
       const first = await deliverUntil(simulator, line('a'));
       await first.until(({ port, about }) => port === 'provider' && !about.includes('"method":"GET"'));

@@ -2,7 +2,19 @@
 import { thingsAt } from '../scenario.ts';
 import { deletesOpenWork, posts, writes, writesResult } from './calls.ts';
 import type { Case } from './case.ts';
-import { close, control, crashWithoutRedelivery, deliverDue, deliverUntil, isOfRun, line, open, pastClaim, pastLease, runOf } from './deliveries.ts';
+import {
+  close,
+  control,
+  crashWithoutRedelivery,
+  deliverDue,
+  deliverUntil,
+  isOfRun,
+  line,
+  open,
+  pastClaim,
+  pastLease,
+  runOf,
+} from './deliveries.ts';
 import { refused } from './refused.ts';
 
 const chain = [
@@ -92,7 +104,11 @@ export const phaseCases: readonly Case[] = [
       const preparing = await deliverUntil(simulator, isOfRun(simulator));
       await preparing.until(writes('OPEN#1#applying#b'));
       const run = runOf(preparing);
-      simulator.redeliver({ queue: 'lines', message: { format: 1, run, round: 1, phase: 'applying', line: 'a', group: '7101' }, at: 0 });
+      simulator.redeliver({
+        queue: 'lines',
+        message: { format: 1, run, round: 1, phase: 'applying', line: 'a', group: '7101' },
+        at: 0,
+      });
       await deliverDue(simulator);
       await preparing.run();
     },
@@ -161,7 +177,8 @@ export const phaseCases: readonly Case[] = [
         const worker = await deliverUntil(simulator, line(id));
         await worker.until(posts(id));
         const run = runOf(worker);
-        for (let times = 0; times < 2; times += 1) simulator.redeliver({ queue: 'control', message: { format: 1, run, group: '7101' }, at: 0 });
+        for (let times = 0; times < 2; times += 1)
+          simulator.redeliver({ queue: 'control', message: { format: 1, run, group: '7101' }, at: 0 });
         await deliverDue(simulator, control(run));
         await worker.run();
       }

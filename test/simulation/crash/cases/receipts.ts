@@ -10,7 +10,12 @@ import { deliverDue, deliverUntil, isOfRun, line, open, pastLease } from './deli
 const latest = `receipts/${repository.id}/main/preview/pr-7/latest.json`;
 
 /** Pauses the first commit's finalization at a call, releases a second commit, then resumes. */
-function overtakenAt(id: string, name: string, source: string, at: Parameters<Awaited<ReturnType<Simulator['take']>>['until']>[0]): Case {
+function overtakenAt(
+  id: string,
+  name: string,
+  source: string,
+  at: Parameters<Awaited<ReturnType<Simulator['take']>>['until']>[0],
+): Case {
   return {
     id,
     name,
@@ -30,10 +35,12 @@ function overtakenAt(id: string, name: string, source: string, at: Parameters<Aw
       await simulator.runUntilIdle();
       const run = newest(simulator);
       const top = JSON.parse(harness.bucket.bodies(latest).at(-1) ?? '{}') as { run?: string };
-      if (top.run !== run?.id) throw new Error(`I6: run ${run?.id} has settled last, and the newest receipt is of ${top.run ?? 'nobody'}`);
+      if (top.run !== run?.id)
+        throw new Error(`I6: run ${run?.id} has settled last, and the newest receipt is of ${top.run ?? 'nobody'}`);
       const head = harness.memory.items().find(({ sk }) => sk === 'HEAD');
       const last = (head?.['history'] as { sha: string }[] | undefined)?.at(-1)?.sha;
-      if (last !== run?.commit) throw new Error(`I9: commit ${run?.commit} was applied last, and the head names ${String(last)}`);
+      if (last !== run?.commit)
+        throw new Error(`I9: commit ${run?.commit} was applied last, and the head names ${String(last)}`);
     },
   };
 }
@@ -51,5 +58,10 @@ export const receiptCases: readonly Case[] = [
     'm7-small 7b-2, 7b-3, 7b-4, findings 20',
     ({ port, method, about }) => port === 'objects' && method === 'put' && about.includes('latest.json'),
   ),
-  overtakenAt('late-head-write', 'finalization is delayed before writing the head', 'm7-small 7b-1, 7b-6, findings 20', writes('HEAD', '"history"')),
+  overtakenAt(
+    'late-head-write',
+    'finalization is delayed before writing the head',
+    'm7-small 7b-1, 7b-6, findings 20',
+    writes('HEAD', '"history"'),
+  ),
 ];

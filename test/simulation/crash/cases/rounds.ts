@@ -34,7 +34,8 @@ async function stale(simulator: Simulator): Promise<Run> {
   return run;
 }
 
-const now = (simulator: Simulator, { id }: Pick<Run, 'id'>): Run => runsOf(simulator.harness).find((run) => run.id === id) as Run;
+const now = (simulator: Simulator, { id }: Pick<Run, 'id'>): Run =>
+  runsOf(simulator.harness).find((run) => run.id === id) as Run;
 
 /** Replans and approves the second round. */
 async function secondRound(simulator: Simulator): Promise<Run> {
@@ -49,7 +50,8 @@ const questionsOf = (simulator: Simulator, { id }: Run): number =>
 
 function mustEnd(simulator: Simulator, of: Pick<Run, 'id'>, outcome: Run['outcome'], invariant: string): void {
   const { phase, outcome: is } = now(simulator, of);
-  if (phase !== 'done' || is !== outcome) throw new Error(`${invariant}: the run is ${is ?? 'not over'}, in ${phase}, and not ${outcome}`);
+  if (phase !== 'done' || is !== outcome)
+    throw new Error(`${invariant}: the run is ${is ?? 'not over'}, in ${phase}, and not ${outcome}`);
 }
 
 export const roundCases: readonly Case[] = [
@@ -77,7 +79,8 @@ export const roundCases: readonly Case[] = [
       await simulator.runUntilIdle();
       await approveAll(simulator);
       mustEnd(simulator, run, 'complete', 'I12');
-      if (questionsOf(simulator, run) !== 2) throw new Error(`I12: ${questionsOf(simulator, run)} approval requests for one stale plan`);
+      if (questionsOf(simulator, run) !== 2)
+        throw new Error(`I12: ${questionsOf(simulator, run)} approval requests for one stale plan`);
     },
   },
   {
@@ -87,7 +90,10 @@ export const roundCases: readonly Case[] = [
     guards: ['I11'],
     async play(simulator) {
       await pushed(simulator, 'one', next);
-      const asking = await runUntilCall(simulator, ({ port, method, about }) => port === 'machine' && method === 'start' && about.includes('"ask"'));
+      const asking = await runUntilCall(
+        simulator,
+        ({ port, method, about }) => port === 'machine' && method === 'start' && about.includes('"ask"'),
+      );
       const run = newest(simulator) as Run;
       simulator.harness.clock.advance(1000);
       await pushed(simulator, 'two', next);
@@ -116,7 +122,8 @@ export const roundCases: readonly Case[] = [
     guards: ['I11'],
     async play(simulator) {
       await pushed(simulator, 'one', next);
-      const fits = (mail: ReceivedMessage): boolean => mail.queue === 'control' && 'step' in mail.message && mail.message.step === 'ask';
+      const fits = (mail: ReceivedMessage): boolean =>
+        mail.queue === 'control' && 'step' in mail.message && mail.message.step === 'ask';
       await (await deliverUntil(simulator, fits)).run();
       const [mail] = simulator.delivered.slice(-1);
       if (mail)
@@ -128,7 +135,8 @@ export const roundCases: readonly Case[] = [
       await simulator.click(approve);
       await simulator.quiet();
       mustEnd(simulator, newest(simulator) as Run, 'complete', 'I11');
-      if (simulator.harness.states.open.size > 0) throw new Error('I11: the run has ended, but an execution is still waiting');
+      if (simulator.harness.states.open.size > 0)
+        throw new Error('I11: the run has ended, but an execution is still waiting');
     },
   },
   {
@@ -141,7 +149,8 @@ export const roundCases: readonly Case[] = [
       simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
       await simulator.runUntilIdle();
       mustEnd(simulator, run, 'failed', 'I2');
-      if (thingsAt(simulator.harness).includes('a')) throw new Error('I2: the run failed and was rolled back, and a, which its first round made, is there');
+      if (thingsAt(simulator.harness).includes('a'))
+        throw new Error('I2: the run failed and was rolled back, and a, which its first round made, is there');
     },
   },
   {
@@ -151,19 +160,28 @@ export const roundCases: readonly Case[] = [
     guards: ['I5'],
     async play(simulator) {
       const run = await stale(simulator);
-      await (await runUntilCall(simulator, ({ port, about }) => port === 'machine' && about.includes('"replan"'))).run();
+      await (
+        await runUntilCall(simulator, ({ port, about }) => port === 'machine' && about.includes('"replan"'))
+      ).run();
       simulator.harness.clock.advance(1000);
       // This run changes nothing, so it needs no approval and supersedes no run, but it reports the resources as managed.
       const { harness } = simulator;
       harness.code.commit(commitOf('three'), planPath, planOf([{ id: 'a', things: { a: '1' } }]));
-      const by = await harness.command({ commit: 'three', environment: 'production', scope: 'main', branch: 'main', options: { busy: 'wait' } });
+      const by = await harness.command({
+        commit: 'three',
+        environment: 'production',
+        scope: 'main',
+        branch: 'main',
+        options: { busy: 'wait' },
+      });
       await deliverDue(simulator, (mail) => !isFor(mail, run));
       mustEnd(simulator, { id: by }, 'complete', 'I11');
       await simulator.runUntilIdle();
       simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
       await approveAll(simulator);
       mustEnd(simulator, run, 'failed', 'I2');
-      if (!thingsAt(simulator.harness).includes('a')) throw new Error('I5: a rollback has taken away what another run had reported as managed');
+      if (!thingsAt(simulator.harness).includes('a'))
+        throw new Error('I5: a rollback has taken away what another run had reported as managed');
     },
   },
   {
@@ -178,7 +196,8 @@ export const roundCases: readonly Case[] = [
       for (let times = 0; times < receives.control; times += 1) (await simulator.take(isAlive)).die();
       await simulator.runUntilIdle();
       mustEnd(simulator, run, 'failed', 'I2');
-      if (thingsAt(simulator.harness).includes('a')) throw new Error('I2: the run died and failed, and a, which its first round made, is there');
+      if (thingsAt(simulator.harness).includes('a'))
+        throw new Error('I2: the run died and failed, and a, which its first round made, is there');
     },
   },
   {
@@ -195,7 +214,8 @@ export const roundCases: readonly Case[] = [
       await approveAll(simulator);
       mustEnd(simulator, run, 'complete', 'I12');
       if (now(simulator, run).round !== 2) throw new Error(`I12: round ${now(simulator, run).round} after one stop`);
-      if (questionsOf(simulator, run) !== 2) throw new Error(`I12: ${questionsOf(simulator, run)} approval requests for one stale plan`);
+      if (questionsOf(simulator, run) !== 2)
+        throw new Error(`I12: ${questionsOf(simulator, run)} approval requests for one stale plan`);
     },
   },
   {

@@ -51,7 +51,8 @@ export const stopCases: readonly Case[] = [
       simulator.harness.clock.advance(2 * 60_000);
       await (await simulator.schedule()).run();
       await deliverDue(simulator);
-      if (simulator.sent.some(({ name }) => name === 'b')) throw new Error('I2: b, which needs a, was made, and a was refused');
+      if (simulator.sent.some(({ name }) => name === 'b'))
+        throw new Error('I2: b, which needs a, was made, and a was refused');
       await worker.run();
     },
   },
@@ -66,11 +67,16 @@ export const stopCases: readonly Case[] = [
       await simulator.runUntilIdle();
       // A nested resource can be deleted only while its parent exists.
       refuse(simulator, 'DELETE', 'b');
-      harness.provider.faults.fail(({ method, name }) => method === 'DELETE' && name === 'b' && !harness.provider.find('a'), refused, Number.POSITIVE_INFINITY);
+      harness.provider.faults.fail(
+        ({ method, name }) => method === 'DELETE' && name === 'b' && !harness.provider.find('a'),
+        refused,
+        Number.POSITIVE_INFINITY,
+      );
       await close(simulator);
       await simulator.runUntilIdle();
       const left = thingsAt(harness);
-      if (left.length > 0) throw new Error(`I8: ${left.join()} can never be deleted, because its parent was deleted first`);
+      if (left.length > 0)
+        throw new Error(`I8: ${left.join()} can never be deleted, because its parent was deleted first`);
     },
   },
   {
@@ -117,7 +123,8 @@ export const stopCases: readonly Case[] = [
       if (left.join() !== 'a,b') throw new Error(`I2: b could not be taken back, and what is left is ${left.join()}`);
       await close(simulator);
       await simulator.runUntilIdle();
-      if (thingsAt(simulator.harness).length > 0) throw new Error(`I8: after the destroy ${thingsAt(simulator.harness).join()} is there`);
+      if (thingsAt(simulator.harness).length > 0)
+        throw new Error(`I8: after the destroy ${thingsAt(simulator.harness).join()} is there`);
     },
   },
 ];

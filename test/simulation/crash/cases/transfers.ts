@@ -7,7 +7,16 @@ import type { Simulator } from '../simulator.ts';
 import type { Worker } from '../worker.ts';
 import { deletes } from './calls.ts';
 import type { Case } from './case.ts';
-import { close, crashWithoutRedelivery, deliverDue, deliverUntil, line, pastLease, runOf, runUntilCall } from './deliveries.ts';
+import {
+  close,
+  crashWithoutRedelivery,
+  deliverDue,
+  deliverUntil,
+  line,
+  pastLease,
+  runOf,
+  runUntilCall,
+} from './deliveries.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const branch = { commit: 'zero', branch: 'feat-7', scope: 'branch-feat-7' } as const;
@@ -15,13 +24,18 @@ const branch = { commit: 'zero', branch: 'feat-7', scope: 'branch-feat-7' } as c
 const writesIn =
   (scope: string, sk: string, text: string): ((call: Call) => boolean) =>
   ({ port, method, about }) =>
-    port === 'table' && method === 'write' && about.includes(`${scope}"`) && about.includes(`"sk":"${sk}"`) && about.includes(text);
+    port === 'table' &&
+    method === 'write' &&
+    about.includes(`${scope}"`) &&
+    about.includes(`"sk":"${sk}"`) &&
+    about.includes(text);
 
 /** The copy of line `a` is about to be written into the pull request's scope. */
 const copies = writesIn('#pr-7', 'LEDGER#a', '"thing:x"');
 
 /** A claim is about to be given to the pull request's scope. */
-const swaps = ({ port, method, about }: Call): boolean => port === 'table' && method === 'write' && about.includes('"sk":"CLAIM"') && about.includes('#pr-7"');
+const swaps = ({ port, method, about }: Call): boolean =>
+  port === 'table' && method === 'write' && about.includes('"sk":"CLAIM"') && about.includes('#pr-7"');
 
 /** Creates `x` on the branch, opens its pull request, and pauses the transfer at the first matching call. */
 async function startTransfer(simulator: Simulator, fits: (call: Call) => boolean): Promise<Worker> {
@@ -44,9 +58,11 @@ async function crashAt(simulator: Simulator, fits: (call: Call) => boolean): Pro
 }
 
 /** Destroys the branch scope from the CLI. */
-const destroyBranch = (simulator: Simulator): Promise<string> => simulator.harness.command({ ...branch, intent: 'destroy', options: { busy: 'wait' } });
+const destroyBranch = (simulator: Simulator): Promise<string> =>
+  simulator.harness.command({ ...branch, intent: 'destroy', options: { busy: 'wait' } });
 
-const ownerOf = ({ harness }: Simulator): string => String(harness.memory.items().find(({ sk }) => sk === 'CLAIM')?.['scope']).replace(/.*#/, '') || 'nobody';
+const ownerOf = ({ harness }: Simulator): string =>
+  String(harness.memory.items().find(({ sk }) => sk === 'CLAIM')?.['scope']).replace(/.*#/, '') || 'nobody';
 
 export const transferCases: readonly Case[] = [
   {
@@ -60,7 +76,8 @@ export const transferCases: readonly Case[] = [
       await deliverDue(simulator);
       await close(simulator);
       await simulator.runUntilIdle();
-      if (thingsAt(simulator.harness).length > 0) throw new Error(`I8: both scopes are destroyed, and ${thingsAt(simulator.harness).join()} is there`);
+      if (thingsAt(simulator.harness).length > 0)
+        throw new Error(`I8: both scopes are destroyed, and ${thingsAt(simulator.harness).join()} is there`);
     },
   },
   {
@@ -87,7 +104,10 @@ export const transferCases: readonly Case[] = [
       const run = runOf(late);
       simulator.harness.clock.advance(pastLease);
       await destroyBranch(simulator);
-      const others = await deliverUntil(simulator, (mail) => line('a')(mail) && 'run' in mail.message && mail.message.run !== run);
+      const others = await deliverUntil(
+        simulator,
+        (mail) => line('a')(mail) && 'run' in mail.message && mail.message.run !== run,
+      );
       await others.until(deletes);
       await late.run();
       const owner = ownerOf(simulator);
@@ -95,7 +115,8 @@ export const transferCases: readonly Case[] = [
       if (owner === 'pr-7') throw new Error('I5: the branch destroy deleted x, which the pull request owns');
       await others.run();
       await simulator.runUntilIdle();
-      if (newest(simulator)?.phase !== 'done') throw new Error(`I11: the last run is stuck in ${newest(simulator)?.phase}`);
+      if (newest(simulator)?.phase !== 'done')
+        throw new Error(`I11: the last run is stuck in ${newest(simulator)?.phase}`);
     },
   },
 ];

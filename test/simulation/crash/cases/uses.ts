@@ -52,7 +52,13 @@ export const useCases: readonly Case[] = [
     guards: ['I13'],
     play: useDuringDestroy(writes('CLAIM', '"writing"')),
   },
-  { id: 'use-before-delete', name: 'a use starts just before the delete is sent', source: 'protocol P10', guards: ['I13'], play: useDuringDestroy(deletes) },
+  {
+    id: 'use-before-delete',
+    name: 'a use starts just before the delete is sent',
+    source: 'protocol P10',
+    guards: ['I13'],
+    play: useDuringDestroy(deletes),
+  },
   {
     id: 'delete-between-reads',
     name: 'the owner deletes a resource after another scope has read it, and before that scope reads the claim',
@@ -61,7 +67,10 @@ export const useCases: readonly Case[] = [
     async play(simulator) {
       await createInOtherPullRequest(simulator);
       await open(simulator, shared);
-      const user = await runUntilCall(simulator, ({ port, method, about }) => port === 'table' && method === 'get' && about.includes('"sk":"CLAIM"'));
+      const user = await runUntilCall(
+        simulator,
+        ({ port, method, about }) => port === 'table' && method === 'get' && about.includes('"sk":"CLAIM"'),
+      );
       await closePull(simulator, creator);
       await deliverDue(simulator);
       await user.run();
@@ -81,13 +90,17 @@ export const useCases: readonly Case[] = [
       await simulator.runUntilIdle();
       harness.pull(creator.pull, 'nine', [{ id: 'a', things: { x: '2' } }]);
       await simulator.hook(pullHook('synchronize', creator.pull, 'nine'));
-      const preview = await runUntilCall(simulator, ({ port, about }) => port === 'provider' && about.includes('"method":"PATCH"'));
+      const preview = await runUntilCall(
+        simulator,
+        ({ port, about }) => port === 'provider' && about.includes('"method":"PATCH"'),
+      );
       await simulator.click(approve);
       await deliverDue(simulator);
       await preview.run();
       await simulator.runUntilIdle();
       const isGreen = runsOf(harness).some(({ scope, outcome }) => scope === 'main' && outcome === 'complete');
-      if (isGreen && harness.provider.find('x')?.value !== '1') throw new Error('I13: a preview changed what production uses');
+      if (isGreen && harness.provider.find('x')?.value !== '1')
+        throw new Error('I13: a preview changed what production uses');
       await closePull(simulator, { ...creator, commit: 'nine' });
       await simulator.runUntilIdle();
       await approveAll(simulator);
@@ -100,14 +113,24 @@ export const useCases: readonly Case[] = [
     guards: ['I13'],
     async play(simulator) {
       await createInOtherPullRequest(simulator);
-      await simulator.harness.command({ commit: creator.commit, scope: 'pr-8', pullRequest: 8, branch: 'feat-8', options: { busy: 'wait', recreate: ['a'] } });
-      const owner = await runUntilCall(simulator, (call) => call.port === 'table' && call.method === 'get' && call.about.includes('"sk":"CLAIM"'));
+      await simulator.harness.command({
+        commit: creator.commit,
+        scope: 'pr-8',
+        pullRequest: 8,
+        branch: 'feat-8',
+        options: { busy: 'wait', recreate: ['a'] },
+      });
+      const owner = await runUntilCall(
+        simulator,
+        (call) => call.port === 'table' && call.method === 'get' && call.about.includes('"sk":"CLAIM"'),
+      );
       await owner.step();
       await open(simulator, shared);
       await deliverDue(simulator);
       await owner.run();
       await simulator.runUntilIdle();
-      if (simulator.sent.some(({ method }) => method === 'DELETE')) throw new Error('I13: a recreate deleted x, which pr-7 uses');
+      if (simulator.sent.some(({ method }) => method === 'DELETE'))
+        throw new Error('I13: a recreate deleted x, which pr-7 uses');
     },
   },
 ];

@@ -86,7 +86,10 @@ export const waitingCases: readonly Case[] = [
       // No sweep: its poll would hide a lost event.
       await simulator.quiet();
       const run = newest(simulator);
-      if (run?.outcome !== 'complete') throw new Error(`I11: the deployment is ready, and the run that waits for it is ${run?.outcome} in ${run?.phase}`);
+      if (run?.outcome !== 'complete')
+        throw new Error(
+          `I11: the deployment is ready, and the run that waits for it is ${run?.outcome} in ${run?.phase}`,
+        );
     },
   },
   {
@@ -104,7 +107,10 @@ export const waitingCases: readonly Case[] = [
       // No sweep: its poll would hide a lost event.
       await simulator.quiet();
       const run = newest(simulator);
-      if (run?.outcome !== 'complete') throw new Error(`I11: the deployment is ready, and the run that waits for it is ${run?.outcome} in ${run?.phase}`);
+      if (run?.outcome !== 'complete')
+        throw new Error(
+          `I11: the deployment is ready, and the run that waits for it is ${run?.outcome} in ${run?.phase}`,
+        );
     },
   },
 ];

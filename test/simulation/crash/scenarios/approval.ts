@@ -20,7 +20,11 @@ export const next = [
 export async function commitTo(simulator: Simulator, commit: string, changes: readonly object[]): Promise<void> {
   const { harness } = simulator;
   enableSlackApprovals(harness);
-  const policy = await harness.code.host.file(repository, policyPath, harness.code.tips.get(repository.defaultBranch) ?? '');
+  const policy = await harness.code.host.file(
+    repository,
+    policyPath,
+    harness.code.tips.get(repository.defaultBranch) ?? '',
+  );
   if (policy) harness.code.commit(commitOf(commit), policyPath, policy.toString());
   harness.code.commit(commitOf(commit), planPath, planOf(changes));
   harness.code.tips.set(repository.defaultBranch, commitOf(commit));
@@ -57,10 +61,16 @@ export const approval: CrashScenario = {
   },
   after(simulator, { mayFail, overtaken }) {
     const run = newest(simulator);
-    const asked = simulator.harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === run?.id).length;
+    const asked = simulator.harness.memory
+      .items()
+      .filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === run?.id).length;
     const values = simulator.harness.provider.names().join();
-    const ended = run?.outcome === 'complete' || overtaken ? [] : [`I11: the run ended ${run?.outcome} in ${run?.phase}`];
-    if (mayFail) return runsOf(simulator.harness).some(({ phase }) => phase === 'awaiting') ? ['I11: a run is still waiting for approval'] : [];
+    const ended =
+      run?.outcome === 'complete' || overtaken ? [] : [`I11: the run ended ${run?.outcome} in ${run?.phase}`];
+    if (mayFail)
+      return runsOf(simulator.harness).some(({ phase }) => phase === 'awaiting')
+        ? ['I11: a run is still waiting for approval']
+        : [];
     return [
       ...ended,
       ...(asked === 2 || overtaken ? [] : [`I12: ${asked} approval requests for one stale plan`]),

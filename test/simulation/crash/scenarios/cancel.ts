@@ -15,7 +15,8 @@ const lines = [
 
 const comment = 71;
 
-const isMaking = ({ sent }: Simulator): boolean => sent.some(({ method, name, done }) => method === 'POST' && name === 'b' && done);
+const isMaking = ({ sent }: Simulator): boolean =>
+  sent.some(({ method, name, done }) => method === 'POST' && name === 'b' && done);
 
 export const cancel: CrashScenario = {
   name: 'cancel',

@@ -32,7 +32,13 @@ export const plan: CrashScenario = {
       { id: 'b', things: { b: { from: 'a.value' } } },
     ]);
     harness.clock.advance(1);
-    await harness.command({ intent: 'plan', commit: 'two', scope: 'pr-7', branch: 'feat-7', options: { busy: 'wait' } });
+    await harness.command({
+      intent: 'plan',
+      commit: 'two',
+      scope: 'pr-7',
+      branch: 'feat-7',
+      options: { busy: 'wait' },
+    });
     await simulator.runUntilIdle();
   },
   after(simulator, { overtaken }) {
@@ -70,7 +76,10 @@ export const taken: CrashScenario = {
     const outcome = runsOf(harness).at(-1)?.outcome;
     // Remove the conflict from the plan.
     harness.pull(7, 'one', [{ id: 'a', things: { a: '1' } }]);
-    return [...checkUntouched(simulator), ...(outcome === 'failed' ? [] : [`I5: a line that declares another owner's resource ends its run ${outcome}`])];
+    return [
+      ...checkUntouched(simulator),
+      ...(outcome === 'failed' ? [] : [`I5: a line that declares another owner's resource ends its run ${outcome}`]),
+    ];
   },
   where: { pull: 7, commit: 'one', things: ['a', theirs] },
 };

@@ -40,7 +40,11 @@ export const ownershipTransfer: CrashScenario = {
     // The overtaking run closes the pull request, which leaves nothing to own.
     const unowned = befallen.overtaken ? [] : (strays.get(simulator) ?? []);
     const made = simulator.sent.filter(({ method, done }) => method === 'POST' && done).length;
-    return [...isComplete(simulator, befallen), ...unowned.slice(0, 3), ...(made === 2 ? [] : [`I5: ${made} things were made of two that were taken over`])];
+    return [
+      ...isComplete(simulator, befallen),
+      ...unowned.slice(0, 3),
+      ...(made === 2 ? [] : [`I5: ${made} things were made of two that were taken over`]),
+    ];
   },
   where,
 };

@@ -28,9 +28,11 @@ function watchLock(simulator: Simulator, list: SharedList): void {
   list.wrote = (moved) => {
     const { memory, clock } = simulator.harness;
     const lock = memory.items().find(({ pk }) => pk.startsWith('PARENT#'));
-    const held = lock && lock['released'] !== true && Number(lock['expiresAt']) >= clock.now() ? String(lock['holder']) : 'nobody';
+    const held =
+      lock && lock['released'] !== true && Number(lock['expiresAt']) >= clock.now() ? String(lock['holder']) : 'nobody';
     const others = moved.filter((one) => !held.includes(`#${lineOf(one)}#`));
-    if (others.length > 0 || held === 'nobody') unlocked.push(`I9: ${moved} was written while ${held} had the lock of the list`);
+    if (others.length > 0 || held === 'nobody')
+      unlocked.push(`I9: ${moved} was written while ${held} had the lock of the list`);
   };
 }
 
@@ -51,7 +53,11 @@ export const parents: CrashScenario = {
     watchLock(simulator, made as SharedList);
     const { harness } = simulator;
     const tip = commitOf('the policy of the list');
-    harness.code.commit(tip, policyPath, JSON.stringify({ version: 1, environments: { preview: { http_hosts: ['api.login.example'] } } }));
+    harness.code.commit(
+      tip,
+      policyPath,
+      JSON.stringify({ version: 1, environments: { preview: { http_hosts: ['api.login.example'] } } }),
+    );
     harness.code.tips.set('main', tip);
     harness.pull(8, 'other', [item('z')], { providers });
     await simulator.hook(pullHook('opened', 8, 'other'));
@@ -79,7 +85,9 @@ export const parents: CrashScenario = {
     return [
       ...unlocked,
       ...listed(simulator, [theirs]),
-      ...(more === 2 ? [] : [`I3: a second apply, or what came again, wrote the list: ${more} writes and two removals`]),
+      ...(more === 2
+        ? []
+        : [`I3: a second apply, or what came again, wrote the list: ${more} writes and two removals`]),
     ];
   },
   where,

@@ -20,11 +20,23 @@ const buildsOf = async ({ http, context }: OpCall): Promise<Build[]> =>
 const deployed: RedeployOp = {
   group: () => site,
   async run(written, _group, call) {
-    const things = await call.http.send({ method: 'GET', path: 'things', query: { place: call.identity['place'] }, answer: z.array(thing) });
+    const things = await call.http.send({
+      method: 'GET',
+      path: 'things',
+      query: { place: call.identity['place'] },
+      answer: z.array(thing),
+    });
     const newest = (await buildsOf(call)).at(-1);
-    const missing = things.filter(({ id, name, value }) => written.some((one) => one.id === id) && newest?.values[name] !== value);
+    const missing = things.filter(
+      ({ id, name, value }) => written.some((one) => one.id === id) && newest?.values[name] !== value,
+    );
     if (missing.length === 0) return newest !== undefined;
-    await call.http.send({ method: 'POST', path: 'builds', body: { name: site, sha: call.context.sha }, answer: build });
+    await call.http.send({
+      method: 'POST',
+      path: 'builds',
+      body: { name: site, sha: call.context.sha },
+      answer: build,
+    });
     return true;
   },
   async outputs(_group, call) {

@@ -2,7 +2,15 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { secrets } from '../../property/plan.ts';
 import { pullHook } from '../hooks.ts';
-import { type CrashScenario, checkDestroyed, close, type InjectedFault, newest, thingsAt, togglePullRequest } from '../scenario.ts';
+import {
+  type CrashScenario,
+  checkDestroyed,
+  close,
+  type InjectedFault,
+  newest,
+  thingsAt,
+  togglePullRequest,
+} from '../scenario.ts';
 import type { Simulator } from '../simulator.ts';
 
 /** Eight lines: a chain of three, one with two dependencies, and some independent ones. */
@@ -47,7 +55,9 @@ export const applied =
 /** Checks that the newest run completed, unless the fault may fail it or it was overtaken. */
 export const isComplete = (simulator: Simulator, { mayFail, overtaken }: InjectedFault): string[] => {
   const run = newest(simulator);
-  return run?.outcome === 'complete' || mayFail || overtaken ? [] : [`I11: the run ended ${run?.outcome} in ${run?.phase}, and nothing had failed for good`];
+  return run?.outcome === 'complete' || mayFail || overtaken
+    ? []
+    : [`I11: the run ended ${run?.outcome} in ${run?.phase}, and nothing had failed for good`];
 };
 
 export const firstApply: CrashScenario = {
@@ -92,7 +102,10 @@ export const again: CrashScenario = {
   },
   after(simulator, befallen) {
     const sent = befallen.overtaken ? [] : simulator.sent.slice(begun.get(simulator));
-    return [...isComplete(simulator, befallen), ...sent.map(({ method, name }) => `I3: a second apply sent ${method} ${name}`)];
+    return [
+      ...isComplete(simulator, befallen),
+      ...sent.map(({ method, name }) => `I3: a second apply sent ${method} ${name}`),
+    ];
   },
   where: { ...where, things: threeThings },
 };
@@ -109,7 +122,11 @@ export const rollback: CrashScenario = {
   before: applied([{ id: 'kept', things: { kept: '1' } }]),
   async play(simulator) {
     const { harness } = simulator;
-    harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'never', refused, Number.POSITIVE_INFINITY);
+    harness.provider.faults.fail(
+      ({ method, name }) => method === 'POST' && name === 'never',
+      refused,
+      Number.POSITIVE_INFINITY,
+    );
     harness.pull(7, 'two', [
       { id: 'kept', things: { kept: '2' } },
       { id: 'made', things: { made: { from: 'kept.id' }, more: '1' } },
@@ -157,7 +174,10 @@ export const renewal: CrashScenario = {
     const renewed = simulator.harness.memory.writes.filter(
       ({ applied: won, key, change }) => won && key.sk === 'LEASE' && 'set' in change && isRenewal(change.set),
     );
-    return [...isComplete(simulator, befallen), ...(renewed.length > 0 || befallen.fault ? [] : ['I9: the lease was not renewed'])];
+    return [
+      ...isComplete(simulator, befallen),
+      ...(renewed.length > 0 || befallen.fault ? [] : ['I9: the lease was not renewed']),
+    ];
   },
   where: { ...where, things: ['a', 'b', 'c', 'd', 'dd', 'e'] },
 };
@@ -175,8 +195,13 @@ export const destroy: CrashScenario = {
   },
   after: (simulator, { mayFail, overtaken }) => {
     const run = newest(simulator);
-    if (overtaken) return thingsAt(simulator.harness).join() === threeThings.join() ? [] : [`I9: opened again, it has ${thingsAt(simulator.harness).join()}`];
-    return run?.kind === 'destroy' && (run.outcome === 'complete' || mayFail) ? [] : [`I8: the destroy ended ${run?.outcome} in ${run?.phase}`];
+    if (overtaken)
+      return thingsAt(simulator.harness).join() === threeThings.join()
+        ? []
+        : [`I9: opened again, it has ${thingsAt(simulator.harness).join()}`];
+    return run?.kind === 'destroy' && (run.outcome === 'complete' || mayFail)
+      ? []
+      : [`I8: the destroy ended ${run?.outcome} in ${run?.phase}`];
   },
   where,
 };

@@ -17,7 +17,8 @@ function isRestored(simulator: Simulator, { mayFail, overtaken }: InjectedFault)
   const values = simulator.harness.provider.names();
   if (overtaken) return values.length === 0 ? [] : [`I8: the pull request is closed, and there is ${values}`];
   // Holds even if a provider fault has stopped the restore.
-  if (!values.includes('url=old') && !values.includes('db=1')) return [`I2: url points at a deleted database: ${values}`];
+  if (!values.includes('url=old') && !values.includes('db=1'))
+    return [`I2: url points at a deleted database: ${values}`];
   if (mayFail) return [];
   return values.join() === 'mode=old,url=old' ? deployedAsWritten(simulator) : [`I2: the restore left ${values}`];
 }
@@ -26,14 +27,21 @@ const refused = new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'The pr
 
 export const restore: CrashScenario = {
   name: 'restore',
-  about: 'A run points a value at a new database, deploys it and fails: the value is restored and redeployed, and the database is deleted.',
+  about:
+    'A run points a value at a new database, deploys it and fails: the value is restored and redeployed, and the database is deleted.',
   world: () => ({ registry }),
   overtake: (simulator) => togglePullRequest(simulator, where),
   before: applied(first),
   async play(simulator) {
     const { harness } = simulator;
-    harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'never', refused, Number.POSITIVE_INFINITY);
-    harness.pull(7, 'two', [...second, { id: 'never', things: { never: { from: 'app.url' } } }], { rollback: 'restore' });
+    harness.provider.faults.fail(
+      ({ method, name }) => method === 'POST' && name === 'never',
+      refused,
+      Number.POSITIVE_INFINITY,
+    );
+    harness.pull(7, 'two', [...second, { id: 'never', things: { never: { from: 'app.url' } } }], {
+      rollback: 'restore',
+    });
     await simulator.hook(pullHook('synchronize', 7, 'two'));
     await simulator.runUntilIdle();
   },
@@ -46,7 +54,8 @@ export const restore: CrashScenario = {
 
 export const undoRestore: CrashScenario = {
   name: 'undo-restore',
-  about: 'A completed run is undone with --restore: its updates are restored and redeployed, and what it created is deleted.',
+  about:
+    'A completed run is undone with --restore: its updates are restored and redeployed, and what it created is deleted.',
   world: () => ({ registry }),
   overtake: (simulator) => togglePullRequest(simulator, where),
   async before(simulator) {

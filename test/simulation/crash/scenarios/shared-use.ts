@@ -26,7 +26,9 @@ const writesClaim = ({ port, about }: Call): boolean => port === 'table' && abou
 /** A run that failed for good has not recorded its use, and an overtaken one may be closed. */
 function wasUntouched({ sent }: Simulator, { mayFail, overtaken }: InjectedFault): string[] {
   const writes = sent.filter(({ done }) => done).map(({ method, name }) => `${method} ${name}`);
-  return mayFail || overtaken || writes.join() === 'POST x' ? [] : [`I13: x was in use, and the provider got ${writes.join(', ')}`];
+  return mayFail || overtaken || writes.join() === 'POST x'
+    ? []
+    : [`I13: x was in use, and the provider got ${writes.join(', ')}`];
 }
 
 const user = { pull: 7, commit: 'one', things: ['x'] };
@@ -99,8 +101,16 @@ export const movedLine: CrashScenario = {
     if (overtaken) return [];
     // The final checks look only at the newest run, which may be that of the other plan.
     if (mayFail) await release(simulator, moved);
-    const replaced = sent.filter(({ method, done }) => done && method !== 'PATCH').length > 1 ? ['I13: x was deleted or created again'] : [];
-    return [...replaced, ...(harness.provider.names().join() === 'x=2' ? [] : [`I11: the moved line left ${harness.provider.names().join()}`])];
+    const replaced =
+      sent.filter(({ method, done }) => done && method !== 'PATCH').length > 1
+        ? ['I13: x was deleted or created again']
+        : [];
+    return [
+      ...replaced,
+      ...(harness.provider.names().join() === 'x=2'
+        ? []
+        : [`I11: the moved line left ${harness.provider.names().join()}`]),
+    ];
   },
   where: moved,
 };

@@ -70,7 +70,10 @@ export const stack: CrashScenario = {
   overtake: (simulator) => togglePullRequest(simulator, where('one')),
   before: async (simulator) => runTools(simulator),
   play: applied(plan('1')),
-  after: (simulator, befallen) => [...isComplete(simulator, befallen), ...(befallen.mayFail || befallen.overtaken ? [] : holds(simulator, '1'))],
+  after: (simulator, befallen) => [
+    ...isComplete(simulator, befallen),
+    ...(befallen.mayFail || befallen.overtaken ? [] : holds(simulator, '1')),
+  ],
   closed,
   where: where('one'),
 };
@@ -85,7 +88,10 @@ export const stackUpdate: CrashScenario = {
     await applied(plan('1'))(simulator);
   },
   play: changed('2'),
-  after: (simulator, befallen) => [...isComplete(simulator, befallen), ...(befallen.mayFail || befallen.overtaken ? [] : holds(simulator, '2'))],
+  after: (simulator, befallen) => [
+    ...isComplete(simulator, befallen),
+    ...(befallen.mayFail || befallen.overtaken ? [] : holds(simulator, '2')),
+  ],
   closed,
   where: where('two'),
 };
@@ -120,7 +126,10 @@ export const stackWhenChanged: CrashScenario = {
     await releaseWatched(simulator, 'one', '1');
   },
   play: async (simulator) => void (await releaseWatched(simulator, 'two', '2')),
-  after: async (simulator, befallen) => [...isComplete(simulator, befallen), ...(befallen.overtaken ? [] : await checkBaseline(simulator))],
+  after: async (simulator, befallen) => [
+    ...isComplete(simulator, befallen),
+    ...(befallen.overtaken ? [] : await checkBaseline(simulator)),
+  ],
   closed,
   where: where('two'),
 };
@@ -141,7 +150,9 @@ export const stackDestroy: CrashScenario = {
   after: (simulator, { mayFail, overtaken }) => {
     const run = newest(simulator);
     if (overtaken) return holds(simulator, '1');
-    return run?.kind === 'destroy' && (run.outcome === 'complete' || mayFail) ? [] : [`I8: the destroy ended ${run?.outcome} in ${run?.phase}`];
+    return run?.kind === 'destroy' && (run.outcome === 'complete' || mayFail)
+      ? []
+      : [`I8: the destroy ended ${run?.outcome} in ${run?.phase}`];
   },
   closed,
   where: where('one'),

@@ -27,7 +27,9 @@ async function handsBack(simulator: Simulator, what: string, work: () => Promise
   const before = memory.writes.length;
   await work();
   const written = memory.writes.slice(before).filter((write) => write.key.pk === `RUN#${own}` && !isClaim(write));
-  strays.get(simulator)?.push(...written.map(({ key: { pk, sk } }) => `I10: of ${what} of a later version ${pk} ${sk} was written`));
+  strays
+    .get(simulator)
+    ?.push(...written.map(({ key: { pk, sk } }) => `I10: of ${what} of a later version ${pk} ${sk} was written`));
 }
 
 /** Delivers each of the run's messages once, then restores the queue. */
@@ -41,18 +43,24 @@ async function deliverEach(simulator: Simulator, as: (mail: ReceivedMessage) => 
   for (const _each of mails) await (await simulator.take((mail) => isOwn(mail) && mail.at <= clock.now())).run();
   const left = queues.waiting() as readonly ReceivedMessage[];
   asBefore();
-  for (const other of left.filter((mail) => !isOwn(mail))) queues.deliver(other, Math.max(0, (other.at - clock.now()) / 1000));
+  for (const other of left.filter((mail) => !isOwn(mail)))
+    queues.deliver(other, Math.max(0, (other.at - clock.now()) / 1000));
   const count = left.filter(isOwn).length;
-  if (count !== mails.length) strays.get(simulator)?.push(`I10: ${count} messages are left of ${mails.length} that nobody here can read`);
+  if (count !== mails.length)
+    strays.get(simulator)?.push(`I10: ${count} messages are left of ${mails.length} that nobody here can read`);
   // Exclude unreadable messages from the final replay.
-  for (const mail of simulator.delivered.splice(0)) if (mail.message.format !== (later as number)) simulator.delivered.push(mail);
+  for (const mail of simulator.delivered.splice(0))
+    if (mail.message.format !== (later as number)) simulator.delivered.push(mail);
 }
 
 /** Gives this version a run item and messages written by a newer one. */
 async function meetsLater(simulator: Simulator): Promise<void> {
   const { harness } = simulator;
   await handsBack(simulator, 'messages', () =>
-    deliverEach(simulator, (mail) => ({ ...mail, message: { ...mail.message, format: later } }) as unknown as ReceivedMessage),
+    deliverEach(
+      simulator,
+      (mail) => ({ ...mail, message: { ...mail.message, format: later } }) as unknown as ReceivedMessage,
+    ),
   );
   const key = { pk: `RUN#${own}`, sk: 'META' };
   const saysFormat = (format: number) => harness.memory.table.write(key, { set: { format } }, { is: 'always' });

@@ -17,7 +17,8 @@ export interface Checkout {
 export function createCheckout(root: string, repository: Repository, backend: Backend): Checkout {
   const [folder, origin] = [join(root, repository.name), join(root, `${repository.name}.git`)];
   const env = { PATH: process.env['PATH'], GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_NOSYSTEM: '1' };
-  const git = (args: readonly string[], input = ''): string => execFileSync('git', args, { cwd: folder, env, input, encoding: 'utf8', stdio: 'pipe' }).trim();
+  const git = (args: readonly string[], input = ''): string =>
+    execFileSync('git', args, { cwd: folder, env, input, encoding: 'utf8', stdio: 'pipe' }).trim();
   const shas = new Map<Commit, string>();
   let current: { readonly branch: Branch; readonly tip: Commit } | undefined;
 
@@ -26,19 +27,25 @@ export function createCheckout(root: string, repository: Repository, backend: Ba
     if (known) return known;
     const parent = commit.parent && shaOf(commit.parent);
     const data = (text: string): string => `data ${Buffer.byteLength(text)}\n${text}`;
-    const files = Object.entries(filesOf(commit.tree, repository.released, backend)).map(([path, text]) => `M 644 inline ${path}\n${data(text)}`);
+    const files = Object.entries(filesOf(commit.tree, repository.released, backend)).map(
+      ([path, text]) => `M 644 inline ${path}\n${data(text)}`,
+    );
     const head = [
       `commit refs/history/${shas.size}`,
       'mark :1',
       `committer Kim <kim@acme.example> ${1_770_000_000 + shas.size} +0000`,
       data('Change the plan'),
     ];
-    const sha = git(['fast-import', '--quiet'], [...head, ...(parent ? [`from ${parent}`] : []), 'deleteall', ...files, '', 'get-mark :1', ''].join('\n'));
+    const sha = git(
+      ['fast-import', '--quiet'],
+      [...head, ...(parent ? [`from ${parent}`] : []), 'deleteall', ...files, '', 'get-mark :1', ''].join('\n'),
+    );
     shas.set(commit, sha);
     return sha;
   }
 
-  const push = (branch: Branch): void => void git(['push', '--force', 'origin', `${shaOf(branch.tip)}:refs/heads/${branch.name}`]);
+  const push = (branch: Branch): void =>
+    void git(['push', '--force', 'origin', `${shaOf(branch.tip)}:refs/heads/${branch.name}`]);
 
   mkdirSync(folder);
   git(['init', '--template=', '--bare', '--initial-branch=main', origin]);
@@ -50,7 +57,8 @@ export function createCheckout(root: string, repository: Repository, backend: Ba
     folder,
     push,
     switchTo(branch) {
-      if (current?.branch !== branch || current.tip !== branch.tip) git(['checkout', '--force', '-B', branch.name, shaOf(branch.tip)]);
+      if (current?.branch !== branch || current.tip !== branch.tip)
+        git(['checkout', '--force', '-B', branch.name, shaOf(branch.tip)]);
       current = { branch, tip: branch.tip };
     },
     commitOf: (sha) => [...shas].find(([, known]) => known === sha)?.[0],

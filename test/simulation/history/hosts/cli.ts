@@ -32,7 +32,9 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
   const states = join(root, 'states');
   const sim = await startSim();
   prepareProviders(sim.control);
-  const checkouts = new Map(repositories.map((one) => [one, createCheckout(root, one, { folder: join(states, one.name) })]));
+  const checkouts = new Map(
+    repositories.map((one) => [one, createCheckout(root, one, { folder: join(states, one.name) })]),
+  );
   const environment = { PATH: process.env['PATH'], ...fakeVariables(sim) };
   const resources = (): Resources => new Map([...providerResources(sim.state()), ...stateResources(states)]);
   const [waiting, done]: [Job[], Job[]] = [[], []];
@@ -41,7 +43,8 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
   const notes: string[] = [];
 
   function actorOf(repository: Repository, branch: Branch, typed: Invocation, report: RunReport): Actor {
-    const earlier = actors.get(report.run) ?? [...actors].find(([id]) => typed.run !== undefined && id.startsWith(typed.run))?.[1];
+    const earlier =
+      actors.get(report.run) ?? [...actors].find(([id]) => typed.run !== undefined && id.startsWith(typed.run))?.[1];
     const writing = report.status === 'complete' || (report.status === 'failed' && report.lines.length > 0);
     if (earlier) return { ...earlier, run: report.run, writing, ...(typed.command === 'undo' && { does: 'undo' }) };
     return {
@@ -59,8 +62,19 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
   }
 
   function run(cwd: string, typed: Invocation): Promise<CommandResult> {
-    const reporter = { note: (text: string) => void notes.push(text), progress: { show: () => undefined, clear: () => undefined } };
-    const context = { cwd, environment, reporter, redactor: createRedactor(), signal: new AbortController().signal, log: () => undefined, version: 'history' };
+    const reporter = {
+      note: (text: string) => void notes.push(text),
+      progress: { show: () => undefined, clear: () => undefined },
+    };
+    const context = {
+      cwd,
+      environment,
+      reporter,
+      redactor: createRedactor(),
+      signal: new AbortController().signal,
+      log: () => undefined,
+      version: 'history',
+    };
     return execute(typed.command as CommandName, typed as never, context);
   }
 
@@ -70,7 +84,10 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
     let typed: Invocation;
     let result: CommandResult;
     try {
-      const parsed = parseCommandLine([...words, ...(words.includes('--state-dir') ? [] : ['--state-dir', join(root, 'state')])], 'history');
+      const parsed = parseCommandLine(
+        [...words, ...(words.includes('--state-dir') ? [] : ['--state-dir', join(root, 'state')])],
+        'history',
+      );
       typed = (parsed as { invocation: Invocation }).invocation;
       result = await run(checkout.folder, typed);
     } catch (error) {
@@ -95,13 +112,15 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
     const pull = branch.pullRequest === undefined ? [] : ['--pr', String(branch.pullRequest)];
     if (isLive(branch)) {
       for (const environment of environmentsOf(repository, branch))
-        for (const { path } of plansOf(repository, branch)) await command(repository, branch, ['apply', '--env', environment, ...pull, '--plan', path]);
+        for (const { path } of plansOf(repository, branch))
+          await command(repository, branch, ['apply', '--env', environment, ...pull, '--plan', path]);
       return;
     }
     notes.length = 0;
     if (pull.length > 0) await command(repository, branch, ['destroy', ...pull]);
     if (branch.state === 'deleted') await command(repository, branch, ['destroy', '--branch', branch.name]);
-    for (const { argv } of suggestionsIn(notes.join('\n'))) if (argv[0] === 'destroy') await command(repository, branch, argv);
+    for (const { argv } of suggestionsIn(notes.join('\n')))
+      if (argv[0] === 'destroy') await command(repository, branch, argv);
   }
 
   return {
@@ -109,7 +128,8 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
     command,
     publish(repository, { event, branch }) {
       if (event === 'moved') checkouts.get(repository)?.push(branch);
-      if (branch.state !== 'draft' && !waiting.some((job) => job.branch === branch)) waiting.push({ repository, branch });
+      if (branch.state !== 'draft' && !waiting.some((job) => job.branch === branch))
+        waiting.push({ repository, branch });
     },
     async work(count, random) {
       // A job does the work of several deliveries.
@@ -124,7 +144,8 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
       if (job) waiting.push(job);
     },
     async night() {
-      for (const repository of repositories) for (const branch of repository.branches) if (!isLive(branch)) waiting.push({ repository, branch });
+      for (const repository of repositories)
+        for (const branch of repository.branches) if (!isLive(branch)) waiting.push({ repository, branch });
     },
     async close() {
       await sim.stop();
@@ -135,14 +156,17 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
 
 function purposeOf({ command, line, all }: Invocation, branch: Branch): Actor['does'] {
   if (command === 'destroy') return isLive(branch) ? 'destroy' : 'close';
-  if (command === 'prune' || command === 'forget' || command === 'move') return line !== undefined || all ? command : 'read';
+  if (command === 'prune' || command === 'forget' || command === 'move')
+    return line !== undefined || all ? command : 'read';
   return 'apply';
 }
 
 interface State {
   readonly resources?: readonly {
     readonly name: string;
-    readonly instances: readonly { readonly attributes: { readonly id: string; readonly input: { readonly value: string } } }[];
+    readonly instances: readonly {
+      readonly attributes: { readonly id: string; readonly input: { readonly value: string } };
+    }[];
   }[];
 }
 
@@ -151,7 +175,10 @@ function stateResources(folder: string): [string, Resource][] {
   return globSync('*/*/*/terraform.tfstate', { cwd: folder }).flatMap((file) => {
     const { resources = [] } = JSON.parse(readFileSync(join(folder, file), 'utf8') || '{}') as State;
     return resources.flatMap(({ name, instances }) =>
-      instances.map(({ attributes: { id, input } }): [string, Resource] => [`root ${dirname(file)} ${name}`, { id, value: input.value }]),
+      instances.map(({ attributes: { id, input } }): [string, Resource] => [
+        `root ${dirname(file)} ${name}`,
+        { id, value: input.value },
+      ]),
     );
   });
 }

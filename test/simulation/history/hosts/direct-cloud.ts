@@ -13,15 +13,27 @@ export interface DirectCloud {
 export function directCloud(now: () => number): DirectCloud {
   const cloud = new Cloud({ now });
   const backends = providers.map((provider) => cloud.backend(provider));
-  for (const [index, { provider, prefix }] of backends.entries()) cloud.urls[provider] = `http://127.0.0.1:${index + 1}${prefix}`;
+  for (const [index, { provider, prefix }] of backends.entries())
+    cloud.urls[provider] = `http://127.0.0.1:${index + 1}${prefix}`;
 
-  async function send(input: string | URL, init: { method?: string; headers?: Record<string, string>; body?: string } = {}): Promise<unknown> {
+  async function send(
+    input: string | URL,
+    init: { method?: string; headers?: Record<string, string>; body?: string } = {},
+  ): Promise<unknown> {
     const url = new URL(input);
     const backend = backends[Number(url.port) - 1];
     if (!backend) throw new Error(`no simulated provider has the address ${url.origin}`);
     const { method = 'GET', headers = {}, body: text = '' } = init;
     const path = url.pathname.slice(backend.prefix.length);
-    const request: SimRequest = { method, path, query: url.searchParams, headers, text, body: text ? JSON.parse(text) : undefined, params: {} };
+    const request: SimRequest = {
+      method,
+      path,
+      query: url.searchParams,
+      headers,
+      text,
+      body: text ? JSON.parse(text) : undefined,
+      params: {},
+    };
     const answer = backend.refuse(request) ?? backend.perform(request);
     const bytes = Buffer.from(answer.raw ?? JSON.stringify(answer.body) ?? '');
     // Only what the clients read of a response. A real one costs more than the request's work.

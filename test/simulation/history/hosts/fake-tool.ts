@@ -31,7 +31,11 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
     legacy.serial = 1;
   }
 
-  const failed = (cause: Parameters<typeof toolFailed>[0]): ToolOutcome => ({ format: 1, words: '', ...toolFailed(cause) });
+  const failed = (cause: Parameters<typeof toolFailed>[0]): ToolOutcome => ({
+    format: 1,
+    words: '',
+    ...toolFailed(cause),
+  });
 
   stacks.instead = (work: ToolWork) => {
     const { files } = readTar(decryptObject(bucket.bodies(work.source.object).at(-1) ?? '', work.source));
@@ -47,7 +51,9 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
   };
 
   return () => {
-    const live = [...states].flatMap(([name, state]) => [...state.live].map(([address, value]) => ({ key: `root ${name} ${address.slice(6)}`, value })));
+    const live = [...states].flatMap(([name, state]) =>
+      [...state.live].map(([address, value]) => ({ key: `root ${name} ${address.slice(6)}`, value })),
+    );
     for (const key of ids.keys()) if (!live.some((one) => one.key === key)) ids.delete(key);
     for (const { key } of live) if (!ids.has(key)) ids.set(key, `thing-${++created}`);
     return live.map(({ key, value }) => [key, { id: ids.get(key) ?? '', value }]);

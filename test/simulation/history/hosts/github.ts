@@ -26,6 +26,11 @@ export function cachedGitHub({ cloud, fetch, deadline }: DirectCloud, clock: Clo
       return answers.get(question);
     };
   };
-  const reads = Object.entries(real).flatMap(([name, ask]) => (typeof ask === 'function' ? [[name, cached(name, ask)]] : []));
-  return { codeHost: { ...fakeCodeHost(clock.now).host, ...Object.fromEntries(reads) }, changed: () => current.clear() };
+  const reads = Object.entries(real).flatMap(([name, ask]) =>
+    typeof ask === 'function' ? [[name, cached(name, ask)]] : [],
+  );
+  return {
+    codeHost: { ...fakeCodeHost(clock.now).host, ...Object.fromEntries(reads) },
+    changed: () => current.clear(),
+  };
 }

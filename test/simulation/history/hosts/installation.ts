@@ -33,7 +33,13 @@ import { sendCommandLine } from './remote-command.ts';
 import { prepareProviders, providerResources } from './resources.ts';
 import { directInventory, unconverged } from './sweeps.ts';
 
-const timing: Timing = { leaseTtl: 900_000, skew: 30_000, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
+const timing: Timing = {
+  leaseTtl: 900_000,
+  skew: 30_000,
+  functionTimeout: 100_000,
+  storeTimeout: 5_000,
+  httpTimeout: 30_000,
+};
 
 /** Turns a livelock into a failure. */
 const maxDeliveries = 5_000;
@@ -146,7 +152,8 @@ export async function openInstallation(repositories: readonly Repository[], watc
     } else {
       control.edit('github.close', { ...which, merged: event === 'merged' });
       const { tip } = repository.main;
-      if (pull && event === 'merged') pull.mergedAs = { commit: shaOf(repository, tip), base: shaOf(repository, tip.parent ?? tip) };
+      if (pull && event === 'merged')
+        pull.mergedAs = { commit: shaOf(repository, tip), base: shaOf(repository, tip.parent ?? tip) };
       announce(control.webhook('pull_request.closed', which));
     }
   }
@@ -176,7 +183,11 @@ export async function openInstallation(repositories: readonly Repository[], watc
   function observe(mail: ReceivedMessage | undefined): void {
     const worker = runOf(mail && 'run' in mail.message ? mail.message.run : undefined);
     watcher.worked(worker && actorOf(worker), resources());
-    const touched = new Set(memory.writes.slice(seenWrites).flatMap(({ key }) => (key.sk === 'META' && key.pk.startsWith('RUN#') ? [key.pk.slice(4)] : [])));
+    const touched = new Set(
+      memory.writes
+        .slice(seenWrites)
+        .flatMap(({ key }) => (key.sk === 'META' && key.pk.startsWith('RUN#') ? [key.pk.slice(4)] : [])),
+    );
     seenWrites = memory.writes.length;
     for (const id of touched) report(runOf(id));
     for (const id of commands) {
@@ -191,13 +202,17 @@ export async function openInstallation(repositories: readonly Repository[], watc
   }
 
   function report(run: Run | undefined): void {
-    const body = run?.report !== undefined && (run.phase === 'done' || run.phase === 'awaiting') ? bucket.bodies(run.report).at(-1) : undefined;
+    const body =
+      run?.report !== undefined && (run.phase === 'done' || run.phase === 'awaiting')
+        ? bucket.bodies(run.report).at(-1)
+        : undefined;
     if (!run || body === undefined || reported.get(run.id) === body) return;
     reported.set(run.id, body);
     const report = JSON.parse(body) as RunReport;
     const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: 'lockkeeper', plan: run.plan.path };
     let printed: string | undefined;
-    const text = (): string => (printed ??= runResult(report, flags).text({ paint: painter(false), colour: false, width: 1000 }));
+    const text = (): string =>
+      (printed ??= runResult(report, flags).text({ paint: painter(false), colour: false, width: 1000 }));
     watcher.reported({ actor: actorOf(run), commit: commits.get(run.commit), report, text });
   }
 
@@ -215,7 +230,11 @@ export async function openInstallation(repositories: readonly Repository[], watc
     }
     const [delivery] = waiting.splice(index - due, 1) as [Delivery];
     const body = JSON.stringify(delivery.hook.payload);
-    const request = { headers: deliveryHeaders(delivery.hook.event, body, webhookSecret, delivery.id), body, isBase64Encoded: false };
+    const request = {
+      headers: deliveryHeaders(delivery.hook.event, body, webhookSecret, delivery.id),
+      body,
+      isBase64Encoded: false,
+    };
     await handlers.webhook(request as unknown as APIGatewayProxyEventV2);
     delivered.push(delivery);
     return true;
@@ -226,7 +245,11 @@ export async function openInstallation(repositories: readonly Repository[], watc
     publish,
     async command(repository, branch, words, user) {
       const { id, owner, name } = hostedOf(repository);
-      const checkout = { repository: { id: String(id), owner, name, defaultBranch: 'main' }, branch: branch.name, commit: shaOf(repository, branch.tip) };
+      const checkout = {
+        repository: { id: String(id), owner, name, defaultBranch: 'main' },
+        branch: branch.name,
+        commit: shaOf(repository, branch.tip),
+      };
       clock.advance(60_000);
       try {
         const command = await sendCommandLine(stackAs(harness.world(), principalOf(user)), checkout, words, user);
@@ -266,9 +289,12 @@ export async function openInstallation(repositories: readonly Repository[], watc
         await handlers.schedule('tick');
         await host.work(Number.POSITIVE_INFINITY, random);
       }
-      const runs = (memory.items().filter(({ item }) => item === 'run') as unknown as Run[]).sort((a, b) => a.startedAt.localeCompare(b.startedAt));
+      const runs = (memory.items().filter(({ item }) => item === 'run') as unknown as Run[]).sort((a, b) =>
+        a.startedAt.localeCompare(b.startedAt),
+      );
       const behind = [...hosted.values()].flatMap((place) => unconverged(place, runs));
-      if (behind.length > 0) watcher.refused({ code: 'INTERNAL', message: `two sweeps left ${behind.join(', ')} without its run` });
+      if (behind.length > 0)
+        watcher.refused({ code: 'INTERNAL', message: `two sweeps left ${behind.join(', ')} without its run` });
     },
     close: async () => undefined,
   };
@@ -276,7 +302,10 @@ export async function openInstallation(repositories: readonly Repository[], watc
 }
 
 function purposeOf({ intent, kind, options }: Run): Actor['does'] {
-  const { forget, moveTo, undo, confirmed } = options as RunOptions & { readonly forget?: unknown; readonly moveTo?: unknown };
+  const { forget, moveTo, undo, confirmed } = options as RunOptions & {
+    readonly forget?: unknown;
+    readonly moveTo?: unknown;
+  };
   if (kind === 'destroy') return intent === 'destroy' ? 'destroy' : 'close';
   if (kind !== 'prune') return kind === 'apply' || kind === undefined ? 'apply' : 'read';
   if (undo) return 'undo';

@@ -20,7 +20,12 @@ export interface Checkout {
 const sent = new Error('the request was sent');
 
 /** @returns the id of the recorded command, unless it was a decision. @throws LockkeeperError if the CLI or the API refuses it. */
-export async function sendCommandLine(installation: Installation, checkout: Checkout, words: readonly string[], user: string): Promise<string | undefined> {
+export async function sendCommandLine(
+  installation: Installation,
+  checkout: Checkout,
+  words: readonly string[],
+  user: string,
+): Promise<string | undefined> {
   const parsed = parseCommandLine([...words], 'history');
   if (!('invocation' in parsed)) throw new Error(`${words.join(' ')} only prints a text`);
   const { repository, branch, commit } = checkout;
@@ -40,7 +45,15 @@ export async function sendCommandLine(installation: Installation, checkout: Chec
     decide: decideThroughApi(installation),
     waitForDecision: () => Promise.reject(sent),
     submit: (run, action) =>
-      send({ ...source, path: run.plan.path, environment: run.environment, branch: run.branch, commit: run.commit, ...action, again: run.id }),
+      send({
+        ...source,
+        path: run.plan.path,
+        environment: run.environment,
+        branch: run.branch,
+        commit: run.commit,
+        ...action,
+        again: run.id,
+      }),
   };
   const backend: Partial<Backend> = {
     plansInScope: async () => [],

@@ -13,10 +13,14 @@ export function prepareProviders(control: Control): void {
 export function providerResources({ neon, vercel, planetscale }: SimState): Map<string, Resource> {
   const found = new Map<string, Resource>();
   // Password names need not be unique.
-  const add = (key: string, id: string, value: string): void => void found.set(found.has(key) ? `${key} (${id})` : key, { id, value });
-  for (const { branches } of neon.projects) for (const { id, name, endpoints } of branches) add(`database ${name}`, id, endpoints[0]?.id ?? '');
-  for (const { passwords } of planetscale.branches) for (const { id, name, username } of passwords) add(`password ${name}`, id, username);
+  const add = (key: string, id: string, value: string): void =>
+    void found.set(found.has(key) ? `${key} (${id})` : key, { id, value });
+  for (const { branches } of neon.projects)
+    for (const { id, name, endpoints } of branches) add(`database ${name}`, id, endpoints[0]?.id ?? '');
+  for (const { passwords } of planetscale.branches)
+    for (const { id, name, username } of passwords) add(`password ${name}`, id, username);
   for (const { variables } of vercel.projects)
-    for (const { id, key, target, gitBranch = '*', value } of variables) add(`variable ${key} ${target.join()} ${gitBranch}`, id, value);
+    for (const { id, key, target, gitBranch = '*', value } of variables)
+      add(`variable ${key} ${target.join()} ${gitBranch}`, id, value);
   return found;
 }

@@ -3,7 +3,12 @@ import type { Repository as HostedRepository } from '../../../../infra/simulator
 import type { Run } from '../../../../shared/model/run/run.ts';
 import type { HostInventory } from '../../../../shared/ports/code-host.ts';
 
-const listed = ({ id, owner, name, defaultBranch }: HostedRepository) => ({ id: String(id), owner, name, defaultBranch });
+const listed = ({ id, owner, name, defaultBranch }: HostedRepository) => ({
+  id: String(id),
+  owner,
+  name,
+  defaultBranch,
+});
 
 /** Reads the simulator's state directly, since the history's client is not an App. Every change looks new, so it takes both sweeps. */
 export const directInventory = (hosted: () => readonly HostedRepository[], now: () => number): HostInventory => ({
@@ -23,12 +28,21 @@ export const directInventory = (hosted: () => readonly HostedRepository[], now: 
 /** The scopes whose commit has a plan file but no run, and the closed pull requests whose last run is an apply. `runs` is oldest first. */
 export function unconverged({ id, name, branches, pulls, commits }: HostedRepository, runs: readonly Run[]): string[] {
   const runsIn = (scope: string): Run[] =>
-    runs.filter((run) => run.repository.id === String(id) && run.scope === scope && run.outcome !== 'superseded' && run.intent !== 'plan');
+    runs.filter(
+      (run) =>
+        run.repository.id === String(id) &&
+        run.scope === scope &&
+        run.outcome !== 'superseded' &&
+        run.intent !== 'plan',
+    );
   const lacksRun = (scope: string, commit = ''): boolean =>
     'release.plan.yaml' in (commits[commit]?.files ?? {}) &&
     (commits[branches['main'] ?? '']?.files['lockkeeper.yaml'] ?? '').match(/[\s"']release\.plan\.yaml/) !== null &&
     !runsIn(scope).some((run) => run.commit === commit);
-  const isLeft = (scope: string): boolean => runsIn(scope).findLast(({ kind }) => kind === 'apply' || kind === 'destroy')?.kind === 'apply';
-  const scopes = pulls.filter(({ number, open, head }) => (open ? lacksRun(`pr-${number}`, head) : isLeft(`pr-${number}`))).map(({ number }) => `pr-${number}`);
+  const isLeft = (scope: string): boolean =>
+    runsIn(scope).findLast(({ kind }) => kind === 'apply' || kind === 'destroy')?.kind === 'apply';
+  const scopes = pulls
+    .filter(({ number, open, head }) => (open ? lacksRun(`pr-${number}`, head) : isLeft(`pr-${number}`)))
+    .map(({ number }) => `pr-${number}`);
   return [...(lacksRun('main', branches['main']) ? ['main'] : []), ...scopes].map((scope) => `${name} ${scope}`);
 }

@@ -34,8 +34,10 @@ const planNames = ['main', 'data', 'web'];
 
 const linesOf = (tree: Tree): Line[] => tree.flatMap(({ lines }) => lines);
 const hasLine = (tree: Tree, id: string): boolean => linesOf(tree).some((line) => line.id === id);
-const withLines = (tree: Tree, change: (plan: Plan) => readonly Line[]): Tree => tree.map((plan) => ({ ...plan, lines: change(plan) }));
-const without = (tree: Tree, id: string): Tree => withLines(tree, ({ lines }) => lines.filter((line) => line.id !== id));
+const withLines = (tree: Tree, change: (plan: Plan) => readonly Line[]): Tree =>
+  tree.map((plan) => ({ ...plan, lines: change(plan) }));
+const without = (tree: Tree, id: string): Tree =>
+  withLines(tree, ({ lines }) => lines.filter((line) => line.id !== id));
 const nextId = (id: string): string => `${suffixOf(id)}${Number(/\d+$/.exec(id)?.[0] ?? 1) + 1}`;
 
 function ofSomeLine<Input>(random: Random, tree: Tree, make: (line: Line) => Input | undefined): Input | undefined {
@@ -44,14 +46,20 @@ function ofSomeLine<Input>(random: Random, tree: Tree, make: (line: Line) => Inp
 }
 
 function withLine(tree: Tree, name: string, line: Line): Tree {
-  const plans = tree.some((plan) => plan.name === name) ? tree : [...tree, { name, path: `${name}/release.plan.yaml`, lines: [] }];
+  const plans = tree.some((plan) => plan.name === name)
+    ? tree
+    : [...tree, { name, path: `${name}/release.plan.yaml`, lines: [] }];
   return withLines(plans, (plan) => (plan.name === name ? [...plan.lines, line] : plan.lines));
 }
 
 function changeOf(random: Random, line: Line, tree: Tree): Partial<Line> | undefined {
-  if (line.kind === 'database') return line.name === undefined ? undefined : { name: random.one(['reports', 'orders']) };
+  if (line.kind === 'database')
+    return line.name === undefined ? undefined : { name: random.one(['reports', 'orders']) };
   const value = { value: random.one(values) };
-  if (line.kind === 'root') return line.broken ? { broken: false } : random.one([value, value, { guarded: !line.guarded }, { state: random.one(states) }]);
+  if (line.kind === 'root')
+    return line.broken
+      ? { broken: false }
+      : random.one([value, value, { guarded: !line.guarded }, { state: random.one(states) }]);
   const from = linesOf(tree).flatMap((other) => (isProducer(other) && random.chance(0.7) ? [other.id] : []));
   return line.kind === 'variables' ? random.one([value, { extra: !line.extra }, { from }]) : undefined;
 }
@@ -63,7 +71,8 @@ export const edits: { readonly [Name in EditName]: EditKind<EditInputs[Name]> } 
       const [plan, kind] = [random.one(tree), random.one(kinds)];
       return { plan: plan.name, line: { kind, ...lineKinds[kind].generate(random, plan.lines) } };
     },
-    apply: (tree, { plan, line }) => withLine(tree, tree.some(({ name }) => name === plan) ? plan : (tree[0]?.name ?? plan), line),
+    apply: (tree, { plan, line }) =>
+      withLine(tree, tree.some(({ name }) => name === plan) ? plan : (tree[0]?.name ?? plan), line),
   },
   remove: {
     weight: 3,
@@ -77,7 +86,8 @@ export const edits: { readonly [Name in EditName]: EditKind<EditInputs[Name]> } 
         const to = changeOf(random, line, tree);
         return to && { id: line.id, to };
       }),
-    apply: (tree, { id, to }) => withLines(tree, ({ lines }) => lines.map((line) => (line.id === id ? { ...line, ...to } : line))),
+    apply: (tree, { id, to }) =>
+      withLines(tree, ({ lines }) => lines.map((line) => (line.id === id ? { ...line, ...to } : line))),
   },
   rename: {
     weight: 3,
@@ -89,7 +99,9 @@ export const edits: { readonly [Name in EditName]: EditKind<EditInputs[Name]> } 
     apply: (tree, { id, to }) =>
       withLines(tree, ({ lines }) =>
         lines.map((line) =>
-          line.id === id ? { ...line, ...to } : { ...line, ...(line.from && { from: line.from.map((one) => (one === id ? to.id : one)) }) },
+          line.id === id
+            ? { ...line, ...to }
+            : { ...line, ...(line.from && { from: line.from.map((one) => (one === id ? to.id : one)) }) },
         ),
       ),
   },
@@ -101,12 +113,19 @@ export const edits: { readonly [Name in EditName]: EditKind<EditInputs[Name]> } 
     },
     apply(tree, { id, other }) {
       const swapped = (one: string): string => (one === id ? other : one === other ? id : one);
-      return withLines(tree, ({ lines }) => lines.map((line) => ({ ...line, id: swapped(line.id), ...(line.from && { from: line.from.map(swapped) }) })));
+      return withLines(tree, ({ lines }) =>
+        lines.map((line) => ({ ...line, id: swapped(line.id), ...(line.from && { from: line.from.map(swapped) }) })),
+      );
     },
   },
   move: {
     weight: 4,
-    generate: (random, tree) => ofSomeLine(random, tree, ({ id }) => ({ id, plan: random.one(planNames), ...(random.chance(0.25) && { as: nextId(id) }) })),
+    generate: (random, tree) =>
+      ofSomeLine(random, tree, ({ id }) => ({
+        id,
+        plan: random.one(planNames),
+        ...(random.chance(0.25) && { as: nextId(id) }),
+      })),
     apply(tree, { id, plan, as = id }) {
       const line = linesOf(tree).find((one) => one.id === id);
       return line ? withLine(without(tree, id), plan, { ...line, id: as }) : tree;
@@ -148,11 +167,16 @@ const isValid = (tree: Tree): boolean =>
   areUnique(tree.map(({ path }) => path)) &&
   areUnique(linesOf(tree).map(({ id }) => id)) &&
   areUnique(linesOf(tree).flatMap(({ path }) => path ?? [])) &&
-  tree.every(({ lines }) => areUnique(lines.map(({ kind, name }) => `${kind} ${name}`)) && areUnique(lines.map(({ id }) => suffixOf(id))));
+  tree.every(
+    ({ lines }) =>
+      areUnique(lines.map(({ kind, name }) => `${kind} ${name}`)) && areUnique(lines.map(({ id }) => suffixOf(id))),
+  );
 
 /** A line cannot refer to one in another plan. */
 const withoutDanglingReferences = (tree: Tree): Tree =>
-  withLines(tree, (plan) => plan.lines.map((line) => (line.from ? { ...line, from: line.from.filter((id) => hasLine([plan], id)) } : line)));
+  withLines(tree, (plan) =>
+    plan.lines.map((line) => (line.from ? { ...line, from: line.from.filter((id) => hasLine([plan], id)) } : line)),
+  );
 
 export function applyEdits(tree: Tree, list: readonly Edit[]): Tree {
   return list.reduce((before, edit) => {

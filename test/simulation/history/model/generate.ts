@@ -24,7 +24,9 @@ export interface Profile {
 export function generateHistory(seed: number, { kinds: choices, length, without = [] }: Profile): History {
   const random = randomOf(seed);
   const released = random.one([['production'], ['production'], ['production'], ['staging'], ['staging', 'production']]);
-  const repositories = repositoryNames.slice(0, random.chance(0.25) ? 2 : 1).map((name) => createRepository(name, released));
+  const repositories = repositoryNames
+    .slice(0, random.chance(0.25) ? 2 : 1)
+    .map((name) => createRepository(name, released));
   const kinds = random.one(choices.filter((list) => !list.some((kind) => without.includes(kind))));
   const disorder = random.one([0, 0.3, 0.7]);
   const allowed = <Name extends string>(table: Readonly<Record<Name, unknown>>): Name[] =>
@@ -43,7 +45,9 @@ export function generateHistory(seed: number, { kinds: choices, length, without 
       move,
       repository: repository.name,
       branch,
-      ...(moves[move].edits ? { edits: generateEdits(random, tip.tree, kinds, allowed(edits)) } : { pick: random.below(12) }),
+      ...(moves[move].edits
+        ? { edits: generateEdits(random, tip.tree, kinds, allowed(edits)) }
+        : { pick: random.below(12) }),
       ...(random.chance(disorder) && { deliver: random.one(['all', 0, 1, 2, 3, 5, 8] as const) }),
       ...(disorder > 0 && { order: random.below(1000) }),
       ...(losses.chance(loss) && { lost: true }),
@@ -51,19 +55,27 @@ export function generateHistory(seed: number, { kinds: choices, length, without 
     if (performStep(repository, step).length === 0) continue;
     steps.push(step);
     left -= 1;
-    if (!without.includes('advice') && random.chance(0.4)) steps.push({ move: 'advice', repository: repository.name, branch: 'main', pick: random.below(4) });
+    if (!without.includes('advice') && random.chance(0.4))
+      steps.push({ move: 'advice', repository: repository.name, branch: 'main', pick: random.below(4) });
   }
   return { released, steps };
 }
 
 function branchFor(random: Random, { name, branches }: Repository, move: MoveName): string | undefined {
   const fresh = branches.length < 4 ? [`${name.slice(0, 4)}-${branches.length}`] : [];
-  const names = moves[move].on.flatMap((state) => (state === 'new' ? fresh : branches.filter((one) => one.state === state).map((one) => one.name)));
+  const names = moves[move].on.flatMap((state) =>
+    state === 'new' ? fresh : branches.filter((one) => one.state === state).map((one) => one.name),
+  );
   return names.length === 0 ? undefined : random.one(names);
 }
 
 /** A few edits that each change the tree. An empty tree gets lines first. */
-function generateEdits(random: Random, start: Tree, kinds: readonly LineKindName[], names: readonly EditName[]): Edit[] {
+function generateEdits(
+  random: Random,
+  start: Tree,
+  kinds: readonly LineKindName[],
+  names: readonly EditName[],
+): Edit[] {
   const isEmpty = start.every(({ lines }) => lines.length === 0);
   const wanted = isEmpty ? random.one([1, 2, 2, 3]) : random.one([0, 1, 1, 1, 1, 1, 2, 2]);
   const list: Edit[] = [];

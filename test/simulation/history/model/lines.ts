@@ -61,12 +61,20 @@ export const states: readonly string[] = ['net', 'queue', 'spare'];
 export const isProducer = ({ kind }: Line): boolean => kind === 'database' || kind === 'password';
 
 /** `legacy` names a resource that exists before the history starts. */
-const orLegacy = (random: Random, names: readonly string[]): string => (random.chance(0.1) ? 'legacy' : random.one(names));
+const orLegacy = (random: Random, names: readonly string[]): string =>
+  random.chance(0.1) ? 'legacy' : random.one(names);
 
 function named({ id, kind, name }: Line, { environment, scope, branch }: Place, separator: string): Declared[] {
   if (name !== undefined) return [{ key: `${kind} ${name}`, line: id }];
   const keyIn = (where: string): string => `${kind} ${['lockkeeper', environment, where].join(separator)}`;
-  return [{ key: keyIn(scope), line: id, defaultName: true, ...(scope.startsWith('pr-') && { branchKey: keyIn(`branch-${branch}`) }) }];
+  return [
+    {
+      key: keyIn(scope),
+      line: id,
+      defaultName: true,
+      ...(scope.startsWith('pr-') && { branchKey: keyIn(`branch-${branch}`) }),
+    },
+  ];
 }
 
 const variableOf = ({ name = '' }: Line, suffix = ''): string => `${name}${suffix && `_${suffix}`}`.toUpperCase();
@@ -98,7 +106,13 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
     generate(random, neighbours) {
       const name = orLegacy(random, ['mode', 'site']);
       const from = neighbours.filter((line) => isProducer(line) && random.chance(0.6)).map(({ id }) => id);
-      return { id: `${name}-vars`, name, value: random.one(values), shared: name === 'legacy' || random.chance(0.35), from };
+      return {
+        id: `${name}-vars`,
+        name,
+        value: random.one(values),
+        shared: name === 'legacy' || random.chance(0.35),
+        from,
+      };
     },
     render: (line) => ({
       adapter: 'vercel',
@@ -110,12 +124,19 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       ]),
     }),
     declares(line, place, neighbours) {
-      const where = line.shared ? 'preview *' : place.environment === 'production' ? 'production *' : `preview ${place.branch}`;
+      const where = line.shared
+        ? 'preview *'
+        : place.environment === 'production'
+          ? 'production *'
+          : `preview ${place.branch}`;
       const references = neighbours
         .filter(({ id }) => line.from?.includes(id))
         .flatMap((producer) => lineKinds[producer.kind].declares(producer, place, neighbours))
         .map((from) => ({ key: `variable ${variableOf(line, suffixOf(from.line))} ${where}`, line: line.id, from }));
-      return [...literalsOf(line).map(([name, value]) => ({ key: `variable ${name} ${where}`, line: line.id, value })), ...references];
+      return [
+        ...literalsOf(line).map(([name, value]) => ({ key: `variable ${name} ${where}`, line: line.id, value })),
+        ...references,
+      ];
     },
   },
   /** A root with one resource. A few get the state of another root, as after copying a backend block. */
@@ -123,7 +144,14 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
     generate(random) {
       const name = orLegacy(random, ['net', 'queue']);
       const state = name !== 'legacy' && random.chance(0.1) ? random.one(states) : name;
-      return { id: `${name}-root`, name, path: `infra/${name}`, state, value: random.one(values), shared: name === 'legacy' || random.chance(0.3) };
+      return {
+        id: `${name}-root`,
+        name,
+        path: `infra/${name}`,
+        state,
+        value: random.one(values),
+        shared: name === 'legacy' || random.chance(0.3),
+      };
     },
     render: ({ name = '', path, value, shared }) => ({
       adapter: 'terraform',
@@ -143,9 +171,15 @@ export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
       ].join('\n'),
     }),
     declares: ({ id, name, state, value = '', shared, guarded = false }, { repository, environment, scope }) => [
-      { key: `root ${repository}/${state}/${shared ? 'default' : `${environment}-${scope}`} ${name}`, line: id, value, guarded },
+      {
+        key: `root ${repository}/${state}/${shared ? 'default' : `${environment}-${scope}`} ${name}`,
+        line: id,
+        value,
+        guarded,
+      },
     ],
   },
 };
 
-export const declaredBy = (lines: readonly Line[], place: Place): Declared[] => lines.flatMap((line) => lineKinds[line.kind].declares(line, place, lines));
+export const declaredBy = (lines: readonly Line[], place: Place): Declared[] =>
+  lines.flatMap((line) => lineKinds[line.kind].declares(line, place, lines));

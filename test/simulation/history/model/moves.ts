@@ -1,7 +1,16 @@
 /** What users do. A move that does not fit the repository does nothing, so any step can be left out. To add one, add a row to `moves`. */
 import type { Random } from '../../interleaving/random.ts';
 import type { Edit } from './edits.ts';
-import { type Branch, type Commit, commitOn, environmentsOf, isLive, plansOf, type Repository, type RepositoryName } from './repository.ts';
+import {
+  type Branch,
+  type Commit,
+  commitOn,
+  environmentsOf,
+  isLive,
+  plansOf,
+  type Repository,
+  type RepositoryName,
+} from './repository.ts';
 
 export interface Step {
   readonly move: MoveName;
@@ -27,7 +36,12 @@ export interface RepositoryEvent {
 /** What a move leaves for the player to do. A command's words lack the flags for its scope and plan. */
 export type Action =
   | RepositoryEvent
-  | { readonly command: readonly string[]; readonly branch: Branch; readonly environment: string; readonly plan: string }
+  | {
+      readonly command: readonly string[];
+      readonly branch: Branch;
+      readonly environment: string;
+      readonly plan: string;
+    }
   | { readonly player: 'advice' | 'approve' | 'reject' | 'undo' | 'night' | 'redeliver' };
 
 interface Move {
@@ -48,7 +62,10 @@ function pointAt(branch: Branch, commit: Commit | undefined): Action[] {
 }
 
 function push({ main }: Repository, branch: Branch, { edits = [] }: Step): Action[] {
-  return pointAt(branch, branch === main ? { ...commitOn(main.tip, edits), edits: [] } : commitOn(branch.tip, edits, branch.tip.edits));
+  return pointAt(
+    branch,
+    branch === main ? { ...commitOn(main.tip, edits), edits: [] } : commitOn(branch.tip, edits, branch.tip.edits),
+  );
 }
 
 function open(repository: Repository, branch: Branch): Action[] {
@@ -65,17 +82,28 @@ function become(branch: Branch, state: Branch['state'], event: RepositoryEvent['
 const command =
   (words: (line: string | undefined) => string[] | undefined): Move['perform'] =>
   (repository, branch, { pick = 0 }) => {
-    const targets = environmentsOf(repository, branch).flatMap((environment) => plansOf(repository, branch).map((plan) => ({ environment, plan })));
+    const targets = environmentsOf(repository, branch).flatMap((environment) =>
+      plansOf(repository, branch).map((plan) => ({ environment, plan })),
+    );
     const target = targets[pick % targets.length];
     const typed = target && words(target.plan.lines[Math.floor(pick / targets.length) % target.plan.lines.length]?.id);
     return typed ? [{ command: typed, branch, environment: target.environment, plan: target.plan.path }] : [];
   };
 
-const byPlayer = (weight: number, player: Extract<Action, { player: string }>['player']): Move => ({ weight, on: ['default'], perform: () => [{ player }] });
+const byPlayer = (weight: number, player: Extract<Action, { player: string }>['player']): Move => ({
+  weight,
+  on: ['default'],
+  perform: () => [{ player }],
+});
 
 export const moves: Readonly<Record<MoveName, Move>> = {
   push: { weight: 12, on: ['default', 'default', 'draft', 'open'], edits: true, perform: push },
-  open: { weight: 7, on: ['new'], edits: true, perform: (repository, branch, step) => [...push(repository, branch, step), ...open(repository, branch)] },
+  open: {
+    weight: 7,
+    on: ['new'],
+    edits: true,
+    perform: (repository, branch, step) => [...push(repository, branch, step), ...open(repository, branch)],
+  },
   /** Pushes a branch and applies it by hand. */
   draft: {
     weight: 1,
@@ -83,22 +111,38 @@ export const moves: Readonly<Record<MoveName, Move>> = {
     edits: true,
     perform: (repository, branch, step) => [
       ...push(repository, branch, step),
-      ...plansOf(repository, branch).map(({ path }) => ({ command: ['apply'], branch, environment: 'preview', plan: path })),
+      ...plansOf(repository, branch).map(({ path }) => ({
+        command: ['apply'],
+        branch,
+        environment: 'preview',
+        plan: path,
+      })),
     ],
   },
   openDraft: { weight: 4, on: ['draft'], perform: open },
   merge: {
     weight: 5,
     on: ['open'],
-    perform: ({ main }, branch) => [...pointAt(main, { ...commitOn(main.tip, branch.tip.edits), edits: [] }), ...become(branch, 'merged', 'merged')],
+    perform: ({ main }, branch) => [
+      ...pointAt(main, { ...commitOn(main.tip, branch.tip.edits), edits: [] }),
+      ...become(branch, 'merged', 'merged'),
+    ],
   },
   close: { weight: 4, on: ['open'], perform: (_, branch) => become(branch, 'closed', 'closed') },
   reopen: { weight: 3, on: ['closed'], perform: (_, branch) => become(branch, 'open', 'reopened') },
-  revert: { weight: 2, on: live, perform: (_, branch) => pointAt(branch, branch.tip.parent && { ...branch.tip.parent, parent: branch.tip }) },
+  revert: {
+    weight: 2,
+    on: live,
+    perform: (_, branch) => pointAt(branch, branch.tip.parent && { ...branch.tip.parent, parent: branch.tip }),
+  },
   /** Force-pushes the commit before the tip. */
   rewind: { weight: 2, on: live, perform: (_, branch) => pointAt(branch, branch.tip.parent) },
   /** Force-pushes the branch's edits on top of `main`. */
-  rebase: { weight: 1.5, on: ['open'], perform: ({ main }, branch) => pointAt(branch, commitOn(main.tip, branch.tip.edits)) },
+  rebase: {
+    weight: 1.5,
+    on: ['open'],
+    perform: ({ main }, branch) => pointAt(branch, commitOn(main.tip, branch.tip.edits)),
+  },
   apply: { weight: 1, on: live, perform: command(() => ['apply']) },
   prune: { weight: 2, on: live, perform: command(() => ['prune', '--all']) },
   destroy: { weight: 1, on: live, perform: command(() => ['destroy']) },
@@ -116,7 +160,19 @@ export const moves: Readonly<Record<MoveName, Move>> = {
 
 export type MoveName =
   | ('push' | 'open' | 'draft' | 'openDraft' | 'merge' | 'close' | 'reopen' | 'revert' | 'rewind' | 'rebase')
-  | ('apply' | 'prune' | 'destroy' | 'recreate' | 'forget' | 'advice' | 'approve' | 'reject' | 'undo' | 'night' | 'redeliver');
+  | (
+      | 'apply'
+      | 'prune'
+      | 'destroy'
+      | 'recreate'
+      | 'forget'
+      | 'advice'
+      | 'approve'
+      | 'reject'
+      | 'undo'
+      | 'night'
+      | 'redeliver'
+    );
 
 /** Changes the repository, and returns what the step leaves to do. */
 export function performStep(repository: Repository, step: Step): Action[] {
@@ -134,7 +190,11 @@ export const abandon = (branch: Branch): Action[] => [
   ...become(branch, 'deleted', 'deleted'),
 ];
 
-export function weighted<Name extends string>(random: Random, table: Readonly<Record<Name, { readonly weight: number }>>, names: readonly Name[]): Name {
+export function weighted<Name extends string>(
+  random: Random,
+  table: Readonly<Record<Name, { readonly weight: number }>>,
+  names: readonly Name[],
+): Name {
   let left = (random.below(1e6) / 1e6) * names.reduce((sum, name) => sum + table[name].weight, 0);
   for (const name of names) {
     left -= table[name].weight;

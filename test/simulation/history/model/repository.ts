@@ -43,9 +43,11 @@ export const commitOn = (parent: Commit, edits: readonly Edit[], earlier: readon
 
 export const isLive = ({ state }: Branch): boolean => state === 'default' || state === 'draft' || state === 'open';
 
-export const scopeOf = ({ name, pullRequest }: Branch): string => (name === 'main' ? name : pullRequest === undefined ? `branch-${name}` : `pr-${pullRequest}`);
+export const scopeOf = ({ name, pullRequest }: Branch): string =>
+  name === 'main' ? name : pullRequest === undefined ? `branch-${name}` : `pr-${pullRequest}`;
 
-export const environmentsOf = (repository: Repository, branch: Branch): readonly string[] => (branch === repository.main ? repository.released : ['preview']);
+export const environmentsOf = (repository: Repository, branch: Branch): readonly string[] =>
+  branch === repository.main ? repository.released : ['preview'];
 
 export const placeOf = ({ name }: Repository, branch: Branch, environment: string): Place => ({
   repository: name,
@@ -60,4 +62,6 @@ export const branchOf = ({ branches }: Repository, scope: string): Branch | unde
 
 /** The plans that run on a branch: those of `main`'s policy, with the lines that the branch has at their paths. */
 export const plansOf = ({ main }: Repository, { tip }: Branch): Tree =>
-  main.tip.tree.flatMap(({ name, path }) => tip.tree.filter((plan) => plan.path === path).map((plan) => ({ ...plan, name })));
+  main.tip.tree.flatMap(({ name, path }) =>
+    tip.tree.filter((plan) => plan.path === path).map((plan) => ({ ...plan, name })),
+  );

@@ -15,7 +15,11 @@ export const firstTree: Tree = [{ name: 'main', path: 'release.plan.yaml', lines
 
 export const principalOf = (login: string): string => `arn:aws:iam::111122223333:user/${login}`;
 
-const providers = { neon: { project: demo.neonProject }, vercel: { project: demo.vercelProject, team: demo.vercelTeam }, planetscale: demoDatabase };
+const providers = {
+  neon: { project: demo.neonProject },
+  vercel: { project: demo.vercelProject, team: demo.vercelTeam },
+  planetscale: demoDatabase,
+};
 
 /** @param released the environments that a push to the default branch applies to. Only `production` is protected. */
 export function filesOf(tree: Tree, released: readonly string[], backend: Backend): Record<string, string> {
@@ -30,7 +34,12 @@ export function filesOf(tree: Tree, released: readonly string[], backend: Backen
   const files: Record<string, string> = { 'lockkeeper.yaml': JSON.stringify(policy), '.gitignore': '.lockkeeper\n' };
   for (const { path, lines } of tree) {
     const changes = lines.map((line) => ({ id: line.id, ...lineKinds[line.kind].render(line) }));
-    files[path] = JSON.stringify({ version: 1, environments: ['preview', 'staging', 'production'], providers, changes });
+    files[path] = JSON.stringify({
+      version: 1,
+      environments: ['preview', 'staging', 'production'],
+      providers,
+      changes,
+    });
     for (const line of lines) Object.assign(files, lineKinds[line.kind].files?.(line, backend));
   }
   return files;

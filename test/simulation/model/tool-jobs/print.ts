@@ -9,7 +9,9 @@ export function printToolJobs(): boolean {
   for (const { name, faults, second } of large) {
     const began = performance.now();
     const { states, moves, depth, found } = check(toolJobs(faults, {}, second));
-    console.log(`${name}: ${states} states, ${moves} moves, ${depth} deep, ${((performance.now() - began) / 1000).toFixed(1)} s`);
+    console.log(
+      `${name}: ${states} states, ${moves} moves, ${depth} deep, ${((performance.now() - began) / 1000).toFixed(1)} s`,
+    );
     if (!found) continue;
     whole = false;
     console.log([`  breaks ${found.breaks}`, ...found.way.map((says) => `    ${says}`)].join('\n'));
@@ -18,7 +20,9 @@ export function printToolJobs(): boolean {
     const { found } = check(toolJobs(faults, { [without]: true }, 'seals'));
     const seen = found !== undefined && breaks.test(found.breaks);
     whole &&= seen;
-    console.log(`${name}: ${found ? `breaks ${found.breaks}, in ${found.way.length} moves` : 'nothing breaks'}${seen ? '' : ', which it should not'}`);
+    console.log(
+      `${name}: ${found ? `breaks ${found.breaks}, in ${found.way.length} moves` : 'nothing breaks'}${seen ? '' : ', which it should not'}`,
+    );
   }
   return whole;
 }

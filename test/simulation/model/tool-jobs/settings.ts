@@ -8,7 +8,11 @@ export interface Setting {
 }
 
 const nothing: Faults = { deaths: 0, lapses: 0, doubles: 0, losses: 0, crashes: 0, deadlines: 0 };
-const some = (name: string, faults: Partial<Faults>, second: Setting['second'] = 'seals'): Setting => ({ name, faults: { ...nothing, ...faults }, second });
+const some = (name: string, faults: Partial<Faults>, second: Setting['second'] = 'seals'): Setting => ({
+  name,
+  faults: { ...nothing, ...faults },
+  second,
+});
 
 /** These take seconds and run in the tests. */
 export const small: readonly Setting[] = [

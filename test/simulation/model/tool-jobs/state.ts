@@ -98,9 +98,14 @@ export function plain({ lease, line, runs, processes, ...rest }: State): State {
     line: { ...line, fence: line.fence - fence },
     runs: runs.map(({ at, workers }) => ({
       at,
-      workers: workers.map((worker) => ({ ...plainWorker(worker), fence: worker.at === 'enter' || worker.at === 'grant' ? 0 : worker.fence - fence })),
+      workers: workers.map((worker) => ({
+        ...plainWorker(worker),
+        fence: worker.at === 'enter' || worker.at === 'grant' ? 0 : worker.fence - fence,
+      })),
     })),
-    processes: processes.map(({ stopping, ...process }) => (stopping && process.at !== 'gone' ? { ...process, stopping } : process)),
+    processes: processes.map(({ stopping, ...process }) =>
+      stopping && process.at !== 'gone' ? { ...process, stopping } : process,
+    ),
   };
 }
 

@@ -11,7 +11,9 @@ export function notAsPlanned(stage: PropertyState): string[] {
       const thing = harness.provider.find(name);
       if (!thing) return [`as planned: ${name} of line ${line.id} is not there`];
       const wanted = wantedOf(stage, said);
-      return wanted === undefined || wanted === thing.value ? [] : [`as planned: ${name} of line ${line.id} is ${thing.value} and not ${wanted}`];
+      return wanted === undefined || wanted === thing.value
+        ? []
+        : [`as planned: ${name} of line ${line.id} is ${thing.value} and not ${wanted}`];
     }),
   );
 }

@@ -17,8 +17,10 @@ const spelled = [...new Set(planted.flatMap(spellings))];
 const wanted = spelled.filter((one) => !spelled.some((other) => other !== one && one.includes(other)));
 
 /** The position of any of the values in the text, or -1. */
-export const indexOfSecret = (text: string, values: readonly string[] = wanted): number => Math.max(...values.map((secret) => text.indexOf(secret)));
-const asText = (value: unknown): string => JSON.stringify(value, (_key, field: unknown) => (field instanceof Set ? [...field] : field)) ?? '';
+export const indexOfSecret = (text: string, values: readonly string[] = wanted): number =>
+  Math.max(...values.map((secret) => text.indexOf(secret)));
+const asText = (value: unknown): string =>
+  JSON.stringify(value, (_key, field: unknown) => (field instanceof Set ? [...field] : field)) ?? '';
 
 /** Caches records that were already searched, since they never change. */
 const clean = new WeakSet<object>();

@@ -23,8 +23,10 @@ export function invalidApprovalRequests({ harness }: Observations): string[] {
     if (new Set(numbers).size !== numbers.length) wrong.push(`a duplicate request number: ${numbers}`);
     if (own.length > 1 + stops.length) wrong.push(`${own.length} questions for ${stops.length} stops`);
     const unsaid = stops.filter((stop) => stop.replanned === null);
-    if (run.phase === 'awaiting' && unsaid.length > 0) wrong.push('a stale record does not name the new plan that awaits approval');
-    if (run.outcome === 'complete' && unsaid.length > 0) wrong.push('complete, with a stop that was never planned again');
+    if (run.phase === 'awaiting' && unsaid.length > 0)
+      wrong.push('a stale record does not name the new plan that awaits approval');
+    if (run.outcome === 'complete' && unsaid.length > 0)
+      wrong.push('complete, with a stop that was never planned again');
     return wrong.map((why) => `I12: run ${run.id}: ${why}`);
   });
 }

@@ -14,10 +14,17 @@ export function appliedOverOtherState(stage: Observations): string[] {
   return [...first.values()].flatMap(({ run, after }) => {
     const body = stage.harness.bucket.bodies(`plans/${run.honoured?.digest}.json`).at(-1);
     if (body === undefined) return [];
-    const planned = new Map((JSON.parse(body) as PlanDocument).state.map(({ line, version }: LineState) => [line, version]));
-    const others = linesAt(stage, `SCOPE#${scopeOfRun(run)}`, after).filter((line) => line.run !== run.id && line.holds);
+    const planned = new Map(
+      (JSON.parse(body) as PlanDocument).state.map(({ line, version }: LineState) => [line, version]),
+    );
+    const others = linesAt(stage, `SCOPE#${scopeOfRun(run)}`, after).filter(
+      (line) => line.run !== run.id && line.holds,
+    );
     const moved = others.filter(({ line, version }) => planned.get(line) !== version);
-    return moved.map(({ line }) => `I12: run ${run.id} applied q${run.honoured?.q}, although line ${line} had been written since it was planned`);
+    return moved.map(
+      ({ line }) =>
+        `I12: run ${run.id} applied q${run.honoured?.q}, although line ${line} had been written since it was planned`,
+    );
   });
 }
 
@@ -38,7 +45,12 @@ function linesAt({ harness }: Observations, scope: string, count: number): LineT
     else if (setTo(write, 'version') !== undefined) {
       const entries = setTo(write, 'entries') as unknown[] | undefined;
       const holds = entries === undefined ? lines.get(sk)?.holds === true : entries.length > 0;
-      lines.set(sk, { line: sk.slice('LEDGER#'.length), version: setTo(write, 'version'), run: lastRunOf(write), holds });
+      lines.set(sk, {
+        line: sk.slice('LEDGER#'.length),
+        version: setTo(write, 'version'),
+        run: lastRunOf(write),
+        holds,
+      });
     }
   }
   return [...lines.values()];

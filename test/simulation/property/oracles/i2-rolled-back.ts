@@ -9,30 +9,44 @@ export function leftByFailures(stage: Observations): string[] {
     const writes = stage.sent.filter((one) => one.run.id === id && one.done);
     const made = writes.flatMap((one) => (one.method === 'POST' ? (one.id ?? []) : []));
     const left = made.filter((one) => thingById(stage.harness, one) && !stage.moved.has(one));
-    const updated = writes.filter((one) => one.method === 'PATCH' && !made.includes(one.id ?? '') && thingById(stage.harness, one.id));
+    const updated = writes.filter(
+      (one) => one.method === 'PATCH' && !made.includes(one.id ?? '') && thingById(stage.harness, one.id),
+    );
     const isRestored = (thing: string | undefined): boolean => {
       const own = updated.filter((one) => one.id === thing);
       return own.at(-1)?.run.phase === 'rolling-back' && own.at(-1)?.value === own[0]?.from;
     };
-    const unnamed = updated.filter((one) => !isRestored(one.id) && !report.notUndone.some((label) => label.startsWith(`thing ${one.name}`)));
+    const unnamed = updated.filter(
+      (one) => !isRestored(one.id) && !report.notUndone.some((label) => label.startsWith(`thing ${one.name}`)),
+    );
     return [
-      ...left.map((one) => `I2: run ${id} failed and was rolled back, and ${one} (${thingById(stage.harness, one)?.name}) that it made is still there`),
+      ...left.map(
+        (one) =>
+          `I2: run ${id} failed and was rolled back, and ${one} (${thingById(stage.harness, one)?.name}) that it made is still there`,
+      ),
       ...unnamed.map((one) => `I2: run ${id} failed and does not name its update of ${one.name}`),
     ];
   });
 }
 
 /** Failed runs that must have left nothing, with their reports. */
-export function rolledBack({ harness }: Pick<Observations, 'harness'>): { readonly id: string; readonly report: Report }[] {
-  const failed = runsOf(harness).filter((run) => run.phase === 'done' && run.outcome === 'failed' && run.kind === 'apply' && !run.gated);
+export function rolledBack({
+  harness,
+}: Pick<Observations, 'harness'>): { readonly id: string; readonly report: Report }[] {
+  const failed = runsOf(harness).filter(
+    (run) => run.phase === 'done' && run.outcome === 'failed' && run.kind === 'apply' && !run.gated,
+  );
   return failed.flatMap(({ id, stopping }) => {
     const report = reportsOf(harness, id).at(-1);
-    return !report || stopping?.cause === 'died' || isUndoneInPart(report) || !hasFailedLine(report) ? [] : [{ id, report }];
+    return !report || stopping?.cause === 'died' || isUndoneInPart(report) || !hasFailedLine(report)
+      ? []
+      : [{ id, report }];
   });
 }
 
 /** A failed deployment alone does not trigger a rollback. */
-const hasFailedLine = ({ lines }: Report): boolean => lines.some(({ status }) => ['failed', 'blocked', 'rolled_back'].includes(status));
+const hasFailedLine = ({ lines }: Report): boolean =>
+  lines.some(({ status }) => ['failed', 'blocked', 'rolled_back'].includes(status));
 
 const isUndoneInPart = ({ lines, problem }: Report): boolean =>
   problem?.code === 'INTENT_UNRESOLVED' || lines.some((line) => line.status === 'rollback_failed');

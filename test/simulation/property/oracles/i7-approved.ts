@@ -9,8 +9,11 @@ export function writtenUnapproved(stage: Observations): string[] {
   return stage.sent.flatMap((one) => {
     if (one.run.environment !== 'production') return [];
     const undoes = one.run.phase === 'rolling-back' && one.method === 'PATCH';
-    const why = one.method === 'DELETE' ? notItsOwn(stage, one) : undoes ? notGivenBack(stage, one) : notApproved(stage, one);
-    return why === undefined ? [] : [`I7: run ${one.run.id} sent ${one.method} ${one.name}=${one.value} in production: ${why}`];
+    const why =
+      one.method === 'DELETE' ? notItsOwn(stage, one) : undoes ? notGivenBack(stage, one) : notApproved(stage, one);
+    return why === undefined
+      ? []
+      : [`I7: run ${one.run.id} sent ${one.method} ${one.name}=${one.value} in production: ${why}`];
   });
 }
 
@@ -18,13 +21,16 @@ export function writtenUnapproved(stage: Observations): string[] {
 function notItsOwn({ sent, harness }: Observations, one: Sent): string | undefined {
   const maker = sent.find((other) => other.method === 'POST' && other.done && other.id === one.id)?.run.id;
   if (maker === one.run.id) return undefined;
-  const fencedOut = maker !== undefined && runsOf(harness).some((run) => run.id === maker && run.outcome === 'fenced-out');
+  const fencedOut =
+    maker !== undefined && runsOf(harness).some((run) => run.id === maker && run.outcome === 'fenced-out');
   return fencedOut && one.entry?.run === one.run.id ? undefined : `run ${maker} made that`;
 }
 
 /** A rollback may write only a value that the resource had before Lockkeeper changed it. */
 function notGivenBack({ sent }: Observations, one: Sent): string | undefined {
-  const before = sent.slice(0, sent.indexOf(one)).some((other) => other.method === 'PATCH' && other.id === one.id && other.from === one.value);
+  const before = sent
+    .slice(0, sent.indexOf(one))
+    .some((other) => other.method === 'PATCH' && other.id === one.id && other.from === one.value);
   return before ? undefined : 'it never held that';
 }
 
@@ -32,20 +38,27 @@ function notApproved(stage: Observations, one: Sent): string | undefined {
   const { honoured } = one.run;
   if (!honoured) return 'no decision was consumed';
   const answers = stage.answers.filter(
-    (answer) => answer.run === one.run.id && answer.q === honoured.q && answer.digest === honoured.digest && answer.at <= one.at,
+    (answer) =>
+      answer.run === one.run.id && answer.q === honoured.q && answer.digest === honoured.digest && answer.at <= one.at,
   );
   if (!answers.some((answer) => answer.verdict === 'approve')) return 'nobody approved';
   if (answers.some((answer) => answer.verdict === 'reject' && answer.inTime)) return 'somebody rejected it in time';
   const body = stage.harness.bucket.bodies(`plans/${honoured.digest}.json`).at(-1);
-  if (body === undefined || createHash('sha256').update(body).digest('hex') !== honoured.digest) return 'the document is not what was approved';
+  if (body === undefined || createHash('sha256').update(body).digest('hex') !== honoured.digest)
+    return 'the document is not what was approved';
   const document = JSON.parse(body) as PlanDocument;
   const effects = document.lines.filter(({ id }) => id === one.line).flatMap((line) => line.effects);
   const actions = one.method === 'POST' ? ['create'] : ['update', 'adopt'];
   const key = `thing:${one.name}`;
-  const effect = effects.find((each) => actions.includes(each.action) && (JSON.parse(each.address) as unknown[])[2] === key);
+  const effect = effects.find(
+    (each) => actions.includes(each.action) && (JSON.parse(each.address) as unknown[])[2] === key,
+  );
   if (!effect) return 'no such effect was approved';
   const known = effect.paths.find((path) => path.path === 'value');
   if (known?.waitsFor !== undefined || one.value === undefined || effect.after === undefined) return undefined;
-  const sent = fingerprint(stage.harness.world().keys.fingerprint, createHash('sha256').update(one.value).digest('hex'));
+  const sent = fingerprint(
+    stage.harness.world().keys.fingerprint,
+    createHash('sha256').update(one.value).digest('hex'),
+  );
   return JSON.stringify(sent) === JSON.stringify(effect.after) ? undefined : 'another value was approved';
 }

@@ -7,13 +7,16 @@ export function writtenWithoutLease(stage: Observations): string[] {
     const holds = lease?.['holder'] === run.id && lease['released'] !== true && (lease['expiresAt'] as number) >= at;
     return holds
       ? []
-      : [`I9: run ${run.id} sent ${method} ${name} while ${String(lease?.['holder'])} had the lease until ${String(lease?.['expiresAt'])}, at ${at}`];
+      : [
+          `I9: run ${run.id} sent ${method} ${name} while ${String(lease?.['holder'])} had the lease until ${String(lease?.['expiresAt'])}, at ${at}`,
+        ];
   });
   return [...atProviders, ...inLedgers(stage)];
 }
 
 /** Inserts cannot be fenced. They are harmless because they are empty. */
-const isEmptyInsert = (write: Write): boolean => 'put' in write.change && (write.change.put['entries'] as unknown[]).length === 0;
+const isEmptyInsert = (write: Write): boolean =>
+  'put' in write.change && (write.change.put['entries'] as unknown[]).length === 0;
 
 /** The next lease holder records a tool job's end under its own fence but the old run's id (P9). */
 function isEndNoted(write: Write, fence: number | undefined): boolean {
@@ -30,14 +33,16 @@ function inLedgers({ harness }: Observations): string[] {
     if (sk === 'LEASE' && pk.startsWith('SCOPE#')) {
       const before = leases.get(pk);
       const fence = (setTo(write, 'fence') as number | undefined) ?? before?.fence ?? 0;
-      if (before && fence < before.fence) wrong.push(`I9: the fence of ${pk} went back from ${before.fence} to ${fence}`);
+      if (before && fence < before.fence)
+        wrong.push(`I9: the fence of ${pk} went back from ${before.fence} to ${fence}`);
       leases.set(pk, { holder: (setTo(write, 'holder') as string | undefined) ?? before?.holder ?? '', fence });
     }
     if (!sk.startsWith('LEDGER#')) continue;
     const lease = leases.get(pk);
     const run = isEmptyInsert(write) || isEndNoted(write, lease?.fence) ? undefined : lastRunOf(write);
     const holder = lease?.holder;
-    if (run !== undefined && run !== holder) wrong.push(`I9: run ${run} wrote ${pk} ${sk} while ${holder} had the lease`);
+    if (run !== undefined && run !== holder)
+      wrong.push(`I9: run ${run} wrote ${pk} ${sk} while ${holder} had the lease`);
     const item = `${pk} ${sk}`;
     const fence = setTo(write, 'fence') as number | undefined;
     if ('delete' in write.change) fences.delete(item);

@@ -21,8 +21,14 @@ export function editsOverwritten(stage: Observations): string[] {
     ).mac;
     return [entry?.fingerprint, entry?.foretells, entry?.original?.of].some((one) => one?.mac === found);
   };
-  const overwritten = stage.sent.filter((one) => one.method === 'PATCH' && one.done && one.run.kind === 'apply' && !one.run.options.reconcile && !known(one));
-  return overwritten.map((one) => `R0.4: run ${one.run.id} wrote ${one.name}=${one.value} over ${one.from}, which nobody had recorded`);
+  const overwritten = stage.sent.filter(
+    (one) =>
+      one.method === 'PATCH' && one.done && one.run.kind === 'apply' && !one.run.options.reconcile && !known(one),
+  );
+  return overwritten.map(
+    (one) => `R0.4: run ${one.run.id} wrote ${one.name}=${one.value} over ${one.from}, which nobody had recorded`,
+  );
 }
 
-const lastSent = ({ sent }: Observations, one: Sent): Sent | undefined => sent.slice(0, sent.indexOf(one)).findLast(({ id, done }) => id === one.id && done);
+const lastSent = ({ sent }: Observations, one: Sent): Sent | undefined =>
+  sent.slice(0, sent.indexOf(one)).findLast(({ id, done }) => id === one.id && done);

@@ -34,11 +34,24 @@ interface ScenarioState {
   over: boolean;
 }
 
-const planOf = (value: string) => [stackLine('net', { a: value, b: '2' }, { outputs: ['a'] }), { id: 'app', things: { x: { from: 'net.a' } } }];
+const planOf = (value: string) => [
+  stackLine('net', { a: value, b: '2' }, { outputs: ['a'] }),
+  { id: 'app', things: { x: { from: 'net.a' } } },
+];
 
 export async function runStackScenario(seed: number): Promise<StackScenarioResult> {
   const self = createStackHarness();
-  const state: ScenarioState = { self, random: randomOf(seed), said: [], broken: [], runs: [], still: [], commits: 0, cancels: 0, over: false };
+  const state: ScenarioState = {
+    self,
+    random: randomOf(seed),
+    said: [],
+    broken: [],
+    runs: [],
+    still: [],
+    commits: 0,
+    cancels: 0,
+    over: false,
+  };
   playTool(state);
   await push(state, 'opened');
   for (let moves = 0; moves < longest && state.broken.length === 0; moves += 1) {
@@ -65,7 +78,10 @@ function playTool(state: ScenarioState): void {
   };
 }
 
-async function push({ self: { harness }, said, runs, random }: ScenarioState, action: 'opened' | 'synchronize'): Promise<void> {
+async function push(
+  { self: { harness }, said, runs, random }: ScenarioState,
+  action: 'opened' | 'synchronize',
+): Promise<void> {
   const commit = `commit ${runs.length + 1}`;
   harness.pull(7, commit, planOf(String(random.below(3))));
   runs.push(await harness.event(action, 7, commit));
@@ -114,7 +130,8 @@ async function move(state: ScenarioState): Promise<void> {
 }
 
 /** Cancels the pending fault, which is meant for queue handlers only. */
-const undisturbed = ({ self: { harness } }: ScenarioState): void => harness.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
+const undisturbed = ({ self: { harness } }: ScenarioState): void =>
+  harness.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
 
 async function deliver({ self: { harness }, random, said, still }: ScenarioState): Promise<void> {
   const next = harness.queues.nextAt();
@@ -126,7 +143,10 @@ async function deliver({ self: { harness }, random, said, still }: ScenarioState
   if (random.chance(0.05)) harness.queues.deliver(message, random.below(30));
   const frozen = harness.fates.frozen().then(() => true);
   const delivery = harness.deliver(message);
-  const text = message.queue === 'lines' ? `${message.message.line} ${message.message.phase} ${message.message.round}` : 'a control step';
+  const text =
+    message.queue === 'lines'
+      ? `${message.message.line} ${message.message.phase} ${message.message.round}`
+      : 'a control step';
   if (await Promise.race([frozen, delivery.then(() => false)])) {
     still.push(delivery);
     said.push(`${text} stalls: ${harness.fates.met()?.slice(0, 100)}`);
@@ -146,7 +166,8 @@ async function checkInvariants({ self: { harness }, broken }: ScenarioState): Pr
   const lease = await readLease({ ...harness.world(), table: harness.memory.table }, scope);
   if (!lease || lease.released || lease.sealedAt !== lease.fence) return;
   const late = writing.filter(({ token }) => !token.startsWith(`${lease.holder}-`));
-  if (late.length > 0) broken.push(`I9: ${late.map(({ job }) => job)} is running under the sealed lease of another run`);
+  if (late.length > 0)
+    broken.push(`I9: ${late.map(({ job }) => job)} is running under the sealed lease of another run`);
 }
 
 async function end(state: ScenarioState): Promise<void> {
@@ -167,13 +188,15 @@ async function end(state: ScenarioState): Promise<void> {
   await runUntilIdle(state);
   const last = await harness.run(id);
   const report = last.report ? await harness.report(id) : undefined;
-  if (last.outcome !== 'complete') broken.push(`the last commit ends ${outcome}: ${JSON.stringify(report?.lines ?? last.problem)}`);
+  if (last.outcome !== 'complete')
+    broken.push(`the last commit ends ${outcome}: ${JSON.stringify(report?.lines ?? last.problem)}`);
   const live = [...self.state().live].map(([name, value]) => `${name}=${value}`).sort();
   if (String(live) !== 'thing.a=9,thing.b=2') broken.push(`the stack holds ${live}`);
   const ledger = await readLedgerLine(harness.memory.table, scope, 'net');
   if (ledger?.external?.ended === undefined) broken.push('P9: a record is open when idle');
   if (ledger?.left) broken.push(`P9: no outcome was reported for ${ledger.left.token}`);
-  if (ledger?.entries[0]?.stack?.state?.serial !== self.state().serial) broken.push('the ledger does not know the state that the last apply left');
+  if (ledger?.entries[0]?.stack?.state?.serial !== self.state().serial)
+    broken.push('the ledger does not know the state that the last apply left');
   await close(state);
 }
 
@@ -187,7 +210,8 @@ async function close({ self, broken, said }: ScenarioState): Promise<void> {
   if (self.state().live.size === 0) return;
   const { kept = [] } = await self.harness.report(id);
   if (kept.length === 0) broken.push('I8: resources of the stack remain but are not reported');
-  if (!said.some((text) => text.endsWith('is gone with its answer'))) broken.push('I8: something of the stack is left, and every answer was heard');
+  if (!said.some((text) => text.endsWith('is gone with its answer')))
+    broken.push('I8: something of the stack is left, and every answer was heard');
 }
 
 async function runUntilIdle({ self: { harness } }: ScenarioState): Promise<void> {

@@ -5,11 +5,19 @@ import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 
 /** Files by path. A text that starts with `#!` is executable. A submodule is given by its URL, relative to the repository. */
-export type Files = Readonly<Record<string, string | Buffer | { readonly link: string } | { readonly submodule: string }>>;
+export type Files = Readonly<
+  Record<string, string | Buffer | { readonly link: string } | { readonly submodule: string }>
+>;
 
-const settings = ['user.name=Test', 'user.email=test@example.invalid', 'commit.gpgsign=false', 'protocol.file.allow=always'].flatMap((one) => ['-c', one]);
+const settings = [
+  'user.name=Test',
+  'user.email=test@example.invalid',
+  'commit.gpgsign=false',
+  'protocol.file.allow=always',
+].flatMap((one) => ['-c', one]);
 
-export const gitBytes = (folder: string, ...args: string[]): Buffer => execFileSync('git', ['-C', folder, ...settings, ...args], { stdio: 'pipe' });
+export const gitBytes = (folder: string, ...args: string[]): Buffer =>
+  execFileSync('git', ['-C', folder, ...settings, ...args], { stdio: 'pipe' });
 export const git = (folder: string, ...args: string[]): string =>
   gitBytes(folder, ...args)
     .toString('utf8')
@@ -26,7 +34,8 @@ export function writeFiles(folder: string, files: Files): void {
   for (const [path, content] of Object.entries(files)) {
     const at = join(folder, path);
     mkdirSync(dirname(at), { recursive: true });
-    if (typeof content === 'string' || Buffer.isBuffer(content)) writeFileSync(at, content, { mode: content.indexOf('#!') === 0 ? 0o755 : 0o644 });
+    if (typeof content === 'string' || Buffer.isBuffer(content))
+      writeFileSync(at, content, { mode: content.indexOf('#!') === 0 ? 0o755 : 0o644 });
     else if ('link' in content) symlinkSync(content.link, at);
     else git(folder, 'submodule', 'add', content.submodule, path);
   }

@@ -18,9 +18,14 @@ function placesIn(value: Json, at = '', found = new Set<string>()): Set<string> 
 }
 
 const recorded = new Set(
-  ['preview-replace.ndjson', 'refresh-drift.ndjson', 'refresh-provider-down.ndjson', 'preview-replace.json', 'up.json', 'up-violates-plan.json'].flatMap(
-    (name) => splitJsonValues(recording(name)).flatMap((value) => [...placesIn(value)]),
-  ),
+  [
+    'preview-replace.ndjson',
+    'refresh-drift.ndjson',
+    'refresh-provider-down.ndjson',
+    'preview-replace.json',
+    'up.json',
+    'up-violates-plan.json',
+  ].flatMap((name) => splitJsonValues(recording(name)).flatMap((value) => [...placesIn(value)])),
 );
 
 describe('the fake Pulumi', () => {
@@ -31,7 +36,12 @@ describe('the fake Pulumi', () => {
     mkdirSync(states);
     openBackend(states).write('dev', { resources: [], outputs: {}, pending: [] });
     const program = (size: number) =>
-      JSON.stringify({ name: 'shop', runtime: 'yaml', resources: { a: { type: 'aws:s3/bucket:Bucket', properties: { key: size, size } } }, outputs: { size } });
+      JSON.stringify({
+        name: 'shop',
+        runtime: 'yaml',
+        resources: { a: { type: 'aws:s3/bucket:Bucket', properties: { key: size, size } } },
+        outputs: { size },
+      });
     const run = inThisProcess({ folder, environment: { PULUMI_BACKEND_URL: pathToFileURL(states).href }, calls: [] });
     const streaming = { PULUMI_ENABLE_STREAMING_JSON_PREVIEW: 'true' };
     const written: string[] = [];
@@ -49,8 +59,13 @@ describe('the fake Pulumi', () => {
     }
     writeFileSync(join(states, 'mischief.json'), JSON.stringify({ fails: { 'preview:a': 'it fails' } }));
     writeFileSync(join(folder, 'Pulumi.yaml'), program(3));
-    const failed = await run({ program: 'pulumi', args: ['preview', '--json', '--stack', 'dev'], environment: streaming });
-    if (failed.end === 'exited') written.push(...splitJsonValues(failed.stdout).flatMap((value) => [...placesIn(value)]));
+    const failed = await run({
+      program: 'pulumi',
+      args: ['preview', '--json', '--stack', 'dev'],
+      environment: streaming,
+    });
+    if (failed.end === 'exited')
+      written.push(...splitJsonValues(failed.stdout).flatMap((value) => [...placesIn(value)]));
     expect(written.length).toBeGreaterThan(200);
     expect([...new Set(written)].filter((place) => !recorded.has(place))).toEqual([]);
   });

@@ -41,7 +41,8 @@ export async function fakePulumi(call: FakeCall): Promise<number> {
   const url = call.environment['PULUMI_BACKEND_URL'];
   try {
     if (url === undefined && call.args[0] === 'version') return said(call.stdout, 'v3.259.0\n');
-    if (url === undefined) throw new CliError('PULUMI_ACCESS_TOKEN must be set for login during non-interactive CLI sessions');
+    if (url === undefined)
+      throw new CliError('PULUMI_ACCESS_TOKEN must be set for login during non-interactive CLI sessions');
     return await command(call, openBackend(fileURLToPath(url)));
   } catch (thrown) {
     if (!(thrown instanceof CliError)) throw thrown;
@@ -54,7 +55,12 @@ async function command(call: FakeCall, backend: Backend): Promise<number> {
   const { args, stdout, stderr } = call;
   const [name = '', second = ''] = args;
   const { mischief } = backend;
-  const played = mischief.plays?.[name === 'stack' || (name === 'destroy' && args.includes('--preview-only')) ? `${name} ${second.replace(/^--/, '')}` : name];
+  const played =
+    mischief.plays?.[
+      name === 'stack' || (name === 'destroy' && args.includes('--preview-only'))
+        ? `${name} ${second.replace(/^--/, '')}`
+        : name
+    ];
   const flag = args.find((one) => mischief.unknownFlags?.includes(one));
   if (flag !== undefined) throw new CliError(`unknown flag: ${flag}`);
   if (played !== undefined) {
@@ -75,7 +81,11 @@ async function command(call: FakeCall, backend: Backend): Promise<number> {
   if (state === undefined) throw new CliError(`no stack named '${stack}' found`, 6);
   if ((mischief.passphrase ?? '') !== (call.environment['PULUMI_CONFIG_PASSPHRASE'] ?? ''))
     throw new CliError('getting stack configuration: get stack secrets manager: incorrect passphrase', 1);
-  if (name === 'stack') return said(stdout, `${JSON.stringify(second === 'export' ? exported(state, args) : outputs(state, args), null, 4)}\n`);
+  if (name === 'stack')
+    return said(
+      stdout,
+      `${JSON.stringify(second === 'export' ? exported(state, args) : outputs(state, args), null, 4)}\n`,
+    );
   const project = projectIn(call.folder, stack);
   if (project === undefined) throw new CliError('no Pulumi.yaml project file found');
   if (name === 'config') return configured(call, project, stack);
@@ -92,7 +102,8 @@ const said = (write: (text: string) => void, text: string): number => {
   return 0;
 };
 
-const flagValue = (args: readonly string[], flag: string): string | undefined => (args.includes(flag) ? args[args.indexOf(flag) + 1] : undefined);
+const flagValue = (args: readonly string[], flag: string): string | undefined =>
+  args.includes(flag) ? args[args.indexOf(flag) + 1] : undefined;
 
 interface Run {
   readonly call: FakeCall;
@@ -111,7 +122,8 @@ const exported = ({ resources, pending }: StackState, args: readonly string[]): 
   },
 });
 
-const outputs = (state: StackState, args: readonly string[]): Property => (args.includes('--show-secrets') ? inClear : blinded)(state.outputs as Property);
+const outputs = (state: StackState, args: readonly string[]): Property =>
+  (args.includes('--show-secrets') ? inClear : blinded)(state.outputs as Property);
 
 function configured({ args, folder, input }: FakeCall, project: Project, stack: string): number {
   const name = args.at(-1) ?? '';
@@ -119,10 +131,16 @@ function configured({ args, folder, input }: FakeCall, project: Project, stack: 
   return 0;
 }
 
-const streams = ({ environment }: FakeCall): Form => (environment['PULUMI_ENABLE_STREAMING_JSON_PREVIEW'] === 'true' ? 'stream' : 'document');
+const streams = ({ environment }: FakeCall): Form =>
+  environment['PULUMI_ENABLE_STREAMING_JSON_PREVIEW'] === 'true' ? 'stream' : 'document';
 
 const tellerOf = ({ call, project, backend }: Run, form: Form, planning: boolean): Reporter => {
-  const config = Object.fromEntries(Object.entries(project.config).map(([name, value]) => [name.includes(':') ? name : `${project.name}:${name}`, value]));
+  const config = Object.fromEntries(
+    Object.entries(project.config).map(([name, value]) => [
+      name.includes(':') ? name : `${project.name}:${name}`,
+      value,
+    ]),
+  );
   return createReporter({
     form,
     planning,
@@ -133,7 +151,12 @@ const tellerOf = ({ call, project, backend }: Run, form: Form, planning: boolean
   });
 };
 
-const rootStep = ({ stack, project }: Run): Step => ({ op: 'same', urn: rootUrn(stack, project.name), type: 'pulumi:pulumi:Stack', custom: false });
+const rootStep = ({ stack, project }: Run): Step => ({
+  op: 'same',
+  urn: rootUrn(stack, project.name),
+  type: 'pulumi:pulumi:Stack',
+  custom: false,
+});
 
 /** Reports differences between live and recorded state without writing. */
 function refreshed(run: Run): number {
@@ -152,7 +175,8 @@ function refreshed(run: Run): number {
     } else if (target === undefined && unreached.includes(name)) failed = true;
     else {
       const live = old.custom ? backend.world()[name] : old.outputs;
-      const op = live === undefined ? 'delete' : JSON.stringify(live) === JSON.stringify(old.outputs) ? 'same' : 'update';
+      const op =
+        live === undefined ? 'delete' : JSON.stringify(live) === JSON.stringify(old.outputs) ? 'same' : 'update';
       reporter.ended(step, live === undefined ? undefined : { ...old, outputs: live }, op);
     }
   }
@@ -189,7 +213,13 @@ interface Ahead {
 }
 
 /** Failures configured as `preview:<name>` or `refresh:<name>` occur here. */
-function reportPreview(run: Run, reporter: Reporter, steps: readonly Step[], state: StackState, { destroys, plan }: Ahead): string | undefined {
+function reportPreview(
+  run: Run,
+  reporter: Reporter,
+  steps: readonly Step[],
+  state: StackState,
+  { destroys, plan }: Ahead,
+): string | undefined {
   const { backend, project, stack } = run;
   reporter.begun(rootStep(run));
   for (const step of steps) {
@@ -216,7 +246,10 @@ function reportPreview(run: Run, reporter: Reporter, steps: readonly Step[], sta
 
 function outputsOf({ project, stack }: Run, state: StackState, ahead: readonly Step[] = []): Properties {
   const pending = new Set(ahead.filter(({ op }) => op.startsWith('create')).map(({ urn }) => urn));
-  const known = { ...state, resources: state.resources.map((one) => (pending.has(one.urn) ? { ...one, id: unknown, outputs: {} } : one)) };
+  const known = {
+    ...state,
+    resources: state.resources.map((one) => (pending.has(one.urn) ? { ...one, id: unknown, outputs: {} } : one)),
+  };
   return linked(project.outputs as Property, project, stack, known) as Properties;
 }
 
@@ -232,7 +265,11 @@ async function updated(run: Run, destroys: boolean): Promise<number> {
   const steps = stepsTo(project, stack, state, destroys);
   const file = flagValue(call.args, '--plan');
   const plan = file === undefined ? undefined : (JSON.parse(readFileSync(file, 'utf8')) as SavedPlan);
-  if (!call.args.includes('--skip-preview') && reportPreview(run, tellerOf(run, 'document', true), steps, state, { destroys, plan }) !== undefined) return 255;
+  if (
+    !call.args.includes('--skip-preview') &&
+    reportPreview(run, tellerOf(run, 'document', true), steps, state, { destroys, plan }) !== undefined
+  )
+    return 255;
   const reporter = tellerOf(run, 'wide', false);
   if (refreshes)
     for (const old of run.state.resources) {
@@ -243,7 +280,10 @@ async function updated(run: Run, destroys: boolean): Promise<number> {
   reporter.begun(rootStep(run));
   const before = state.outputs;
   for (const planned of steps) {
-    const step = planned.inputs === undefined ? planned : { ...planned, inputs: linked(wanted(run, planned), project, stack, state) as Properties };
+    const step =
+      planned.inputs === undefined
+        ? planned
+        : { ...planned, inputs: linked(wanted(run, planned), project, stack, state) as Properties };
     const key = `${step.op}:${nameOf(step.urn)}`;
     const fault = (plan === undefined ? undefined : violation(plan, step)) ?? backend.mischief.fails?.[key];
     reporter.begun(step);
@@ -275,7 +315,11 @@ async function updated(run: Run, destroys: boolean): Promise<number> {
   }
   const now = destroys ? undefined : outputsOf({ ...run, state }, state);
   backend.write(stack, { ...state, outputs: now ?? {}, pending: [] });
-  reporter.close('succeeded', { urn: rootUrn(stack, project.name), old: before, ...(now === undefined ? {} : { now }) });
+  reporter.close('succeeded', {
+    urn: rootUrn(stack, project.name),
+    old: before,
+    ...(now === undefined ? {} : { now }),
+  });
   return 0;
 }
 
@@ -285,7 +329,11 @@ function wanted({ project, stack }: Run, step: Step): Property {
 }
 
 /** Applies one step to the live resources and the state. */
-function done({ backend }: Run, state: StackState, step: Step): { readonly next: StackState; readonly made?: Recorded } {
+function done(
+  { backend }: Run,
+  state: StackState,
+  step: Step,
+): { readonly next: StackState; readonly made?: Recorded } {
   const world = backend.world();
   const name = nameOf(step.urn);
   if (step.op === 'same' || step.op === 'replace') return { next: state };
@@ -297,9 +345,21 @@ function done({ backend }: Run, state: StackState, step: Step): { readonly next:
   }
   const inputs = step.inputs ?? {};
   const id = step.op === 'update' ? (step.old?.id ?? name) : `${name}-${state.resources.length + 1}`;
-  const recorded = { urn: step.urn, type: step.type, custom: step.custom, id: step.custom ? id : '', inputs, outputs: inputs };
+  const recorded = {
+    urn: step.urn,
+    type: step.type,
+    custom: step.custom,
+    id: step.custom ? id : '',
+    inputs,
+    outputs: inputs,
+  };
   const made: Recorded = { ...recorded, ...(step.retains === true ? { retainOnDelete: true } : {}) };
   if (step.custom) backend.setWorld({ ...world, [name]: inputs });
-  const others = state.resources.map((one) => (one.urn === step.urn && step.op === 'create-replacement' ? { ...one, delete: true } : one));
-  return { next: { ...state, resources: [...others.filter((one) => one.urn !== step.urn || one.delete === true), made] }, made };
+  const others = state.resources.map((one) =>
+    one.urn === step.urn && step.op === 'create-replacement' ? { ...one, delete: true } : one,
+  );
+  return {
+    next: { ...state, resources: [...others.filter((one) => one.urn !== step.urn || one.delete === true), made] },
+    made,
+  };
 }

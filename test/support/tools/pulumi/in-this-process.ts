@@ -30,5 +30,10 @@ export const inThisProcess =
     const [stdout, stderr] = [out.join(''), err.join('')];
     if (lines !== undefined) for (const line of stdout.split('\n')) lines(line);
     if (hung) return { end: 'timed-out' };
-    return { end: 'exited', exit: exit === 137 ? null : exit, stdout: lines === undefined ? Buffer.from(stdout) : Buffer.of(), stderr };
+    return {
+      end: 'exited',
+      exit: exit === 137 ? null : exit,
+      stdout: lines === undefined ? Buffer.from(stdout) : Buffer.of(),
+      stderr,
+    };
   };

@@ -22,7 +22,9 @@ export interface Project {
 
 interface Written {
   readonly name: string;
-  readonly resources?: Readonly<Record<string, { type: string; properties?: Record<string, unknown>; options?: Record<string, boolean> }>>;
+  readonly resources?: Readonly<
+    Record<string, { type: string; properties?: Record<string, unknown>; options?: Record<string, boolean> }>
+  >;
   readonly outputs?: Readonly<Record<string, unknown>>;
 }
 
@@ -45,23 +47,42 @@ export function projectIn(folder: string, stack: string): Project | undefined {
       component: options['component'] === true,
     }),
   );
-  return { name: written.name, resources, outputs: filled(written.outputs ?? {}, config) as Record<string, unknown>, config };
+  return {
+    name: written.name,
+    resources,
+    outputs: filled(written.outputs ?? {}, config) as Record<string, unknown>,
+    config,
+  };
 }
 
 function configIn(folder: string, stack: string, project: string): Record<string, Property> {
   const file = settingsFile(folder, stack);
-  const written = existsSync(file) ? ((parse(readFileSync(file, 'utf8')) ?? {}) as { config?: Record<string, unknown> }) : {};
+  const written = existsSync(file)
+    ? ((parse(readFileSync(file, 'utf8')) ?? {}) as { config?: Record<string, unknown> })
+    : {};
   return Object.fromEntries(
     Object.entries(written.config ?? {}).map(([name, value]) => {
       const encrypted = typeof value === 'object' && value !== null ? (value as { secure: string }).secure : undefined;
-      return [name.replace(`${project}:`, ''), encrypted === undefined ? (value as Property) : secret(Buffer.from(encrypted, 'hex').toString('utf8'))];
+      return [
+        name.replace(`${project}:`, ''),
+        encrypted === undefined ? (value as Property) : secret(Buffer.from(encrypted, 'hex').toString('utf8')),
+      ];
     }),
   );
 }
 
-export function setConfig(folder: string, stack: string, project: string, name: string, value: string, isSecret: boolean): void {
+export function setConfig(
+  folder: string,
+  stack: string,
+  project: string,
+  name: string,
+  value: string,
+  isSecret: boolean,
+): void {
   const file = settingsFile(folder, stack);
-  const written = existsSync(file) ? ((parse(readFileSync(file, 'utf8')) ?? {}) as { config?: Record<string, unknown> }) : {};
+  const written = existsSync(file)
+    ? ((parse(readFileSync(file, 'utf8')) ?? {}) as { config?: Record<string, unknown> })
+    : {};
   const key = name.includes(':') ? name : `${project}:${name}`;
   const config = { ...written.config, [key]: isSecret ? { secure: Buffer.from(value).toString('hex') } : value };
   writeFileSync(file, stringify({ ...written, config }));

@@ -10,7 +10,10 @@ export interface Reporter {
   ended(step: Step, made?: Recorded, op?: string): void;
   failed(step: Step): void;
   says(severity: string, message: string, urn?: string): void;
-  close(result: 'succeeded' | 'failed', rootOutputs?: { readonly urn: string; readonly old: Properties; readonly now?: Properties }): void;
+  close(
+    result: 'succeeded' | 'failed',
+    rootOutputs?: { readonly urn: string; readonly old: Properties; readonly now?: Properties },
+  ): void;
 }
 
 interface ReporterOptions {
@@ -31,11 +34,15 @@ export function createReporter({ form, planning, config, write, omits, refreshes
   const diagnostics: object[] = [];
   const emit = (event: object): void => {
     if (form === 'document') return;
-    write(`${JSON.stringify({ sequence: sequence++, timestamp: 1796005154, ...event }, null, form === 'wide' ? 4 : undefined)}\n`);
+    write(
+      `${JSON.stringify({ sequence: sequence++, timestamp: 1796005154, ...event }, null, form === 'wide' ? 4 : undefined)}\n`,
+    );
   };
   const marked = planning ? { planning: true } : {};
   const shown = (name: string): boolean => omits === undefined || !name.endsWith(`::${omits}`);
-  emit({ preludeEvent: { config: Object.fromEntries(Object.entries(config).map(([name, value]) => [name, blinded(value)])) } });
+  emit({
+    preludeEvent: { config: Object.fromEntries(Object.entries(config).map(([name, value]) => [name, blinded(value)])) },
+  });
 
   function tell(kind: string, step: Step, made?: Recorded, op = step.op): void {
     if (shown(step.urn)) emit({ [kind]: { metadata: { ...metadata(step, made), op }, ...marked } });
@@ -43,8 +50,10 @@ export function createReporter({ form, planning, config, write, omits, refreshes
 
   return {
     begun(step) {
-      if (step.op !== 'delete-replaced' && step.op !== 'create-replacement' && step.op !== 'refresh') counts.set(step.op, (counts.get(step.op) ?? 0) + 1);
-      if (step.op !== 'same' || step.type === 'pulumi:pulumi:Stack') if (!step.op.includes('-')) steps.push(documentStep(step));
+      if (step.op !== 'delete-replaced' && step.op !== 'create-replacement' && step.op !== 'refresh')
+        counts.set(step.op, (counts.get(step.op) ?? 0) + 1);
+      if (step.op !== 'same' || step.type === 'pulumi:pulumi:Stack')
+        if (!step.op.includes('-')) steps.push(documentStep(step));
       tell('resourcePreEvent', step);
     },
     ended(step, made, op = step.op) {
@@ -54,24 +63,47 @@ export function createReporter({ form, planning, config, write, omits, refreshes
     failed: (step) => emit({ resOpFailedEvent: { metadata: metadata(step), status: 0, steps: 1 } }),
     says(severity, message, urn) {
       diagnostics.push({ ...(urn === undefined ? {} : { urn }), message: `${message}\n`, severity });
-      emit({ diagnosticEvent: { ...(urn === undefined ? {} : { urn }), message: `${message}\n`, color: 'never', severity } });
+      emit({
+        diagnosticEvent: { ...(urn === undefined ? {} : { urn }), message: `${message}\n`, color: 'never', severity },
+      });
     },
     close(result, root) {
       if (root !== undefined) {
-        const [old, now] = [stateAt(root.urn, { outputs: root.old }), root.now === undefined ? null : stateAt(root.urn, { outputs: root.now })];
+        const [old, now] = [
+          stateAt(root.urn, { outputs: root.old }),
+          root.now === undefined ? null : stateAt(root.urn, { outputs: root.now }),
+        ];
         emit({
           resOutputsEvent: {
-            metadata: { op: now === null ? 'delete' : 'same', urn: root.urn, type: 'pulumi:pulumi:Stack', old, new: now, detailedDiff: null },
+            metadata: {
+              op: now === null ? 'delete' : 'same',
+              urn: root.urn,
+              type: 'pulumi:pulumi:Stack',
+              old,
+              new: now,
+              detailedDiff: null,
+            },
             ...marked,
           },
         });
       }
       const changes = Object.fromEntries(counts);
-      emit({ summaryEvent: { maybeCorrupt: false, durationSeconds: 1, resourceChanges: changes, PolicyPacks: {}, isPreview: planning, result } });
+      emit({
+        summaryEvent: {
+          maybeCorrupt: false,
+          durationSeconds: 1,
+          resourceChanges: changes,
+          PolicyPacks: {},
+          isPreview: planning,
+          result,
+        },
+      });
       emit({ cancelEvent: {} });
       const rest = diagnostics.length === 0 ? {} : { diagnostics };
       if (form === 'document')
-        write(`${JSON.stringify({ config: blinded(config as Property), steps, ...rest, duration: 1, changeSummary: changes }, null, 4)}\n`);
+        write(
+          `${JSON.stringify({ config: blinded(config as Property), steps, ...rest, duration: 1, changeSummary: changes }, null, 4)}\n`,
+        );
     },
   };
 }
@@ -80,7 +112,12 @@ function metadata(step: Step, made?: Recorded): object {
   const old = step.old === undefined ? null : stateAt(step.old.urn, step.old);
   const now = removes(step.op)
     ? null
-    : stateAt(step.urn, { custom: step.custom, id: made?.id ?? '', inputs: made?.inputs ?? step.inputs ?? {}, outputs: made?.outputs ?? {} });
+    : stateAt(step.urn, {
+        custom: step.custom,
+        id: made?.id ?? '',
+        inputs: made?.inputs ?? step.inputs ?? {},
+        outputs: made?.outputs ?? {},
+      });
   return {
     op: step.op,
     urn: step.urn,

@@ -28,7 +28,12 @@ export interface PulumiFaults {
   /** Flags that this release does not know. */
   readonly unknownFlags?: readonly string[];
   /** Overrides a command's output and exit code. `bytes` adds that much filler. */
-  readonly plays?: Readonly<Record<string, { readonly stdout?: string; readonly stderr?: string; readonly exit: number; readonly bytes?: number }>>;
+  readonly plays?: Readonly<
+    Record<
+      string,
+      { readonly stdout?: string; readonly stderr?: string; readonly exit: number; readonly bytes?: number }
+    >
+  >;
   /** Error messages by `<op>:<name>`. */
   readonly fails?: Readonly<Record<string, string>>;
   /** The `<op>:<name>` step during which the process crashes or hangs. */
@@ -58,7 +63,8 @@ export interface Backend {
 
 export function openBackend(folder: string): Backend {
   const file = (name: string): string => join(folder, `${name}.json`);
-  const read = <T>(name: string): T | undefined => (existsSync(file(name)) ? (JSON.parse(readFileSync(file(name), 'utf8')) as T) : undefined);
+  const read = <T>(name: string): T | undefined =>
+    existsSync(file(name)) ? (JSON.parse(readFileSync(file(name), 'utf8')) as T) : undefined;
   const write = (name: string, value: unknown): void => {
     mkdirSync(dirname(file(name)), { recursive: true });
     writeFileSync(file(name), JSON.stringify(value));

@@ -16,15 +16,20 @@ export interface Step {
 
 export const nameOf = (urn: string): string => urn.split('::').slice(3).join('::');
 
-export const rootUrn = (stack: string, project: string): string => urnOf(stack, project, 'pulumi:pulumi:Stack', `${project}-${short(stack)}`);
-export const urnOf = (stack: string, project: string, type: string, name: string): string => `urn:pulumi:${short(stack)}::${project}::${type}::${name}`;
+export const rootUrn = (stack: string, project: string): string =>
+  urnOf(stack, project, 'pulumi:pulumi:Stack', `${project}-${short(stack)}`);
+export const urnOf = (stack: string, project: string, type: string, name: string): string =>
+  `urn:pulumi:${short(stack)}::${project}::${type}::${name}`;
 const short = (stack: string): string => stack.split('/').at(-1) ?? stack;
 
 /** The steps from the recorded state to the program's desired state. */
 export function stepsTo(project: Project, stack: string, state: StackState, destroys: boolean): Step[] {
   const wanted = destroys ? [] : project.resources;
   const made = wanted.flatMap((one) => stepsOf(one, stack, project, state));
-  const left = state.resources.filter(({ urn, delete: old }) => old === true || !wanted.some((one) => urnOf(stack, project.name, one.type, one.name) === urn));
+  const left = state.resources.filter(
+    ({ urn, delete: old }) =>
+      old === true || !wanted.some((one) => urnOf(stack, project.name, one.type, one.name) === urn),
+  );
   const gone = [...left].reverse().map(
     (old): Step => ({
       op: old.delete === true ? 'delete-replaced' : 'delete',
@@ -46,7 +51,9 @@ function stepsOf(one: Wanted, stack: string, project: Project, state: StackState
   const inputs = linked(one.inputs, project, stack, state) as Properties;
   const step = { urn, type: one.type, custom: !one.component, inputs, retains: one.retains };
   if (old === undefined) return [{ op: 'create', ...step }];
-  const keys = Object.keys({ ...old.inputs, ...inputs }).filter((key) => JSON.stringify(old.outputs[key] ?? old.inputs[key]) !== JSON.stringify(inputs[key]));
+  const keys = Object.keys({ ...old.inputs, ...inputs }).filter(
+    (key) => JSON.stringify(old.outputs[key] ?? old.inputs[key]) !== JSON.stringify(inputs[key]),
+  );
   if (keys.length === 0) return [{ op: 'same', ...step, old }];
   if (!keys.includes('key')) return [{ op: 'update', ...step, old }];
   const replaced = { ...step, old, keys: ['key'] };
@@ -57,7 +64,8 @@ function stepsOf(one: Wanted, stack: string, project: Project, state: StackState
 }
 
 /** A replaced resource is deleted after all other steps. */
-const deletedLater = (step: Step): Step[] => (later.has(step) && step.op === 'replace' ? [{ ...step, op: 'delete-replaced' }] : []);
+const deletedLater = (step: Step): Step[] =>
+  later.has(step) && step.op === 'replace' ? [{ ...step, op: 'delete-replaced' }] : [];
 
 /** Resolves `${<resource>.<property>}` from the state, or to unknown. */
 export function linked(value: Property, project: Project, stack: string, state: StackState): Property {
@@ -66,10 +74,14 @@ export function linked(value: Property, project: Project, stack: string, state: 
     const [, name, property] = /^\$\{([^.}]+)\.([^}]+)\}$/.exec(value) ?? [];
     const one = project.resources.find((resource) => resource.name === name);
     if (name === undefined || property === undefined || one === undefined) return value;
-    const recorded = state.resources.find(({ urn, delete: old }) => urn === urnOf(stack, project.name, one.type, one.name) && old !== true);
+    const recorded = state.resources.find(
+      ({ urn, delete: old }) => urn === urnOf(stack, project.name, one.type, one.name) && old !== true,
+    );
     return recorded === undefined ? unknown : property === 'id' ? recorded.id : (recorded.outputs[property] ?? unknown);
   }
   if (Array.isArray(value)) return value.map((item: Property) => linked(item, project, stack, state));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, held]) => [key, linked(held as Property, project, stack, state)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, held]) => [key, linked(held as Property, project, stack, state)]),
+  );
 }

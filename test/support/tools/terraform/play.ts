@@ -23,7 +23,16 @@ export interface Answer {
   readonly dies?: true;
 }
 
-export type Call = 'version' | 'init' | 'state pull' | 'state push' | 'plan' | 'show plan' | 'show state' | 'apply' | `workspace ${'list' | 'new' | 'delete'}`;
+export type Call =
+  | 'version'
+  | 'init'
+  | 'state pull'
+  | 'state push'
+  | 'plan'
+  | 'show plan'
+  | 'show state'
+  | 'apply'
+  | `workspace ${'list' | 'new' | 'delete'}`;
 
 /** A list gives one response per call, and the last one repeats. */
 export type Play = Readonly<Partial<Record<Call, Answer | readonly Answer[]>>>;
@@ -42,7 +51,9 @@ export interface Called {
 const recordings = join(import.meta.dirname, '../../../recordings');
 const program = join(import.meta.dirname, 'recorded.mjs');
 
-export const version = (of: string): Answer => ({ stdout: JSON.stringify({ terraform_version: of, platform: 'linux_amd64', provider_selections: {} }) });
+export const version = (of: string): Answer => ({
+  stdout: JSON.stringify({ terraform_version: of, platform: 'linux_amd64', provider_selections: {} }),
+});
 
 /** A stack that has been applied, and whose plan has an action of every kind. */
 export const mixed: Play = {
@@ -62,7 +73,9 @@ export const mixed: Play = {
 export function recordedTool(folder: string, play: Play): { readonly bin: string; calls(): readonly Called[] } {
   const bin = join(folder, 'bin');
   mkdirSync(bin, { recursive: true });
-  const plays = Object.fromEntries(Object.entries(play).map(([call, answers]) => [call, [answers].flat().map(withFile)]));
+  const plays = Object.fromEntries(
+    Object.entries(play).map(([call, answers]) => [call, [answers].flat().map(withFile)]),
+  );
   const playFile = join(folder, 'play.json');
   writeFileSync(playFile, JSON.stringify({ folder, plays }));
   for (const name of ['terraform', 'tofu']) {
@@ -82,4 +95,5 @@ export function recordedTool(folder: string, play: Play): { readonly bin: string
   };
 }
 
-const withFile = ({ recording, ...answer }: Answer): object => (recording === undefined ? answer : { ...answer, file: join(recordings, recording) });
+const withFile = ({ recording, ...answer }: Answer): object =>
+  recording === undefined ? answer : { ...answer, file: join(recordings, recording) };

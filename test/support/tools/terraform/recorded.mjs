@@ -15,7 +15,9 @@ const before = existsSync(log)
 
 const call = callOf(args);
 const outFile = args.find((one) => one.startsWith('-out='))?.slice('-out='.length);
-const varFiles = args.filter((one) => one.startsWith('-var-file=')).map((one) => readFileSync(one.slice('-var-file='.length), 'utf8'));
+const varFiles = args
+  .filter((one) => one.startsWith('-var-file='))
+  .map((one) => readFileSync(one.slice('-var-file='.length), 'utf8'));
 const planFile = args[0] === 'apply' || call === 'show plan' ? args.at(-1) : undefined;
 const noted = { call, args, pid: process.pid, cwd: process.cwd(), environment: process.env, varFiles };
 
@@ -29,12 +31,16 @@ for (const [name, text] of Object.entries(answer.writes ?? {})) writeFileSync(na
 let heard = 0;
 process.on('SIGINT', () => {
   heard += 1;
-  if (answer.deaf || heard < (answer.hears ?? 1)) return appendFileSync(log, `${JSON.stringify({ ...noted, call: 'interrupt ignored' })}\n`);
+  if (answer.deaf || heard < (answer.hears ?? 1))
+    return appendFileSync(log, `${JSON.stringify({ ...noted, call: 'interrupt ignored' })}\n`);
   if (answer.hears !== undefined) appendFileSync(log, `${JSON.stringify({ ...noted, call: 'interrupted' })}\n`);
   process.exit(1);
 });
 // Tests send signals as soon as they see the call, so it is logged after the handler is in place.
-appendFileSync(log, `${JSON.stringify({ ...noted, ...(planFile === undefined ? {} : { plan: readFileSync(planFile, 'utf8') }) })}\n`);
+appendFileSync(
+  log,
+  `${JSON.stringify({ ...noted, ...(planFile === undefined ? {} : { plan: readFileSync(planFile, 'utf8') }) })}\n`,
+);
 if (answer.stderr !== undefined) process.stderr.write(answer.stderr);
 if (answer.stdout !== undefined) process.stdout.write(answer.stdout);
 if (answer.file !== undefined) for await (const chunk of createReadStream(answer.file)) process.stdout.write(chunk);
@@ -47,12 +53,16 @@ function noteBackend() {
   const data = process.env['TF_DATA_DIR'];
   if (data === undefined) return;
   mkdirSync(data, { recursive: true });
-  writeFileSync(join(data, 'terraform.tfstate'), JSON.stringify({ version: 3, backend: { type: 's3', config: {}, hash: 1 } }));
+  writeFileSync(
+    join(data, 'terraform.tfstate'),
+    JSON.stringify({ version: 3, backend: { type: 's3', config: {}, hash: 1 } }),
+  );
 }
 
 function callOf([first, second, ...rest]) {
   if (first === 'state' || first === 'workspace') return `${first} ${second}`;
-  if (first === 'show') return [second, ...rest].some((one) => one !== undefined && !one.startsWith('-')) ? 'show plan' : 'show state';
+  if (first === 'show')
+    return [second, ...rest].some((one) => one !== undefined && !one.startsWith('-')) ? 'show plan' : 'show state';
   return first;
 }
 

@@ -9,11 +9,26 @@ import { putItem } from '../../../../../shared/platform/sqlite/table.ts';
 import type { Item } from '../../../../../shared/ports/table.ts';
 
 type Attributes = Record<string, AttributeValue>;
-type AttributeValue = { S: string } | { N: string } | { BOOL: boolean } | { NULL: true } | { SS: string[] } | { L: AttributeValue[] } | { M: Attributes };
+type AttributeValue =
+  | { S: string }
+  | { N: string }
+  | { BOOL: boolean }
+  | { NULL: true }
+  | { SS: string[] }
+  | { L: AttributeValue[] }
+  | { M: Attributes };
 
 interface JournalEntry {
   readonly change: string;
-  readonly version?: { key: string; id: string; blob: string; at: number; etag: string; size: number; deleteMarker: boolean };
+  readonly version?: {
+    key: string;
+    id: string;
+    blob: string;
+    at: number;
+    etag: string;
+    size: number;
+    deleteMarker: boolean;
+  };
 }
 
 /** Copies every item, object version and queued message. @throws Error if any of them is unreadable. */
@@ -60,7 +75,8 @@ function importObjects(database: Database, blobs: string, journal: string): void
     if (change === 'bucket') continue;
     if (!version || version.deleteMarker) throw new Error('a stored object was deleted outside Lockkeeper');
     const body = readFileSync(join(blobs, version.blob));
-    if (body.length !== version.size) throw new Error(`${join(blobs, version.blob)} (${version.key}) has ${body.length} of ${version.size} bytes`);
+    if (body.length !== version.size)
+      throw new Error(`${join(blobs, version.blob)} (${version.key}) has ${body.length} of ${version.size} bytes`);
     putObject(database, { ...version, version: version.id, body });
   }
 }
@@ -73,7 +89,8 @@ function importMessages(database: Database, file: string): void {
     const messages = queues.prepare(`
       SELECT queue_name AS queue, body, approximate_receive_count AS receives, coalesce(visibility_deadline, delay_until, 0) AS visibleAt
       FROM sqs_messages ORDER BY sent_timestamp`);
-    for (const message of messages.all() as unknown as MessageRow[]) putMessage(database, { ...message, queue: queueOf(message.queue) });
+    for (const message of messages.all() as unknown as MessageRow[])
+      putMessage(database, { ...message, queue: queueOf(message.queue) });
   } finally {
     queues.close();
   }

@@ -20,7 +20,8 @@ const draftFile = (folder: string): string => join(folder, 'draft.db');
 const journalFile = (folder: string): string => join(folder, 'bucket', 'log.jsonl');
 const backupFolder = (folder: string): string => join(folder, 'before-sqlite');
 
-const readJournal = (folder: string): string => (existsSync(journalFile(folder)) ? readFileSync(journalFile(folder), 'utf8') : '');
+const readJournal = (folder: string): string =>
+  existsSync(journalFile(folder)) ? readFileSync(journalFile(folder), 'utf8') : '';
 
 /** Leaves out the fence, and a partial last line, which was never acknowledged. */
 function journalEntries(folder: string): string {
@@ -28,12 +29,15 @@ function journalEntries(folder: string): string {
   return text.slice(0, text.lastIndexOf('\n') + 1).replace(fence, '');
 }
 
-const hasEmulatorState = (folder: string): boolean => existsSync(join(folder, 'table')) || journalEntries(folder) !== '';
+const hasEmulatorState = (folder: string): boolean =>
+  existsSync(join(folder, 'table')) || journalEntries(folder) !== '';
 
 /** The order of the checks follows the migration, so a concurrent one cannot hide the state. */
-export const hasState = (folder: string): boolean => hasEmulatorState(folder) || existsSync(databaseFile(folder)) || existsSync(backupFolder(folder));
+export const hasState = (folder: string): boolean =>
+  hasEmulatorState(folder) || existsSync(databaseFile(folder)) || existsSync(backupFolder(folder));
 
-export const isMigrated = (folder: string): boolean => existsSync(databaseFile(folder)) && readJournal(folder) === fence;
+export const isMigrated = (folder: string): boolean =>
+  existsSync(databaseFile(folder)) && readJournal(folder) === fence;
 
 /** Call while holding the folder's lock. Safe to repeat after a crash at any point. @throws LockkeeperError STATE_FOLDER */
 export async function migrate(folder: string, note: (text: string) => void): Promise<void> {
@@ -49,9 +53,13 @@ export async function migrate(folder: string, note: (text: string) => void): Pro
     if (imports) moveToBackup(folder);
     if (!isMigrated(folder)) writeFence(folder, '');
   } catch (cause) {
-    for (const suffix of ['', '-journal', '-wal', '-shm']) if (existsSync(draftFile(folder) + suffix)) rmSync(draftFile(folder) + suffix, { force: true });
+    for (const suffix of ['', '-journal', '-wal', '-shm'])
+      if (existsSync(draftFile(folder) + suffix)) rmSync(draftFile(folder) + suffix, { force: true });
     const message = `Cannot ${imports ? 'migrate' : 'create'} the state in ${folder}: ${diskFault(cause) ?? (cause as Error).message}`;
-    throw new LockkeeperError({ code: 'STATE_FOLDER', message, hint: 'No state was deleted. Fix the cause and run the command again.' }, { cause });
+    throw new LockkeeperError(
+      { code: 'STATE_FOLDER', message, hint: 'No state was deleted. Fix the cause and run the command again.' },
+      { cause },
+    );
   }
   if (imports) note(`Migrated ${folder} to SQLite. Older versions of Lockkeeper can no longer open it.`);
 }
@@ -61,7 +69,8 @@ function assertOneLedger(folder: string): void {
   const hasDatabase = existsSync(databaseFile(folder));
   if (hasDatabase && hasEmulatorState(folder) && !readJournal(folder).endsWith(fence)) {
     const message = `${folder} contains two ledgers: state.db, and one from an older version of Lockkeeper.`;
-    const hint = 'To use state.db, move table, queues and bucket out of the folder. To use the older ledger, move out state.db* and before-sqlite.';
+    const hint =
+      'To use state.db, move table, queues and bucket out of the folder. To use the older ledger, move out state.db* and before-sqlite.';
     throw new LockkeeperError({ code: 'STATE_FOLDER', message, hint });
   }
   if (!hasDatabase && existsSync(backupFolder(folder))) {
@@ -73,11 +82,13 @@ function assertOneLedger(folder: string): void {
 /** Always starts over, because an older CLI may have changed the state since an interrupted attempt. */
 async function writeDraft(folder: string, imports: boolean): Promise<void> {
   const draft = draftFile(folder);
-  for (const suffix of ['-journal', '-wal', '-shm']) for (const file of [draft, databaseFile(folder)]) rmSync(file + suffix, { force: true });
+  for (const suffix of ['-journal', '-wal', '-shm'])
+    for (const file of [draft, databaseFile(folder)]) rmSync(file + suffix, { force: true });
   writeFileSync(draft, '', { mode: 0o600 });
   const database = createDatabase(draft);
   try {
-    if (imports) await (await import('./import-emulator-state.ts')).importEmulatorState(database, folder, journalEntries(folder));
+    if (imports)
+      await (await import('./import-emulator-state.ts')).importEmulatorState(database, folder, journalEntries(folder));
     // Only the main file is renamed. Closing also moves the log into it, but would not report a full disk.
     database.sql('PRAGMA wal_checkpoint(TRUNCATE)');
   } finally {
@@ -96,5 +107,6 @@ function moveToBackup(folder: string): void {
   replaceDurably(journalFile(backup), journalEntries(folder));
   // An older CLI creates an empty blobs folder again before it meets the fence.
   for (const part of ['bucket/blobs', 'queues', 'table'])
-    if (existsSync(join(folder, part)) && !existsSync(join(backup, part))) renameDurably(join(folder, part), join(backup, part));
+    if (existsSync(join(folder, part)) && !existsSync(join(backup, part)))
+      renameDurably(join(folder, part), join(backup, part));
 }

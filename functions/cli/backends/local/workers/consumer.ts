@@ -26,7 +26,10 @@ const pollMs = 25;
 const receiveBatch = 10;
 
 /** Feeds a queue to a handler, one message per call, as Lambda's event source mapping does. */
-export function consume(queues: SqliteQueues, { queue, concurrency, visibilitySeconds, handler, onError }: ConsumerOptions): Consumer {
+export function consume(
+  queues: SqliteQueues,
+  { queue, concurrency, visibilitySeconds, handler, onError }: ConsumerOptions,
+): Consumer {
   const tasks = new Set<Promise<unknown>>();
   let free = concurrency;
   let stopped = false;

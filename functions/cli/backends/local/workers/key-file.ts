@@ -32,7 +32,9 @@ export function openSecretsFile(folder: string): Vault {
 export function storedRepositories(folder: string): string[] {
   const database = openDatabase(databaseFile(folder));
   try {
-    return database.sql<{ id: string }>("SELECT DISTINCT repo_pk AS id FROM items WHERE repo_sk LIKE 'scope#%'").map(({ id }) => id);
+    return database
+      .sql<{ id: string }>("SELECT DISTINCT repo_pk AS id FROM items WHERE repo_sk LIKE 'scope#%'")
+      .map(({ id }) => id);
   } finally {
     database.close();
   }
@@ -52,7 +54,10 @@ function readKeys(folder: string): Keys {
   const read = (use: KeyUse): string => {
     const secret = vault.read('secret', keyName(use));
     if (secret !== undefined) return secret;
-    throw new LockkeeperError({ code: 'KEY_CHANGED', message: `The state folder has state, but its ${use} key is missing from ${secretsFile(folder)}.` });
+    throw new LockkeeperError({
+      code: 'KEY_CHANGED',
+      message: `The state folder has state, but its ${use} key is missing from ${secretsFile(folder)}.`,
+    });
   };
   return keysOf({ fingerprint: read('fingerprint'), sealing: read('sealing') }, randomBytes);
 }

@@ -30,13 +30,23 @@ export interface JobPorts {
 }
 
 /** The composition root of local runs. It loads no AWS SDK. */
-export async function openJobPorts(store: LocalStore, { folder, gitFolder, sim }: PortOptions, context: Context): Promise<JobPorts> {
+export async function openJobPorts(
+  store: LocalStore,
+  { folder, gitFolder, sim }: PortOptions,
+  context: Context,
+): Promise<JobPorts> {
   const keys = await loadKeys(folder, store.table);
   const vault = openSecretsFile(folder);
   const cloud = sim ? await startSimulation(folder) : undefined;
-  const environment: Context['environment'] = { ...context.environment, SECRETS_SOURCE: undefined, ...cloud?.variables };
+  const environment: Context['environment'] = {
+    ...context.environment,
+    SECRETS_SOURCE: undefined,
+    ...cloud?.variables,
+  };
   const harmless = withoutCredentials(environment);
-  const credentials = Object.fromEntries(Object.entries(environment).filter(([name]) => !Object.hasOwn(harmless, name)));
+  const credentials = Object.fromEntries(
+    Object.entries(environment).filter(([name]) => !Object.hasOwn(harmless, name)),
+  );
   const tools = localToolRunner(folder, store, context);
   const machine = localStateMachine(store.queues, context.log);
   const direct = directFetch();

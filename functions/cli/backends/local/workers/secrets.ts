@@ -11,7 +11,11 @@ import type { Context } from '../../../model/context.ts';
 const prefix = 'lockkeeper';
 
 /** A Slack client, if `secrets.json` has the app's credentials. */
-export function localChat(vault: Vault, environment: Context['environment'], job: Pick<WorkerPorts, 'redactor' | 'timing'>): Pick<Ports, 'chat'> {
+export function localChat(
+  vault: Vault,
+  environment: Context['environment'],
+  job: Pick<WorkerPorts, 'redactor' | 'timing'>,
+): Pick<Ports, 'chat'> {
   const id = `${prefix}/slack`;
   const secret = vault.read('secret', id);
   return secret ? { chat: lazyChat(environment, job, id, async () => slackSecretOf(id, secret)) } : {};
@@ -24,7 +28,10 @@ export function localSecretSource(
   { redactor, timing }: Pick<WorkerPorts, 'redactor' | 'timing'>,
 ): SecretSource {
   const commands = { environment, redactor, timeoutMs: Math.min(30_000, timing.functionTimeout / 2) };
-  const stored: SecretSource = { resolve: async (...args) => (await import('./stored-secrets.ts')).storedSecretSource(vault, prefix).resolve(...args) };
+  const stored: SecretSource = {
+    resolve: async (...args) =>
+      (await import('./stored-secrets.ts')).storedSecretSource(vault, prefix).resolve(...args),
+  };
   return routeByScheme({
     env: environmentSource(environment),
     'aws-sm': stored,

@@ -22,7 +22,12 @@ export function localStateMachine(queues: Pick<Queues, 'control'>, log: LocalLog
     return time;
   });
   const definition = approvalStates({ controlQueueUrl: 'control', partition: 'aws' }) as Definition;
-  machines.add(id, { id, name: id, definition, send: ({ body }) => queues.control(JSON.parse(body) as ControlMessage) });
+  machines.add(id, {
+    id,
+    name: id,
+    definition,
+    send: ({ body }) => queues.control(JSON.parse(body) as ControlMessage),
+  });
   return {
     start: async (name, input) => (machines.start(id, name, input) === 'exists' ? 'exists' : 'started'),
     succeed: async (token, output) => (machines.tokens.complete(token, { output }) ? 'done' : 'gone'),

@@ -13,7 +13,13 @@ test('a stuck job frees the only slot, and its message stays queued', async () =
   const job = vi.fn(async () => ({ batchItemFailures: [] })).mockReturnValueOnce(new Promise(() => undefined));
   const log = { info: vi.fn(), warn: vi.fn(), error: vi.fn() };
   const handler = () => withTimeLimit(job, { timing: { ...timingOf({}), functionTimeout: 1 }, log });
-  const consumer = consume(queues, { queue: 'control', concurrency: 1, visibilitySeconds: 600, handler, onError: log.error });
+  const consumer = consume(queues, {
+    queue: 'control',
+    concurrency: 1,
+    visibilitySeconds: 600,
+    handler,
+    onError: log.error,
+  });
   onTestFinished(() => {
     consumer.stop();
     database.close();

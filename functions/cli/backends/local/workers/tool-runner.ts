@@ -7,7 +7,12 @@ import { controlFormat } from '../../../../../events/control-format.ts';
 import { type BuildProgram, buildProgram } from '../../../../../infra/local/builds/build-process.ts';
 import { type BuildStatus, createBuilds } from '../../../../../infra/local/builds/builds.ts';
 import { siblingScript } from '../../../../../infra/local/program.ts';
-import { bucketVariable, cacheFolderVariable, purposeVariable, tokenVariable } from '../../../../../shared/iac/jobs/job-environment.ts';
+import {
+  bucketVariable,
+  cacheFolderVariable,
+  purposeVariable,
+  tokenVariable,
+} from '../../../../../shared/iac/jobs/job-environment.ts';
 import { type Mailbox, mailboxKey } from '../../../../../shared/iac/jobs/mailbox.ts';
 import type { ToolJobDetails, ToolJobState, ToolRunner } from '../../../../../shared/ports/tool-runner.ts';
 import type { Context } from '../../../model/context.ts';
@@ -38,8 +43,13 @@ export function localToolRunner(
   const builds = createBuilds(
     (entry, variables) => {
       const child = spawnJob(entry, variables);
-      const mailbox: Mailbox = { purpose: variables[purposeVariable] === 'plan' ? 'plan' : 'apply', token: variables[tokenVariable] ?? '' };
-      wakeLine(store, mailbox, child.ended).catch((error: unknown) => log('cannot report the progress of a tool job', error));
+      const mailbox: Mailbox = {
+        purpose: variables[purposeVariable] === 'plan' ? 'plan' : 'apply',
+        token: variables[tokenVariable] ?? '',
+      };
+      wakeLine(store, mailbox, child.ended).catch((error: unknown) =>
+        log('cannot report the progress of a tool job', error),
+      );
       return child;
     },
     undefined,
@@ -47,14 +57,24 @@ export function localToolRunner(
   );
   const storage = { [bucketVariable]: databaseFile(folder), [cacheFolderVariable]: join(folder, 'cache') };
   const versions = new Map<string, Promise<string>>();
-  for (const name of ['plan', 'apply']) builds.add({ name, entry: 'tool-job', variables: { [purposeVariable]: name, ...storage }, timeoutMinutes: minMinutes });
+  for (const name of ['plan', 'apply'])
+    builds.add({
+      name,
+      entry: 'tool-job',
+      variables: { [purposeVariable]: name, ...storage },
+      timeoutMinutes: minMinutes,
+    });
 
   async function inspect(job: string): Promise<ToolJobDetails> {
     const build = builds.find(job);
     if (!build) return { state: 'unknown' };
     const ms = build.timeoutMinutes * 60_000;
     const exit = typeof build.exitCode === 'number' ? ` (exit code ${build.exitCode})` : '';
-    return { state: states[build.status], timeout: { ms, at: build.startedAt + ms }, summary: `The job's process has the status ${build.status}${exit}.` };
+    return {
+      state: states[build.status],
+      timeout: { ms, at: build.startedAt + ms },
+      summary: `The job's process has the status ${build.status}${exit}.`,
+    };
   }
 
   return {
@@ -82,9 +102,14 @@ function jobProgram(environment: Context['environment']): BuildProgram {
 }
 
 /** Wakes the job's line when the job asks for its input and when it ends, so that neither waits for the line's next poll. */
-async function wakeLine({ queues, objects }: Pick<LocalStore, 'queues' | 'objects'>, mailbox: Mailbox, ended: Promise<unknown>): Promise<void> {
+async function wakeLine(
+  { queues, objects }: Pick<LocalStore, 'queues' | 'objects'>,
+  mailbox: Mailbox,
+  ended: Promise<unknown>,
+): Promise<void> {
   const variables = [{ name: tokenVariable, value: mailbox.token }];
-  const wake = (): Promise<void> => queues.control({ format: controlFormat.toolEnded, look: 'tool-job', group: 'tool-job', variables });
+  const wake = (): Promise<void> =>
+    queues.control({ format: controlFormat.toolEnded, look: 'tool-job', group: 'tool-job', variables });
   while ((await Promise.race([ended, setTimeout(helloPollMs, 'running')])) === 'running') {
     if (!(await objects.get(mailboxKey(mailbox, 'hello')))) continue;
     await wake();
@@ -95,6 +120,14 @@ async function wakeLine({ queues, objects }: Pick<LocalStore, 'queues' | 'object
 
 /** The first line that the tool prints about its version. Empty if it is not installed. */
 function printVersion(tool: string, path: string | undefined): Promise<string> {
-  const options = { cwd: tmpdir(), env: { PATH: path, CHECKPOINT_DISABLE: '1', PULUMI_SKIP_UPDATE_CHECK: 'true' }, timeout: 10_000 };
-  return new Promise((resolve) => execFile(tool, [tool === 'pulumi' ? 'version' : '--version'], options, (_error, text) => resolve(text.split('\n')[0] ?? '')));
+  const options = {
+    cwd: tmpdir(),
+    env: { PATH: path, CHECKPOINT_DISABLE: '1', PULUMI_SKIP_UPDATE_CHECK: 'true' },
+    timeout: 10_000,
+  };
+  return new Promise((resolve) =>
+    execFile(tool, [tool === 'pulumi' ? 'version' : '--version'], options, (_error, text) =>
+      resolve(text.split('\n')[0] ?? ''),
+    ),
+  );
 }

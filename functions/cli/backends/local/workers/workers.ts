@@ -36,7 +36,12 @@ const claimEndSeconds = 6;
 const sweepEveryMs = 15 * 60_000;
 
 /** Runs the deployed queue handlers and the sweep in this process. */
-export async function startWorkers(store: LocalStore, options: WorkerOptions, context: Context, { onError, skipsBacklog }: WorkerHooks): Promise<Workers> {
+export async function startWorkers(
+  store: LocalStore,
+  options: WorkerOptions,
+  context: Context,
+  { onError, skipsBacklog }: WorkerHooks,
+): Promise<Workers> {
   const since = store.clock.now();
   // The previous workers are gone. Their jobs can restart once their claims end, long before the visibility timeout.
   await store.queues.reclaim(store.timing.functionTimeout / 1000 + claimEndSeconds);
@@ -45,7 +50,13 @@ export async function startWorkers(store: LocalStore, options: WorkerOptions, co
   const log = () => store.log;
   const visibilitySeconds = visibilityOf(store.timing.functionTimeout / 1000);
   const start = (queue: ConsumerOptions['queue'], concurrency: number, handler: ConsumerOptions['handler']): Consumer =>
-    consume(store.queues, { queue, concurrency, visibilitySeconds, onError, handler: (requeue) => withTimeLimit(handler(requeue), store) });
+    consume(store.queues, {
+      queue,
+      concurrency,
+      visibilitySeconds,
+      onError,
+      handler: (requeue) => withTimeLimit(handler(requeue), store),
+    });
   const control = start('control', 10, (requeue) => controlJob(open, requeue, log));
   const consumers = [
     control,

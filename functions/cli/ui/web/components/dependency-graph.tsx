@@ -46,7 +46,12 @@ export function DependencyGraph({ lines, selected }: { lines: readonly LineView[
         <div style={{ zoom }}>
           <Edges graph={graph} selected={nodeId(selected)} />
           {shown.map((line) => (
-            <Node key={line.line} line={line} center={graph.node(nodeId(line.line))} isSelected={line.line === selected} />
+            <Node
+              key={line.line}
+              line={line}
+              center={graph.node(nodeId(line.line))}
+              isSelected={line.line === selected}
+            />
           ))}
         </div>
       </div>
@@ -65,7 +70,15 @@ function arrange(lines: readonly LineView[]): Graph {
   return graph;
 }
 
-const Node = ({ line: { line, type, badge }, center: { x, y }, isSelected }: { line: LineView; center: Point; isSelected: boolean }): VNode => (
+const Node = ({
+  line: { line, type, badge },
+  center: { x, y },
+  isSelected,
+}: {
+  line: LineView;
+  center: Point;
+  isSelected: boolean;
+}): VNode => (
   <a
     class={`node ${badge.tone}`}
     href={withParam('line', line)}
@@ -82,7 +95,11 @@ const Node = ({ line: { line, type, badge }, center: { x, y }, isSelected }: { l
 const Edges = ({ graph, selected }: { graph: Graph; selected: string }): VNode => (
   <svg width={graph.graph().width} height={graph.graph().height} aria-hidden="true">
     {graph.edges().map(({ v, w }) => (
-      <path key={`${v} ${w}`} class={v === selected || w === selected ? 'selected' : ''} d={edgePath(graph.node(v), graph.edge(v, w).points, graph.node(w))} />
+      <path
+        key={`${v} ${w}`}
+        class={v === selected || w === selected ? 'selected' : ''}
+        d={edgePath(graph.node(v), graph.edge(v, w).points, graph.node(w))}
+      />
     ))}
   </svg>
 );

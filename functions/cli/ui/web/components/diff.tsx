@@ -31,7 +31,9 @@ export const Fields = ({ fields }: { fields: readonly FieldView[] }): VNode => (
 /** Literals are quoted, so only a placeholder such as `(secret)` starts with a parenthesis. */
 const isPlaceholder = (text: string): boolean => text.startsWith('(');
 
-const Value = ({ text, tone }: { text: string; tone: string }): VNode => <span class={isPlaceholder(text) ? 'muted' : `value ${tone}`}>{text}</span>;
+const Value = ({ text, tone }: { text: string; tone: string }): VNode => (
+  <span class={isPlaceholder(text) ? 'muted' : `value ${tone}`}>{text}</span>
+);
 
 export const Changes = ({ changes }: { changes: readonly ChangeView[] }): VNode => (
   <ul class="rows">
@@ -51,7 +53,8 @@ export const Changes = ({ changes }: { changes: readonly ChangeView[] }): VNode 
 /** A diff indents its single signs. At the margin, `-` is a bullet of `terraform init`. */
 const rowTones = { bad: /^(\s+-|\s*-\/\+|\s*\+\/-|error:) /i, good: /^\s+\+ /, warn: /^(\s+~|warning:) /i };
 
-const rowTone = (row: string): string | undefined => Object.entries(rowTones).find(([, pattern]) => pattern.test(row))?.[0];
+const rowTone = (row: string): string | undefined =>
+  Object.entries(rowTones).find(([, pattern]) => pattern.test(row))?.[0];
 
 /** A tool's output, with errors and the rows of a diff colored. */
 export const ToolText = ({ text }: { text: string }): VNode => (

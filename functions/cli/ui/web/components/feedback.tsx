@@ -22,7 +22,13 @@ export function Empty({ title, command }: { title: string; command?: string }): 
   );
 }
 
-export const Problem = ({ problem: { code, message, hint }, children }: { problem: ProblemView; children?: ComponentChildren }): VNode => (
+export const Problem = ({
+  problem: { code, message, hint },
+  children,
+}: {
+  problem: ProblemView;
+  children?: ComponentChildren;
+}): VNode => (
   <div class="notice bad" role="alert">
     <div class="problem">
       <strong>{code}</strong>

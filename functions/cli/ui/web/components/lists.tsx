@@ -47,7 +47,9 @@ export function Filtered<T>({ items, noun, textOf, badgesOf = () => [], ...list 
   const groups = Map.groupBy(items.flatMap(badgesOf), ({ text }) => text);
   const status = groups.has(wanted) ? wanted : '';
   const matches = items.filter(
-    (item) => textOf(item).toLowerCase().includes(search.trim().toLowerCase()) && (!status || badgesOf(item).some(({ text }) => text === status)),
+    (item) =>
+      textOf(item).toLowerCase().includes(search.trim().toLowerCase()) &&
+      (!status || badgesOf(item).some(({ text }) => text === status)),
   );
   return (
     <>

@@ -10,16 +10,29 @@ import { count, Status } from './text.tsx';
 export function RunMap({ lines, selected }: { lines: readonly LineView[]; selected: string }): VNode {
   const groups = useMemo(() => groupByDepth(lines), [lines]);
   const totals = [...Map.groupBy(lines, ({ badge }) => badge.text)].map(([text, group]) => (
-    <Status key={text} badge={{ text: `${group.length.toLocaleString('en')} ${text}`, tone: group[0]?.badge.tone ?? 'neutral' }} />
+    <Status
+      key={text}
+      badge={{ text: `${group.length.toLocaleString('en')} ${text}`, tone: group[0]?.badge.tone ?? 'neutral' }}
+    />
   ));
   return (
-    <Panel title={`All ${count(lines.length, 'line')}, in dependency order`} action={<div class="inline">{totals}</div>}>
+    <Panel
+      title={`All ${count(lines.length, 'line')}, in dependency order`}
+      action={<div class="inline">{totals}</div>}
+    >
       <div class="run-map padded" aria-hidden="true">
         {groups.map((group, depth) => (
           <div key={depth}>
             {group.map(({ line, badge }) => (
               // biome-ignore lint/a11y/useAnchorContent: the map is hidden from screen readers.
-              <a key={line} class={badge.tone} href={withParam('line', line)} title={`${line}: ${badge.text}`} tabIndex={-1} aria-current={line === selected} />
+              <a
+                key={line}
+                class={badge.tone}
+                href={withParam('line', line)}
+                title={`${line}: ${badge.text}`}
+                tabIndex={-1}
+                aria-current={line === selected}
+              />
             ))}
           </div>
         ))}

@@ -6,7 +6,8 @@ import { Session } from '../session.ts';
 export const short = (id: string): string => id.slice(0, 12);
 export const count = (n: number, noun: string): string => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`;
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-export const placeText = ({ plan, environment, title }: Place): string => [...(plan === 'main' ? [] : [plan]), environment, title].join(' · ');
+export const placeText = ({ plan, environment, title }: Place): string =>
+  [...(plan === 'main' ? [] : [plan]), environment, title].join(' · ');
 
 export const Status = ({ badge }: { badge: Badge }): VNode => (
   <span class={`badge ${badge.tone}`} title={badge.meaning}>
@@ -26,7 +27,9 @@ export const PlanLink = ({ digest }: { digest: string }): VNode => (
 );
 
 /** Sets the parts between backticks as code. Nothing else is interpreted. */
-export const Prose = ({ text }: { text: string }): VNode => <>{text.split(/`([^`]+)`/).map((part, at) => (at % 2 ? <code key={at}>{part}</code> : part))}</>;
+export const Prose = ({ text }: { text: string }): VNode => (
+  <>{text.split(/`([^`]+)`/).map((part, at) => (at % 2 ? <code key={at}>{part}</code> : part))}</>
+);
 
 const units = [
   ['day', 86_400_000],

@@ -9,7 +9,15 @@ const pages = [
   { path: 'receipts', title: 'Receipts', key: 'e' },
 ];
 
-export function TopBar({ page, target, onSkip }: { page: string; target: string | undefined; onSkip: () => void }): VNode {
+export function TopBar({
+  page,
+  target,
+  onSkip,
+}: {
+  page: string;
+  target: string | undefined;
+  onSkip: () => void;
+}): VNode {
   useLayoutEffect(listenForShortcuts, []);
   return (
     <header class="top-bar">
@@ -22,7 +30,12 @@ export function TopBar({ page, target, onSkip }: { page: string; target: string 
       </a>
       <nav aria-label="Pages">
         {pages.map(({ path, title, key }) => (
-          <a key={path} href={`#/${path}`} aria-current={path === page ? 'page' : undefined} title={`Shortcut: g, then ${key}`}>
+          <a
+            key={path}
+            href={`#/${path}`}
+            aria-current={path === page ? 'page' : undefined}
+            title={`Shortcut: g, then ${key}`}
+          >
             {title}
           </a>
         ))}
@@ -51,7 +64,8 @@ function ThemePicker(): VNode {
 function listenForShortcuts(): () => void {
   let previous = '';
   function onKey(event: KeyboardEvent): void {
-    if (event.ctrlKey || event.metaKey || event.altKey || (event.target as Element).closest('input, select, dialog')) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || (event.target as Element).closest('input, select, dialog'))
+      return;
     const page = previous === 'g' && pages.find(({ key }) => key === event.key);
     previous = event.key;
     if (page) location.hash = `#/${page.path}`;

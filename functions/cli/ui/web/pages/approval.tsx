@@ -13,7 +13,9 @@ type Verdict = 'approve' | 'reject';
 
 /** The address names one digest, so a refresh never swaps the plan that the user is reading. */
 export function ApprovalPage({ id }: { id: string }): VNode {
-  const result = useQuery('approval', { digest: id }, ({ expiresAt, badge }) => (expiresAt || badge.tone === 'info' ? 5000 : undefined));
+  const result = useQuery('approval', { digest: id }, ({ expiresAt, badge }) =>
+    expiresAt || badge.tone === 'info' ? 5000 : undefined,
+  );
   return (
     <Loaded result={result} title="Plan">
       {(plan) => <Approval {...plan} />}
@@ -157,7 +159,15 @@ function Decision(plan: ApprovalView): VNode {
   );
 }
 
-function Confirmation({ plan, verdict, onClose }: { plan: ApprovalView; verdict: Verdict; onClose: () => void }): VNode {
+function Confirmation({
+  plan,
+  verdict,
+  onClose,
+}: {
+  plan: ApprovalView;
+  verdict: Verdict;
+  onClose: () => void;
+}): VNode {
   const announce = useContext(Announce);
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
@@ -176,7 +186,11 @@ function Confirmation({ plan, verdict, onClose }: { plan: ApprovalView; verdict:
         <h2 id="confirmation">
           {capitalize(verdict)} {name}?
         </h2>
-        <p>{verdict === 'approve' ? `You allow ${count(plan.changes.length, 'change')} in ${placeText(plan)}.` : 'The run ends without applying this plan.'}</p>
+        <p>
+          {verdict === 'approve'
+            ? `You allow ${count(plan.changes.length, 'change')} in ${placeText(plan)}.`
+            : 'The run ends without applying this plan.'}
+        </p>
         {verdict === 'approve' && <Destructive {...plan} />}
         <div class="inline end">
           <button type="button" onClick={() => dialog.current?.close()}>

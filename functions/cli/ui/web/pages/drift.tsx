@@ -24,7 +24,13 @@ export function DriftPage({ id }: { id: string }): VNode {
     setOpened(await post('open-drift', { name: chosen.name }, chosen));
   }
   const tab = (source: string, label: VNode | string): VNode => (
-    <a key={source} class="button" href={`#/drift/${source}`} aria-current={source === current} onClick={() => setOpened(undefined)}>
+    <a
+      key={source}
+      class="button"
+      href={`#/drift/${source}`}
+      aria-current={source === current}
+      onClick={() => setOpened(undefined)}
+    >
       {label}
     </a>
   );
@@ -61,7 +67,11 @@ export function DriftPage({ id }: { id: string }): VNode {
 }
 
 const OpenedFile = (result: Result<DriftView>): VNode =>
-  result.problem ? <Problem problem={result.problem} /> : <Loaded result={result}>{(view) => <Drift {...view} />}</Loaded>;
+  result.problem ? (
+    <Problem problem={result.problem} />
+  ) : (
+    <Loaded result={result}>{(view) => <Drift {...view} />}</Loaded>
+  );
 
 const NoScans = (result: Result<readonly ScanSummary[]>): VNode => (
   <Loaded result={result}>
@@ -75,11 +85,14 @@ const NoScans = (result: Result<readonly ScanSummary[]>): VNode => (
 
 /** A file is read again periodically, to follow a stream that is still being written. */
 function StoredDrift({ source }: { source: string }): VNode {
-  const result = useQuery(source === 'file' ? 'drift-file' : 'drift', { run: source }, () => (source === 'file' ? 3000 : undefined));
+  const result = useQuery(source === 'file' ? 'drift-file' : 'drift', { run: source }, () =>
+    source === 'file' ? 3000 : undefined,
+  );
   return <Loaded result={result}>{(view) => <Drift {...view} />}</Loaded>;
 }
 
-const recordText = ({ address, read, fields }: DriftRecordView): string => [address, read, ...fields.map(({ path }) => path)].join(' ');
+const recordText = ({ address, read, fields }: DriftRecordView): string =>
+  [address, read, ...fields.map(({ path }) => path)].join(' ');
 
 const Drift = ({ title, at, warnings, blocks }: DriftView): VNode => (
   <>
@@ -130,8 +143,8 @@ function Legend({ blocks }: Pick<DriftView, 'blocks'>): VNode {
         ))}
       </ul>
       <p>
-        Filled cards come from a read of live resources, dashed cards from stored state or an ownership check. Values read expected → live. A stack’s values
-        appear only if <code>drift.show</code> or <code>--show</code> lists them.
+        Filled cards come from a read of live resources, dashed cards from stored state or an ownership check. Values
+        read expected → live. A stack’s values appear only if <code>drift.show</code> or <code>--show</code> lists them.
       </p>
     </div>
   );
@@ -141,7 +154,9 @@ function Card({ name, badge, read, records }: DriftBlockView): VNode {
   const [search] = useParam('q');
   const [status] = useParam('status');
   const matches = records.filter(
-    (record) => recordText(record).toLowerCase().includes(search.trim().toLowerCase()) && (!status || record.badge.text === status),
+    (record) =>
+      recordText(record).toLowerCase().includes(search.trim().toLowerCase()) &&
+      (!status || record.badge.text === status),
   );
   return (
     <article class={`card ${badge.tone}`} data-read={read}>

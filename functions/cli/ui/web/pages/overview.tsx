@@ -142,14 +142,24 @@ const Environments = ({ environments, scopes, freezes }: OverviewView): VNode =>
   </Panel>
 );
 
-function Environment({ name, scopes, isFrozen }: { name: string; scopes: readonly ScopeSummary[]; isFrozen: boolean }): VNode {
+function Environment({
+  name,
+  scopes,
+  isFrozen,
+}: {
+  name: string;
+  scopes: readonly ScopeSummary[];
+  isFrozen: boolean;
+}): VNode {
   const managed = scopes.reduce((sum, { latest }) => sum + (latest?.managed ?? 0), 0);
   return (
     <li>
       <div class="inline">
         <strong class="grow">{name}</strong>
         {isFrozen && <span class="badge info">frozen</span>}
-        <span class="muted">{scopes.length === 0 ? 'No resources' : `${count(managed, 'resource')} in ${count(scopes.length, 'scope')}`}</span>
+        <span class="muted">
+          {scopes.length === 0 ? 'No resources' : `${count(managed, 'resource')} in ${count(scopes.length, 'scope')}`}
+        </span>
       </div>
       {scopes
         .filter(({ isPreview }) => !isPreview)

@@ -15,7 +15,11 @@ export function ReceiptsPage(): VNode {
   const { plan = 'main', environment, scope } = Object.fromEntries(useRoute().query);
   const place = environment && scope ? { plan, environment, scope } : scopes.data?.[0];
   const picker = place && (
-    <select aria-label="Scope" value={receiptsLink(place)} onChange={(event) => location.assign(event.currentTarget.value)}>
+    <select
+      aria-label="Scope"
+      value={receiptsLink(place)}
+      onChange={(event) => location.assign(event.currentTarget.value)}
+    >
       {scopes.data?.map((one) => (
         <option key={receiptsLink(one)} value={receiptsLink(one)}>
           {placeText(one)}
@@ -59,14 +63,22 @@ const Receipts = ({ plan, environment, scope }: Omit<Place, 'title'>): VNode => 
 function Verification({ broken, links, receipts }: ReceiptsView): VNode {
   if (broken)
     return (
-      <Problem problem={{ code: 'RECEIPT_CORRUPT', message: `The chain is broken: ${broken}`, hint: 'The history below may be incomplete or altered.' }} />
+      <Problem
+        problem={{
+          code: 'RECEIPT_CORRUPT',
+          message: `The chain is broken: ${broken}`,
+          hint: 'The history below may be incomplete or altered.',
+        }}
+      />
     );
   const skipped = links - receipts.length;
   return (
     <div class={`notice ${skipped > 0 ? 'warn' : 'good'}`}>
       <p>
         <strong>Verified the chain of {count(links, 'receipt')}.</strong>{' '}
-        {skipped > 0 ? `A recovery skipped ${count(skipped, 'damaged receipt')}.` : 'Each one holds the hash of the one before it.'}
+        {skipped > 0
+          ? `A recovery skipped ${count(skipped, 'damaged receipt')}.`
+          : 'Each one holds the hash of the one before it.'}
       </p>
     </div>
   );
@@ -91,7 +103,10 @@ function Resources(view: ReceiptsView): VNode {
             <ul class="choices">
               {page.map(({ id, line, label, events }) => (
                 <li key={id}>
-                  <a href={`${receiptsLink(view)}&${new URLSearchParams({ resource: id, ...(q && { q }) })}`} aria-current={id === selected.id}>
+                  <a
+                    href={`${receiptsLink(view)}&${new URLSearchParams({ resource: id, ...(q && { q }) })}`}
+                    aria-current={id === selected.id}
+                  >
                     <div>
                       {label}
                       <div class="muted">
@@ -120,7 +135,13 @@ function Resources(view: ReceiptsView): VNode {
   );
 }
 
-function HistoryEntry({ event: { badge, fields, earlierPlans }, receipt }: { event: ResourceEvent; receipt: ReceiptView }): VNode {
+function HistoryEntry({
+  event: { badge, fields, earlierPlans },
+  receipt,
+}: {
+  event: ResourceEvent;
+  receipt: ReceiptView;
+}): VNode {
   const { isLocal } = useContext(Session);
   const { by = isLocal ? 'the local user' : 'an unrecorded user or a schedule', approvers, digest } = receipt;
   const approval = earlierPlans

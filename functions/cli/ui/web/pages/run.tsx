@@ -91,7 +91,12 @@ function Run(view: RunView): VNode {
 
 const Lines = ({ lines, selected }: { lines: readonly LineView[]; selected: LineView }): VNode => (
   <Panel title="Lines">
-    <Filtered items={lines} noun="lines" textOf={({ line, type }) => `${line} ${type}`} badgesOf={({ badge }) => [badge]}>
+    <Filtered
+      items={lines}
+      noun="lines"
+      textOf={({ line, type }) => `${line} ${type}`}
+      badgesOf={({ badge }) => [badge]}
+    >
       {(page) => (
         <ul class="choices">
           {page.map(({ line, badge }) => (
@@ -108,7 +113,13 @@ const Lines = ({ lines, selected }: { lines: readonly LineView[]; selected: Line
   </Panel>
 );
 
-function LineDetails({ view, line: { line, type, needs, badge, problem, changes, details, hasToolOutput } }: { view: RunView; line: LineView }): VNode {
+function LineDetails({
+  view,
+  line: { line, type, needs, badge, problem, changes, details, hasToolOutput },
+}: {
+  view: RunView;
+  line: LineView;
+}): VNode {
   const dependents = view.lines.filter((other) => other.needs.includes(line)).map((other) => other.line);
   return (
     <Panel title={`Line ${line}`} action={<Status badge={badge} />}>
@@ -155,7 +166,11 @@ const ToolOutput = (params: { run: string; line: string }): VNode => (
 
 function elapsed(from: string, to: string): string {
   const seconds = Math.max(0, Date.parse(to) - Date.parse(from)) / 1000;
-  return seconds < 120 ? `${seconds.toFixed(1)} s` : seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+  return seconds < 120
+    ? `${seconds.toFixed(1)} s`
+    : seconds < 7200
+      ? `${Math.round(seconds / 60)} min`
+      : `${Math.round(seconds / 3600)} h`;
 }
 
 const Timeline = ({ events, startedAt }: RunView): VNode => (
