@@ -1,0 +1,49 @@
+/** A record as it is stored, queued or printed. */
+export type Stored = Record<string, unknown>;
+
+/**
+ * Converts between a record's names in code and its released names in storage and JSON. Both directions keep the order
+ * of keys and every attribute that they do not know. Whatever is hashed, signed or measured must be encoded first.
+ */
+export interface Codec<T> {
+  /** Also takes the part of a record that an update sets. */
+  readonly encode: (value: { readonly [K in keyof T]?: T[K] | undefined }) => Stored;
+  /** Does not validate. A reader checks the stored form first. */
+  readonly decode: (stored: unknown) => T;
+  /** A field's stored name, for conditions and removals. */
+  readonly attribute: (field: keyof T & string) => string;
+}
+
+type Element<V> = NonNullable<V> extends readonly (infer E)[] ? E : NonNullable<V>;
+/** A field's stored name, the codec of its value or of its list's elements, or both. */
+type Field<V> = string | Pick<Codec<Element<V>>, 'decode'> | readonly [string, Pick<Codec<Element<V>>, 'decode'>];
+type Conversions = Map<string, { readonly name: string; readonly convert: ((value: never) => unknown) | undefined }>;
+
+/** @example codec<LedgerLine>({ outcome: 'told', entries: entryCodec }) */
+export function codec<T>(fields: { readonly [K in keyof T]?: Field<T[K]> }): Codec<T> {
+  const encoding: Conversions = new Map();
+  const decoding: Conversions = new Map();
+  for (const [name, field] of Object.entries<unknown>(fields)) {
+    const parts = [field].flat() as (string | Codec<unknown>)[];
+    const stored = parts.find((part) => typeof part === 'string') ?? name;
+    const inner = parts.find((part) => typeof part !== 'string');
+    encoding.set(name, { name: stored, convert: inner?.encode });
+    decoding.set(stored, { name, convert: inner?.decode });
+  }
+  return {
+    encode: (value) => converted(value, encoding) as Stored,
+    decode: (stored) => converted(stored, decoding) as T,
+    attribute: (field) => encoding.get(field)?.name ?? field,
+  };
+}
+
+function converted(value: unknown, conversions: Conversions): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((element) => converted(element, conversions));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, member]) => {
+      const { name = key, convert } = conversions.get(key) ?? {};
+      return [name, convert ? convert(member as never) : member];
+    }),
+  );
+}
