@@ -1,7 +1,7 @@
 /** Which test files need a process of their own. All others share one, so that the product and the CDK load once per worker. */
 
 /** These start emulators, which replace `process.env` and `Date`. */
-const folders = /^(infra\/local|test\/(contract|e2e|localstack))\//;
+const folders = /^(infra\/local|test\/(contract|e2e|ministack))\//;
 
 const processState = new RegExp(
   [

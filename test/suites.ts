@@ -35,7 +35,7 @@ export const fullPatterns: readonly string[] = [
   'infra/local/**/*.test.ts',
   // Checks of the project's own tooling.
   'test/repository/rules/{ci,dependency-rules,suites}.test.ts',
-  'test/localstack/endpoint.test.ts',
+  'test/ministack/endpoint.test.ts',
 ];
 
 /** The files that match, relative to the repository root and with forward slashes. */

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type Environment, s3Reads, s3Writes } from '../../shared/platform/aws/aws-clients.ts';
 import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
-import { deleteBucket } from '../localstack/clear.ts';
+import { deleteBucket } from '../ministack/clear.ts';
 import { manualClock } from '../support/ports/manual-clock.ts';
 import { type AwsTarget, endpointOf, uniqueName } from './aws-target.ts';
 import { type LosingProxy, losingProxy } from './losing-proxy.ts';

@@ -9,7 +9,7 @@ import { bucketAt, s3Contract } from '../contract/s3-contract.ts';
 import { stateMachineContract } from '../contract/state-machine-contract.ts';
 import { tableAt } from '../contract/table-at.ts';
 import { tableContract } from '../contract/table-contract.ts';
-import { findEndpoint } from '../localstack/endpoint.ts';
+import { findEndpoint } from '../ministack/endpoint.ts';
 
 const { aws } = inject('accounts');
 

@@ -15,7 +15,7 @@ export interface MiniStack {
 /** Starts a MiniStack on loopback with a bucket `states`. It also ends if this process dies. */
 export async function startMiniStack(): Promise<MiniStack> {
   const child = spawn(
-    join(import.meta.dirname, '../../localstack/ministack.sh'),
+    join(import.meta.dirname, '../../ministack/ministack.sh'),
     ['sh', '-c', 'echo "$AWS_ENDPOINT_URL"; cat'],
     {
       stdio: ['pipe', 'pipe', 'inherit'],

@@ -19,7 +19,7 @@ function ci({ failing = 'nothing', summary = ' Tests  56 passed (56)', text = re
 } {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-ci-'));
   folders.push(folder);
-  for (const name of ['.ci', 'bin', 'test/localstack']) mkdirSync(join(folder, name), { recursive: true });
+  for (const name of ['.ci', 'bin', 'test/ministack']) mkdirSync(join(folder, name), { recursive: true });
   copyFileSync(join(root, '.ci/run'), join(folder, '.ci/run'));
   writeFileSync(join(folder, 'README.md'), text);
   const script = (path: string, body: string): void =>
@@ -28,7 +28,7 @@ function ci({ failing = 'nothing', summary = ' Tests  56 passed (56)', text = re
   script('bin/npm', `echo "$* CI=$CI" >>"${folder}/asked"\n${summaries}\n[ "$*" != "${failing}" ]`);
   script('.ci/tools', 'npm tools');
   script('.ci/cold-start', 'npm cold-start');
-  script('test/localstack/ministack.sh', '"$@" on MiniStack');
+  script('test/ministack/ministack.sh', '"$@" on MiniStack');
   const { status, stdout } = spawnSync(join(folder, '.ci/run'), {
     cwd: tmpdir(),
     encoding: 'utf8',

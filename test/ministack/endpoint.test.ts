@@ -44,7 +44,7 @@ describe('an endpoint', () => {
   });
 });
 
-describe('npm run test:localstack without an endpoint', () => {
+describe('npm run test:deployed without an endpoint', () => {
   const run = (more: Record<string, string>, ...args: string[]) =>
     spawnSync(process.execPath, [join(import.meta.dirname, 'start.ts'), ...args], {
       encoding: 'utf8',
@@ -55,7 +55,7 @@ describe('npm run test:localstack without an endpoint', () => {
     const { status, stderr } = run({});
     expect(status).toBe(0);
     expect(stderr).toContain('Skipped. No LocalStack-compatible endpoint answers at http://127.0.0.1:1 (');
-    expect(stderr).toContain('test/localstack/ministack.sh npm run test:localstack');
+    expect(stderr).toContain('test/ministack/ministack.sh npm run test:deployed');
   });
 
   it('fails where one is required', () => {

@@ -6,7 +6,7 @@ import { findEndpoint } from '../endpoint.ts';
 import { testPackage } from './test-package.ts';
 
 const endpoint = process.env['AWS_ENDPOINT_URL'] && (await findEndpoint(process.env));
-if (!endpoint) throw new Error('No MiniStack is running. Run `test/localstack/ministack.sh npm run test:package`.');
+if (!endpoint) throw new Error('No MiniStack is running. Run `test/ministack/ministack.sh npm run test:package`.');
 const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-package-'));
 console.log(
   `Testing the packed tarball on ${endpoint.version}. After a failure, its installation is kept in ${folder}.`,

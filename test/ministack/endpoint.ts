@@ -53,11 +53,11 @@ export const needsOf = (
 ): string => `No LocalStack-compatible endpoint answers at ${addressIn(environment)} (AWS_ENDPOINT_URL overrides the address).
 
 Run with a temporary MiniStack, without Docker (Python 3.10 or later):
-  test/localstack/ministack.sh npm run test:localstack
+  test/ministack/ministack.sh npm run test:deployed
 
 Or LocalStack, which needs Docker and an account token:
   docker run --rm -d -p 127.0.0.1:4566:4566 -e LOCALSTACK_AUTH_TOKEN -v /var/run/docker.sock:/var/run/docker.sock localstack/localstack
-  npm run test:localstack
+  npm run test:deployed
 
 LOCKKEEPER_REQUIRE_ENDPOINT=1 makes the missing endpoint a failure.
 `;

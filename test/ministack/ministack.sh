@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a command with a temporary MiniStack:  test/localstack/ministack.sh npm run test:localstack
+# Runs a command with a temporary MiniStack:  test/ministack/ministack.sh npm run test:deployed
 # MiniStack is installed once in the user's cache and listens on a free loopback port with a clean environment.
 # Exits with the command's exit code.
 set -euo pipefail

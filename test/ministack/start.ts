@@ -1,6 +1,6 @@
 /**
- * `npm run test:localstack`: deploys the real template to a LocalStack-compatible endpoint, runs the demo against it and removes it. Exits 0
- * on success or if the endpoint is absent and optional, 1 on failure and 2 for invalid arguments.
+ * `npm run test:deployed`: deploys the real template to a LocalStack-compatible endpoint, runs the demo against it and
+ * removes it. Exits 0 on success or if the endpoint is absent and optional, 1 on failure and 2 for invalid arguments.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type Endpoint, findEndpoint, needsOf } from './endpoint.ts';
 
-const usage = `npm run test:localstack -- [--proof] [--keep]
+const usage = `npm run test:deployed -- [--proof] [--keep]
 
   --proof   writes deploy-proof.md
   --keep    keeps the deployment
