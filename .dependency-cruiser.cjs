@@ -10,7 +10,7 @@ const sdks = '(^|/)node_modules/(@aws-sdk|@smithy|@octokit)/|^@(aws-sdk|smithy|o
  */
 const layers = {
   shared:
-    'errors input json redact yaml ports table secrets drift model runtime plan policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
+    'text time async errors input json redact yaml ports http table secrets drift model runtime plan policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
   'shared/adapters': 'params http http-api',
   'shared/adapters/http-api': '. resource',
   'shared/drift': 'format readers',
@@ -81,7 +81,8 @@ const boundaryRules = [
     from: { path: '^shared/adapters/', pathNot: tests },
     to: {
       path: '^shared/',
-      pathNot: '^shared/(adapters|errors|input|json|redact|yaml|ports|secrets|plan|policy|iac|model/(config|iac|op))/',
+      pathNot:
+        '^shared/(adapters|text|time|async|errors|input|json|redact|yaml|ports|http|secrets|plan|policy|iac|model/(config|iac|op))/',
     },
   },
   {

@@ -1,6 +1,6 @@
 import { Argument, Command, CommanderError } from 'commander';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { didYouMean } from '../../shared/errors/nearest.ts';
+import { didYouMean } from '../../shared/text/nearest.ts';
 import { parsePullRequest } from './checkout/ref-forms.ts';
 import { parsePositiveInteger } from './command-specs/parameters.ts';
 import type { CommandSpec } from './command-specs/spec.ts';

@@ -1,4 +1,4 @@
-import { proxySettings } from '../../shared/policy/proxy-settings.ts';
+import { proxySettings } from '../../shared/http/proxy-settings.ts';
 import type { Context } from './model/context.ts';
 
 /** Sends this process's `fetch` requests through the proxy that the environment names. @throws LockkeeperError USAGE for a bad address. */

@@ -1,10 +1,10 @@
 /** Wiring that the Lambda functions share with the CLI's local workers. It must not load the AWS SDK. */
 import { opBinder } from '../../shared/adapters/bind.ts';
-import type { Fetch } from '../../shared/adapters/http/exchange.ts';
-import { publicFetch } from '../../shared/adapters/http/public-fetch.ts';
+import type { Fetch } from '../../shared/http/exchange.ts';
+import { proxySettings } from '../../shared/http/proxy-settings.ts';
+import { publicFetch } from '../../shared/http/public-fetch.ts';
 import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
-import { proxySettings } from '../../shared/policy/proxy-settings.ts';
 import type { Timing, WorkerPorts } from '../../shared/runtime/ports.ts';
 
 /** All values are in milliseconds. Provider and DynamoDB timeouts are a fraction of the function timeout, capped at 30 s and 5 s. */

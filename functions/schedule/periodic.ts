@@ -1,6 +1,6 @@
 import { controlFormat } from '../../events/control-format.ts';
+import { together } from '../../shared/async/together.ts';
 import { sweep } from '../../shared/dispatch/sweep.ts';
-import { together } from '../../shared/errors/together.ts';
 import type { BasePorts } from '../../shared/runtime/ports.ts';
 import { oldestApprovalRequestSeconds } from '../../shared/store/approvals/oldest-request.ts';
 import { queueDueScans } from '../../shared/store/scans/queue-due-scans.ts';

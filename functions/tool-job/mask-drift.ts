@@ -1,6 +1,6 @@
 import type { Attribute, DriftFields } from '../../shared/drift/format/record.ts';
-import type { Json } from '../../shared/drift/readers/parsing/json.ts';
 import { type Mask, maskValue } from '../../shared/iac/diff/attributes.ts';
+import type { Json } from '../../shared/json/json-value.ts';
 
 /** Drift readers know only what the tool marks as sensitive. An attribute that holds one of the job's secrets on either side loses both values. */
 export const maskDrift = <T extends DriftFields>(records: readonly T[], mask: Mask): T[] =>

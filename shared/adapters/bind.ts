@@ -1,13 +1,14 @@
 import { LockkeeperError } from '../errors/error.ts';
+import { providerHttp } from '../http/client.ts';
+import { type CredentialSpec, requireCredential, withoutScheme } from '../http/credential.ts';
+import type { Fetch } from '../http/exchange.ts';
+import { publicFetch } from '../http/public-fetch.ts';
+import type { ProviderHttp } from '../http/request.ts';
 import type { Binding, BindOp } from '../model/op/bind.ts';
-import type { Connection, CredentialSpec, ProviderHttp } from '../model/op/call.ts';
+import type { Connection } from '../model/op/call.ts';
 import type { Op } from '../model/op/op.ts';
 import type { Clock } from '../ports/clock.ts';
 import { withAccessToken } from './http/access-token.ts';
-import { providerHttp } from './http/client.ts';
-import { requireCredential, withoutScheme } from './http/credential.ts';
-import type { Fetch } from './http/exchange.ts';
-import { publicFetch } from './http/public-fetch.ts';
 
 /** HTTP settings shared by all lines in a process. */
 export interface HttpSettings {

@@ -2,8 +2,11 @@
 
 export type { Code } from '../errors/codes.ts';
 export { LockkeeperError, type Problem } from '../errors/error.ts';
+export { goneOrHidden, orAbsent } from '../http/absent.ts';
+export type { CredentialSpec } from '../http/credential.ts';
+export type { ProviderHttp, ProviderRequest } from '../http/request.ts';
 export type { Params, PlanValue, ProviderBlock, ReleaseContext, Scalar } from '../model/config/plan.ts';
-export type { Connection, CredentialSpec, OpCall, ProviderHttp, ProviderRequest } from '../model/op/call.ts';
+export type { Connection, OpCall } from '../model/op/call.ts';
 export type { AdoptedLine, Op, OutputSpec } from '../model/op/op.ts';
 export type {
   Applied,
@@ -25,7 +28,6 @@ export {
   type Value,
 } from '../model/op/value.ts';
 export { scalar, templated, value } from '../plan/value-forms.ts';
-export { goneOrHidden, orAbsent } from './http/absent.ts';
 export { path } from './http/path.ts';
 export { refusedAsExisting } from './http/refused-create.ts';
 export { sha256, stateDigest } from './params/digest.ts';

@@ -1,5 +1,4 @@
 import type { Problem } from '../errors/error.ts';
-import { listed } from '../errors/quoted.ts';
 import { canonicalJson } from '../json/canonical-json.ts';
 import { resourceOf } from '../model/approval/differences.ts';
 import { areEffectsApproved, type Effect } from '../model/approval/effect.ts';
@@ -9,6 +8,7 @@ import type { RequestedChanges } from '../model/dashboard/requested-changes.ts';
 import type { Run } from '../model/run/run.ts';
 import type { RunLine } from '../model/run/run-line.ts';
 import type { Ports } from '../runtime/ports.ts';
+import { listed } from '../text/quoted.ts';
 
 /** `moved`: the plan has changes that were not requested. `left`: some or all requested changes are no longer needed. */
 export type RequestComparison = { readonly moved: Problem } | { readonly left?: Problem };

@@ -1,5 +1,4 @@
 import { type Problem, problemOf } from '../errors/error.ts';
-import { listed } from '../errors/quoted.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { LedgerLine } from '../model/ledger/entry.ts';
 import type { Run } from '../model/run/run.ts';
@@ -7,6 +6,7 @@ import { environmentsOf } from '../model/run/run-scope.ts';
 import { alwaysProtected, isProtected } from '../policy/policy.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { fetchPolicyText, parsePolicyText } from '../store/repositories/load-policy.ts';
+import { listed } from '../text/quoted.ts';
 
 /** Whether a removal may proceed (`free`), requires approval (`asked`) or is refused. */
 export type RemovalGate = { readonly is: 'free' } | ProtectedRemoval | RefusedRemoval;

@@ -1,6 +1,4 @@
 import { LockkeeperError } from '../errors/error.ts';
-import { didYouMean } from '../errors/nearest.ts';
-import { listed, quoted } from '../errors/quoted.ts';
 import type { Freeze } from '../model/approval/freeze.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { environmentsIn } from '../policy/policy.ts';
@@ -8,6 +6,8 @@ import { listPendingApprovals } from '../store/approvals/find-request.ts';
 import { type DashboardPorts, markDirtyIfExists } from '../store/dashboard/mark-dirty.ts';
 import { type FreezeOrigin, freeze, unfreeze } from '../store/freezes/freeze.ts';
 import { queueStep } from '../store/runs/phase.ts';
+import { didYouMean } from '../text/nearest.ts';
+import { listed, quoted } from '../text/quoted.ts';
 
 /** A freeze's unparsed end time and reason, or `thaw` to unfreeze. */
 export type FreezeChange = { readonly until: string; readonly reason: string } | 'thaw';

@@ -1,11 +1,11 @@
 import type { LineMessage } from '../../events/line-message.ts';
+import { together } from '../async/together.ts';
 import { withoutSecretNames } from '../engine/inspect/effects.ts';
 import { runLineJob } from '../engine/jobs/line-jobs.ts';
 import { decryptLineOutputs, encryptOutputs } from '../engine/values/encrypted-outputs.ts';
 import { decryptRunSecrets, type RunSecrets } from '../engine/values/run-secrets.ts';
 import { isPermanent, type Problem, problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
-import { together } from '../errors/together.ts';
 import { busySeconds, deferIfPaused, runsTool } from '../lifecycle/control/busy-provider.ts';
 import type { Scalar } from '../model/config/plan.ts';
 import { isPlanning } from '../model/phase/phase.ts';

@@ -1,6 +1,4 @@
 import { LockkeeperError, type Problem, problemOf } from '../errors/error.ts';
-import { didYouMean } from '../errors/nearest.ts';
-import { listed, quoted } from '../errors/quoted.ts';
 import {
   type ActiveLine,
   isText,
@@ -13,6 +11,8 @@ import {
   type TextForm,
 } from '../model/config/plan.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
+import { didYouMean } from '../text/nearest.ts';
+import { listed, quoted } from '../text/quoted.ts';
 import { shapeProblems } from './form-rules.ts';
 import { formatCycle, orderLines } from './order.ts';
 import { mapTexts, needsOf, referencesIn, secretsIn } from './references.ts';

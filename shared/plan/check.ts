@@ -1,9 +1,9 @@
 import type { Problem } from '../errors/error.ts';
-import { didYouMean } from '../errors/nearest.ts';
-import { listed, quoted } from '../errors/quoted.ts';
 import type { Plan, PlanLine } from '../model/config/plan.ts';
 import { declaredOutputs } from '../model/op/declared-outputs.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
+import { didYouMean } from '../text/nearest.ts';
+import { listed, quoted } from '../text/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import { type AddProblem, collectProblems } from '../yaml/problem-collector.ts';
 import { shapeProblems } from './form-rules.ts';

@@ -1,7 +1,8 @@
 import type { Problem } from '../errors/error.ts';
-import { didYouMean } from '../errors/nearest.ts';
-import { isPlainMap, quoted } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { Params, Plan, PlanLine, PlanPath } from '../model/config/plan.ts';
+import { didYouMean } from '../text/nearest.ts';
+import { quoted } from '../text/quoted.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import { shapeProblems } from './form-rules.ts';
 import { impliedOp, usesRecipe } from './plan-lines.ts';

@@ -2,10 +2,10 @@
 
 import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
-import { describeType, quoted } from '../errors/quoted.ts';
 import type { PlanPath } from '../model/config/plan.ts';
 import { isFrom, isKeep, isSecret } from '../model/config/plan.ts';
 import { describeInvalidReference, parseReference } from '../secrets/reference.ts';
+import { describeType, quoted } from '../text/quoted.ts';
 import type { SchemaCheck } from '../yaml/shape-problems.ts';
 import { shapeProblems as problemsOfShape } from '../yaml/shape-problems.ts';
 import type { ValueLocation, Violation } from './placeholder-rules.ts';

@@ -4,9 +4,10 @@
  */
 import { z } from 'zod';
 import type { Problem } from '../errors/error.ts';
-import { didYouMean } from '../errors/nearest.ts';
-import { describeType, isPlainMap, quoted } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { Params, Plan, PlanLine } from '../model/config/plan.ts';
+import { didYouMean } from '../text/nearest.ts';
+import { describeType, quoted } from '../text/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import { type AddProblem, byPosition, collectProblems } from '../yaml/problem-collector.ts';
 import { readYaml } from '../yaml/read.ts';

@@ -1,7 +1,7 @@
 import type { Code } from '../errors/codes.ts';
-import { didYouMean } from '../errors/nearest.ts';
-import { listed, quoted } from '../errors/quoted.ts';
 import type { PlanPath } from '../model/config/plan.ts';
+import { didYouMean } from '../text/nearest.ts';
+import { listed, quoted } from '../text/quoted.ts';
 import { isVariable, variableNames } from './context-variables.ts';
 import { type TextPart, textParts } from './template.ts';
 

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import type { Problem } from '../errors/error.ts';
-import { didYouMean, nearest } from '../errors/nearest.ts';
-import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { Params, PlanLine, PlanPath } from '../model/config/plan.ts';
+import { didYouMean, nearest } from '../text/nearest.ts';
+import { listed, quoted } from '../text/quoted.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import type { YamlTree } from '../yaml/tree.ts';
 import { shapeProblems } from './form-rules.ts';

@@ -1,9 +1,10 @@
 import type { z } from 'zod';
 import type { Problem } from '../errors/error.ts';
-import { didYouMean } from '../errors/nearest.ts';
-import { isPlainMap, quoted } from '../errors/quoted.ts';
 import { maxBytes } from '../input/limits.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { OpRegistry } from '../model/op/op.ts';
+import { didYouMean } from '../text/nearest.ts';
+import { quoted } from '../text/quoted.ts';
 import type { Path, PositionOf } from '../yaml/path.ts';
 import { byPosition } from '../yaml/problem-collector.ts';
 import { readYaml } from '../yaml/read.ts';

@@ -1,6 +1,6 @@
-import { didYouMean } from '../errors/nearest.ts';
-import { listed, quoted } from '../errors/quoted.ts';
 import type { OpRegistry } from '../model/op/op.ts';
+import { didYouMean } from '../text/nearest.ts';
+import { listed, quoted } from '../text/quoted.ts';
 import { type RecipeRead, readRecipe } from './read-recipe.ts';
 import { builtinRecipes } from './recipes/builtin/index.ts';
 import { namePattern, type Recipe, type RecipeOp, recipePath } from './recipes/schema.ts';

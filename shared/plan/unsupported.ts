@@ -1,7 +1,7 @@
 /** Parts of Sponson's plan format that Lockkeeper lacks, so that they are not reported as typos. `reserved-ops.ts` lists the adapters. */
 import type { Problem } from '../errors/error.ts';
-import { quoted } from '../errors/quoted.ts';
 import type { Plan, PlanPath } from '../model/config/plan.ts';
+import { quoted } from '../text/quoted.ts';
 import { valueAt } from '../yaml/shape-problems.ts';
 import type { Violation } from './placeholder-rules.ts';
 

@@ -1,8 +1,8 @@
 import type { Problem } from '../errors/error.ts';
-import { quoted } from '../errors/quoted.ts';
 import type { Plan, PlanLine, PlanPath, ReleaseContext } from '../model/config/plan.ts';
 import { hasUrlPassword } from '../redact/url-passwords.ts';
 import { parseReference } from '../secrets/reference.ts';
+import { quoted } from '../text/quoted.ts';
 import { MAX_WARNINGS } from '../yaml/tree.ts';
 import { variableValue } from './context-variables.ts';
 import { mapTexts } from './references.ts';

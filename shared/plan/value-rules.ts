@@ -1,7 +1,8 @@
 /** Rules for all plan values: no nulls, unknown `${…}`, literal secrets, placeholders pasted from plan output, or malformed value forms. */
 
-import { isPlainMap, quoted } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { PlanPath, Scalar } from '../model/config/plan.ts';
+import { quoted } from '../text/quoted.ts';
 import { isFormLike, validateForm } from './form-rules.ts';
 import { type ValueLocation, type Violation, validatePlaceholders } from './placeholder-rules.ts';
 

@@ -1,4 +1,4 @@
-import { isPlainMap } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { Params, PlanPath } from '../model/config/plan.ts';
 import { valueAt } from '../yaml/shape-problems.ts';
 import type { Violation } from './placeholder-rules.ts';

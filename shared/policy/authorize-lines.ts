@@ -3,16 +3,17 @@
  * host taken from a variable, is denied.
  */
 import type { Problem } from '../errors/error.ts';
-import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
+import { nonPublicHint, nonPublicHostKind } from '../http/public-address.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { ActiveLine } from '../model/config/plan.ts';
 import type { EnvironmentPolicy, Policy } from '../model/config/policy.ts';
 import { secretOwnership } from '../secrets/ownership.ts';
 import type { SecretReference } from '../secrets/reference.ts';
 import { describeInvalidReference, parseReference } from '../secrets/reference.ts';
+import { listed, quoted } from '../text/quoted.ts';
 import { matchesGlob } from './name-glob.ts';
 import { environmentPolicy } from './policy.ts';
 import { policyPath } from './policy-file.ts';
-import { nonPublicHint, nonPublicHostKind } from './public-address.ts';
 
 /** `called` formats a list's location in the policy file for error messages. */
 interface AllowLists extends EnvironmentPolicy {

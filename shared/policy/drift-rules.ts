@@ -1,9 +1,10 @@
-import { parseAttributePath } from '../drift/readers/parsing/paths.ts';
 import { parseShowPattern } from '../drift/readers/parsing/show.ts';
 import type { Problem } from '../errors/error.ts';
-import { didYouMean, nearest } from '../errors/nearest.ts';
-import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
+import { parseAttributePath } from '../json/attribute-path.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { didYouMean, nearest } from '../text/nearest.ts';
+import { listed, quoted } from '../text/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import { environmentPolicy } from './policy.ts';

@@ -1,7 +1,8 @@
 /** Cross-field policy rules: names are unique, environments are declared, and pull requests never target production. */
 import type { Problem } from '../errors/error.ts';
-import { didYouMean, nearest } from '../errors/nearest.ts';
-import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
+import { didYouMean, nearest } from '../text/nearest.ts';
+import { listed, quoted } from '../text/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import { alwaysProtected, defaultEnvironments } from './policy.ts';

@@ -1,8 +1,9 @@
 /** Rejects a `required` above the number of approvers, and a lease too short for the work it covers. */
 
 import type { Problem } from '../errors/error.ts';
-import { isPlainMap, quoted } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import { roleTimeLimitMs } from '../model/iac/role-time-limit.ts';
+import { quoted } from '../text/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import { durationMs, leasePattern } from './schema/duration.ts';

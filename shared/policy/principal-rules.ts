@@ -1,4 +1,4 @@
-import { quoted } from '../errors/quoted.ts';
+import { quoted } from '../text/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
 import { parsePrincipal } from './schema/principal.ts';

@@ -1,8 +1,9 @@
 /** Parses `lockkeeper.yaml` and reports all errors at once. An invalid policy stops the run and never falls back to the defaults. */
 
 import { LockkeeperError, type Problem } from '../errors/error.ts';
-import { describeType, isPlainMap } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { describeType } from '../text/quoted.ts';
 import { byPosition, collectProblems } from '../yaml/problem-collector.ts';
 import { readYaml } from '../yaml/read.ts';
 import { shapeProblems } from '../yaml/shape-problems.ts';

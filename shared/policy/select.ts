@@ -1,4 +1,4 @@
-import { isPlainMap } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { Path } from '../yaml/path.ts';
 
 export interface PathMatch {

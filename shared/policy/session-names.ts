@@ -1,7 +1,7 @@
 /** AWS verifies which role a caller has assumed, but the caller chooses the session name. */
 import type { Problem } from '../errors/error.ts';
-import { quoted } from '../errors/quoted.ts';
 import type { Policy } from '../model/config/policy.ts';
+import { quoted } from '../text/quoted.ts';
 import type { PositionOf } from '../yaml/path.ts';
 import { matchesPrincipal, parsePrincipal } from './schema/principal.ts';
 import { selectStrings } from './select.ts';

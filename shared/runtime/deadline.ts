@@ -1,5 +1,5 @@
 import { RetryLater } from '../errors/retry-later.ts';
-import type { WriteGuard } from '../model/op/bind.ts';
+import type { WriteGuard } from '../http/request.ts';
 import type { Clock } from '../ports/clock.ts';
 
 /** The earlier of the job claim's expiry and the lease deadline, on the local clock (P1.2). */

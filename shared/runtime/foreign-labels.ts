@@ -1,5 +1,5 @@
-import { foreignText } from '../errors/foreign-text.ts';
 import type { Op } from '../model/op/op.ts';
+import { foreignText } from '../text/foreign-text.ts';
 
 const wrapped = new WeakMap<Op, Op>();
 

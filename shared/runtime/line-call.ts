@@ -1,7 +1,8 @@
 import { LockkeeperError, type Problem } from '../errors/error.ts';
+import type { CredentialSpec } from '../http/credential.ts';
+import type { WriteGuard } from '../http/request.ts';
 import type { ProviderBlock, ReleaseContext } from '../model/config/plan.ts';
-import type { WriteGuard } from '../model/op/bind.ts';
-import type { CredentialSpec, OpCall } from '../model/op/call.ts';
+import type { OpCall } from '../model/op/call.ts';
 import type { Op } from '../model/op/op.ts';
 import type { Run } from '../model/run/run.ts';
 import type { RunLine } from '../model/run/run-line.ts';

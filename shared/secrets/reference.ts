@@ -1,4 +1,4 @@
-import { listed, quoted } from '../errors/quoted.ts';
+import { listed, quoted } from '../text/quoted.ts';
 
 /** A parsed `{ secret: … }` address. */
 export type SecretReference =

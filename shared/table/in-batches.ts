@@ -1,4 +1,4 @@
-import { together } from '../errors/together.ts';
+import { together } from '../async/together.ts';
 
 /** The batch size for work that is one table write per item. Matches the AWS clients' socket limit, so no request waits for a socket. */
 export const bulkWrites = 128;

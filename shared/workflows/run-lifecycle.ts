@@ -10,7 +10,7 @@
  *     external event      settling → waiting → preparing (guarding if approved), in a new round
  */
 
-import { together } from '../errors/together.ts';
+import { together } from '../async/together.ts';
 import { requeueOpenWork } from '../lifecycle/control/open-work.ts';
 import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
 import { closeEarly, failIfLedgerUnreadable } from '../lifecycle/finish/close-early.ts';

@@ -1,5 +1,5 @@
 /** Detects damage from copy and paste or from merge conflicts. The parser misreports it, often on another line. */
-import { codePointName } from '../errors/invisible.ts';
+import { codePointName } from '../text/invisible.ts';
 
 interface Mistake {
   readonly pattern: RegExp;

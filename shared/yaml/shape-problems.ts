@@ -2,8 +2,9 @@
 import type { z } from 'zod';
 import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
-import { didYouMean, nearest } from '../errors/nearest.ts';
-import { describeType, isPlainMap, listed, quoted } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
+import { didYouMean, nearest } from '../text/nearest.ts';
+import { describeType, listed, quoted } from '../text/quoted.ts';
 import type { Path, PositionOf } from './path.ts';
 import { descriptionAt, exampleAt, knownKeys } from './schema-at.ts';
 

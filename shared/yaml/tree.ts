@@ -4,7 +4,7 @@
  */
 import { type Alias, isAlias, isMap, isScalar, isSeq, type Node, type Scalar, type YAMLMap } from 'yaml';
 import type { Problem } from '../errors/error.ts';
-import { quoted } from '../errors/quoted.ts';
+import { quoted } from '../text/quoted.ts';
 import { MAX_DEPTH } from './depth.ts';
 import type { YamlDocument } from './document.ts';
 import type { FileKind } from './file-kind.ts';

@@ -1,7 +1,7 @@
 /** YAML reads an unquoted `1.10` as the number 1.1. Whether that is meant depends on the parameter, so the choice waits until the whole file is read. */
 import type { Scalar } from 'yaml';
 import { z } from 'zod';
-import { isPlainMap } from '../errors/quoted.ts';
+import { isPlainMap } from '../json/json-value.ts';
 import type { Path } from './path.ts';
 import { schemasAt } from './schema-at.ts';
 

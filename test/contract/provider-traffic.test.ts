@@ -3,8 +3,8 @@ import { context, resolve } from '../../infra/adapter-testing/op-contract.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import { branch } from '../../shared/adapters/neon/branch.ts';
 import { env } from '../../shared/adapters/vercel/env.ts';
+import type { ProviderHttp } from '../../shared/http/request.ts';
 import type { Params, ProviderBlock } from '../../shared/model/config/plan.ts';
-import type { ProviderHttp } from '../../shared/model/op/call.ts';
 import type { Op } from '../../shared/model/op/op.ts';
 import { simWorld } from './sim-world.ts';
 

@@ -2,8 +2,8 @@
 
 import { context, type OpTrial, resolve, type TrialWorld } from '../../infra/adapter-testing/op-contract.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';
-import { isBusy } from '../../shared/adapters/http/classify.ts';
 import { registry } from '../../shared/adapters/registry.ts';
+import { isBusy } from '../../shared/http/classify.ts';
 import type { Params } from '../../shared/model/config/plan.ts';
 import type { Op } from '../../shared/model/op/op.ts';
 import { systemClock } from '../../shared/platform/clock.ts';

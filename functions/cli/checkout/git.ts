@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { foreignText } from '../../../shared/errors/foreign-text.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
 import { withoutCredentials } from '../../../shared/redact/credentials.ts';
+import { foreignText } from '../../../shared/text/foreign-text.ts';
 
 const run = promisify(execFile);
 

@@ -8,15 +8,15 @@ import {
   readDocument,
 } from '../../../shared/drift/format/read-document.ts';
 import type { DriftRecord } from '../../../shared/drift/format/record.ts';
-import { maxInputBytes } from '../../../shared/drift/readers/parsing/input.ts';
 import { coversType, parseShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
-import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { type ReadOutput, readToolOutput } from '../../../shared/drift/readers/read-output.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { quoted } from '../../../shared/errors/quoted.ts';
+import { maxInputBytes } from '../../../shared/json/input-bytes.ts';
+import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { readFileUpTo, readStreamUpTo } from '../../../shared/platform/read-limited.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { capturedOutput } from '../drift/captured-output.ts';
 import { fingerprintHint, hasPathOnlyDrift, memberKey } from '../drift/fingerprints.ts';
 import { checkOutputFlags } from '../drift/output-flags.ts';

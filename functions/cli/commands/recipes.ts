@@ -1,13 +1,13 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { didYouMean } from '../../../shared/errors/nearest.ts';
-import { quoted } from '../../../shared/errors/quoted.ts';
 import { providerOf } from '../../../shared/plan/recipe-catalog.ts';
 import { listRecipe, type RecipeListing } from '../../../shared/plan/recipe-listing.ts';
 import { builtinRecipes } from '../../../shared/plan/recipes/builtin/index.ts';
 import { describeParam } from '../../../shared/plan/recipes/example.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrap } from '../../../shared/render/text/wrap.ts';
+import { didYouMean } from '../../../shared/text/nearest.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { readRecipeFolder } from '../checkout/recipe-files.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';

@@ -1,6 +1,6 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { listed } from '../../../shared/errors/quoted.ts';
+import { listed } from '../../../shared/text/quoted.ts';
 import type { PlanChoice } from '../backends/backend.ts';
 import type { Input, LineVerb, RunCommand } from '../model/input.ts';
 import { buildLineCommand, ledgerOptions, moveTarget, worksFromLedger } from '../model/input.ts';

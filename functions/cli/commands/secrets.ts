@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { didYouMean } from '../../../shared/errors/nearest.ts';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
 import { readStreamUpTo } from '../../../shared/platform/read-limited.ts';
+import { didYouMean } from '../../../shared/text/nearest.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { awsClientSettings, outputsOf } from '../backends/remote/outputs.ts';
 import { prefixOf } from '../doctor/secrets.ts';

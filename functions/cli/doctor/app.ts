@@ -1,5 +1,4 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { formatUtc } from '../../../shared/errors/format-time.ts';
 import {
   type AppDescription,
   type GithubApp,
@@ -14,6 +13,7 @@ import {
   organizationPermissions,
 } from '../../../shared/platform/github/app-permissions.ts';
 import type { Delivery } from '../../../shared/ports/code-host.ts';
+import { formatUtc } from '../../../shared/time/timestamps.ts';
 import { entriesOf } from './cloudformation.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 

@@ -1,6 +1,6 @@
-import { inputBytes, inputLines, maxInputBytes } from '../../../shared/drift/readers/parsing/input.ts';
-import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { encodingOf } from '../../../shared/input/decode.ts';
+import { inputBytes, inputLines, maxInputBytes } from '../../../shared/json/input-bytes.ts';
+import { UnreadableError } from '../../../shared/json/unreadable.ts';
 
 /**
  * A tool's output as UTF-8, without what a shell or a CI wrapper added while capturing it. Line numbers stay those of the file.

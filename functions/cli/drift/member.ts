@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { listed, quoted } from '../../../shared/errors/quoted.ts';
 import { planWithPath } from '../../../shared/plan/plan-path.ts';
+import { listed, quoted } from '../../../shared/text/quoted.ts';
 import { listedPlans } from '../checkout/listed-plans.ts';
 import { configuredPlans, defaultPlanName, isFile } from '../checkout/plan-name.ts';
 import { pathInRepository } from '../checkout/pushed.ts';

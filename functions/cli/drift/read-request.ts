@@ -1,5 +1,5 @@
 import { graphPositionOf } from '../../../shared/drift/format/address.ts';
-import { listed, quoted } from '../../../shared/errors/quoted.ts';
+import { listed, quoted } from '../../../shared/text/quoted.ts';
 import type { DriftInput } from '../model/input.ts';
 import { ReadRefused } from './refused-read.ts';
 

@@ -1,12 +1,12 @@
 import { driftDocument } from '../../../shared/drift/format/document.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { quoted } from '../../../shared/errors/quoted.ts';
 import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { scanDocument } from '../../../shared/reporting/drift/scan-document.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import type { ScanOutcome } from '../backends/backend.ts';
 import { filterRecords } from './filter-records.ts';
 import type { ReadRequest } from './read-request.ts';

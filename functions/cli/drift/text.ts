@@ -9,8 +9,8 @@ import {
 } from '../../../shared/drift/format/record.ts';
 import { type Block, rollUpByBlock, rollUpOrder } from '../../../shared/drift/format/roll-up.ts';
 import { isTime } from '../../../shared/drift/format/validate-record.ts';
-import { parseAttributePath } from '../../../shared/drift/readers/parsing/paths.ts';
 import { formatShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
+import { parseAttributePath } from '../../../shared/json/attribute-path.ts';
 import type { Painter } from '../../../shared/render/terminal/paint.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';

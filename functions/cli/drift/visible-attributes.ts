@@ -1,8 +1,8 @@
 import { parseShowPattern, type ShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { quoted } from '../../../shared/errors/quoted.ts';
 import { defaultEnvironments, environmentPolicy } from '../../../shared/policy/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import type { Invocation } from '../model/input.ts';
 

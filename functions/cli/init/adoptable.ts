@@ -1,9 +1,9 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { listed } from '../../../shared/errors/quoted.ts';
 import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
 import type { AdoptedLine, OpRegistry } from '../../../shared/model/op/op.ts';
 import type { LineReport } from '../../../shared/model/run/report.ts';
 import { redacted } from '../../../shared/redact/redactor.ts';
+import { listed } from '../../../shared/text/quoted.ts';
 import type { NewLine } from './line-text.ts';
 
 export interface UnmanagedResource {

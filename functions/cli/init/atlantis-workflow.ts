@@ -1,4 +1,4 @@
-import { isPlainMap } from '../../../shared/errors/quoted.ts';
+import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { credentialParts, isCredentialName } from '../../../shared/redact/credentials.ts';
 
 /** What an Atlantis workflow passes to the tool. Notes name steps and flags, never their values, which may be secrets. */

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { isPlainMap } from '../../../shared/errors/quoted.ts';
+import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { scanProject } from './project-files.ts';
 import { wranglerFiles, wranglerSettings } from './wrangler.ts';
 

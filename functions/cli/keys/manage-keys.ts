@@ -1,6 +1,6 @@
 /** Each change writes one secret at a time. Every state in between is valid, so an interrupted command can be repeated. */
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { listed } from '../../../shared/errors/quoted.ts';
+import { listed } from '../../../shared/text/quoted.ts';
 import { formatKeySecret, type KeyStore, newKey } from './key-store.ts';
 import { type KeyState, type KeySurvey, surveyKeys } from './survey.ts';
 

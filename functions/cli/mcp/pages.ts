@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { isPlainMap } from '../../../shared/errors/quoted.ts';
+import { isPlainMap } from '../../../shared/json/json-value.ts';
 import type { Envelope } from '../output/envelope.ts';
 import { type Part, shorten } from './shorten.ts';
 

@@ -7,7 +7,7 @@ import {
   type Transport,
 } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
-import { listed } from '../../../shared/errors/quoted.ts';
+import { listed } from '../../../shared/text/quoted.ts';
 import type { FrontEndContext } from '../commands/command.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';

@@ -1,4 +1,4 @@
-import { isPlainMap } from '../../../shared/errors/quoted.ts';
+import { isPlainMap } from '../../../shared/json/json-value.ts';
 
 /** A JSON value, from its item, entry or character at `offset`. */
 export interface Part {

@@ -1,8 +1,8 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { listed } from '../../../shared/errors/quoted.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
+import { listed } from '../../../shared/text/quoted.ts';
 import type { Input, Invocation, Selector } from '../model/input.ts';
 import { defaultWaitTimeout, type ToolName, tools } from './tools.ts';
 

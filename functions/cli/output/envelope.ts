@@ -1,6 +1,6 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import { isPlainMap } from '../../../shared/errors/quoted.ts';
+import { isPlainMap } from '../../../shared/json/json-value.ts';
 import type { CommandResult } from '../model/result.ts';
 
 /** The output of `--json`. `ok` is true exactly when the exit code is 0; otherwise `error` is set. */

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { errorText } from '../../../shared/adapters/http/error-text.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
-import { quoted } from '../../../shared/errors/quoted.ts';
+import { errorText } from '../../../shared/http/error-text.ts';
 import { completeCommands } from '../../../shared/model/run/complete-commands.ts';
 import { opOf } from '../../../shared/runtime/line-call.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { inertWriter } from './inert-text.ts';
 
 function printed(pieces: Iterable<string>): string {

@@ -1,4 +1,4 @@
-import { unicodeEscape } from '../../../shared/errors/invisible.ts';
+import { unicodeEscape } from '../../../shared/text/invisible.ts';
 
 /**
  * The last character of a CI command's opening. GitHub's runner obeys `::name` after any blanks at the start of a line, and `##[name` anywhere

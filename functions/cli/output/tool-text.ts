@@ -1,8 +1,8 @@
-import { replaceInvisible, unicodeEscape } from '../../../shared/errors/invisible.ts';
 import { decryptObject } from '../../../shared/iac/jobs/encrypted-object.ts';
 import type { EncryptedObjectRef } from '../../../shared/model/iac/tool-work.ts';
 import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
 import type { Painter } from '../../../shared/render/terminal/paint.ts';
+import { replaceInvisible, unicodeEscape } from '../../../shared/text/invisible.ts';
 import type { Store } from '../model/session.ts';
 
 /** Decrypts an object with the caller's own access to the bucket. Undefined if there is none, or it has expired. @throws LockkeeperError SEAL_UNREADABLE */

@@ -1,11 +1,11 @@
-import { inputBytes } from '../../../shared/drift/readers/parsing/input.ts';
-import { parseJson } from '../../../shared/drift/readers/parsing/parse-json.ts';
 import { destroyArgs, outputArgs, upArgs } from '../../../shared/iac/pulumi/commands.ts';
 import { findDeviations } from '../../../shared/iac/pulumi/deviations.ts';
 import { diagnosticsOf } from '../../../shared/iac/pulumi/diagnostics.ts';
 import { managedUrns, updateProgress } from '../../../shared/iac/pulumi/exported-state.ts';
 import { outputsIn } from '../../../shared/iac/pulumi/outputs.ts';
 import { createUpdateReader, type UpdateOutput } from '../../../shared/iac/pulumi/update.ts';
+import { inputBytes } from '../../../shared/json/input-bytes.ts';
+import { parseJson } from '../../../shared/json/parse-json.ts';
 import type { StackOutput } from '../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult, DriverContext } from '../driver.ts';
 import type { ToolExit } from '../run-tool.ts';

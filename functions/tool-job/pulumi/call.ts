@@ -1,7 +1,7 @@
-import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { pulumiEnvironment } from '../../../shared/iac/pulumi/commands.ts';
 import { causeOf, diagnosticOfExit, diagnosticsOf, parseLockHolder } from '../../../shared/iac/pulumi/diagnostics.ts';
 import type { PulumiMessage } from '../../../shared/iac/pulumi/event.ts';
+import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { ToolFailure, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ProcessOutput, ToolCall, ToolExit } from '../run-tool.ts';

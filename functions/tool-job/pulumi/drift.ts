@@ -1,12 +1,12 @@
 import { createMasking } from '../../../shared/drift/format/masking.ts';
 import type { DriftRecord } from '../../../shared/drift/format/record.ts';
 import { urnParts } from '../../../shared/drift/format/urn.ts';
-import { inputBytes } from '../../../shared/drift/readers/parsing/input.ts';
 import { buildReading, type Finding, type ReaderContext } from '../../../shared/drift/readers/parsing/reading.ts';
-import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { readPulumiStream } from '../../../shared/drift/readers/pulumi-stream.ts';
 import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
 import { type ExportedState, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
+import { inputBytes } from '../../../shared/json/input-bytes.ts';
+import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { DriverContext } from '../driver.ts';
 import { maskDrift } from '../mask-drift.ts';
 import { readerContext } from '../reader-context.ts';

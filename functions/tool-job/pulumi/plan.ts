@@ -1,9 +1,5 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { inputBytes } from '../../../shared/drift/readers/parsing/input.ts';
-import type { Json } from '../../../shared/drift/readers/parsing/json.ts';
-import { parseJson } from '../../../shared/drift/readers/parsing/parse-json.ts';
-import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
 import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
@@ -16,6 +12,10 @@ import {
   type PreviewOutput,
   parsePreviewOutput,
 } from '../../../shared/iac/pulumi/preview.ts';
+import { inputBytes } from '../../../shared/json/input-bytes.ts';
+import type { Json } from '../../../shared/json/json-value.ts';
+import { parseJson } from '../../../shared/json/parse-json.ts';
+import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ToolExit } from '../run-tool.ts';

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { inputBytes } from '../../../shared/drift/readers/parsing/input.ts';
-import type { Json } from '../../../shared/drift/readers/parsing/json.ts';
-import { rootNode } from '../../../shared/drift/readers/parsing/json-node.ts';
-import { parseJson } from '../../../shared/drift/readers/parsing/parse-json.ts';
 import { markState } from '../../../shared/drift/readers/pulumi.ts';
 import { exportArgs } from '../../../shared/iac/pulumi/commands.ts';
 import { type ExportedState, parseExportedState } from '../../../shared/iac/pulumi/exported-state.ts';
 import { stateFactsOf, stateLocation } from '../../../shared/iac/pulumi/state-facts.ts';
+import { inputBytes } from '../../../shared/json/input-bytes.ts';
+import { rootNode } from '../../../shared/json/json-node.ts';
+import type { Json } from '../../../shared/json/json-value.ts';
+import { parseJson } from '../../../shared/json/parse-json.ts';
 import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import type { DriverContext } from '../driver.ts';

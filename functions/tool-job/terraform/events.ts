@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
-import { isMap, type Json, memberOf } from '../../../shared/drift/readers/parsing/json.ts';
-import { valueAt } from '../../../shared/drift/readers/parsing/paths.ts';
+import { valueAt } from '../../../shared/json/attribute-path.ts';
+import { isMap, type Json, memberOf } from '../../../shared/json/json-value.ts';
 import type { StackAction } from '../../../shared/model/iac/tool-work.ts';
 
 /** A raw diagnostic from the tool. Its text may contain secrets. */

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { hasValue, membersIn, optionalChild, rootNode } from '../../../shared/drift/readers/parsing/json-node.ts';
 import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { planArgs, showArgs } from '../../../shared/iac/terraform/commands.ts';
 import { outputNamesOfPlan, outputsOfPlan } from '../../../shared/iac/terraform/outputs.ts';
+import { hasValue, membersIn, optionalChild, rootNode } from '../../../shared/json/json-node.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';

@@ -1,7 +1,7 @@
 /** Carries a plan and everything it depends on from the plan job to the apply job. */
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Json } from '../../../shared/drift/readers/parsing/json.ts';
+import type { Json } from '../../../shared/json/json-value.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';

@@ -1,9 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { toPlainJson } from '../../../shared/drift/readers/parsing/disclose.ts';
-import type { Json } from '../../../shared/drift/readers/parsing/json.ts';
 import { variableValues } from '../../../shared/iac/terraform/variables.ts';
+import { type Json, toPlainJson } from '../../../shared/json/json-value.ts';
 import { readDeclarations } from '../../../shared/platform/terraform-files.ts';
 import type { DriverContext } from '../driver.ts';
 import { pathInSource } from '../source.ts';

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import type { CredentialSpec, OpCall } from '../../model/op/call.ts';
+import type { CredentialSpec } from '../../http/credential.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
 
 export const credential: CredentialSpec = {

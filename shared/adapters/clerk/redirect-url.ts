@@ -1,7 +1,7 @@
 /** Clerk's redirect URLs (Backend API, `/redirect_urls`). */
 import { z } from 'zod';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { orAbsent } from '../http/absent.ts';
 import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 

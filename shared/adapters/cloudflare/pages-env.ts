@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Problem } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { AdoptedLine, Op } from '../../model/op/op.ts';
@@ -7,7 +8,6 @@ import type { Applied, LiveResource, Previous, Reading, Remembered, ResourceChan
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { templated } from '../../plan/value-forms.ts';
-import { orAbsent } from '../http/absent.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import {
   diffVariable,

@@ -1,10 +1,12 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import { didYouMean } from '../../errors/nearest.ts';
-import { isPlainMap, listed, quoted } from '../../errors/quoted.ts';
+import type { CredentialSpec } from '../../http/credential.ts';
+import { nonPublicHint, nonPublicHostKind } from '../../http/public-address.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
-import type { Connection, CredentialSpec } from '../../model/op/call.ts';
-import { nonPublicHint, nonPublicHostKind } from '../../policy/public-address.ts';
+import type { Connection } from '../../model/op/call.ts';
+import { didYouMean } from '../../text/nearest.ts';
+import { listed, quoted } from '../../text/quoted.ts';
 import { auth, authHeaders, credentialVariables, oauthOf, tokenRequest, withAbsoluteUrls } from './auth.ts';
 import { address, matching, plainHeader, urlVariable } from './block-values.ts';
 

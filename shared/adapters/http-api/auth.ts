@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { withoutScheme } from '../../http/credential.ts';
 import type { TokenRequest } from '../../model/op/call.ts';
-import { withoutScheme } from '../http/credential.ts';
 import { credentialVariable, headerName, isAddress, matching, urlVariable, variable } from './block-values.ts';
 
 const isPath = (text: string): boolean => /^\/(?!\/)[^\s\\?#@]*$/.test(text);

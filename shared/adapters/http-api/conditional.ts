@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { OpCall, ProviderRequest } from '../../model/op/call.ts';
+import type { ProviderRequest } from '../../http/request.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import type { SendOptions } from './graphql.ts';
 import { statusOf } from './status-errors.ts';
 

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { OpCall, ProviderRequest } from '../../model/op/call.ts';
+import { parseResponse } from '../../http/parse-response.ts';
+import type { ProviderRequest } from '../../http/request.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import type { StoredRequest } from '../../model/op/kinds.ts';
-import { parseResponse } from '../http/parse-response.ts';
 import { invalid } from '../params/param.ts';
 import { mayMutate } from './graphql-document.ts';
 import { valueAt } from './pointer.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { encodeBody } from '../http/wire-body.ts';
+import { encodeBody } from '../../http/wire-body.ts';
 import { displayPath, expandPath, placeholdersIn } from './placeholders.ts';
 import { deepMerge, isField, valueAt, withValueAt } from './pointer.ts';
 

@@ -1,4 +1,4 @@
-import { isPlainMap } from '../../errors/quoted.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 
 /** A field is a top-level name or a JSON Pointer (RFC 6901). The empty string means the whole document, and `/` the member with an empty name. */
 

@@ -1,7 +1,7 @@
 /** Parameter schemas and checks shared by the HTTP ops. */
 import { z } from 'zod';
-import { quoted } from '../../errors/quoted.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
+import { quoted } from '../../text/quoted.ts';
 import { valueTree } from '../params/value-tree.ts';
 import { rootField } from './graphql-document.ts';
 import { placeholdersIn } from './placeholders.ts';

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import type { OpCall, ProviderRequest } from '../../model/op/call.ts';
+import type { ProviderRequest } from '../../http/request.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import type { StoredRequest } from '../../model/op/kinds.ts';
 import type { Resolved, ResolvedParams } from '../../model/op/value.ts';
 import { partAt, textAt } from '../params/value-tree.ts';

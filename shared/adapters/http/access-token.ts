@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { ProviderHttp, ProviderRequest, TokenRequest } from '../../model/op/call.ts';
+import type { ProviderHttp, ProviderRequest } from '../../http/request.ts';
+import type { TokenRequest } from '../../model/op/call.ts';
 import { sha256 } from '../params/digest.ts';
 
 interface AccessToken {

@@ -1,9 +1,9 @@
 /** Decides whether a provider block names a production environment (R1.27). */
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { orAbsent } from '../http/absent.ts';
 import { path } from '../http/path.ts';
 
 export const provider = z.strictObject({

@@ -1,5 +1,7 @@
 import { z } from 'zod';
-import type { CredentialSpec, OpCall } from '../../model/op/call.ts';
+import { orAbsent } from '../../http/absent.ts';
+import type { CredentialSpec } from '../../http/credential.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import type { AdoptedLine, Op } from '../../model/op/op.ts';
 import type {
   Applied,
@@ -12,7 +14,6 @@ import type {
 } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams, type Side, sideOf, type Value } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
-import { orAbsent } from '../http/absent.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { sha256 } from '../params/digest.ts';
 import { keptHash } from '../params/named-variable.ts';

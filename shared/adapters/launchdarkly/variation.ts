@@ -1,5 +1,5 @@
-import { quoted } from '../../errors/quoted.ts';
 import type { Scalar } from '../../model/config/plan.ts';
+import { quoted } from '../../text/quoted.ts';
 import { invalid } from '../params/param.ts';
 import { asScalar } from '../params/value-tree.ts';
 import type { Variation } from './flag.ts';

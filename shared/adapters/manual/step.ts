@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { didYouMean } from '../../errors/nearest.ts';
-import { isPlainMap, quoted } from '../../errors/quoted.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { Step } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
@@ -9,6 +8,8 @@ import type { ResolvedParams, Value } from '../../model/op/value.ts';
 import { fieldHashes, isValue, sideOf } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
+import { didYouMean } from '../../text/nearest.ts';
+import { quoted } from '../../text/quoted.ts';
 import { credentialsFor, provider } from '../http-api/api-block.ts';
 import { keepsType } from '../http-api/keeps-type.ts';
 import { placeholder, placeholdersIn } from '../http-api/placeholders.ts';

@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import { isPlainMap } from '../../errors/quoted.ts';
+import type { CredentialSpec } from '../../http/credential.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
-import type { Connection, CredentialSpec, OpCall } from '../../model/op/call.ts';
+import type { Connection, OpCall } from '../../model/op/call.ts';
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
 import { connection, providerFor } from '../http-api/api-block.ts';

@@ -1,13 +1,13 @@
 import { z } from 'zod';
+import { together } from '../../async/together.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams, type Side, sideOf, type Value } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { value } from '../../plan/value-forms.ts';
-import { orAbsent } from '../http/absent.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
 import { stateDigest } from '../params/digest.ts';
 import { ignoredParent } from '../params/ignored-parent.ts';

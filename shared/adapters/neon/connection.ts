@@ -1,6 +1,6 @@
 import { unescape as percentDecoded } from 'node:querystring';
+import { together } from '../../async/together.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import type { OutputReasons, Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { invalid, known, oneValue } from '../params/param.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { orAbsent } from '../http/absent.ts';
+import { orAbsent } from '../../http/absent.ts';
 import { fetchAllPages, type Page } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import { sha256 } from '../params/digest.ts';

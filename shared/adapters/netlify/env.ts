@@ -1,4 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
@@ -12,7 +13,6 @@ import type {
   ResourceChange,
 } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { orAbsent } from '../http/absent.ts';
 import { createdMeanwhile, writeNotShown } from '../http/write-errors.ts';
 import { diffVariable } from '../params/named-variable.ts';
 import { invalid, known } from '../params/param.ts';

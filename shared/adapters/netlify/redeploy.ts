@@ -4,10 +4,10 @@
  */
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Outputs, Remembered } from '../../model/op/resource.ts';
-import { orAbsent } from '../http/absent.ts';
 import { path } from '../http/path.ts';
 import { readSite } from './site.ts';
 import { parseKey } from './slot.ts';

@@ -1,8 +1,8 @@
 /** A site's environment variables (`/accounts/{account_id}/env`). Without `site_id`, these routes would address the whole team's. */
 import { z } from 'zod';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { orAbsent } from '../http/absent.ts';
 import { path } from '../http/path.ts';
 import { type StoredValue, variableResource } from '../params/named-variable.ts';
 import { readSite, type Site } from './site.ts';

@@ -1,13 +1,13 @@
 /** Parameter handling shared by the Terraform and Pulumi ops. */
 
 import { z } from 'zod';
-import { quoted } from '../../errors/quoted.ts';
 import { parseExact } from '../../json/exact-json.ts';
 import type { Params, Scalar } from '../../model/config/plan.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import type { OutputSpec } from '../../model/op/op.ts';
 import { isValue, type Resolved, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
+import { quoted } from '../../text/quoted.ts';
 import { invalid } from './param.ts';
 import { entriesAt } from './value-tree.ts';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { CredentialSpec } from '../../model/op/call.ts';
+import type { CredentialSpec } from '../../http/credential.ts';
 import type { Op } from '../../model/op/op.ts';
 
 const createAt = 'https://app.planetscale.com/~/settings/service-tokens';

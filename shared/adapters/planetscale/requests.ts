@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { goneOrHidden, orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { goneOrHidden, orAbsent } from '../http/absent.ts';
 import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import { timestamp } from '../http/provisioning.ts';

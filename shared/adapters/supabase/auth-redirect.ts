@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
-import { orAbsent } from '../http/absent.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { createdFields } from '../params/created-fields.ts';
 import { sha256 } from '../params/digest.ts';

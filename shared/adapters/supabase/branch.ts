@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
-import { orAbsent } from '../http/absent.ts';
 import { stillProvisioning } from '../http/provisioning.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
 import { createdFields } from '../params/created-fields.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { orAbsent } from '../http/absent.ts';
 import { path } from '../http/path.ts';
 import { timestamp } from '../http/provisioning.ts';
 import { projectOf } from './provider.ts';

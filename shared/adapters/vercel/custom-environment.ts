@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { orAbsent } from '../http/absent.ts';
+import { orAbsent } from '../../http/absent.ts';
 import { path } from '../http/path.ts';
 import { invalid } from '../params/param.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';

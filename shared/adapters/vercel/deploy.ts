@@ -1,10 +1,10 @@
 import { z } from 'zod';
+import { orAbsent } from '../../http/absent.ts';
 import type { ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
-import { orAbsent } from '../http/absent.ts';
 import { stateDigest } from '../params/digest.ts';
 import { keyText } from '../params/param.ts';
 import { startBuild } from './build.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ProviderHttp } from '../../model/op/call.ts';
+import type { ProviderHttp } from '../../http/request.ts';
 import { deploymentsOf } from './deployment.ts';
 import type { VercelCall } from './provider.ts';
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Applied, Outputs } from '../../model/op/resource.ts';
-import { orAbsent } from '../http/absent.ts';
 import { path } from '../http/path.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';

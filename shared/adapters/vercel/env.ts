@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import { together } from '../../errors/together.ts';
+import { together } from '../../async/together.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs, Previous, Reading, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
-import { orAbsent } from '../http/absent.ts';
 import { variableMap } from '../params/named-variable.ts';
 import { invalid, keyText, manyValues } from '../params/param.ts';
 import { fallbackWarnings } from '../params/shared-value.ts';

@@ -4,10 +4,10 @@
  */
 
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Outputs, Remembered } from '../../model/op/resource.ts';
-import { orAbsent } from '../http/absent.ts';
 import { startBuild } from './build.ts';
 import { type CommitBuilds, commitBuilds } from './commit-builds.ts';
 import { hasTarget } from './custom-environment.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
-import { orAbsent } from '../http/absent.ts';
 import { path } from '../http/path.ts';
 import type { ProjectRecord } from './project.ts';
 import { projectOf, teamQuery } from './provider.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import { orAbsent } from '../http/absent.ts';
+import { orAbsent } from '../../http/absent.ts';
 import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import { findCustomEnvironment, requireCustomEnvironment } from './custom-environment.ts';

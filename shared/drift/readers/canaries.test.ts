@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { openSearch } from '../../../test/support/canaries/search.ts';
 import { canaries } from '../../../test/support/canaries/values.ts';
 import { problemOf } from '../../errors/error.ts';
+import { isList, isMap, type Json } from '../../json/json-value.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
 import { driftDocument } from '../format/document.ts';
 import { driftLine, encodeDriftLine } from '../format/stream.ts';
-import { isList, isMap, type Json } from './parsing/json.ts';
 import type { ShowPattern } from './parsing/show.ts';
 import { bytesOf, read, recorded, recording } from './reader.fixture.ts';
 

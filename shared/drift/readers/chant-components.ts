@@ -1,6 +1,3 @@
-import { createMasking } from '../format/masking.ts';
-import { unobservedOf } from './chant-live-diff.ts';
-import type { Json } from './parsing/json.ts';
 import {
   childNode,
   flagIn,
@@ -12,7 +9,10 @@ import {
   textOf,
   tokenPattern,
   unreadable,
-} from './parsing/json-node.ts';
+} from '../../json/json-node.ts';
+import type { Json } from '../../json/json-value.ts';
+import { createMasking } from '../format/masking.ts';
+import { unobservedOf } from './chant-live-diff.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 
 /**

@@ -1,7 +1,4 @@
-import { createMasking } from '../format/masking.ts';
-import type { Unobserved, UnobservedReason } from '../format/record.ts';
-import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
-import { type Json, memberOf } from './parsing/json.ts';
+import { parseAttributePath } from '../../json/attribute-path.ts';
 import {
   childNode,
   hasValue,
@@ -16,8 +13,11 @@ import {
   textOrNone,
   tokenPattern,
   unreadable,
-} from './parsing/json-node.ts';
-import { parseAttributePath } from './parsing/paths.ts';
+} from '../../json/json-node.ts';
+import { type Json, memberOf } from '../../json/json-value.ts';
+import { createMasking } from '../format/masking.ts';
+import type { Unobserved, UnobservedReason } from '../format/record.ts';
+import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 
 /**

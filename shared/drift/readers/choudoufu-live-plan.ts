@@ -1,6 +1,3 @@
-import { createMasking } from '../format/masking.ts';
-import type { Ownership, UnobservedReason } from '../format/record.ts';
-import { type Json, memberOf } from './parsing/json.ts';
 import {
   childNode,
   hasValue,
@@ -14,7 +11,10 @@ import {
   tokenPattern,
   unreadable,
   versionPattern,
-} from './parsing/json-node.ts';
+} from '../../json/json-node.ts';
+import { type Json, memberOf } from '../../json/json-value.ts';
+import { createMasking } from '../format/masking.ts';
+import type { Ownership, UnobservedReason } from '../format/record.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { addressIn } from './terraform.ts';
 

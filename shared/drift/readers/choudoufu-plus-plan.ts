@@ -1,8 +1,8 @@
+import { childNode, itemsIn, type JsonNode, rootNode, textIn } from '../../json/json-node.ts';
+import type { Json } from '../../json/json-value.ts';
 import { createMasking } from '../format/masking.ts';
 import { livePlanEvidence, livePlanFindings } from './choudoufu-live-plan.ts';
 import { attributesOf, type Disclosure } from './parsing/disclose.ts';
-import type { Json } from './parsing/json.ts';
-import { childNode, itemsIn, type JsonNode, rootNode, textIn } from './parsing/json-node.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { markChange, objectsIn } from './terraform.ts';
 import { differsIn } from './terraform-plan.ts';

@@ -1,7 +1,7 @@
-import { inputLines } from './parsing/input.ts';
-import { isMap, type Json, type JsonMap } from './parsing/json.ts';
-import { parseJson } from './parsing/parse-json.ts';
-import { UnreadableError } from './parsing/unreadable.ts';
+import { inputLines } from '../../json/input-bytes.ts';
+import { isMap, type Json, type JsonMap } from '../../json/json-value.ts';
+import { parseJson } from '../../json/parse-json.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
 import { refreshHint } from './pulumi.ts';
 
 /** Input of a supported kind. Streams and drift documents are left for their readers to parse. */

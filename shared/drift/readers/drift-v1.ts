@@ -1,5 +1,9 @@
 /** Reads documents and streams that are in the drift format already, from any engine. */
 
+import { parseAttributePath } from '../../json/attribute-path.ts';
+import { tokenPattern } from '../../json/json-node.ts';
+import type { Json } from '../../json/json-value.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
 import { parseDriftDocument } from '../format/document.ts';
 import { driftRecord } from '../format/drift-record.ts';
 import { foldDriftLines, streamDefects } from '../format/fold-stream.ts';
@@ -9,11 +13,7 @@ import { type ReadDocument, readErrors } from '../format/read-document.ts';
 import type { Attribute, DriftRecord, Engine } from '../format/record.ts';
 import { decodeDriftLines, type ReadIdentity } from '../format/stream.ts';
 import { valuesOf } from './parsing/disclose.ts';
-import type { Json } from './parsing/json.ts';
-import { tokenPattern } from './parsing/json-node.ts';
-import { parseAttributePath } from './parsing/paths.ts';
 import type { DriftReading, ReaderContext } from './parsing/reading.ts';
-import { UnreadableError } from './parsing/unreadable.ts';
 
 /** @throws UnreadableError */
 export function readDriftStream(bytes: Uint8Array, context: ReaderContext): DriftReading {

@@ -1,10 +1,10 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
 import { driftRecord } from '../format/drift-record.ts';
 import { nodeOf } from '../format/placement.ts';
 import type { DriftRecord } from '../format/record.ts';
 import { readDriftStream } from './drift-v1.ts';
 import type { DriftReading, ReaderContext } from './parsing/reading.ts';
-import { UnreadableError } from './parsing/unreadable.ts';
 
 /**
  * Reads `plunge drift --stream`, which already uses Lockkeeper's stream format. Records keep their status and get the caller's member and

@@ -1,6 +1,3 @@
-import { createMasking } from '../format/masking.ts';
-import type { Disclosure } from './parsing/disclose.ts';
-import { type Json, jsonEquals } from './parsing/json.ts';
 import {
   childNode,
   countIn,
@@ -13,7 +10,10 @@ import {
   textOf,
   tokenPattern,
   unreadable,
-} from './parsing/json-node.ts';
+} from '../../json/json-node.ts';
+import { type Json, jsonEquals } from '../../json/json-value.ts';
+import { createMasking } from '../format/masking.ts';
+import type { Disclosure } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import {
   corruptNote,

@@ -1,7 +1,4 @@
-import { createMasking, type Masking } from '../format/masking.ts';
-import type { Disclosure } from './parsing/disclose.ts';
-import { type InputLine, inputLines } from './parsing/input.ts';
-import { isMap, jsonEquals } from './parsing/json.ts';
+import { type InputLine, inputLines } from '../../json/input-bytes.ts';
 import {
   childNode,
   countIn,
@@ -14,10 +11,13 @@ import {
   textOrNone,
   tokenPattern,
   unreadable,
-} from './parsing/json-node.ts';
-import { parseJson } from './parsing/parse-json.ts';
+} from '../../json/json-node.ts';
+import { isMap, jsonEquals } from '../../json/json-value.ts';
+import { parseJson } from '../../json/parse-json.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
+import { createMasking, type Masking } from '../format/masking.ts';
+import type { Disclosure } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
-import { UnreadableError } from './parsing/unreadable.ts';
 import {
   corruptNote,
   differsIn,

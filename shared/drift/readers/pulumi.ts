@@ -1,11 +1,11 @@
 /** Parsing shared by the document and stream forms of `pulumi refresh --preview-only --json`. */
 
+import { type AttributePath, differences, parseAttributePath, valueAt } from '../../json/attribute-path.ts';
+import { hasValue, itemsIn, type JsonNode, mapIn, optionalChild, textIn, unreadable } from '../../json/json-node.ts';
+import { isList, isMap, type Json, type JsonMap, memberOf } from '../../json/json-value.ts';
 import type { Masking } from '../format/masking.ts';
 import { urnParts } from '../format/urn.ts';
 import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
-import { isList, isMap, type Json, type JsonMap, memberOf } from './parsing/json.ts';
-import { hasValue, itemsIn, type JsonNode, mapIn, optionalChild, textIn, unreadable } from './parsing/json-node.ts';
-import { type AttributePath, differences, parseAttributePath, valueAt } from './parsing/paths.ts';
 import type { Finding } from './parsing/reading.ts';
 
 export const refreshHint =

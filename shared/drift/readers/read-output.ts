@@ -1,3 +1,5 @@
+import type { Json } from '../../json/json-value.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
 import type { Engine } from '../format/record.ts';
 import { readComponentStatus } from './chant-components.ts';
 import { readLiveDiff } from './chant-live-diff.ts';
@@ -6,9 +8,7 @@ import { readLivePlan } from './choudoufu-live-plan.ts';
 import { readLivePlanWithPlan } from './choudoufu-plus-plan.ts';
 import { type DocumentKind, detectInput, type Input, type InputKind } from './detect-input.ts';
 import { readDriftDocument, readDriftStream } from './drift-v1.ts';
-import type { Json } from './parsing/json.ts';
 import type { DriftReading, ReaderContext } from './parsing/reading.ts';
-import { UnreadableError } from './parsing/unreadable.ts';
 import { readPulumiDocument } from './pulumi-document.ts';
 import { readPulumiStream } from './pulumi-stream.ts';
 import { readTerraformPlan } from './terraform-plan.ts';

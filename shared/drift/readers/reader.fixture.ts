@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
+import { inputBytes } from '../../json/input-bytes.ts';
+import type { Json } from '../../json/json-value.ts';
+import { parseJson } from '../../json/parse-json.ts';
 import type { DriftRecord } from '../format/record.ts';
-import { inputBytes } from './parsing/input.ts';
-import type { Json } from './parsing/json.ts';
-import { parseJson } from './parsing/parse-json.ts';
 import type { ReaderContext } from './parsing/reading.ts';
 import { type ReadOutput, readToolOutput, type ToolOutput } from './read-output.ts';
 

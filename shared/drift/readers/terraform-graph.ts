@@ -1,6 +1,6 @@
+import { isMap, type Json, memberOf } from '../../json/json-value.ts';
 import { graphPositionOf } from '../format/address.ts';
 import type { MemberGraph } from '../format/placement.ts';
-import { isMap, type Json, memberOf } from './parsing/json.ts';
 
 /** The blocks that a plan's configuration declares, as nodes below the root: `module.app/aws_eip.pool`. */
 export function declaredBlocks(document: Json): ReadonlySet<string> {

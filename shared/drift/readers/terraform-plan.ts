@@ -1,7 +1,4 @@
-import { createMasking, type Masking } from '../format/masking.ts';
-import type { Engine, Status } from '../format/record.ts';
-import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
-import type { Json } from './parsing/json.ts';
+import { differences } from '../../json/attribute-path.ts';
 import {
   childNode,
   flagIn,
@@ -17,8 +14,11 @@ import {
   textOrNone,
   tokenPattern,
   unreadable,
-} from './parsing/json-node.ts';
-import { differences } from './parsing/paths.ts';
+} from '../../json/json-node.ts';
+import type { Json } from '../../json/json-value.ts';
+import { createMasking, type Masking } from '../format/masking.ts';
+import type { Engine, Status } from '../format/record.ts';
+import { attributesOf, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
 import { isMarked } from './parsing/sensitive-marks.ts';
 import {

@@ -1,9 +1,9 @@
+import { childNode, hasValue, rootNode } from '../../json/json-node.ts';
+import type { Json } from '../../json/json-value.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
 import { createMasking } from '../format/masking.ts';
 import type { Engine } from '../format/record.ts';
-import type { Json } from './parsing/json.ts';
-import { childNode, hasValue, rootNode } from './parsing/json-node.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
-import { UnreadableError } from './parsing/unreadable.ts';
 import { engineOf, evidenceOf, markState, objectsOfState } from './terraform.ts';
 
 /**

@@ -1,8 +1,5 @@
 /** Parsing shared by the plan and state output of `terraform show -json` and `tofu show -json` (JSON Output Format 1.x). */
-import { graphPositionOf } from '../format/address.ts';
-import type { Masking } from '../format/masking.ts';
-import type { Engine, Evidence } from '../format/record.ts';
-import { isMap, memberOf } from './parsing/json.ts';
+
 import {
   childNode,
   hasValue,
@@ -15,7 +12,11 @@ import {
   tokenPattern,
   unreadable,
   versionPattern,
-} from './parsing/json-node.ts';
+} from '../../json/json-node.ts';
+import { isMap, memberOf } from '../../json/json-value.ts';
+import { graphPositionOf } from '../format/address.ts';
+import type { Masking } from '../format/masking.ts';
+import type { Engine, Evidence } from '../format/record.ts';
 import { deposedAddress } from './parsing/reading.ts';
 import { markSensitive } from './parsing/sensitive-marks.ts';
 

@@ -1,5 +1,4 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { listed } from '../../errors/quoted.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
@@ -9,6 +8,7 @@ import type { ActionOp, StoredRequest } from '../../model/op/kinds.ts';
 import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { listed } from '../../text/quoted.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';

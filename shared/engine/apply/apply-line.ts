@@ -1,5 +1,4 @@
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
-import { formatUtc } from '../../errors/format-time.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
@@ -8,6 +7,7 @@ import type { Applied, OutputReasons, Outputs } from '../../model/op/resource.ts
 import { isUser, takeClaim } from '../../store/lease/claim.ts';
 import { LedgerConflict } from '../../store/ledger/ledger-line.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
+import { formatUtc } from '../../time/timestamps.ts';
 import { recordShownAdoptions } from '../inspect/adoption.ts';
 import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/context.ts';
 import { recordShownDrift } from '../inspect/drift-acceptance.ts';

@@ -1,5 +1,5 @@
+import type { WriteGuard } from '../../http/request.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { WriteGuard } from '../../model/op/bind.ts';
 import type { Run } from '../../model/run/run.ts';
 import { contextOf, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';

@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
-import { listed } from '../../errors/quoted.ts';
 import { driftHint, type SuggestedCommands } from '../../model/run/suggested-commands.ts';
+import { listed } from '../../text/quoted.ts';
 
 /** A resource that was changed outside Lockkeeper. */
 export interface OutsideEdit {

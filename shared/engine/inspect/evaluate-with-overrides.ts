@@ -1,9 +1,9 @@
-import { formatUtc } from '../../errors/format-time.ts';
 import type { DriftKind } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { acceptanceCovers, type DriftedResource } from '../../store/overrides/acceptance.ts';
 import { adoptionCovers, isAdoptRun } from '../../store/overrides/adoption.ts';
 import { isOverrideActive, type Override, readOverride } from '../../store/overrides/override.ts';
+import { formatUtc } from '../../time/timestamps.ts';
 import type { InspectContext } from './context.ts';
 import { driftSnapshotOf, isRefusedForDrift } from './drift-acceptance.ts';
 import { type Evidence, evaluateResource, type Verdict } from './evaluate-resource.ts';

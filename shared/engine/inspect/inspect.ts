@@ -1,5 +1,5 @@
+import { together } from '../../async/together.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';

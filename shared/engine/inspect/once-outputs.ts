@@ -1,5 +1,4 @@
 import type { Problem } from '../../errors/error.ts';
-import { listed } from '../../errors/quoted.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
@@ -9,6 +8,7 @@ import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
+import { listed } from '../../text/quoted.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import { recreateAdvice } from './recreate-advice.ts';
 

@@ -5,7 +5,7 @@ import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryTable, written } from '../../../test/support/ports/memory-table.ts';
 import { listItem } from '../../adapters/http-api/list-item/list-item.ts';
 import { createRegistry } from '../../adapters/registry.ts';
-import type { ProviderHttp } from '../../model/op/call.ts';
+import type { ProviderHttp } from '../../http/request.ts';
 import type { Op } from '../../model/op/op.ts';
 import { lockHolder, ParentBusy, releaseParentLock, takeParentLock } from '../../store/lease/parent-lock.ts';
 

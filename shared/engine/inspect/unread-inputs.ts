@@ -1,11 +1,11 @@
 /** Inputs that a provider accepts but never returns are compared with the fingerprints of what was last sent. */
 import type { Problem } from '../../errors/error.ts';
-import { listed } from '../../errors/quoted.ts';
 import { type Entry, entryOf, isIntent } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { ResourceChange, UnreadInput } from '../../model/op/resource.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { listed } from '../../text/quoted.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import type { OwnershipState } from './ownership.ts';
 

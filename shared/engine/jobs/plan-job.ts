@@ -1,4 +1,4 @@
-import type { WriteGuard } from '../../model/op/bind.ts';
+import type { WriteGuard } from '../../http/request.ts';
 import { pendingIn } from '../../model/op/value.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { isRechecking, needsEffects, type Run } from '../../model/run/run.ts';

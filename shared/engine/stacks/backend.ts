@@ -1,4 +1,4 @@
-import { together } from '../../errors/together.ts';
+import { together } from '../../async/together.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { scopeKey } from '../../table/keys.ts';

@@ -1,5 +1,5 @@
-import { foreignText } from '../../errors/foreign-text.ts';
 import type { Diagnostic } from '../../model/iac/tool-work.ts';
+import { foreignText } from '../../text/foreign-text.ts';
 
 const names: Readonly<Record<string, string>> = {
   failed: 'Error',

@@ -1,6 +1,5 @@
 /** Converts a stack's plan to effects for approval and changes for display. */
 
-import { foreignText } from '../../errors/foreign-text.ts';
 import { resourceOf } from '../../model/approval/differences.ts';
 import {
   type Action,
@@ -15,6 +14,7 @@ import type { Identity } from '../../model/ledger/identity.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
+import { foreignText } from '../../text/foreign-text.ts';
 import { fieldsOf, withinValueBudget } from './fields.ts';
 
 /** Identifies one resource within a stack. */

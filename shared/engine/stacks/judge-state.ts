@@ -1,6 +1,7 @@
 /** Decides whether a line may apply the state that its job found, and who created the resources in it. Reads only. */
+
+import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import { isEmptyState, type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';

@@ -1,6 +1,5 @@
 /** Records who holds a tool's lock while a line waits for it. The terminal reads the record, and a control step copies it to the check. */
 
-import { foreignText } from '../../errors/foreign-text.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure } from '../../model/iac/tool-work.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -9,6 +8,7 @@ import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { lineKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { foreignText } from '../../text/foreign-text.ts';
 import type { StackContext } from './job.ts';
 
 type Waiting = Pick<RunLine, 'round' | 'phase' | 'spec' | 'lockWait'>;

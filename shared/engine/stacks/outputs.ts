@@ -1,5 +1,4 @@
 import type { Problem } from '../../errors/error.ts';
-import { listed } from '../../errors/quoted.ts';
 import { nullOutputsMessage } from '../../iac/values/output-check.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { StackOutput, ToolWork } from '../../model/iac/tool-work.ts';
@@ -7,6 +6,7 @@ import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LineResult, LineSpec } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { listed } from '../../text/quoted.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
 
 /** A stack's outputs prepared for storage, and the names of those that cannot be passed on. */

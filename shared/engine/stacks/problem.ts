@@ -1,12 +1,12 @@
 import type { Code } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
-import { foreignText } from '../../errors/foreign-text.ts';
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
 import { roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
 import type { LostReason } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolFailureCause } from '../../model/iac/tool-work.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { unsavedStateAdvice } from '../../store/tool-jobs/unsaved-state.ts';
+import { foreignText } from '../../text/foreign-text.ts';
 import { diagnosticSentences, toolOutputAdvice } from './diagnostics.ts';
 import { lockText } from './lock-wait.ts';
 

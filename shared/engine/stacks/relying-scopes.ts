@@ -1,6 +1,7 @@
 /** Older versions let a release rely on another scope's unchanged stack. Such uses are derived from receipts and stored only in the claim (P10). */
+
+import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Table } from '../../ports/table.ts';
 import type { Claim, Holder } from '../../store/lease/claim.ts';

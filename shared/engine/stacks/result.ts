@@ -1,7 +1,6 @@
 /** Converts a tool job's outcome to line result fields. */
 
 import type { DriftFields } from '../../drift/format/record.ts';
-import { foreignText } from '../../errors/foreign-text.ts';
 import { storeUserReadableObject, toolOutputPrefix } from '../../iac/jobs/stored-object.ts';
 import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import type { EncryptedObjectRef, ToolOutcome, ToolWarning } from '../../model/iac/tool-work.ts';
@@ -9,6 +8,7 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { LineResult, NamedResource, StackResult, StackSpec } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
+import { foreignText } from '../../text/foreign-text.ts';
 import { inStack } from './effects.ts';
 import { type ResolvedStack, requireToolPorts, stackLabel } from './job.ts';
 

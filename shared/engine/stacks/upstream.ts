@@ -1,5 +1,5 @@
 /** A stack can read another one through remote state, data sources or stack references, so its plan is valid only once that one is applied. */
-import { together } from '../../errors/together.ts';
+import { together } from '../../async/together.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { isScan } from '../../model/run/run-kind.ts';

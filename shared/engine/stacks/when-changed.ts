@@ -1,6 +1,6 @@
 /** `when_changed`: a successful apply records a baseline, and later runs skip the tool while their inputs match it. */
 
-import { together } from '../../errors/together.ts';
+import { together } from '../../async/together.ts';
 import { defaultVersions } from '../../iac/values/version.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';

@@ -7,9 +7,9 @@ import {
   stacksPolicy,
 } from '../../../test/support/harness/stacks.ts';
 import { root } from '../../adapters/terraform/root.ts';
-import { parseJson } from '../../drift/readers/parsing/parse-json.ts';
 import { variableValues } from '../../iac/terraform/variables.ts';
 import { outputValue } from '../../iac/values/output-value.ts';
+import { parseJson } from '../../json/parse-json.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
 import { resolveParams } from '../../plan/resolve.ts';

@@ -3,8 +3,8 @@ import { createHarness, type Harness, scopeOf } from '../../../test/support/harn
 import { step } from '../../adapters/manual/step.ts';
 import { createRegistry } from '../../adapters/registry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import type { ProviderHttp } from '../../http/request.ts';
 import { confirmStep, findStep } from '../../intake/requests/confirm-line.ts';
-import type { ProviderHttp } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 

@@ -1,6 +1,6 @@
+import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
-import { together } from '../../errors/together.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { pendingIn, type ResolvedParams } from '../../model/op/value.ts';

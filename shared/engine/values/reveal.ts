@@ -1,6 +1,6 @@
 import { holdsSensitive, isSensitivePath } from '../../drift/format/sensitive-key.ts';
-import { parseAttributePath } from '../../drift/readers/parsing/paths.ts';
 import { mayShow, parseShowPattern } from '../../drift/readers/parsing/show.ts';
+import { parseAttributePath } from '../../json/attribute-path.ts';
 import type { FieldChange, ResourceChange } from '../../model/op/resource.ts';
 import { isAtOrBelow } from '../../model/scan/ignored.ts';
 import { hasUrlPassword } from '../../redact/url-passwords.ts';

@@ -1,6 +1,6 @@
-import { isList, isMap, type Json, jsonEquals } from '../../drift/readers/parsing/json.ts';
-import { type AttributePath, formatAttributePath, valueAt } from '../../drift/readers/parsing/paths.ts';
 import { isMarked, markAt } from '../../drift/readers/parsing/sensitive-marks.ts';
+import { type AttributePath, formatAttributePath, valueAt } from '../../json/attribute-path.ts';
+import { isList, isMap, type Json, jsonEquals } from '../../json/json-value.ts';
 
 /** A resource before and after a change, unmasked. Marks are trees of `true` in the shape of the value, as in Terraform's JSON plan. */
 export interface ResourceValues {

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { createMasking } from '../../drift/format/masking.ts';
-import { rootNode } from '../../drift/readers/parsing/json-node.ts';
-import { parseJson } from '../../drift/readers/parsing/parse-json.ts';
 import { parseShowPattern } from '../../drift/readers/parsing/show.ts';
 import { markPlan } from '../../drift/readers/terraform-plan.ts';
 import { stackChanges } from '../../engine/stacks/effects.ts';
+import { rootNode } from '../../json/json-node.ts';
+import { parseJson } from '../../json/parse-json.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { forcesText } from '../../render/text/labels.ts';
 import { sideText } from '../../render/text/side.ts';

@@ -1,6 +1,6 @@
 import { parseEmbeddedJson } from '../../drift/format/sensitive-key.ts';
-import { ExactNumber, type Json } from '../../drift/readers/parsing/json.ts';
-import { formatAttributePath } from '../../drift/readers/parsing/paths.ts';
+import { formatAttributePath } from '../../json/attribute-path.ts';
+import { ExactNumber, type Json } from '../../json/json-value.ts';
 import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
 import {
   type AttributeDiff,

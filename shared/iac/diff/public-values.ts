@@ -4,10 +4,9 @@ import {
   isSensitivePath,
   parseEmbeddedJson,
 } from '../../drift/format/sensitive-key.ts';
-import { toPlainJson } from '../../drift/readers/parsing/disclose.ts';
-import { type Json, jsonEquals } from '../../drift/readers/parsing/json.ts';
-import { formatAttributePath, valueAt } from '../../drift/readers/parsing/paths.ts';
 import { mayShow, type ShowPattern } from '../../drift/readers/parsing/show.ts';
+import { formatAttributePath, valueAt } from '../../json/attribute-path.ts';
+import { type Json, jsonEquals, toPlainJson } from '../../json/json-value.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import {
   type AttributeDiff,

@@ -1,8 +1,7 @@
-import { toPlainJson } from '../../drift/readers/parsing/disclose.ts';
-import { type Json, jsonEquals, memberOf } from '../../drift/readers/parsing/json.ts';
-import { type AttributePath, differences, formatAttributePath } from '../../drift/readers/parsing/paths.ts';
 import { parseShowPattern } from '../../drift/readers/parsing/show.ts';
+import { type AttributePath, differences, formatAttributePath } from '../../json/attribute-path.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { type Json, jsonEquals, memberOf, toPlainJson } from '../../json/json-value.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';

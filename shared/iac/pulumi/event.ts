@@ -1,4 +1,5 @@
-import { isMap, type Json, memberOf } from '../../drift/readers/parsing/json.ts';
+import { resourceAt } from '../../drift/readers/pulumi.ts';
+import { type AttributePath, parseAttributePath } from '../../json/attribute-path.ts';
 import {
   childNode,
   countIn,
@@ -15,9 +16,8 @@ import {
   textOrNone,
   tokenPattern,
   unreadable,
-} from '../../drift/readers/parsing/json-node.ts';
-import { type AttributePath, parseAttributePath } from '../../drift/readers/parsing/paths.ts';
-import { resourceAt } from '../../drift/readers/pulumi.ts';
+} from '../../json/json-node.ts';
+import { isMap, type Json, memberOf } from '../../json/json-value.ts';
 import { type PulumiState, stateAt } from './state.ts';
 
 /** One Pulumi operation on one resource. */

@@ -1,6 +1,6 @@
 import { urnParts } from '../../drift/format/urn.ts';
-import { isMap, type Json, jsonEquals } from '../../drift/readers/parsing/json.ts';
-import { childNode, hasValue, itemsIn, rootNode } from '../../drift/readers/parsing/json-node.ts';
+import { childNode, hasValue, itemsIn, rootNode } from '../../json/json-node.ts';
+import { isMap, type Json, jsonEquals } from '../../json/json-value.ts';
 import { rootType } from './change.ts';
 import type { PulumiStep } from './event.ts';
 import { foldSteps, type ResourceActions } from './fold.ts';

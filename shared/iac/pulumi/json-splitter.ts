@@ -1,7 +1,7 @@
-import { inputLines } from '../../drift/readers/parsing/input.ts';
-import type { Json } from '../../drift/readers/parsing/json.ts';
-import { parseJson } from '../../drift/readers/parsing/parse-json.ts';
-import { UnreadableError } from '../../drift/readers/parsing/unreadable.ts';
+import { inputLines } from '../../json/input-bytes.ts';
+import type { Json } from '../../json/json-value.ts';
+import { parseJson } from '../../json/parse-json.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
 
 export interface JsonSplitter {
   /** Feeds the next line of output. */

@@ -1,6 +1,6 @@
-import { type Json, type JsonMap, memberOf } from '../../drift/readers/parsing/json.ts';
-import { mapIn, rootNode } from '../../drift/readers/parsing/json-node.ts';
 import { holdsSecret } from '../../drift/readers/pulumi.ts';
+import { mapIn, rootNode } from '../../json/json-node.ts';
+import { type Json, type JsonMap, memberOf } from '../../json/json-value.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
 import type { OutputNames } from '../values/output-check.ts';
 import { outputValue } from '../values/output-value.ts';

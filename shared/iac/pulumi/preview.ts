@@ -1,15 +1,7 @@
-import { inputBytes } from '../../drift/readers/parsing/input.ts';
-import type { Json, JsonMap } from '../../drift/readers/parsing/json.ts';
-import {
-  childNode,
-  itemsIn,
-  mapIn,
-  membersIn,
-  rootNode,
-  textOf,
-  tokenPattern,
-} from '../../drift/readers/parsing/json-node.ts';
-import { UnreadableError } from '../../drift/readers/parsing/unreadable.ts';
+import { inputBytes } from '../../json/input-bytes.ts';
+import { childNode, itemsIn, mapIn, membersIn, rootNode, textOf, tokenPattern } from '../../json/json-node.ts';
+import type { Json, JsonMap } from '../../json/json-value.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import type { DisplayOptions } from './change.ts';
 import { changesOf, rootType } from './change.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { parseJson } from '../../drift/readers/parsing/parse-json.ts';
+import { parseJson } from '../../json/parse-json.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
 import type { DisplayOptions } from './change.ts';

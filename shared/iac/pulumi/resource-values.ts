@@ -1,6 +1,6 @@
-import { isList, isMap, type Json, type JsonMap, jsonEquals } from '../../drift/readers/parsing/json.ts';
-import { type AttributePath, formatAttributePath, valueAt } from '../../drift/readers/parsing/paths.ts';
 import { isSecret } from '../../drift/readers/pulumi.ts';
+import { type AttributePath, formatAttributePath, valueAt } from '../../json/attribute-path.ts';
+import { isList, isMap, type Json, type JsonMap, jsonEquals } from '../../json/json-value.ts';
 import { isWithin, type ResourceValues } from '../diff/attributes.ts';
 import { isUnknown, type PulumiState } from './state.ts';
 

@@ -1,8 +1,7 @@
-import { toPlainJson } from '../../drift/readers/parsing/disclose.ts';
-import { isList, isMap, type Json, type JsonMap, jsonEquals, memberOf } from '../../drift/readers/parsing/json.ts';
-import { hasValue, type JsonNode, mapIn, optionalChild } from '../../drift/readers/parsing/json-node.ts';
 import { isSecret } from '../../drift/readers/pulumi.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { hasValue, type JsonNode, mapIn, optionalChild } from '../../json/json-node.ts';
+import { isList, isMap, type Json, type JsonMap, jsonEquals, memberOf, toPlainJson } from '../../json/json-value.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Json } from '../../drift/readers/parsing/json.ts';
-import { rootNode } from '../../drift/readers/parsing/json-node.ts';
+import { rootNode } from '../../json/json-node.ts';
+import type { Json } from '../../json/json-value.ts';
 import { findDeviations } from './deviations.ts';
 import type { ExportedState } from './exported-state.ts';
 import { managedUrns, parseExportedState, updateProgress } from './exported-state.ts';

@@ -1,4 +1,4 @@
-import { UnreadableError } from '../../drift/readers/parsing/unreadable.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
 import { type PulumiMessage, type PulumiStep, parsePulumiEvent, type Summary } from './event.ts';
 import { createJsonSplitter } from './json-splitter.ts';
 

@@ -1,11 +1,4 @@
-import {
-  childNode,
-  hasValue,
-  itemsIn,
-  type JsonNode,
-  textIn,
-  textOrNone,
-} from '../../drift/readers/parsing/json-node.ts';
+import { childNode, hasValue, itemsIn, type JsonNode, textIn, textOrNone } from '../../json/json-node.ts';
 import type { StackAction } from '../../model/iac/tool-work.ts';
 import { UnsupportedPlanError } from '../values/unsupported-plan.ts';
 

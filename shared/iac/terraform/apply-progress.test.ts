@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseJson } from '../../drift/readers/parsing/parse-json.ts';
+import { parseJson } from '../../json/parse-json.ts';
 import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
 import { applyProgress } from './apply-progress.ts';
 

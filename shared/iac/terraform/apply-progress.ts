@@ -1,14 +1,7 @@
-import { isMap, type Json, jsonEquals } from '../../drift/readers/parsing/json.ts';
-import {
-  childNode,
-  hasValue,
-  itemsIn,
-  type JsonNode,
-  optionalChild,
-  rootNode,
-} from '../../drift/readers/parsing/json-node.ts';
 import { deposedAddress } from '../../drift/readers/parsing/reading.ts';
 import { objectsOfState } from '../../drift/readers/terraform.ts';
+import { childNode, hasValue, itemsIn, type JsonNode, optionalChild, rootNode } from '../../json/json-node.ts';
+import { isMap, type Json, jsonEquals } from '../../json/json-value.ts';
 import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
 import { unknownIn } from './unknown.ts';
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { parseJson } from '../../drift/readers/parsing/parse-json.ts';
 import { parseShowPattern } from '../../drift/readers/parsing/show.ts';
-import { UnreadableError } from '../../drift/readers/parsing/unreadable.ts';
+import { parseJson } from '../../json/parse-json.ts';
+import { UnreadableError } from '../../json/unreadable.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';
 import { UnsupportedPlanError } from '../values/unsupported-plan.ts';

@@ -1,6 +1,10 @@
 import { createMasking } from '../../drift/format/masking.ts';
-import { toPlainJson } from '../../drift/readers/parsing/disclose.ts';
-import { isList, isMap, type Json, jsonEquals } from '../../drift/readers/parsing/json.ts';
+import { deposedAddress } from '../../drift/readers/parsing/reading.ts';
+import type { ShowPattern } from '../../drift/readers/parsing/show.ts';
+import { addressIn, evidenceOf } from '../../drift/readers/terraform.ts';
+import { markPlan } from '../../drift/readers/terraform-plan.ts';
+import { type AttributePath, differences, formatAttributePath, valueAt } from '../../json/attribute-path.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
 import {
   childNode,
   flagIn,
@@ -14,13 +18,8 @@ import {
   textOf,
   textOrNone,
   tokenPattern,
-} from '../../drift/readers/parsing/json-node.ts';
-import { type AttributePath, differences, formatAttributePath, valueAt } from '../../drift/readers/parsing/paths.ts';
-import { deposedAddress } from '../../drift/readers/parsing/reading.ts';
-import type { ShowPattern } from '../../drift/readers/parsing/show.ts';
-import { addressIn, evidenceOf } from '../../drift/readers/terraform.ts';
-import { markPlan } from '../../drift/readers/terraform-plan.ts';
-import { canonicalJson } from '../../json/canonical-json.ts';
+} from '../../json/json-node.ts';
+import { isList, isMap, type Json, jsonEquals, toPlainJson } from '../../json/json-value.ts';
 import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';

@@ -1,5 +1,5 @@
-import type { Json } from '../../drift/readers/parsing/json.ts';
-import { valueAt } from '../../drift/readers/parsing/paths.ts';
+import { valueAt } from '../../json/attribute-path.ts';
+import type { Json } from '../../json/json-value.ts';
 
 /** The publishable facts about a Terraform or OpenTofu failure. Excludes the error text, which may contain secrets. */
 export interface FailureSummary {

@@ -1,12 +1,5 @@
-import type { Json } from '../../drift/readers/parsing/json.ts';
-import {
-  childNode,
-  hasValue,
-  type JsonNode,
-  membersIn,
-  optionalChild,
-  rootNode,
-} from '../../drift/readers/parsing/json-node.ts';
+import { childNode, hasValue, type JsonNode, membersIn, optionalChild, rootNode } from '../../json/json-node.ts';
+import type { Json } from '../../json/json-value.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
 import type { OutputNames } from '../values/output-check.ts';
 import { outputValue } from '../values/output-value.ts';

@@ -1,6 +1,6 @@
-import { isList, isMap, type Json } from '../../drift/readers/parsing/json.ts';
-import type { AttributePath } from '../../drift/readers/parsing/paths.ts';
 import { markAt } from '../../drift/readers/parsing/sensitive-marks.ts';
+import type { AttributePath } from '../../json/attribute-path.ts';
+import { isList, isMap, type Json } from '../../json/json-value.ts';
 
 /** Prunes a plan's `after_unknown` tree to its unknown parts. Returns undefined if everything is known. */
 export function unknownIn(marks: Json | undefined): Json | undefined {

@@ -1,6 +1,6 @@
-import { didYouMean } from '../../errors/nearest.ts';
-import { listed, quoted } from '../../errors/quoted.ts';
 import type { ToolWork } from '../../model/iac/tool-work.ts';
+import { didYouMean } from '../../text/nearest.ts';
+import { listed, quoted } from '../../text/quoted.ts';
 
 /** The outputs that a stack declares, and those of them that its plan knows to be null. */
 export interface OutputNames {

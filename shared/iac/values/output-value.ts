@@ -1,6 +1,5 @@
-import { toPlainJson } from '../../drift/readers/parsing/disclose.ts';
-import { ExactNumber, isList, isMap, type Json, type JsonMap } from '../../drift/readers/parsing/json.ts';
 import { rawNumber } from '../../json/exact-json.ts';
+import { ExactNumber, isList, isMap, type Json, type JsonMap, toPlainJson } from '../../json/json-value.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
 
 /** Outputs of lines are scalars, so a list or map becomes JSON text, marked so that another stack can receive it as a list or map. */

@@ -1,6 +1,5 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { listed, quoted } from '../../errors/quoted.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
 import type { PlanSource } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
@@ -10,6 +9,7 @@ import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
+import { listed, quoted } from '../../text/quoted.ts';
 import { handoverOptions } from '../requests/handover.ts';
 import { formerPlan, listedPlan, storedPlans } from '../requests/stored-plans.ts';
 

@@ -1,6 +1,5 @@
 import type { RetireCommand } from '../../../events/retire-command.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { listed } from '../../errors/quoted.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 import { scopeOwner } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -13,6 +12,7 @@ import { type OccupiedScope, occupiedScopes } from '../../store/repositories/rep
 import { createRun } from '../../store/runs/create-run.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey, scopePath } from '../../table/keys.ts';
+import { listed } from '../../text/quoted.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { planOfScope } from '../requests/stored-plans.ts';
 

@@ -1,7 +1,6 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { authorizeRemoval } from '../../approvals/authorize.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { listed, quoted } from '../../errors/quoted.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { PlanSource } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -11,6 +10,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
+import { listed, quoted } from '../../text/quoted.ts';
 import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
 import { handoverOptions } from '../requests/handover.ts';
 import { listScopeAddresses } from '../requests/scopes.ts';

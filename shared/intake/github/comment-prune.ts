@@ -1,6 +1,5 @@
 import type { CommentCommand } from '../../../events/comment-commands.ts';
 import { authorizeRemoval } from '../../approvals/authorize.ts';
-import { quoted } from '../../errors/quoted.ts';
 import type { RunOptions } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { startedText } from '../../render/github/comment-reply.ts';
@@ -8,6 +7,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
+import { quoted } from '../../text/quoted.ts';
 import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
 import { attempt, type CommentRequest, refusal, usageError } from './comment-request.ts';
 import {

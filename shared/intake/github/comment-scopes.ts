@@ -1,5 +1,5 @@
 /** Selects the plans and environments that a comment acts on. */
-import { quoted } from '../../errors/quoted.ts';
+
 import { loadPlan } from '../../lifecycle/prepare/load-plan.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -10,6 +10,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { type NewRun, runIdOf } from '../../store/runs/create-run.ts';
+import { quoted } from '../../text/quoted.ts';
 import { buildDefaultBranchRun, triggerOf } from '../requests/trigger.ts';
 import { attempt, type CommentRequest, usageError } from './comment-request.ts';
 import { listEventRuns, newestPerScope } from './rerun.ts';

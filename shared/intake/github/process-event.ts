@@ -1,6 +1,6 @@
 import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event.ts';
 import { inboundEvent as intakeSchema } from '../../../events/inbound-event.ts';
-import { together } from '../../errors/together.ts';
+import { together } from '../../async/together.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { any, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';

@@ -1,8 +1,8 @@
 import type { CommandRecord } from '../../../events/command-record.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { listed, quoted } from '../../errors/quoted.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { RunOptions } from '../../model/run/run.ts';
+import { listed, quoted } from '../../text/quoted.ts';
 import { listedPlan } from './stored-plans.ts';
 
 /** The options that turn a prune into a `forget` or `move`. Empty for other commands. @throws LockkeeperError PLAN_MISSING */

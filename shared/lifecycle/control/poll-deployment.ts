@@ -1,6 +1,6 @@
 import { waitFailure } from '../../engine/inspect/await-external.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { WriteGuard } from '../../model/op/bind.ts';
+import type { WriteGuard } from '../../http/request.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';

@@ -1,8 +1,8 @@
 import { reportedDecisions } from '../../approvals/evaluate-request.ts';
+import { together } from '../../async/together.ts';
 import { danglingValues, supersededUpdates } from '../../engine/restore/report.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { countManaged } from '../../model/ledger/entry.ts';

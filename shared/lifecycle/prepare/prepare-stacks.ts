@@ -1,6 +1,6 @@
+import { together } from '../../async/together.ts';
 import { savedPlanOf } from '../../engine/stacks/effects.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import { sourcesPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
 import { backendId, splitInitArgs } from '../../iac/terraform/backend.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';

@@ -1,9 +1,9 @@
 /** Keeps a removal from deleting what a plan declares but has not recorded yet, such as a moved line whose new plan failed or awaits approval. */
 
+import { together } from '../../async/together.ts';
 import { declaresKey, matchesPattern, mayDeclare } from '../../engine/inspect/declaration.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import type { Problem } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { isOneTimeEntry } from '../../model/ledger/entry.ts';
 import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';

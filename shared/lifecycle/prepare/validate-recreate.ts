@@ -1,6 +1,5 @@
 import { producersToRecreate, recreateCommand } from '../../engine/inspect/recreate-advice.ts';
 import type { Problem } from '../../errors/error.ts';
-import { listed } from '../../errors/quoted.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -8,6 +7,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { unknownLine } from '../../store/overrides/line-command.ts';
+import { listed } from '../../text/quoted.ts';
 
 /**
  * Only resources that Lockkeeper created in this scope can be recreated. An empty line is allowed, since an earlier attempt may have stopped

@@ -1,5 +1,5 @@
+import { together } from '../../async/together.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { absent, equal } from '../../ports/condition.ts';

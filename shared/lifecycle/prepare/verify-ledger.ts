@@ -1,6 +1,5 @@
+import { together } from '../../async/together.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { listed } from '../../errors/quoted.ts';
-import { together } from '../../errors/together.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
@@ -10,6 +9,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readLatestReceipt } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { scopePath } from '../../table/keys.ts';
+import { listed } from '../../text/quoted.ts';
 
 const newestReceipt = ({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<LatestReceipt | undefined> =>
   readLatestReceipt(objects, scopePath(runAddress(run)));

@@ -1,8 +1,8 @@
 /** Transfers entries between the run's plan and another plan of its scope, under both leases (P11). */
 
+import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
-import { together } from '../../errors/together.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';

@@ -1,7 +1,7 @@
 /** Older versions recorded no uses. The first run that writes derives them from receipts, before it does anything else (P10). */
 
+import { together } from '../../async/together.ts';
 import { isUnreadable, problemOf } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';

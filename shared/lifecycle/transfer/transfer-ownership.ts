@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
+import { together } from '../../async/together.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
-import { together } from '../../errors/together.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';

@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import type { Position } from '../../errors/error.ts';
-import { isPlainMap } from '../../errors/quoted.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Path, PositionOf } from '../../yaml/path.ts';
 
 export type Scalar = string | number | boolean;

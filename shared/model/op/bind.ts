@@ -1,11 +1,7 @@
+import type { WriteGuard } from '../../http/request.ts';
 import type { ProviderBlock, ReleaseContext } from '../config/plan.ts';
 import type { OpCall } from './call.ts';
 import type { Op } from './op.ts';
-
-/** Called before every request that may write. Throws if the request could outlast the job's deadline (P1.2). */
-export interface WriteGuard {
-  beforeWrite(timeoutMs: number): void | Promise<void>;
-}
 
 /** The job-specific values needed to call an op. */
 export interface Binding {

@@ -1,7 +1,8 @@
 import type { z } from 'zod';
 import type { Problem } from '../../errors/error.ts';
+import type { CredentialSpec } from '../../http/credential.ts';
 import type { Params, ProviderBlock, ReleaseContext } from '../config/plan.ts';
-import type { Connection, CredentialSpec, OpCall } from './call.ts';
+import type { Connection, OpCall } from './call.ts';
 import type { ActionOp, ManualOp, RedeployOp, StackOp } from './kinds.ts';
 import type { Applied, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from './resource.ts';
 import type { ResolvedParams } from './value.ts';

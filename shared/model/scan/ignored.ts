@@ -1,4 +1,4 @@
-import { parseAttributePath } from '../../drift/readers/parsing/paths.ts';
+import { parseAttributePath } from '../../json/attribute-path.ts';
 import type { DriftPolicy } from '../config/policy.ts';
 import type { ResourceChange } from '../op/resource.ts';
 import type { ScannedResource } from './scanned-line.ts';

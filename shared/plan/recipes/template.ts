@@ -1,7 +1,7 @@
 /** A recipe's `http` template holds the parameters of an HTTP op, with `{ param: name }`, `{ join: [...] }` and `{name}` in paths. */
 
-import { isPlainMap } from '../../errors/quoted.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { type FieldParams, isFrom, type Params } from '../../model/config/plan.ts';
 import type { Path } from '../../yaml/path.ts';

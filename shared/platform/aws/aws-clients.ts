@@ -8,7 +8,7 @@ import { SQSClient } from '@aws-sdk/client-sqs';
 import { SSMClient } from '@aws-sdk/client-ssm';
 import { STSClient, type STSClientConfig } from '@aws-sdk/client-sts';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
-import { proxySettings } from '../../policy/proxy-settings.ts';
+import { proxySettings } from '../../http/proxy-settings.ts';
 import { systemClock } from '../clock.ts';
 import { retryThrottled } from './throttling.ts';
 

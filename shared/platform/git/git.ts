@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LockkeeperError } from '../../errors/error.ts';
-import { foreignText } from '../../errors/foreign-text.ts';
 import { withoutCredentials } from '../../redact/credentials.ts';
+import { foreignText } from '../../text/foreign-text.ts';
 
 /** `yes` is true for exit code 0 and false for 1. Other exit codes throw. */
 export interface GitResult {

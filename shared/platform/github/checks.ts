@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { orAbsent } from '../../adapters/http/absent.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { CheckRun, Repository, UpsertOptions } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import { createOrFind } from './api.ts';

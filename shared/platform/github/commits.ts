@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { orAbsent } from '../../adapters/http/absent.ts';
+import { orAbsent } from '../../http/absent.ts';
 import { type CommitQuery, type ListedCommit, maxListedCommits } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import { commitAuthors, commitResponse } from './users.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { parseResponse } from '../../adapters/http/parse-response.ts';
-import { ResponseTooLarge } from '../../adapters/http/read-bytes.ts';
 import type { Code } from '../../errors/codes.ts';
+import { parseResponse } from '../../http/parse-response.ts';
+import { ResponseTooLarge } from '../../input/read-bytes.ts';
 
 export interface FailedCall {
   readonly failed: 'timed-out' | 'unreadable' | 'broken' | 'limited' | 'refused';

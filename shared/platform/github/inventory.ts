@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { orAbsent } from '../../adapters/http/absent.ts';
 import { problemOf } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { HostInventory, InstalledRepository, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import { type AppKey, sendAsApp } from './as-app.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { orAbsent } from '../../adapters/http/absent.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { orAbsent } from '../../adapters/http/absent.ts';
-import { ResponseTooLarge } from '../../adapters/http/read-bytes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
+import { ResponseTooLarge } from '../../input/read-bytes.ts';
 import type { Ancestry, FileContent, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 

@@ -1,11 +1,11 @@
 import { Octokit } from '@octokit/core';
 import type { z } from 'zod';
-import { errorText } from '../../adapters/http/error-text.ts';
-import { parseResponse } from '../../adapters/http/parse-response.ts';
-import { ResponseTooLarge, readBytes } from '../../adapters/http/read-bytes.ts';
-import type { RetryPolicy } from '../../adapters/http/retry.ts';
-import { nextStep } from '../../adapters/http/retry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { errorText } from '../../http/error-text.ts';
+import { parseResponse } from '../../http/parse-response.ts';
+import type { RetryPolicy } from '../../http/retry.ts';
+import { nextStep } from '../../http/retry.ts';
+import { ResponseTooLarge, readBytes } from '../../input/read-bytes.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { FailedCall } from './failed-call.ts';
 import { describeFailedCall, failedCall, graphqlRateLimit } from './failed-call.ts';

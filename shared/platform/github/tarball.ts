@@ -1,6 +1,6 @@
-import { ResponseTooLarge } from '../../adapters/http/read-bytes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { maxSourceBytes, sourceTooLarge } from '../../iac/checkout/source-size.ts';
+import { ResponseTooLarge } from '../../input/read-bytes.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import { repositoryAt } from './repository.ts';

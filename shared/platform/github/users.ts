@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { orAbsent } from '../../adapters/http/absent.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { orAbsent } from '../../http/absent.ts';
 import type { Permission } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import { pullRequestMergedAs } from './pull-requests.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { providerHttp } from '../../adapters/http/client.ts';
-import { longestWaitMs } from '../../adapters/http/retry.ts';
 import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { providerHttp } from '../../http/client.ts';
+import { longestWaitMs } from '../../http/retry.ts';
 import type { Clock } from '../../ports/clock.ts';
 
 export interface SlackTransport {

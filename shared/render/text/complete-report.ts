@@ -1,6 +1,6 @@
 import { codes } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
-import { isPlainMap } from '../../errors/quoted.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import { type CommandContext, completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { scopeOwner } from '../../plan/scope.ts';

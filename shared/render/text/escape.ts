@@ -4,8 +4,9 @@
  * GitHub parses CommonMark, then links mentions, issue numbers and emoji in the result. Entities stop only the first pass; the second needs a
  * zero-width space. Nothing is linked inside code. See CommonMark 0.31 sections 2.5 and 4.6, and GFM section 6.9.
  */
-import { replaceInvisible } from '../../errors/invisible.ts';
+
 import { maskUrlPasswords } from '../../redact/url-passwords.ts';
+import { replaceInvisible } from '../../text/invisible.ts';
 
 const ZERO_WIDTH_SPACE = '\u200B';
 

@@ -2,7 +2,7 @@ import type { DriftItem, DriftKind } from '../../model/ledger/drift.ts';
 import type { ShownChange, ShownField } from '../../model/op/resource.ts';
 import type { LineReport, LineStatus, RunReport, RunStatus } from '../../model/run/report.ts';
 
-export { formatUtc } from '../../errors/format-time.ts';
+export { formatUtc } from '../../time/timestamps.ts';
 
 /** How one status of a line is shown: `glyph` in Markdown, `symbol` in a terminal, `word` in both. */
 export interface StatusStyle {

@@ -1,8 +1,8 @@
 /** Shows a value so that a different value never looks the same, on one line and in any script. */
 
-import { escapeInvisible, unicodeEscape } from '../../errors/invisible.ts';
 import { hashOfValue } from '../../model/op/value.ts';
 import { maskUrlPasswords } from '../../redact/url-passwords.ts';
+import { escapeInvisible, unicodeEscape } from '../../text/invisible.ts';
 
 export interface ShownLiteral {
   /** In double quotes, with JSON's escapes, and `␣` for each space that Markdown would drop. */

@@ -4,10 +4,10 @@ import { anyGraph, nodeOf } from '../../drift/format/placement.ts';
 import type { Attribute, DriftRecord, Ownership, Unobserved, UnobservedReason } from '../../drift/format/record.ts';
 import { isSensitivePath } from '../../drift/format/sensitive-key.ts';
 import type { Problem } from '../../errors/error.ts';
-import { formatUtc } from '../../errors/format-time.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { KnownResource, LineScanStatus, ScannedResource } from '../../model/scan/scanned-line.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
+import { formatUtc } from '../../time/timestamps.ts';
 import { createRecordBuilder, type RecordFields } from './record-builder.ts';
 
 type FindingsInput = Pick<Findings, 'plan' | 'endedAt' | 'lines' | 'beside'>;

@@ -1,6 +1,7 @@
 /** An invalid policy starts no run, so its commit's failed release is reported from the outbox. */
+
+import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { renderInvalidPolicyComment } from '../../render/github/merged-notes.ts';
 import { invalidPolicyCard } from '../../render/slack/closed-card.ts';

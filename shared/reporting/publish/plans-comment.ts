@@ -1,6 +1,7 @@
 /** The comment that all plans of an environment share on a pull request. Each plan stores its section, and one writer at a time joins them. */
+
+import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { HostChannels, Repository } from '../../ports/code-host.ts';
 import { absent, equal } from '../../ports/condition.ts';

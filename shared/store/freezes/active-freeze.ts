@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
-import { formatUtc } from '../../errors/format-time.ts';
 import type { Freeze } from '../../model/approval/freeze.ts';
+import { formatUtc } from '../../time/timestamps.ts';
 import { type FreezePorts, readFreeze } from './freeze.ts';
 
 export interface FreezeTarget {

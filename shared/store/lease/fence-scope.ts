@@ -1,4 +1,4 @@
-import { together } from '../../errors/together.ts';
+import { together } from '../../async/together.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import { all, atMost, present } from '../../ports/condition.ts';
 import { type Item, ResponseLost } from '../../ports/table.ts';

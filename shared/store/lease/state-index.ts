@@ -3,7 +3,7 @@
  * decide, so a stale name is harmless and a transfer needs no update.
  */
 
-import { together } from '../../errors/together.ts';
+import { together } from '../../async/together.ts';
 import { isDistinctive, shortDigest } from '../../model/iac/state-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';

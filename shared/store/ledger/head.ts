@@ -1,4 +1,4 @@
-import { together } from '../../errors/together.ts';
+import { together } from '../../async/together.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { absent, all, atMost, equal, lacks, present } from '../../ports/condition.ts';

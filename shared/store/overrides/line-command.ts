@@ -1,6 +1,6 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
-import { listed, quoted } from '../../errors/quoted.ts';
+import { listed, quoted } from '../../text/quoted.ts';
 import type { Actor, NewOverride } from './override.ts';
 import { parseUntil } from './until.ts';
 

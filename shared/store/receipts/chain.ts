@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
+import { together } from '../../async/together.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { isRecord, isText } from '../../table/damaged.ts';
 import { isLive, type LeasePorts, readLease } from '../lease/lease.ts';

@@ -1,5 +1,5 @@
+import { together } from '../../async/together.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
-import { together } from '../../errors/together.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';

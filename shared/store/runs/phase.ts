@@ -1,6 +1,6 @@
 import { controlFormat } from '../../../events/control-format.ts';
 import type { LineMessage } from '../../../events/line-message.ts';
-import { together } from '../../errors/together.ts';
+import { together } from '../../async/together.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';

@@ -1,10 +1,10 @@
 import { RetryLater } from '../../errors/retry-later.ts';
+import type { WriteGuard } from '../../http/request.ts';
 import type { ObjectStorePorts } from '../../iac/jobs/stored-object.ts';
 import type { ToolRecordStore } from '../../iac/jobs/tool-job.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import type { WriteGuard } from '../../model/op/bind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { all, equal, has, lacks } from '../../ports/condition.ts';

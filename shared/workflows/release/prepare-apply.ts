@@ -1,5 +1,5 @@
+import { together } from '../../async/together.ts';
 import type { Problem } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
 import { supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';

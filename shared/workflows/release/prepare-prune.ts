@@ -1,6 +1,5 @@
 import { removalGate } from '../../approvals/removal-gate.ts';
 import type { Problem } from '../../errors/error.ts';
-import { listed, quoted } from '../../errors/quoted.ts';
 import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
@@ -20,6 +19,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { setRunKind } from '../../store/runs/run-store.ts';
+import { listed, quoted } from '../../text/quoted.ts';
 import { prepareRemovalForApproval, selectForRemoval, startRemoval } from './prepare-removal.ts';
 
 /**

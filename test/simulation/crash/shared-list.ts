@@ -1,4 +1,4 @@
-import type { ProviderHttp } from '../../../shared/model/op/call.ts';
+import type { ProviderHttp } from '../../../shared/http/request.ts';
 
 /** An existing list item that Lockkeeper does not manage. */
 export const theirs = 'https://theirs.example';

@@ -1,6 +1,6 @@
 /** A repository with a dashboard and one release. Built once and restored for each interleaving. */
 
-import type { ProviderRequest } from '../../../shared/model/op/call.ts';
+import type { ProviderRequest } from '../../../shared/http/request.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { commitOf, createHarness, type Harness, planOf, planPath, repository } from '../../support/harness/harness.ts';

@@ -1,7 +1,7 @@
 /** The harness and history on which the model explorer operates. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import type { ProviderHttp, ProviderRequest } from '../../../shared/model/op/call.ts';
+import type { ProviderHttp, ProviderRequest } from '../../../shared/http/request.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { runIdOf } from '../../../shared/store/runs/create-run.ts';

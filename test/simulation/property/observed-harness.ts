@@ -1,8 +1,8 @@
 /** The harness with a log of provider writes, each with its run and the table's state at the time. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import type { ProviderHttp, ProviderRequest } from '../../../shared/http/request.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
-import type { ProviderHttp, ProviderRequest } from '../../../shared/model/op/call.ts';
 import type { Op, OpRegistry } from '../../../shared/model/op/op.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { Item } from '../../../shared/ports/table.ts';

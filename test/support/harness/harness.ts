@@ -10,7 +10,7 @@ import { sweep } from '../../../shared/dispatch/sweep.ts';
 import { workLine } from '../../../shared/dispatch/work-line.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { RetryLater } from '../../../shared/errors/retry-later.ts';
-import type { ProviderHttp } from '../../../shared/model/op/call.ts';
+import type { ProviderHttp } from '../../../shared/http/request.ts';
 import type { OpRegistry } from '../../../shared/model/op/op.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import type { ProviderHttp, ProviderRequest } from '../../../shared/model/op/call.ts';
+import type { ProviderHttp, ProviderRequest } from '../../../shared/http/request.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import { createFaults, type Faults } from '../faults/store-faults.ts';
 

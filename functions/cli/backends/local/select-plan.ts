@@ -2,7 +2,6 @@
 import { realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { LockkeeperError, type Problem, problemOf } from '../../../../shared/errors/error.ts';
-import { listed as listOf, quoted } from '../../../../shared/errors/quoted.ts';
 import {
   formerPlan,
   isSameFile,
@@ -14,6 +13,7 @@ import {
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import type { PlanSource, Run, RunOptions } from '../../../../shared/model/run/run.ts';
 import { defaultPlanPath, planSpellings, planWithPath } from '../../../../shared/plan/plan-path.ts';
+import { listed as listOf, quoted } from '../../../../shared/text/quoted.ts';
 import { listedPlans } from '../../checkout/listed-plans.ts';
 import { readPlanBytes } from '../../checkout/plan-file.ts';
 import { defaultPlanName, isFile, isPlanName } from '../../checkout/plan-name.ts';

@@ -1,8 +1,8 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import { quoted } from '../../../../shared/errors/quoted.ts';
 import { formerPlan, listedPlan, storedPlans } from '../../../../shared/intake/requests/stored-plans.ts';
 import type { PlanSource } from '../../../../shared/model/run/run.ts';
 import { headKey, type ScopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
+import { quoted } from '../../../../shared/text/quoted.ts';
 import { defaultPlanName, isPlanName } from '../../checkout/plan-name.ts';
 import type { Store } from '../../model/session.ts';
 

@@ -1,8 +1,8 @@
 import { CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { type ProxySettings, proxySettings } from '../../../../shared/http/proxy-settings.ts';
 import type { CredentialProvider, Environment } from '../../../../shared/platform/aws/aws-clients.ts';
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
-import { type ProxySettings, proxySettings } from '../../../../shared/policy/proxy-settings.ts';
 import { callerCredentials } from './credentials.ts';
 
 /** Maps CloudFormation outputs to the environment variables that configure the ports. */

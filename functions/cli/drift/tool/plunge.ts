@@ -1,7 +1,7 @@
-import { inputBytes } from '../../../../shared/drift/readers/parsing/input.ts';
-import { UnreadableError } from '../../../../shared/drift/readers/parsing/unreadable.ts';
 import { readPlungeResource, readPlungeStream } from '../../../../shared/drift/readers/plunge-stream.ts';
 import { driftArgs } from '../../../../shared/iac/plunge/commands.ts';
+import { inputBytes } from '../../../../shared/json/input-bytes.ts';
+import { UnreadableError } from '../../../../shared/json/unreadable.ts';
 import { launchProblem, notObserved } from './not-observed.ts';
 import type { ToolRead, ToolReadResult } from './tool-read.ts';
 

@@ -1,9 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
-import { inputBytes } from '../../../../shared/drift/readers/parsing/input.ts';
 import type { DriftReading } from '../../../../shared/drift/readers/parsing/reading.ts';
-import { UnreadableError } from '../../../../shared/drift/readers/parsing/unreadable.ts';
 import { readPulumiStream } from '../../../../shared/drift/readers/pulumi-stream.ts';
 import {
   noSuchStackExitCode,
@@ -11,6 +9,8 @@ import {
   streamingEnvironment,
   versionArgs,
 } from '../../../../shared/iac/pulumi/commands.ts';
+import { inputBytes } from '../../../../shared/json/input-bytes.ts';
+import { UnreadableError } from '../../../../shared/json/unreadable.ts';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { ReadRefused } from '../refused-read.ts';
 import { launchProblem, notObserved, versionProblem } from './not-observed.ts';

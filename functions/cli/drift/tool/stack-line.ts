@@ -1,10 +1,10 @@
 import { registry } from '../../../../shared/adapters/registry.ts';
-import { quoted } from '../../../../shared/errors/quoted.ts';
 import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
 import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
 import { resolveParams } from '../../../../shared/plan/resolve.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
+import { quoted } from '../../../../shared/text/quoted.ts';
 import { activeLines, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
 import { defaultPlanName, isFile } from '../../checkout/plan-name.ts';
 import { releaseContext, resolveRelease } from '../../checkout/release.ts';

@@ -1,7 +1,8 @@
 import { z } from 'zod';
-import { isPlainMap, quoted } from '../../../errors/quoted.ts';
+import { isPlainMap } from '../../../json/json-value.ts';
 import { isKeep } from '../../../model/config/plan.ts';
 import { scalar, value } from '../../../plan/value-forms.ts';
+import { quoted } from '../../../text/quoted.ts';
 import { valueTree } from '../../params/value-tree.ts';
 import { valueAt } from '../pointer.ts';
 import {

@@ -1,5 +1,5 @@
+import { goneOrHidden, orAbsent } from '../../../http/absent.ts';
 import type { OpCall } from '../../../model/op/call.ts';
-import { goneOrHidden, orAbsent } from '../../http/absent.ts';
 import { apiOf, baseOf } from '../api-block.ts';
 import { getWithHeader } from '../conditional.ts';
 import type { ResourceRecall } from './recall.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../../errors/error.ts';
-import { listed } from '../../../errors/quoted.ts';
+import { listed } from '../../../text/quoted.ts';
 import { valueAt } from '../pointer.ts';
 import { field, fieldName, type ParamIssue } from '../request-params.ts';
 

@@ -1,9 +1,9 @@
+import { type Difference, formatAttributePath } from '../../../json/attribute-path.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
+import { isList, isMap, type Json, toPlainJson } from '../../../json/json-value.ts';
 import { fingerprint } from '../../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../../secrets/keys.ts';
 import type { Attribute, AttributeFingerprints } from '../../format/record.ts';
-import { ExactNumber, isList, isMap, type Json } from './json.ts';
-import { type Difference, formatAttributePath } from './paths.ts';
 import { mayShow, type ShowPattern } from './show.ts';
 
 /** Controls which attribute values may be shown. */
@@ -61,15 +61,6 @@ function fingerprintsOf(
     value === undefined ? undefined : fingerprint(key, canonicalJson(toPlainJson(value))).mac;
   const [was, is] = [mac(before), mac(after)];
   return { key: key.id, ...(was === undefined ? {} : { before: was }), ...(is === undefined ? {} : { after: is }) };
-}
-
-/** Converts each `ExactNumber` to a string of its digits. */
-export function toPlainJson(value: Json): unknown {
-  if (value instanceof ExactNumber) return value.digits;
-  if (isList(value)) return value.map(toPlainJson);
-  return isMap(value)
-    ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key, toPlainJson(child)]))
-    : value;
 }
 
 /** Keeps values within the nesting limit of a drift record. */

@@ -1,6 +1,6 @@
+import type { AttributePath } from '../../../json/attribute-path.ts';
+import { isList, isMap, type Json, memberOf } from '../../../json/json-value.ts';
 import type { Masking } from '../../format/masking.ts';
-import { isList, isMap, type Json, memberOf } from './json.ts';
-import type { AttributePath } from './paths.ts';
 
 /** Registers the sensitive parts of `value`. `marks` mirrors the value's shape, with `true` for each sensitive subtree. */
 export function markSensitive(masking: Pick<Masking, 'mark'>, value: Json | undefined, marks: Json | undefined): void {

@@ -1,4 +1,4 @@
-import { type AttributePath, formatAttributePath, parseAttributePath } from './paths.ts';
+import { type AttributePath, formatAttributePath, parseAttributePath } from '../../../json/attribute-path.ts';
 
 /** Attributes whose values may be shown: a resource type and a path, including everything below the path. `*` matches any characters. */
 export interface ShowPattern {

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { z } from 'zod';
-import { ResponseTooLarge, readBytes } from '../../../adapters/http/read-bytes.ts';
-import { nextStep, type RetryPolicy } from '../../../adapters/http/retry.ts';
+import { nextStep, type RetryPolicy } from '../../../http/retry.ts';
 import { decodeUtf8 } from '../../../input/decode.ts';
 import { formatSize, maxBytes } from '../../../input/limits.ts';
+import { ResponseTooLarge, readBytes } from '../../../input/read-bytes.ts';
 import { systemClock } from '../../clock.ts';
 import { LookupFailed, parseJson } from './session.ts';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ProviderHttp, ProviderRequest } from '../../../../shared/model/op/call.ts';
+import type { ProviderHttp, ProviderRequest } from '../../../../shared/http/request.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
 
 export const item = z.object({ key: z.string(), id: z.string(), text: z.string(), createdAt: z.number() });

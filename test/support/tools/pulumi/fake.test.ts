@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { isMap, type Json } from '../../../../shared/drift/readers/parsing/json.ts';
 import { splitJsonValues } from '../../../../shared/iac/pulumi/json-splitter.ts';
 import { recording } from '../../../../shared/iac/pulumi/pulumi.fixture.ts';
+import { isMap, type Json } from '../../../../shared/json/json-value.ts';
 import { inThisProcess } from './in-this-process.ts';
 import { openBackend } from './stack.ts';
 

@@ -1,6 +1,6 @@
-import { directFetch } from '../../../../../shared/adapters/http/node-request.ts';
 import { registry } from '../../../../../shared/adapters/registry.ts';
 import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { directFetch } from '../../../../../shared/http/node-request.ts';
 import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
 import { simulatedSource } from '../../../../../shared/platform/secrets/simulated-source.ts';
 import type { Roles } from '../../../../../shared/ports/roles.ts';

@@ -3,7 +3,7 @@ import https from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { pipeline } from 'node:stream';
 import { createGunzip, constants as zlib } from 'node:zlib';
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError } from '../errors/error.ts';
 import type { Fetch, FetchInit, FetchResponse } from './exchange.ts';
 
 /** Below the five seconds after which many servers close an idle connection, because a POST that meets the close cannot be retried. */

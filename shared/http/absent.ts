@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError } from '../errors/error.ts';
 
 /** Resolves to undefined if the provider responds with 404. */
 export async function orAbsent<T>(response: Promise<T>): Promise<T | undefined> {

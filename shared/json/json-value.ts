@@ -38,3 +38,16 @@ export function jsonEquals(a: Json | undefined, b: Json | undefined): boolean {
     keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && jsonEquals(a[key], b[key]))
   );
 }
+
+/** Converts each `ExactNumber` to a string of its digits. */
+export function toPlainJson(value: Json): unknown {
+  if (value instanceof ExactNumber) return value.digits;
+  if (isList(value)) return value.map(toPlainJson);
+  return isMap(value)
+    ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key, toPlainJson(child)]))
+    : value;
+}
+
+/** Whether a value is an object other than an array. */
+export const isPlainMap = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);

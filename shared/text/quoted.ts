@@ -24,6 +24,3 @@ export function describeType(value: unknown): string {
   if (typeof value === 'boolean') return 'true or false';
   return 'a map';
 }
-
-export const isPlainMap = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

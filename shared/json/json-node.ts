@@ -1,4 +1,4 @@
-import { isList, isMap, type Json, type JsonMap, memberOf } from './json.ts';
+import { isList, isMap, type Json, type JsonMap, memberOf } from './json-value.ts';
 import { UnreadableError } from './unreadable.ts';
 
 /** A value with its JSON pointer, for error messages. Pointers contain only known field names and indexes, because user-defined keys may be secret. */

@@ -1,4 +1,4 @@
-import { maxBytes } from '../../input/limits.ts';
+import { maxBytes } from './limits.ts';
 
 export class ResponseTooLarge extends Error {
   override readonly name = 'AnswerTooLarge';

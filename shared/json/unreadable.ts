@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../../errors/error.ts';
+import { LockkeeperError } from '../errors/error.ts';
 
 /** A position in the input: a JSON pointer, a 1-based stream line with a pointer, or the line and column of a syntax error. */
 export interface InputPosition {

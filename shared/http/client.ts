@@ -1,14 +1,13 @@
-import type { Code } from '../../errors/codes.ts';
-import { LockkeeperError } from '../../errors/error.ts';
-import { formatSize, maxBytes } from '../../input/limits.ts';
-import type { WriteGuard } from '../../model/op/bind.ts';
-import type { CredentialSpec, ProviderHttp, ProviderRequest } from '../../model/op/call.ts';
-import type { Clock } from '../../ports/clock.ts';
+import type { Code } from '../errors/codes.ts';
+import { LockkeeperError } from '../errors/error.ts';
+import { formatSize, maxBytes } from '../input/limits.ts';
+import type { Clock } from '../ports/clock.ts';
 import { classify, isBusy } from './classify.ts';
-import { credentialHint } from './credential.ts';
+import { type CredentialSpec, credentialHint } from './credential.ts';
 import { errorText } from './error-text.ts';
 import { type Attempt, buildUrl, exchange, type Fetch } from './exchange.ts';
 import { parseResponse } from './parse-response.ts';
+import type { ProviderHttp, ProviderRequest, WriteGuard } from './request.ts';
 import { nextStep } from './retry.ts';
 import { encodeBody } from './wire-body.ts';
 

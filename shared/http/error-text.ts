@@ -1,5 +1,5 @@
-import { foreignText } from '../../errors/foreign-text.ts';
-import { replaceInvisible } from '../../errors/invisible.ts';
+import { foreignText } from '../text/foreign-text.ts';
+import { replaceInvisible } from '../text/invisible.ts';
 
 /** Maximum length in characters. */
 export const errorTextLimit = 500;

@@ -1,4 +1,4 @@
-import type { Code } from '../../errors/codes.ts';
+import type { Code } from '../errors/codes.ts';
 
 /** `exists` is true if the response says that the resource already exists. */
 export interface HttpFailure {

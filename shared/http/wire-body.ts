@@ -1,4 +1,4 @@
-import type { ProviderRequest } from '../../model/op/call.ts';
+import type { ProviderRequest } from './request.ts';
 
 export interface WireBody {
   readonly type: string;

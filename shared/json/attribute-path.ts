@@ -1,4 +1,4 @@
-import { isList, isMap, type Json, jsonEquals, memberOf } from './json.ts';
+import { isList, isMap, type Json, jsonEquals, memberOf } from './json-value.ts';
 
 /** A path into a JSON value, as object keys and list indexes. */
 export type AttributePath = readonly (string | number)[];

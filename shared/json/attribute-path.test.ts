@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type AttributePath, formatAttributePath, parseAttributePath } from './paths.ts';
-import { formatShowPattern, mayShow, parseShowPattern } from './show.ts';
+import { formatShowPattern, mayShow, parseShowPattern } from '../drift/readers/parsing/show.ts';
+import { type AttributePath, formatAttributePath, parseAttributePath } from './attribute-path.ts';
 
 const key = fc.oneof(
   fc.string({ minLength: 1 }),

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, describe, expect, test } from 'vitest';
-import { nonPublicKind } from '../../policy/public-address.ts';
+import { nonPublicKind } from './public-address.ts';
 import { publicFetch, type Resolve } from './public-fetch.ts';
 
 const readBody = ({ body }: { body: AsyncIterable<Uint8Array> | null }) => text(body as AsyncIterable<Uint8Array>);

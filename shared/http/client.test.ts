@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
-import type { ProviderRequest } from '../../model/op/call.ts';
+import { LockkeeperError } from '../errors/error.ts';
 import { type ProviderHttpOptions, providerHttp } from './client.ts';
+import type { ProviderRequest } from './request.ts';
 
 const epoch = Date.UTC(2026, 0, 5, 12, 0, 0);
 const thing = z.object({ id: z.string() });

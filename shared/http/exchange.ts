@@ -1,7 +1,7 @@
-import { LockkeeperError } from '../../errors/error.ts';
-import { decodeBody } from '../../input/decode.ts';
-import { maxBytes } from '../../input/limits.ts';
-import { ResponseTooLarge, readBytes } from './read-bytes.ts';
+import { LockkeeperError } from '../errors/error.ts';
+import { decodeBody } from '../input/decode.ts';
+import { maxBytes } from '../input/limits.ts';
+import { ResponseTooLarge, readBytes } from '../input/read-bytes.ts';
 import { retryAfterOf } from './retry.ts';
 import type { WireBody } from './wire-body.ts';
 

@@ -1,5 +1,10 @@
-import { LockkeeperError } from '../../errors/error.ts';
-import type { CredentialSpec } from '../../model/op/call.ts';
+import { LockkeeperError } from '../errors/error.ts';
+
+/** A credential variable that an adapter needs. `createAt` tells users where to create the credential. */
+export interface CredentialSpec {
+  readonly variable: string;
+  readonly createAt?: string;
+}
 
 /** @throws LockkeeperError PROVIDER_AUTH if the credential is missing, blank or not valid in a header. The error never includes the value. */
 export function requireCredential(

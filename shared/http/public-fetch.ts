@@ -1,11 +1,11 @@
 import { type LookupAddress, lookup as systemLookup } from 'node:dns';
 import type { RequestOptions } from 'node:http';
 import type { LookupFunction } from 'node:net';
-import { LockkeeperError } from '../../errors/error.ts';
-import { type ProxySettings, proxyFor } from '../../policy/proxy-settings.ts';
-import { nonPublicHint, nonPublicHostKind, nonPublicKind } from '../../policy/public-address.ts';
+import { LockkeeperError } from '../errors/error.ts';
 import type { Fetch } from './exchange.ts';
 import { directFetch, fetchFailure, nodeRequest } from './node-request.ts';
+import { type ProxySettings, proxyFor } from './proxy-settings.ts';
+import { nonPublicHint, nonPublicHostKind, nonPublicKind } from './public-address.ts';
 import { tunnel } from './tunnel.ts';
 
 /** Resolves a name to all its addresses, as `dns.lookup` does with `all`. */

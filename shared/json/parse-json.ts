@@ -1,4 +1,4 @@
-import { ExactNumber, type Json } from './json.ts';
+import { ExactNumber, type Json } from './json-value.ts';
 import { UnreadableError } from './unreadable.ts';
 
 /** Bounds the parser's recursion. Real tool output is far shallower. */
