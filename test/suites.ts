@@ -34,7 +34,7 @@ export const fullPatterns: readonly string[] = [
   // The emulators' own tests.
   'infra/local/**/*.test.ts',
   // Checks of the project's own tooling.
-  'test/repository/rules/{ci,dependency-rules,suites}.test.ts',
+  'test/repository/tooling/{ci,dependency-rules,suites}.test.ts',
   'test/ministack/endpoint.test.ts',
 ];
 

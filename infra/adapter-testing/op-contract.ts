@@ -78,7 +78,7 @@ export function describeOpContract(trial: OpTrial): void {
         expect(harness.writes()).toBe(0);
       }));
 
-    it('listing unmanaged resources needs no more permissions than reading (R0.13, R0.14)', () =>
+    it('listing unmanaged resources needs no more permissions than reading', () =>
       withHarness(trial, async (harness) => {
         await harness.applyAll();
         await harness.inspect();
@@ -143,7 +143,7 @@ export function describeOpContract(trial: OpTrial): void {
         }
       }));
 
-    it('adopted lines plan no changes (R0.3)', () =>
+    it('adopted lines plan no changes', () =>
       withHarness(trial, async (harness) => {
         if (!op.adopt) return;
         const keys = (await harness.applyAll()).resources.map(({ key }) => key);

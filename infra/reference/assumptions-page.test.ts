@@ -5,7 +5,7 @@ import { assumptionsIn, readAssumptions } from './assumptions-page.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-describe('the assumptions of the fake cloud (R1.9)', () => {
+describe('the assumptions of the fake cloud', () => {
   it('are listed for every provider', () => {
     const fakes = globSync('infra/simulator/*/routes.ts', { cwd: root }).sort();
     expect(readAssumptions().map(({ file }) => file)).toEqual(fakes);

@@ -58,7 +58,7 @@ describe('a bound op', () => {
     expect(sent[0]?.url).toBe('http://127.0.0.1:4010/v1/instance');
   });
 
-  it('uses the generic simulator for a provider without its own (R1.7)', async () => {
+  it('uses the generic simulator for a provider without its own', async () => {
     const { call, sent } = bound(redirectAllow, { simulatedApis: 'http://127.0.0.1:4010/rest' });
     await redirectAllow.identity(call);
     expect(sent[0]?.url).toBe('http://127.0.0.1:4010/rest/api.clerk.com/v1/instance');

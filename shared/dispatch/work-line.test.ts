@@ -215,7 +215,7 @@ describe('no write starts that could end after the deadline (P1.2)', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('a completed create is still recorded (R1.92)', async () => {
+  test('a completed create is still recorded', async () => {
     const { harness, work, line } = await queued();
     harness.provider.faults.before(
       (call) => call.method === 'POST',

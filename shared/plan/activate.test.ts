@@ -95,7 +95,7 @@ describe('active lines', () => {
     expect(web?.secrets).toEqual(['env://KEY_preview']);
   });
 
-  it('depend on outputs referenced in strings, which are parsed only once (R1.21, R1.23)', () => {
+  it('depend on outputs referenced in strings, which are parsed only once', () => {
     const [, web] = activate(
       `${redirect('a', 'url: x')}  - { id: w, adapter: vercel, op: env, values: { A: "https://\${ctx.git.branch}.\${lines.a.id}/\${lines.a.id}?\${ctx.pr.number}" } }\n`,
       { ...pullRequest, branch: '${lines.a.id}' },

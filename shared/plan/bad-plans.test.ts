@@ -715,17 +715,14 @@ describe.each([
   ['a value that', values],
   ['a line or block that', opsAndBlocks],
 ] as const)('%s', (_, table) => {
-  it.each(table)(
-    '%s is rejected with a position and a fix (R1.15, R1.22)',
-    (_title, text, code, line, column, message) => {
-      const { plan, problems } = readPlan(text, 'release.plan.yaml', sampleRegistry);
+  it.each(table)('%s is rejected with a position and a fix', (_title, text, code, line, column, message) => {
+    const { plan, problems } = readPlan(text, 'release.plan.yaml', sampleRegistry);
 
-      expect(plan).toBeUndefined();
-      expect(problems.map((problem) => [problem.code, problem.at?.line, problem.at?.column])).toEqual([
-        [code, line, column],
-      ]);
-      expect(problems[0]?.message).toContain(message);
-      expect(problems[0]?.at?.file).toBe('release.plan.yaml');
-    },
-  );
+    expect(plan).toBeUndefined();
+    expect(problems.map((problem) => [problem.code, problem.at?.line, problem.at?.column])).toEqual([
+      [code, line, column],
+    ]);
+    expect(problems[0]?.message).toContain(message);
+    expect(problems[0]?.at?.file).toBe('release.plan.yaml');
+  });
 });

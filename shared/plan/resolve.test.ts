@@ -18,7 +18,7 @@ function resolved(form: Params[string]): Value {
 const text = (...parts: (string | { from: string })[]) => resolved({ from: 'as it is written', parts });
 
 describe('a string that references outputs', () => {
-  it('substitutes each output verbatim (R1.33)', () => {
+  it('substitutes each output verbatim', () => {
     const value = text('https://', { from: 'db.host' }, ':', { from: 'db.port' }, '/${ctx.env}');
     expect(value).toMatchObject({ kind: 'known', value: 'https://h.example:5432/${ctx.env}', sensitive: false });
     expect(sideOf(value)).toEqual({ state: 'literal', value: 'https://h.example:5432/${ctx.env}' });

@@ -5,7 +5,7 @@ import { scopeName, scopeOwner } from './scope.ts';
 const branch = (name: string, defaultBranch: string | undefined = 'main') =>
   scopeName({ pullRequest: undefined, branch: name, defaultBranch });
 
-describe('a scope (R1.17)', () => {
+describe('a scope', () => {
   it('is the pull request’s number wherever there is one, even from a branch called main', () => {
     expect(scopeName({ pullRequest: 42, branch: 'main', defaultBranch: 'main' })).toBe('pr-42');
   });

@@ -207,7 +207,7 @@ environments:
   });
 });
 
-describe('recheck after approval (R4.16)', () => {
+describe('recheck after approval', () => {
   it.each([
     ['', false],
     ['ci_only: true', true],

@@ -64,7 +64,7 @@ describe('text', () => {
 });
 
 describe('the environment', () => {
-  test('variables named like credentials are registered, and credentials inside the others (R1.28)', () => {
+  test('variables named like credentials are registered, and credentials inside the others', () => {
     const redactor = createRedactor();
     redactor.registerEnvironment({
       NEON_API_KEY: 'neon-value',
@@ -97,7 +97,7 @@ test('a child process gets only the credentials it needs (I1)', () => {
 });
 
 describe('JSON', () => {
-  test('strings and keys are masked, except exempt fields (R1.104, R1.105)', () => {
+  test('strings and keys are masked, except exempt fields', () => {
     const redactor = withValues('complete', 'tok-1234');
     expect(
       redactor.maskJson({

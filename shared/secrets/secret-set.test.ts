@@ -41,7 +41,7 @@ test('a set of another shape is unreadable', () => {
   );
 });
 
-test('resolves each name once, keeps failure reasons, omits missing credentials and registers values (R1.31, R1.32)', async () => {
+test('resolves each name once, keeps failure reasons, omits missing credentials and registers values', async () => {
   const asked: string[] = [];
   const known: Record<string, string> = { A: 'value-of-a', NEON_API_KEY: 'neon-credential' };
   const source: SecretSource = {
@@ -65,7 +65,7 @@ test('resolves each name once, keeps failure reasons, omits missing credentials 
   expect(redactor.contains('value-of-a')).toBe(true);
 });
 
-test('an unavailable source fails its references, and throws for a credential (R1.32)', async () => {
+test('an unavailable source fails its references, and throws for a credential', async () => {
   const away: SecretSource = {
     resolve: async () => {
       throw new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'reading the secret failed.' });

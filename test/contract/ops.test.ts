@@ -203,7 +203,7 @@ for (const {
   describeOpContract({ ...rest, op, credential, destroy, secondCreate, world });
 }
 
-it('every resource op has a contract test (R1.115)', () => {
+it('every resource op has a contract test', () => {
   const ops = registry
     .adapters()
     .flatMap((adapter) => registry.ops(adapter).map((name) => registry.find(adapter, name) as Op));

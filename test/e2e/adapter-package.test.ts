@@ -76,13 +76,13 @@ describe('the adapter package', () => {
     expect(() => run('typescript/bin/tsc', '-p', '.')).toThrow(/Command failed/);
   });
 
-  it('provides the contract suite and an in-memory provider (R1.6, R1.115)', () => {
+  it('provides the contract suite and an in-memory provider', () => {
     expect(run('vitest/vitest.mjs', 'run', '--root', '.')).toMatch(/Tests\s+\d{2} passed/);
   });
 });
 
 describe('a checkout that lists the adapter in adapters.ts', () => {
-  it('builds a CLI with the new op and a single error class (R1.7)', async () => {
+  it('builds a CLI with the new op and a single error class', async () => {
     const checkout = join(place, 'checkout');
     for (const folder of ['functions', 'shared', 'events', 'infra', 'infra/simulator']) {
       cpSync(join(root, folder), join(checkout, folder), {

@@ -53,7 +53,7 @@ const isWrite = ({ provider, method }: LoggedRequest): boolean =>
   provider !== 'github' && provider !== 'slack' && method !== 'GET';
 
 describe('the demo summary', () => {
-  it('lists fourteen passing chapters (R1.113)', () => {
+  it('lists fourteen passing chapters', () => {
     const { ok, chapters, untold } = demo.document;
     expect({
       ok,

@@ -1,4 +1,4 @@
-/** R1.12: the bundled MCP server, over stdio. */
+/** The bundled MCP server, over stdio. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';

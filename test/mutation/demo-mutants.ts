@@ -4,7 +4,7 @@ import { dropCondition, type Edit, insertBefore, setCondition, skip } from './ed
 export interface DemoMutant {
   readonly name: string;
   readonly edits: readonly Edit[];
-  /** The protocol rules or invariants it violates. */
+  /** The rules or invariants that it violates. */
   readonly breaks: string;
   /** The demo step that must fail, as passed to `--chapter`. */
   readonly chapter: string;
@@ -30,14 +30,14 @@ export const demoMutants: readonly DemoMutant[] = [
   {
     name: 'drift is overwritten',
     edits: [setCondition('drift.needs-reconcile', 'true')],
-    breaks: 'R0.10',
+    breaks: 'only a reconcile overwrites drift',
     chapter: 'console',
     code: 'DRIFT_CHANGED',
   },
   {
     name: 'adopted resources are destroyed',
     edits: [skip('undo.keep-adopted')],
-    breaks: 'R1.69, I5',
+    breaks: 'I5',
     chapter: 'closing',
     code: '(I5)',
   },

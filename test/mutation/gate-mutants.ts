@@ -126,7 +126,7 @@ export const gateMutants: readonly GateMutant[] = [
   {
     name: 'the original value is captured after the write',
     edits: captureOriginalAfterWrite,
-    breaks: 'P4, R1.69',
+    breaks: 'P4',
     test: 'MUT-20',
   },
   {
@@ -156,7 +156,7 @@ export const gateMutants: readonly GateMutant[] = [
   {
     name: 'the recheck is skipped',
     edits: [setValue('approval.recheck', 'false')],
-    breaks: 'R4.4, I12',
+    breaks: 'I12',
     test: 'MUT-24',
   },
   {

@@ -28,7 +28,7 @@ const scenarios = scenarioFiles().flatMap((file, number) => {
   return scenario ? [{ file, scenario }] : [];
 });
 
-it.each(scenarios)('$file leaks no canary (I1, R1.103, R1.104)', async ({ scenario }) => {
+it.each(scenarios)('$file leaks no canary (I1)', async ({ scenario }) => {
   const written = new Set<string>();
   const { leaks, fixture } = await playForLeaks(cloud, scenario, tally);
   for (const { body } of fixture.house.sim.requests({ provider: 'vercel' }))

@@ -38,7 +38,7 @@ const exempt: readonly string[] = Object.values({
 
 const expected = new Set(scenarioFiles().flatMap((file) => codesIn(readScenario(join(import.meta.dirname, file)))));
 
-it('has at least 150 uniquely named scenarios, grouped by area (R1.112, R1.114)', () => {
+it('has at least 150 uniquely named scenarios, grouped by area', () => {
   const names = scenarioFiles().map((file) => readScenario(join(import.meta.dirname, file)).name);
   expect(names.length).toBeGreaterThanOrEqual(150);
   expect(names.length - new Set(names).size).toBe(0);

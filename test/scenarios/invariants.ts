@@ -97,7 +97,7 @@ export function leftoverState({ house }: ScenarioFixture): string[] {
   ];
 }
 
-/** R1.61, R1.82: after any apply, no resource listed in a line's result is an orphan. */
+/** After any apply, no resource listed in a line's result is an orphan. */
 export function wrongOrphans({ house }: ScenarioFixture, run: Run | undefined): string[] {
   if (run?.phase !== 'done' || run.kind !== 'apply') return [];
   const items = house.memory.items();
@@ -114,9 +114,7 @@ export function wrongOrphans({ house }: ScenarioFixture, run: Run | undefined): 
         ? (item['entries'] as Entry[]).filter(({ orphan }) => orphan).map(({ key }) => `${String(item['line'])} ${key}`)
         : [],
     );
-  return orphans
-    .filter((one) => named.includes(one))
-    .map((one) => `R1.61: a planned resource became an orphan: ${one}`);
+  return orphans.filter((one) => named.includes(one)).map((one) => `a planned resource became an orphan: ${one}`);
 }
 
 /** I10: the last webhook and the last messages, delivered once more, change nothing. */

@@ -22,7 +22,8 @@ export function playHalf(half: 0 | 1): void {
     describe(area, () => {
       for (const file of files) {
         const scenario = readScenario(join(import.meta.dirname, file));
-        it(`${scenario.name} (${scenario.rules.join(', ')})`, () => play(cloud, scenario));
+        const cited = scenario.rules.length > 0 ? ` (${scenario.rules.join(', ')})` : '';
+        it(`${scenario.name}${cited}`, () => play(cloud, scenario));
       }
     });
   }

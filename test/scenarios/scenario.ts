@@ -95,8 +95,8 @@ export function moveOf(step: Step): { readonly name: string; readonly input: unk
 export const scenarioSchema = z.strictObject({
   /** A sentence about behaviour. */
   name: z.string().min(10),
-  /** The rules it shows, such as `R1.59`, and invariants or protocol rules, such as `I2` or `P4`. */
-  rules: z.array(z.string().regex(/^(R\d+\.\d+|I\d+|P\d)$/)).min(1),
+  /** The invariants and protocol rules that it shows, such as `I2` or `P4`. */
+  rules: z.array(z.string().regex(/^(I\d+|P\d)$/)).default([]),
   /** `stack` is an installation. `machine` is a local run, with no webhooks and a plan file from the working tree. */
   host: z.enum(['stack', 'machine']).default('stack'),
   plan: fileSchema.default([]),

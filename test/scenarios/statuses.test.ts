@@ -29,7 +29,7 @@ const expectationsOf = (file: string): Expectation[] =>
 /** Includes the expectations of `meanwhile` steps. */
 const expectations: readonly Expectation[] = scenarioFiles().flatMap(expectationsOf);
 
-it.each(Object.entries(ofRuns))('run status %s is covered by %s (R1.62)', (status, file) => {
+it.each(Object.entries(ofRuns))('run status %s is covered by %s', (status, file) => {
   const ended = expectationsOf(file).flatMap((expected) => [...(expected.runs ?? []), expected.status]);
   expect(ended).toContain(status);
 });

@@ -23,7 +23,7 @@ const documents = {
 };
 const streams = { '0.1.0/stream.ndjson': 'e76a3601cf93ba036dfceb636b5b9b46d995ccaf87e2f2be5923a998163f676e' };
 
-describe('a drift document of an earlier version (R3.14)', () => {
+describe('a drift document of an earlier version', () => {
   it('has a fixture for every kind', () => {
     expect(globSync('*/*', { cwd: folder }).sort()).toEqual(
       [...Object.keys(documents), ...Object.keys(streams)].sort(),

@@ -69,7 +69,7 @@ const documentOf = async (result: ReturnType<typeof ingest>) =>
   parseDriftDocument((await result).printed) as ReadDocument;
 
 describe('drift ingest', () => {
-  it('prints a drift document, and the detected format on stderr (R3.13, R3.32)', async () => {
+  it('prints a drift document, and the detected format on stderr', async () => {
     const result = await ingest(at('plan.json'), '--member', 'network');
     expect(result).toMatchObject({
       exit: 0,
@@ -86,7 +86,7 @@ describe('drift ingest', () => {
     expect(result.printed + result.stderr).not.toContain('CANARY');
   });
 
-  it('places records under a root named after the member (R3.17)', async () => {
+  it('places records under a root named after the member', async () => {
     const nodes = (await documentOf(ingest(at('plan.json'), '--member', 'network'))).records.map(({ node }) => node);
     expect(nodes).toContain('network/network/module.inner/restapi_object.child');
   });
@@ -255,7 +255,7 @@ describe('attribute values', () => {
 });
 
 describe('unreadable input', () => {
-  it('gives an error document without records, and exit code 1 (R3.28)', async () => {
+  it('gives an error document without records, and exit code 1', async () => {
     writeFileSync(at('cut.json'), readFileSync(at('plan.json')).subarray(0, 5000));
     const result = await ingest(at('cut.json'), '--member', 'network');
     expect(result).toMatchObject({ exit: 1, problem: 'DRIFT_INPUT_INVALID' });
@@ -269,7 +269,7 @@ describe('unreadable input', () => {
     expect(result.printed + result.stderr).not.toContain('CANARY');
   });
 
-  it('prints only to stderr with --stream (R3.29)', async () => {
+  it('prints only to stderr with --stream', async () => {
     expect(await ingest(at('cut.json'), '--member', 'network', '--stream')).toMatchObject({
       exit: 1,
       printed: '',
@@ -277,7 +277,7 @@ describe('unreadable input', () => {
     });
   });
 
-  it('is reported if --member is missing (R3.28)', async () => {
+  it('is reported if --member is missing', async () => {
     expect(await documentOf(ingest(at('plan.json')))).toMatchObject({
       records: [],
       error: { code: 'member-required' },

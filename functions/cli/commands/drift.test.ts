@@ -81,7 +81,7 @@ function print(argv: readonly string[], isTTY = false, given = document) {
 }
 
 describe('a successful read', () => {
-  it('prints a drift document and exits with 0, even with drift (R3.13, R3.27, R3.32)', () => {
+  it('prints a drift document and exits with 0, even with drift', () => {
     for (const given of [document, clean]) {
       const { exit, printed, stderr } = print([], false, given);
       expect({ exit, stderr }).toEqual({ exit: 0, stderr: '' });
@@ -145,7 +145,7 @@ describe('a successful read', () => {
     expect(print(['--text'], false, clean).printed).not.toContain('reconcile');
   });
 
-  it('streams a start line, the records and a settle line (R3.25)', () => {
+  it('streams a start line, the records and a settle line', () => {
     const { printed } = print(['--stream']);
     expect(printed.trim().split('\n')).toHaveLength(4);
     expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({
@@ -154,7 +154,7 @@ describe('a successful read', () => {
     });
   });
 
-  it('streams each stack with its own start and settle lines (R3.25)', () => {
+  it('streams each stack with its own start and settle lines', () => {
     const ofStack = driftRecord({
       member: 'net',
       engine: 'terraform',
@@ -217,7 +217,7 @@ describe('a read that could not run', () => {
     ['no-drift-read', ['--member', 'elsewhere']],
     ['env-required', []],
     ['command-failed', ['--plan', 'none.yaml', '--env', 'preview']],
-  ] as const)('gives a document with the error %s, no records and exit code 1 (R3.28)', async (code, argv) => {
+  ] as const)('gives a document with the error %s, no records and exit code 1', async (code, argv) => {
     plan('preview, production');
     const { exit, printed, stderr } = await refused(...argv);
     const found = parseDriftDocument(printed) as ReturnType<typeof readDocument>;
@@ -226,7 +226,7 @@ describe('a read that could not run', () => {
     expect(stderr).toContain(found.error?.message.replace(/^[A-Z_]+: /, ''));
   });
 
-  it('prints only to stderr with --stream (R3.29)', async () => {
+  it('prints only to stderr with --stream', async () => {
     expect(await refused('--stream', '--read', 'plan')).toEqual({
       exit: 1,
       printed: '',

@@ -243,7 +243,7 @@ describe('init without a plan file', () => {
 describe('init with a plan file', () => {
   beforeEach(() => write('release.plan.yaml', plan));
 
-  it('appends lines for unmanaged resources and keeps every existing byte (R0.3)', async () => {
+  it('appends lines for unmanaged resources and keeps every existing byte', async () => {
     const result = await adopting(
       planFinding([...found, drift('branch:Feat/X', 'Neon branch Feat/X', 'neon', 'branch')]),
     );

@@ -22,7 +22,7 @@ function list(name: string, show: readonly ShowPattern[] = []): string {
 }
 
 describe('the drift list of a stack', () => {
-  it('groups instances under their block, with a summary (R3.18)', () => {
+  it('groups instances under their block, with a summary', () => {
     const rows = list('terraform-drift/plan-drift.json').split('\n');
     const member = rows.findIndex((row) => /^~ restapi_object\.member +1 of 2 drifted$/.test(row));
     expect(member).toBeGreaterThan(0);

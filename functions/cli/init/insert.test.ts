@@ -50,7 +50,7 @@ const files: Readonly<Record<string, string>> = {
 };
 
 describe('appendLines', () => {
-  it.each(Object.entries(files))('%s: keeps every byte and appends after the existing lines (R0.3)', (_, text) => {
+  it.each(Object.entries(files))('%s: keeps every byte and appends after the existing lines', (_, text) => {
     const before = Buffer.from(text);
     const plan = readPlan(before, 'p.yaml', registry);
     expect(plan.problems).toEqual([]);

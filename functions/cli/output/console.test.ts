@@ -19,7 +19,7 @@ function captureConsole(terminal: boolean, colour = true, columns = 40) {
   return { said: output, console: createConsole({ stdout: way('stdout'), stderr: way('stderr'), redactor, colour }) };
 }
 
-it('masks secrets, even across writes (R1.13)', () => {
+it('masks secrets, even across writes', () => {
   const { said: output, console } = captureConsole(false);
   console.result(`a ${secret.slice(0, 9)}`);
   console.result(`${secret.slice(9)} b`);

@@ -49,7 +49,7 @@ it('includes the error’s position, and the hint of its code if it has none', (
   });
 });
 
-it('gives each line with a problem its errorCode, in a plan and in a receipt (R0.8)', () => {
+it('gives each line with a problem its errorCode, in a plan and in a receipt', () => {
   const [fine, blocked] = [{ id: 'a' }, { id: 'b', problem: { code: 'DRIFT_CHANGED' } }];
   const lines = [fine, { ...blocked, errorCode: 'DRIFT_CHANGED' }];
   expect(buildEnvelope('plan', { exit: 1, document: { lines: [fine, blocked] } })).toHaveProperty('lines', lines);

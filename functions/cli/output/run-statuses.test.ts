@@ -23,7 +23,7 @@ const statuses: Readonly<Record<RunStatus, readonly [exit: number, conclusion: C
 
 describe('each status that a run ends with', () => {
   it.each(Object.entries(statuses) as [RunStatus, (typeof statuses)[RunStatus]][])(
-    '%s has one exit code, conclusion and headline: %j (R1.62, R1.111)',
+    '%s has one exit code, conclusion and headline: %j',
     (status, expected) => {
       const [exit, conclusion, headline] = expected;
       const report = reportOf({
@@ -60,7 +60,7 @@ const planned: Readonly<Record<string, number>> = {
   error: 1,
 };
 
-it.each(Object.entries(planned))('a plan with a line that is %s exits with %i (R1.40)', (status, exit) => {
+it.each(Object.entries(planned))('a plan with a line that is %s exits with %i', (status, exit) => {
   const report = reportOf({
     kind: 'plan',
     status: exit === 0 ? 'complete' : 'failed',

@@ -41,7 +41,7 @@ async function wait(options: EventWaitOptions, signal: AbortSignal = new AbortCo
 }
 
 describe('waitForEvents', () => {
-  it('polls without writing if there are no webhooks, then resumes (R1.35, R1.49)', async () => {
+  it('polls without writing if there are no webhooks, then resumes', async () => {
     const before = harness.provider.writes.length;
     harness.clock.advance(1000);
     const looks = () => harness.provider.calls.filter(({ path }) => path.startsWith('deployments/')).length;
@@ -58,7 +58,7 @@ describe('waitForEvents', () => {
     expect(shown[0]).toContain('Waiting for deploy: line b, 0 of 600 s');
   });
 
-  it('skips the line with EXTERNAL_FAILED if the event fails, and keeps applied changes (R1.49)', async () => {
+  it('skips the line with EXTERNAL_FAILED if the event fails, and keeps applied changes', async () => {
     harness.provider.deploy(commitOf('one'), 'failure');
     const { run } = await wait({ seconds: 600, providerPollMs: 0 });
     expect(run.outcome).toBe('failed');
@@ -69,7 +69,7 @@ describe('waitForEvents', () => {
     expect(harness.provider.names()).toEqual(['x=1']);
   });
 
-  it('times out with WAIT_TIMEOUT, leaving the run able to resume (R1.49)', async () => {
+  it('times out with WAIT_TIMEOUT, leaving the run able to resume', async () => {
     const { run, problem } = await wait({ seconds: 0, providerPollMs: 0 });
     expect(problem).toMatchObject({ code: 'WAIT_TIMEOUT', message: expect.stringContaining('line b') });
     expect(run.phase).toBe('waiting');

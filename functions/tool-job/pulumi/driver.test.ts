@@ -10,7 +10,7 @@ const three = {
 };
 
 describe('the Pulumi driver', () => {
-  it('plans, applies the saved plan, and then finds no changes (R4.1, R4.2)', async () => {
+  it('plans, applies the saved plan, and then finds no changes', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     const plan = await fixture.plan();
@@ -54,7 +54,7 @@ describe('the Pulumi driver', () => {
     expect((await fixture.planAndApply({ outputs: { named: ['url'], used: ['url'] } })).outputs).toHaveProperty('url');
   });
 
-  it('does not update if a fresh preview differs, and returns that preview (R4.4, R4.6)', async () => {
+  it('does not update if a fresh preview differs, and returns that preview', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     await fixture.planAndApply();
@@ -70,7 +70,7 @@ describe('the Pulumi driver', () => {
     expect(fixture.backend().world()).toMatchObject({ a: { size: 1 } });
   });
 
-  it('detects a changed state value even if the actions are the same (R4.13)', async () => {
+  it('detects a changed state value even if the actions are the same', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     await fixture.planAndApply();
@@ -107,7 +107,7 @@ describe('the Pulumi driver', () => {
     expect(fixture.log()).not.toContain('CANARY-rotated-2');
   });
 
-  it('reports drift without values after the preview, and does not revert it (R2.15)', async () => {
+  it('reports drift without values after the preview, and does not revert it', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     await fixture.planAndApply();
@@ -134,7 +134,7 @@ describe('the Pulumi driver', () => {
     ]);
   });
 
-  it('refreshes for a repair only if the check finds drift (R2.24)', async () => {
+  it('refreshes for a repair only if the check finds drift', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     await fixture.planAndApply();
@@ -167,7 +167,7 @@ describe('the Pulumi driver', () => {
     });
   });
 
-  it('checks the other resources when one cannot be read (R3.22)', async () => {
+  it('checks the other resources when one cannot be read', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     await fixture.planAndApply();
@@ -186,16 +186,16 @@ describe('the Pulumi driver', () => {
 
   it.each([
     [
-      'a stream with missing events (R2.13)',
+      'a stream with missing events',
       { stdout: recording('refresh-drift.ndjson').replace(/^.*"sequence":13.*\n/m, ''), exit: 0 },
     ],
     [
-      'a stream without a summary (R2.13)',
+      'a stream without a summary',
       { stdout: recording('refresh-clean.ndjson').replace(/^.*summaryEvent.*\n/m, ''), exit: 0 },
     ],
     ['a stream of something else', { stdout: recording('preview-replace.ndjson'), exit: 0 }],
     ['a document', { stdout: recording('refresh-drift.json'), exit: 0 }],
-  ])('fails the drift check on %s and reports the recorded state (R2.10, R2.22)', async (_, refresh) => {
+  ])('fails the drift check on %s and reports the recorded state', async (_, refresh) => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     await fixture.planAndApply();
@@ -213,7 +213,7 @@ describe('the Pulumi driver', () => {
     }
   });
 
-  it('skips the drift check after a failed preview and reports the recorded state (R2.9, R3.23)', async () => {
+  it('skips the drift check after a failed preview and reports the recorded state', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     await fixture.planAndApply();
@@ -346,7 +346,7 @@ describe('the Pulumi driver', () => {
     });
   });
 
-  it('relies on the state if the summary counts more than the events (R2.13)', async () => {
+  it('relies on the state if the summary counts more than the events', async () => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     fixture.mischief({ omits: 'b.v2' });
@@ -389,7 +389,7 @@ describe('the Pulumi driver', () => {
     ['up-violates-plan.json', 'violates-plan'],
     ['up-plan-already-applied.json', 'expected-change-not-seen'],
     ['up-secret-moved.json', 'violates-plan'],
-  ])('treats the rejection recorded in %s as a stale plan (R4.3)', async (name, kind) => {
+  ])('treats the rejection recorded in %s as a stale plan', async (name, kind) => {
     const fixture = openPulumiFixture();
     fixture.program(three);
     const plan = await fixture.plan();

@@ -40,7 +40,7 @@ async function openJobs() {
 }
 
 describe('a Pulumi job', () => {
-  it('applies the plan that another job saved, and rejects an altered one (R4.2)', async () => {
+  it('applies the plan that another job saved, and rejects an altered one', async () => {
     const { fixture, job, world } = await openJobs();
     const planned = await job();
     expect(planned, planned.words).toMatchObject({

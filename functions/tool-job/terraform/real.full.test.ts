@@ -94,7 +94,7 @@ async function lockHolder(tool: Tool, fixture: JobFixture, backend: string): Pro
 const until = (is: () => boolean): Promise<void> => expect.poll(is).toBe(true);
 
 describe.each(there)('a job with the real %s', (tool) => {
-  it('plans, applies the saved plan, and then finds no changes (R4.1, R4.2)', async () => {
+  it('plans, applies the saved plan, and then finds no changes', async () => {
     const { fixture, plan, apply } = stackOf(tool);
     const main =
       'resource "terraform_data" "a" { input = "one" }\noutput "made" { value = terraform_data.a.id }\noutput "said" { value = "one" }';
@@ -136,7 +136,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     });
   });
 
-  it('reports both replacement orders, moves, forgets and imports (R4.9)', async () => {
+  it('reports both replacement orders, moves, forgets and imports', async () => {
     const { plan, apply, applied } = stackOf(tool);
     const block = (name: string, body = '') => `resource "terraform_data" "${name}" {\n${body}\n}\n`;
     const first = 'lifecycle {\n create_before_destroy = true\n }';
@@ -226,7 +226,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     });
   });
 
-  it('skips the apply if the state changed after the plan (R4.3, R4.11)', async () => {
+  it('skips the apply if the state changed after the plan', async () => {
     const { plan, apply, applied } = stackOf(tool);
     const main = 'resource "terraform_data" "a" {}';
     const saved = await plan(main);
@@ -236,7 +236,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     expect(outcome.words).not.toContain('stale');
   });
 
-  it('writes nothing if the tool itself rejects a stale plan (R4.3)', async () => {
+  it('writes nothing if the tool itself rejects a stale plan', async () => {
     const { state, plan, apply, applied } = stackOf(tool);
     const main = 'resource "terraform_data" "a" {}';
     await applied('resource "terraform_data" "b" {}');
@@ -249,7 +249,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     expect(JSON.parse(readFileSync(state, 'utf8')).serial).toBe(now.serial);
   });
 
-  it('rejects a saved plan that was swapped in the bucket (R4.2)', async () => {
+  it('rejects a saved plan that was swapped in the bucket', async () => {
     const { fixture, work, plan } = stackOf(tool);
     const main = 'resource "terraform_data" "a" {}';
     const [saved, other] = [await plan(main), await plan('resource "terraform_data" "evil" {}')];
@@ -345,7 +345,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     expect(failed(await fixture.job(await work('', { timeoutMs: 1 })))).toMatchObject({ cause: 'timed-out' });
   });
 
-  it('falls back to the recorded state if the plan fails (R3.23)', async () => {
+  it('falls back to the recorded state if the plan fails', async () => {
     const { fixture, work, applied } = stackOf(tool);
     await applied('resource "terraform_data" "a" {}');
     const outcome = failed(await fixture.job(await work('resource "terraform_data" "a" { input = missing.thing }')));

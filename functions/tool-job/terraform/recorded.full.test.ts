@@ -95,7 +95,7 @@ describe('a plan', () => {
     expect(calls()[1]?.args).toEqual(['init', '-input=false', '-no-color']);
   });
 
-  it('can run without a lock, and can be a destroy plan (R2.11)', async () => {
+  it('can run without a lock, and can be a destroy plan', async () => {
     const { job, calls } = await played(mixed, { lock: false, destroys: true });
     await job();
     expect(calls().find(({ call }) => call === 'plan')?.args).toEqual(
@@ -103,7 +103,7 @@ describe('a plan', () => {
     );
   });
 
-  it('reports drift with the changes that would revert it (R2.14)', async () => {
+  it('reports drift with the changes that would revert it', async () => {
     const { job } = await played(
       { ...mixed, 'show plan': { recording: 'opentofu-drift/plan-drift.json' } },
       { tool: 'tofu' },
@@ -184,7 +184,7 @@ describe('a tool', () => {
 });
 
 describe('a plan that fails', () => {
-  it('reports the kind and position of the error, and the recorded state (R3.23)', async () => {
+  it('reports the kind and position of the error, and the recorded state', async () => {
     const { job } = await played({
       ...mixed,
       plan: { recording: 'terraform-drift/plan-provider-down.ndjson', exit: 1 },
@@ -214,7 +214,7 @@ describe('a plan that fails', () => {
 });
 
 describe('an apply', () => {
-  it('uses exactly the approved plan file (R4.1, R4.2)', async () => {
+  it('uses exactly the approved plan file', async () => {
     const { apply, calls } = await approved(mixed);
     await apply();
     const applied = calls().filter(({ call }) => call === 'apply');
@@ -227,7 +227,7 @@ describe('an apply', () => {
     expect(calls().filter(({ call }) => call === 'plan')).toHaveLength(1);
   });
 
-  it('is refused if the plan file has changes that the plan job did not report (R4.2)', async () => {
+  it('is refused if the plan file has changes that the plan job did not report', async () => {
     const { apply, calls, planned, plan } = await approved(mixed);
     const unseen = planned.changes.find(({ actions }) => actions.includes('delete'))?.address ?? '';
     const shown = planned.changes.filter(({ address }) => address !== unseen);
@@ -238,7 +238,7 @@ describe('an apply', () => {
     expect(calls().some(({ call }) => call === 'apply')).toBe(false);
   });
 
-  it('is refused if a destroy exceeds its allowed addresses (R1.69)', async () => {
+  it('is refused if a destroy exceeds its allowed addresses', async () => {
     const { job, calls } = await played(mixed, {
       do: 'plan-and-apply',
       destroys: true,
@@ -250,7 +250,7 @@ describe('an apply', () => {
     expect(calls().some(({ call }) => call === 'apply')).toBe(false);
   });
 
-  it('is refused if the state has changed (R4.3, R4.6)', async () => {
+  it('is refused if the state has changed', async () => {
     const moved = { stdout: JSON.stringify({ serial: 15, lineage: '8911af03-bd83-b3f7-c16f-bc6ba0a7316d' }) };
     const { apply, calls } = await approved({
       ...mixed,
@@ -261,7 +261,7 @@ describe('an apply', () => {
   });
 
   it.each(['terraform/stale.ndjson', 'opentofu-drift/apply-stale.ndjson'])(
-    'writes nothing if the tool rejects the plan as stale: %s (R4.3)',
+    'writes nothing if the tool rejects the plan as stale: %s',
     async (name) => {
       const { apply } = await approved({ ...mixed, apply: { recording: name, exit: 1 } });
       expect(failed(await apply())).toMatchObject({ cause: 'state-moved', diagnostics: [{ kind: 'stale-plan' }] });

@@ -67,7 +67,7 @@ const blocks = {
 };
 const none = () => undefined;
 
-describe('narrowing the provider block to one API (R1.76)', () => {
+describe('narrowing the provider block to one API', () => {
   test('ignores changes to other APIs', () => {
     expect(providerFor(blocks, { api: 'unleash' }, none)).toEqual({ unleash: blocks.unleash });
   });
@@ -96,13 +96,13 @@ describe('narrowing the provider block to one API (R1.76)', () => {
     );
   });
 
-  test('writes production if the block is marked (R1.26)', () => {
+  test('writes production if the block is marked', () => {
     expect(writesEnvironment(providerFor(blocks, { api: 'split' }, none))).toBe('production');
     expect(writesEnvironment(providerFor(blocks, { api: 'unleash' }, none))).toBeUndefined();
   });
 });
 
-describe('API identity (R1.74)', () => {
+describe('API identity', () => {
   test('includes the normalized URL', () => {
     expect(identityOf({ unleash: { base_url: 'HTTPS://API.example.com:443/v1//' } })).toEqual({
       base_url: 'https://api.example.com/v1',

@@ -1,4 +1,4 @@
-/** Decides whether a provider block names a production environment (R1.27). */
+/** Decides whether a provider block names a production environment. */
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';

@@ -8,7 +8,7 @@ it.each([
   [{ environment: 'live', production: true }, true],
   [{ environment: 'preprod', production: false }, false],
   [{ environment: 'production', production: false }, true],
-])('the block %j is production: %s (R1.27)', (block, expected) => {
+])('the block %j is production: %s', (block, expected) => {
   expect(isProduction(block)).toBe(expected);
 });
 

@@ -89,7 +89,7 @@ describe('vercel.env: target', () => {
 });
 
 describe('vercel.env: reading', () => {
-  it('names each variable by target, branch and name, and hashes its value (R1.75)', async () => {
+  it('names each variable by target, branch and name, and hashes its value', async () => {
     console('A', 'one');
     const { reading } = await inspect(lineOf({ A: known('one'), B: known('two') }));
     expect(reading.resources).toMatchObject([

@@ -17,7 +17,7 @@ const record = (more: Partial<DriftFields> = {}) =>
     ...more,
   });
 
-describe('driftDocument (R3.13)', () => {
+describe('driftDocument', () => {
   it('sorts records by member, address and read, and keeps the last duplicate', () => {
     const given = [
       record({ address: 'b' }),
@@ -57,7 +57,7 @@ describe('driftDocument (R3.13)', () => {
   });
 });
 
-describe('driftDocumentDigest (R3.15)', () => {
+describe('driftDocumentDigest', () => {
   const digest = (...records: ReturnType<typeof record>[]) => driftDocumentDigest({ records });
 
   it('ignores timestamps, evidence and record order', () => {
@@ -98,7 +98,7 @@ describe('parseDriftDocument', () => {
   };
   const at = (pointer: string) => ({ code: 'DRIFT_INPUT_INVALID', pointer });
 
-  it('round-trips a document, including unknown fields (R3.14)', () => {
+  it('round-trips a document, including unknown fields', () => {
     const later = {
       summary: { lines: 2 },
       records: [{ ...record(), confidence: 1 }],

@@ -26,7 +26,7 @@ function broken(more: object): string | undefined {
 const unobserved = { reason: 'read-failed' } as const;
 
 describe('driftRecord', () => {
-  it('orders fields and sorts attributes by path (R3.2, R3.12)', () => {
+  it('orders fields and sorts attributes by path', () => {
     const attributes = [{ path: 'a[10]', before: 1, after: 2 }, { path: 'Z' }, { path: 'a' }];
     const record = driftRecord({ attributes, ...fields, status: 'drifted' });
     expect(Object.keys(record)).toEqual([
@@ -42,7 +42,7 @@ describe('driftRecord', () => {
     expect(record.attributes?.map(({ path }) => path)).toEqual(['Z', 'a', 'a[10]']);
   });
 
-  it('accepts every engine, read, status and reason (R3.3, R3.4, R3.5, R3.8)', () => {
+  it('accepts every engine, read, status and reason', () => {
     expect(engines).toContain('lockkeeper');
     expect(statuses).toHaveLength(9);
     for (const engine of engines) expect(broken({ engine })).toBeUndefined();
@@ -53,7 +53,7 @@ describe('driftRecord', () => {
       expect(broken({ status: 'not-observed', unobserved: { reason } })).toBeUndefined();
   });
 
-  it('validates ownership and keeps the engine’s code (R3.6, R3.7)', () => {
+  it('validates ownership and keeps the engine’s code', () => {
     const ownership = { verdict: 'adoptable', by: 'label', markerOnObject: false, ownedBy: 'ops', adopt: true };
     const evidence = { tool: 'choudoufu', version: '1.2.0', command: 'live-plan -json', engineCode: 'UNOWNED' };
     expect(driftRecord({ ...fields, ...({ ownership, evidence } as object) })).toMatchObject({ ownership, evidence });
@@ -61,7 +61,7 @@ describe('driftRecord', () => {
     expect(broken({ ownership: { ...ownership, by: 'guess' } })).toBe('form');
   });
 
-  it('preserves unknown fields at any level (R3.14)', () => {
+  it('preserves unknown fields at any level', () => {
     const later = {
       confidence: 0.5,
       evidence: { tool: 'x', region: 'eu' },
@@ -78,19 +78,19 @@ describe('driftRecord', () => {
 
 describe('driftRecord rejects', () => {
   it.each(['in-sync', 'drifted', 'missing', 'unclaimed', 'undeclared', 'runtime'] as const)(
-    'a state read with status %s (R3.9)',
+    'a state read with status %s',
     (status) => {
       expect(broken({ read: 'state', status })).toBe('state-read');
     },
   );
 
-  it('not-observed without a reason, and a reason with another status (R3.5, R3.9)', () => {
+  it('not-observed without a reason, and a reason with another status', () => {
     expect(broken({ status: 'not-observed' })).toBe('reason');
     expect(broken({ status: 'missing', unobserved })).toBe('observed');
     expect(broken({ status: 'not-observed', unobserved: { reason: 'because' } })).toBe('form');
   });
 
-  it('attributes or attributesUnobserved with the wrong status (R3.2, R3.20)', () => {
+  it('attributes or attributesUnobserved with the wrong status', () => {
     expect(broken({ attributes: [] })).toBe('attributes');
     expect(broken({ status: 'missing', attributesUnobserved: unobserved })).toBe('presence');
     expect(broken({ attributesUnobserved: unobserved })).toBeUndefined();
@@ -135,7 +135,7 @@ describe('driftRecord rejects', () => {
       expect(() => driftRecord(odd as never)).toThrow(DriftRecordError);
   });
 
-  it('with an error that names member, address, read, status and rule, and none of the values (R3.10, I1)', () => {
+  it('with an error that names member, address, read, status and rule, and none of the values (I1)', () => {
     const attributes = [{ path: 'a', before: 'CANARY-in-a-broken-record' }];
     let error: DriftRecordError | undefined;
     try {
@@ -157,7 +157,7 @@ describe('driftRecord rejects', () => {
   });
 });
 
-describe('a sensitive attribute (R3.9, R3.11, I1)', () => {
+describe('a sensitive attribute (I1)', () => {
   const drifted = (...attributes: object[]) =>
     driftRecord({ ...fields, status: 'drifted', attributes: attributes as never }).attributes?.map(
       ({ path, ...rest }) => [path, rest],

@@ -27,7 +27,7 @@ const record = driftRecord({
 });
 const document = driftDocument([record], '1.0.0');
 
-describe('the JSON Schema of the document (R3.13)', () => {
+describe('the JSON Schema of the document', () => {
   it('has the document’s id and lists every record field', () => {
     expect($id).toBe(driftSchemaId);
     const defined = (driftJsonSchema()['$defs'] as { record: { properties: object } }).record.properties;

@@ -23,7 +23,7 @@ function afterMasking(marked: unknown, attribute: object): object | undefined {
   return driftRecord(masking.mask({ ...fields, attributes: [attribute as never] })).attributes?.[0];
 }
 
-describe('a sensitive value is masked (R3.9, I1)', () => {
+describe('a sensitive value is masked (I1)', () => {
   it.each([
     ['as a whole', canary, canary],
     ['inside a text', canary, `before ${canary} after`],

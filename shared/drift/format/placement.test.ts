@@ -7,7 +7,7 @@ import { urnParts } from './urn.ts';
 const rooted: MemberGraph = { root: 'shop', has: () => true };
 const at = (address: string, graph = rooted) => nodeOf({ member: 'shop', address }, graph);
 
-describe('the node of an address (R3.17)', () => {
+describe('the node of an address', () => {
   it.each([
     ['aws_vpc.one', 'shop/shop/aws_vpc.one', undefined],
     ['data.aws_ami.base', 'shop/shop/data.aws_ami.base', undefined],
@@ -57,7 +57,7 @@ describe('the node of an address (R3.17)', () => {
   });
 });
 
-describe('the node of a URN (R3.17)', () => {
+describe('the node of a URN', () => {
   it.each([
     ['urn:pulumi:dev.eu::shop::aws:s3/bucket:Bucket::site', 'shop/aws:s3/bucket:Bucket::site'],
     [

@@ -16,7 +16,7 @@ const record = (node: string | null, status: Status, instanceOf?: string) =>
     ...(status === 'not-observed' ? { unobserved: { reason: 'not-reached' } } : {}),
   });
 
-describe('the roll-up by block (R3.18)', () => {
+describe('the roll-up by block', () => {
   it('ranks every status once and picks the higher of any two', () => {
     expect([...rollUpOrder].sort()).toEqual([...statuses].sort());
     expect(rollUpOrder).toEqual([

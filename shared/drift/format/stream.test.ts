@@ -37,7 +37,7 @@ const refusedAt = (text: string): unknown => {
   }
 };
 
-describe('a complete stream (R3.25)', () => {
+describe('a complete stream', () => {
   it('yields sorted records, with later lines replacing earlier ones', () => {
     const text =
       start('a', 'b') +
@@ -99,7 +99,7 @@ describe('a complete stream (R3.25)', () => {
     expect(fold(text)).toEqual({ found: ['a refresh in-sync', 'b refresh not-observed'], doubts: [] });
   });
 
-  it('preserves unknown fields and cost statistics (R3.14, R3.26)', () => {
+  it('preserves unknown fields and cost statistics', () => {
     const text = recordLine('a').replace('{', '{"confidence":0.5,');
     expect(foldDriftLines(decodeDriftLines(start() + text + settle(record('a'))), now).records[0]).toMatchObject({
       confidence: 0.5,

@@ -68,7 +68,7 @@ function outputsOf(input: Uint8Array, mode: (typeof modes)[number]): string[] {
   }
 }
 
-describe('no secret leaks (I1, R2.15, R3.9)', () => {
+describe('no secret leaks (I1)', () => {
   it.each(all)('from %s, in any mode or encoding [SEC-22]', (path) => {
     const bytes = recording(path);
     const search = openSearch();

@@ -23,7 +23,7 @@ const livePlan = (more: object = {}) => ({
   ...more,
 });
 
-describe('choudoufu live-plan (R3.19)', () => {
+describe('choudoufu live-plan', () => {
   it.each([
     ['nothing at all', {}, []],
     ['no lists, as Go writes them', { bound: null, omissions: null, unowned: null }, []],
@@ -108,7 +108,7 @@ describe('choudoufu live-plan (R3.19)', () => {
     expect(JSON.stringify(output)).not.toContain('CANARY');
   });
 
-  it('keeps ownership, its source and the engine’s code (R3.6, R3.7)', () => {
+  it('keeps ownership, its source and the engine’s code', () => {
     const unowned = [
       { addr: 'aws_log.free', type: 'aws_log', identity: '/free', adopt_tofu_estate: 'shop-production' },
       { addr: 'aws_log.held', type: 'aws_log', identity: '/held', tofu_estate: 'other' },
@@ -131,7 +131,7 @@ describe('choudoufu live-plan (R3.19)', () => {
     });
   });
 
-  it('reports an UNOWNED omission without an owner as not-observed (R3.21)', () => {
+  it('reports an UNOWNED omission without an owner as not-observed', () => {
     const [record] = read(livePlan({ omissions: [omitted('aws_log.lost', 'UNOWNED')] })).reading.records;
     expect(record).toMatchObject({
       status: 'not-observed',
@@ -187,7 +187,7 @@ const listing = (more: object = {}) => ({
   ...more,
 });
 
-describe('choudoufu live-ls (R3.19)', () => {
+describe('choudoufu live-ls', () => {
   it.each([
     ['nothing', {}, []],
     ['declared resources, which get no record', { items: [item('aws_s3_bucket.a', true)] }, []],
@@ -246,7 +246,7 @@ describe('choudoufu live-ls (R3.19)', () => {
   });
 });
 
-describe('choudoufu live-plan combined with a plan (R3.19)', () => {
+describe('choudoufu live-plan combined with a plan', () => {
   const change = (
     address: string,
     actions: readonly string[],
@@ -332,7 +332,7 @@ const drift = (name: string, ...paths: readonly string[]) => ({
   changes: paths.map((path) => ({ path, oldValue: 'CANARY-old', newValue: 'CANARY-new' })),
 });
 
-describe('chant lifecycle diff --live (R3.19)', () => {
+describe('chant lifecycle diff --live', () => {
   it.each([
     ['no lexicon', { environment: 'production', lexicons: {} }, []],
     [
@@ -396,7 +396,7 @@ describe('chant lifecycle diff --live (R3.19)', () => {
   });
 });
 
-describe('chant’s deep read (R3.20)', () => {
+describe('chant’s deep read', () => {
   const deep = (more: object) => ({
     deep: { drifted: [], accepted: [], unchanged: [], unobserved: [], undeclaredEntities: [], ...more },
   });
@@ -445,7 +445,7 @@ describe('chant’s deep read (R3.20)', () => {
   });
 });
 
-describe('chant components status (R3.19)', () => {
+describe('chant components status', () => {
   const row = (component: string, reconciliation: string, more: object = {}) => ({
     component,
     env: 'production',
@@ -485,7 +485,7 @@ describe('chant components status (R3.19)', () => {
   });
 });
 
-describe('plunge’s stream (R3.19, R3.25)', () => {
+describe('plunge’s stream', () => {
   const of = { member: 'their-name', engine: 'plunge', read: 'refresh' } as const;
   const urn = (name: string) => `urn:pulumi:dev::drift-demo::aws:s3/bucket:Bucket::${name}`;
   const record = (name: string, status: 'in-sync' | 'drifted' | 'missing') =>
@@ -570,7 +570,7 @@ describe('plunge’s stream (R3.19, R3.25)', () => {
     ['a read that failed, of one that does not decode', `${whole}what\n`, 'read-failed'],
     ['a read that failed, of another engine', whole.replaceAll('"plunge"', '"pulumi"'), 'read-failed'],
     ['a read that failed, of no stream at all', 'error: CANARY', 'read-failed'],
-  ])('reads one URN: %s (R3.22)', (_, text, expected) => {
+  ])('reads one URN: %s', (_, text, expected) => {
     expect(line(readPlungeResource(bytesOf(text), urn('a'), context))).toContain(expected);
   });
 

@@ -36,7 +36,7 @@ const summary = (resourceChanges: object, result = 'succeeded') => ({
 const stream = (...events: readonly object[]) =>
   events.map((event, sequence) => JSON.stringify({ sequence, timestamp: 1796005076, ...event })).join('\n');
 
-describe('an event stream (R2.12, R2.14)', () => {
+describe('an event stream', () => {
   it.each([
     [
       'reported paths take precedence over state differences',
@@ -102,17 +102,17 @@ describe('an event stream (R2.12, R2.14)', () => {
 
   it.each([
     [
-      'no summary (R2.13)',
+      'no summary',
       [pre('a'), post('a', 'same', {}, {})],
       'no summary, so it is truncated or not from a refresh, on line 3',
     ],
     [
-      'a summary that counts more updates than there are (R2.13)',
+      'a summary that counts more updates than there are',
       [pre('a'), post('a', 'same', {}, {}), summary({ same: 1, update: 1 })],
       'counts more changes than the events contain, on line 3',
     ],
     [
-      'a summary that counts more deletes than there are (R2.13)',
+      'a summary that counts more deletes than there are',
       [pre('a'), post('a', 'update', {}, { x: 1 }), summary({ update: 1, delete: 1 })],
       'on line 3',
     ],
@@ -191,7 +191,7 @@ const document = (steps: readonly object[], changeSummary: object | null, more: 
   ...more,
 });
 
-describe('one document (R3.19)', () => {
+describe('one document', () => {
   it.each([
     [
       'an older release whose states differ',
@@ -234,7 +234,7 @@ describe('one document (R3.19)', () => {
     expect(() => read(given)).toThrow(where);
   });
 
-  it('copies no attribute values from the events (R2.15)', () => {
+  it('copies no attribute values from the events', () => {
     const text = JSON.stringify(read(recording('pulumi/refresh-drift.ndjson')));
     for (const value of ['first', 'edited-by-hand', 'trimmed', 'child"']) expect(text).not.toContain(`"${value}`);
   });

@@ -172,7 +172,7 @@ const documented: readonly (readonly [string, readonly string[]])[] = [
   ],
 ];
 
-describe('Terraform and OpenTofu (R3.19)', () => {
+describe('Terraform and OpenTofu', () => {
   it.each(plans)('the plan %s', (file, engine, expected) => {
     const output = read(recording(file));
     expect(lines(output)).toEqual([...expected].sort());
@@ -193,7 +193,7 @@ describe('Terraform and OpenTofu (R3.19)', () => {
     });
   });
 
-  it('maps each address to its graph node (R3.17)', () => {
+  it('maps each address to its graph node', () => {
     const nodes = read(recording('terraform-drift/plan-drift.json')).reading.records.map(({ node, instanceOf }) => [
       node,
       instanceOf,
@@ -204,14 +204,14 @@ describe('Terraform and OpenTofu (R3.19)', () => {
   });
 });
 
-describe('Pulumi (R2.11, R2.12, R2.14)', () => {
+describe('Pulumi', () => {
   it.each([...refreshes, ...documented])('the refresh %s', (file, expected) => {
     const output = read(recording(file));
     expect(lines(output)).toEqual([...expected].sort());
     expect(output.reading).toMatchObject({ engine: 'pulumi', read: 'refresh' });
   });
 
-  it('maps URNs to graph nodes, and the root stack to none (R3.17)', () => {
+  it('maps URNs to graph nodes, and the root stack to none', () => {
     const places = read(recording('pulumi/refresh-clean.ndjson')).reading.records.map(({ node }) => node);
     expect(places).toEqual([
       null,

@@ -37,7 +37,7 @@ const declares = (...names: readonly string[]) => ({
   },
 });
 
-describe('a plan (R3.19)', () => {
+describe('a plan', () => {
   it.each([
     ['nothing at all', { resource_changes: [], configuration: {} }, []],
     [
@@ -242,7 +242,7 @@ describe('a plan (R3.19)', () => {
   });
 });
 
-describe('a state (R3.9, R3.19)', () => {
+describe('a state', () => {
   const state = { format_version: '1.0', values: inState('aws_vpc.a', 'aws_vpc.b[0]').prior_state.values };
 
   it('reports every resource as recorded', () => {

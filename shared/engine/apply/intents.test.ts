@@ -44,7 +44,7 @@ async function expectConsistent(harness: Harness, strangers: readonly string[] =
   expect(consistencyViolations(harness, strangers)).toEqual([]);
 }
 
-test('the intent and claim are written before the create is sent (R1.52)', async () => {
+test('the intent and claim are written before the create is sent', async () => {
   const harness = createHarness();
   let before: unknown[] = [];
   harness.provider.faults.before(posting, async () => {
@@ -110,14 +110,14 @@ describe('an interrupted create', () => {
     await expectConsistent(harness);
   });
 
-  test.each([true, false])('is resolved and cleaned up by a destroy (performed: %s) (I8, R1.70)', async (performed) => {
+  test.each([true, false])('is resolved and cleaned up by a destroy (performed: %s) (I8)', async (performed) => {
     const harness = await interrupted(performed);
     expect((await harness.close(7, 'one')).outcome).toBe('complete');
     expect(harness.provider.names()).toEqual([]);
     await expectConsistent(harness);
   });
 
-  test('that cannot be looked up fails the destroy with INTENT_UNRESOLVED and is kept (R1.70)', async () => {
+  test('that cannot be looked up fails the destroy with INTENT_UNRESOLVED and is kept', async () => {
     const harness = await interrupted(true);
     harness.provider.faults.fail((call) => call.method === 'GET', unreachable, 2);
     const run = await harness.close(7, 'one');
@@ -197,7 +197,7 @@ test('when the second create conflicts, only the first is rolled back (I2, I5)',
   expect(consistencyViolations(harness, ['y'])).toEqual([]);
 });
 
-test('a slow create without a hash is recognized by the time of its first attempt (I8, R1.52)', async () => {
+test('a slow create without a hash is recognized by the time of its first attempt (I8)', async () => {
   const foretellsNothing = {
     ...things,
     diff: (...given: Parameters<typeof things.diff>) =>

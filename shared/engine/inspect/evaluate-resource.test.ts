@@ -81,12 +81,12 @@ const other: Ownership = { by: 'other', scope: 'r#main#preview#pr-8', line: 'b' 
 describe('the verdict on one resource', () => {
   test.each<[string, Case, string]>([
     ['absent and not recorded', { wants: 'create' }, 'create'],
-    ['recorded and gone (R0.5)', { wants: 'create', entry: entry() }, 'create missing'],
+    ['recorded and gone', { wants: 'create', entry: entry() }, 'create missing'],
     ['an intent without a resource', { wants: 'create', entry: intent() }, 'create'],
-    ['unmanaged, matching the plan (R1.77)', { wants: 'unchanged', live: live('wanted') }, 'adopt'],
+    ['unmanaged, matching the plan', { wants: 'unchanged', live: live('wanted') }, 'adopt'],
     ['unmanaged, differing from the plan', { wants: 'update', live: live('else') }, 'refuse ADOPT_REQUIRED'],
     [
-      'unmanaged, differing from the plan, even to reconcile (R0.10)',
+      'unmanaged, differing from the plan, even to reconcile',
       { wants: 'update', live: live('else'), reconcile: true },
       'refuse ADOPT_REQUIRED',
     ],
@@ -96,7 +96,7 @@ describe('the verdict on one resource', () => {
       'update adopts',
     ],
     [
-      'only ever kept, and wanted otherwise now (R1.98)',
+      'only ever kept, and wanted otherwise now',
       { wants: 'update', live: live('else'), entry: entry({ createdBy: 'adopted', kept: true }), reconcile: true },
       'refuse ADOPT_REQUIRED',
     ],
@@ -141,20 +141,20 @@ describe('the verdict on one resource', () => {
     ],
     ['as recorded, as wanted', { wants: 'unchanged', live: live('recorded'), entry: entry() }, 'nothing'],
     ['as recorded, differing from the plan', { wants: 'update', live: live('recorded'), entry: entry() }, 'update'],
-    ['edited, to what is wanted (R0.7)', { wants: 'unchanged', live: live('wanted'), entry: entry() }, 'refresh'],
-    ['edited (R0.4)', { wants: 'update', live: live('edited'), entry: entry() }, 'refuse DRIFT_CHANGED changed'],
+    ['edited, to what is wanted', { wants: 'unchanged', live: live('wanted'), entry: entry() }, 'refresh'],
+    ['edited', { wants: 'update', live: live('edited'), entry: entry() }, 'refuse DRIFT_CHANGED changed'],
     [
-      'edited, to be reconciled (R0.11)',
+      'edited, to be reconciled',
       { wants: 'update', live: live('edited'), entry: entry(), reconcile: true },
       'update changed',
     ],
     [
-      'made again under another id (R1.78)',
+      'made again under another id',
       { wants: 'update', live: live('recorded', { id: 'id-2' }), entry: entry() },
       'refuse DRIFT_CHANGED changed replaced',
     ],
     [
-      'recreated, to be reconciled (R0.12)',
+      'recreated, to be reconciled',
       { wants: 'update', live: live('x', { id: 'id-2' }), entry: entry(), reconcile: true },
       'update changed replaced',
     ],
@@ -175,7 +175,7 @@ describe('the verdict on one resource', () => {
       'refresh',
     ],
     [
-      'a fingerprint under another key (R1.79)',
+      'a fingerprint under another key',
       { wants: 'update', live: live('x'), entry: entry({ fingerprint: { key: 'older', mac: 'm' } }) },
       'refuse DRIFT_CHANGED changed',
     ],
@@ -199,9 +199,9 @@ describe('the verdict on one resource', () => {
       { wants: 'update', live: live('x'), entry: intent() },
       'refuse ADOPT_REQUIRED',
     ],
-    ['owned by another scope, as wanted (R1.86)', { wants: 'unchanged', live: live('wanted'), owner: other }, 'rely'],
+    ['owned by another scope, as wanted', { wants: 'unchanged', live: live('wanted'), owner: other }, 'rely'],
     [
-      'owned by another scope, to be changed (R1.86)',
+      'owned by another scope, to be changed',
       { wants: 'update', live: live('x'), owner: other },
       'refuse OWNED_BY_OTHER_SCOPE',
     ],

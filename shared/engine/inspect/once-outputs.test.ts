@@ -54,7 +54,7 @@ async function dropStoredValues(): Promise<void> {
 }
 
 describe('a once-only output', () => {
-  it('is written once and never stored in plain text (R1.80, R1.81, I3)', async () => {
+  it('is written once and never stored in plain text (I3)', async () => {
     expect((await release('one')).outcome).toBe('complete');
     expect([value('y'), value('z')]).toEqual(['told-once-of-id-1', 'told-once-of-id-1 of 1']);
     expect(await entryOf('p')).toMatchObject({ onceFingerprints: { once: { mac: expect.any(String) } } });
@@ -101,7 +101,7 @@ describe('a once-only output', () => {
       [producer, { id: 'd', things: { y: { from: 'p.once' }, z: '${lines.p.once} or ${lines.p.value}' } }],
     ],
   ])(
-    'is unavailable, if it was not stored, to a line that %s, even when reconciling (OUTPUT_UNAVAILABLE, R1.81)',
+    'is unavailable, if it was not stored, to a line that %s, even when reconciling (OUTPUT_UNAVAILABLE)',
     async (_what, why, happens, lines) => {
       await release('one');
       await dropStoredValues();
@@ -305,7 +305,7 @@ it('is discarded when its waiting run is superseded (I1)', async () => {
 describe('a line that is recreated', () => {
   const option = { recreate: ['p'] };
 
-  it('is replaced, passes on its new value and reports no drift (R1.81)', async () => {
+  it('is replaced, passes on its new value and reports no drift', async () => {
     await release('one');
     const planned = await commanded('two', [producer, dependent], option, 'plan');
     expect(planned.outcome).toBe('complete');
@@ -411,7 +411,7 @@ describe('a recreated line in a protected environment', () => {
     return harness.run(id);
   };
 
-  it('needs one approval for the replacement and its dependents (P7, R1.81)', async () => {
+  it('needs one approval for the replacement and its dependents (P7)', async () => {
     await approvedRun(harness, 'zero', [producer, dependent]);
     const run = await asked();
     expect(plannedIn(harness, run).lines).toMatchObject([

@@ -64,8 +64,8 @@ async function otherWorkers(harness: Harness): Promise<void> {
 
 const locks = (harness: Harness) => harness.memory.items().filter(({ pk }) => pk.startsWith('PARENT#'));
 
-describe('a parent object shared by several lines (P3, R1.54)', () => {
-  test('keeps the writes of two lines in one run (R1.95)', async () => {
+describe('a parent object shared by several lines (P3)', () => {
+  test('keeps the writes of two lines in one run', async () => {
     const { harness, state } = openBench();
     state.before = () => otherWorkers(harness);
     const run = await harness.release(1, 'abc', [item('a', 'https://a.example'), item('b', 'https://b.example')], {
@@ -76,7 +76,7 @@ describe('a parent object shared by several lines (P3, R1.54)', () => {
     expect(state.writes).toBe(2);
   });
 
-  test('keeps the writes of two scopes in any environments (R1.84, R1.94)', async () => {
+  test('keeps the writes of two scopes in any environments', async () => {
     const { harness, state } = openBench();
     harness.pull(1, 'one', [item('a', 'https://one.example')], { providers });
     harness.pull(2, 'two', [item('a', 'https://two.example')], { providers });

@@ -40,7 +40,7 @@ const everyList = [...new Set(lists.filter((one) => one !== 'import,none'))].map
 );
 
 describe('stack effects describe the whole change', () => {
-  test.each(everyList)('%j survives a round trip through its effect (R4.9)', (actions) => {
+  test.each(everyList)('%j survives a round trip through its effect', (actions) => {
     for (const previous of [undefined, 'thing.old']) {
       if (actions[0] === 'none' && previous === undefined) continue;
       const plan = planOf(actions, previous);

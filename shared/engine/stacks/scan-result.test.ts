@@ -35,10 +35,10 @@ const words = (plan: StackPlan, rules: readonly IgnoreRule[] = []) =>
       `${name}: ${drifted ?? ''} ${pending ? 'pending' : ''} ${effect?.action ?? ''}`,
   );
 
-describe('a stack changed outside Lockkeeper (R2.14, R2.17)', () => {
+describe('a stack changed outside Lockkeeper', () => {
   const plan = terraform('plan-drift.json');
 
-  it('reports drift and no pending changes (drift-changed, R2.32)', () => {
+  it('reports drift and no pending changes (drift-changed)', () => {
     const { resources } = scan(plan);
     expect(resources.length).toBeGreaterThan(4);
     expect(resources.every(({ pending }) => pending === undefined)).toBe(true);
@@ -49,7 +49,7 @@ describe('a stack changed outside Lockkeeper (R2.14, R2.17)', () => {
     expect(words(plan)).toContain('infra/module.inner.restapi_object.child: changed  update');
   });
 
-  it('reports deleted files as missing, with create effects (removed-file, R2.32)', () => {
+  it('reports deleted files as missing, with create effects (removed-file)', () => {
     const missing = scan(plan).resources.filter(({ drifted }) => drifted === 'missing');
     expect(missing.map(({ label }) => label)).toContain('local_sensitive_file.key');
     expect(new Set(missing.map(({ effect, change }) => `${effect?.action} ${change?.kind}`))).toEqual(
@@ -101,7 +101,7 @@ describe('a stack changed outside Lockkeeper (R2.14, R2.17)', () => {
 });
 
 describe('a stack with drift and planned changes', () => {
-  it('reports both (R2.18)', () => {
+  it('reports both', () => {
     const found = scan(terraform('plan-drift-and-change.json')).resources;
     const both = found.filter(({ drifted, pending }) => drifted !== undefined && pending === true);
     expect(both.map(({ label }) => label)).toEqual(['restapi_object.secretive']);
@@ -129,7 +129,7 @@ const of = (address: string) =>
   }) as const;
 const change = (address: string): StackChange => ({ address, type: 't', actions: ['update'], paths: ['name'] });
 
-describe('ignored stack drift (R2.2)', () => {
+describe('ignored stack drift', () => {
   const plan = terraform('plan-drift.json');
   const ignoreAll = [{ reason: 'somebody else sees to it' }];
 
@@ -159,7 +159,7 @@ describe('ignored stack drift (R2.2)', () => {
     expect(stack?.head).toBeUndefined();
   });
 
-  it('is listed with other changes, because the tool applies its whole plan (R2.25)', () => {
+  it('is listed with other changes, because the tool applies its whole plan', () => {
     const both = {
       ...plan,
       changes: [...plan.changes, { ...change('terraform_data.new'), actions: ['create' as const] }],
@@ -174,7 +174,7 @@ describe('ignored stack drift (R2.2)', () => {
 });
 
 describe('a Pulumi stack', () => {
-  it('fingerprints the whole resource when no path shows the drift (R2.15)', () => {
+  it('fingerprints the whole resource when no path shows the drift', () => {
     const drift = readPulumiStream(recorded('pulumi/refresh-drift.ndjson'), context).records;
     const found = scan({ ...nothing, drift }).resources;
     expect(found.map(({ drifted }) => drifted).sort()).toEqual(['changed', 'changed', 'changed', 'missing']);

@@ -115,7 +115,7 @@ describe('an existing unmanaged resource', () => {
     expect(harness.provider.names()).toEqual([`x=${first}`]);
   });
 
-  test('gets its original value back on destroy, even after several updates (R1.69) [MUT-20]', async () => {
+  test('gets its original value back on destroy, even after several updates [MUT-20]', async () => {
     const harness = createHarness();
     await adoptExisting(harness);
     await harness.release(7, 'two', lines('ours again'));
@@ -176,7 +176,7 @@ describe('an existing unmanaged resource', () => {
     expect(harness.provider.names()).toEqual([`x=${first}`]);
   });
 
-  test('recreated outside and reconciled gets the outside value back on destroy (R0.12)', async () => {
+  test('recreated outside and reconciled gets the outside value back on destroy', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines());
     harness.provider.remove('x');
@@ -228,7 +228,7 @@ describe('adoption in a protected environment', () => {
     expect(harness.provider.names()).toEqual(['x=ours']);
   });
 
-  test('is also shown by a plan-only run (R1.36)', async () => {
+  test('is also shown by a plan-only run', async () => {
     const harness = createHarness();
     harness.provider.edit('x', 'hidden');
     harness.pull(7, 'one', lines());

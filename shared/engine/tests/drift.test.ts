@@ -16,7 +16,7 @@ const entry = async (harness: Harness, line = 'a') =>
   (await readLedgerLine(harness.memory.table, scopeOf(7), line))?.entries[0];
 
 describe('a resource changed outside Lockkeeper', () => {
-  test('is refused with DRIFT_CHANGED and left as it is (R0.4)', async () => {
+  test('is refused with DRIFT_CHANGED and left as it is', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines());
     harness.provider.edit('x', 'by hand');
@@ -28,7 +28,7 @@ describe('a resource changed outside Lockkeeper', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('is reported by a plan (R0.8)', async () => {
+  test('is reported by a plan', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines());
     harness.provider.edit('x', 'by hand');
@@ -39,7 +39,7 @@ describe('a resource changed outside Lockkeeper', () => {
     });
   });
 
-  test('is overwritten by --reconcile, with a note (R0.10, R0.11)', async () => {
+  test('is overwritten by --reconcile, with a note', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines());
     harness.provider.edit('x', 'by hand');
@@ -49,7 +49,7 @@ describe('a resource changed outside Lockkeeper', () => {
     expect(harness.provider.names()).toEqual(['x=1']);
   });
 
-  test('is accepted silently if it now matches the plan (R0.7)', async () => {
+  test('is accepted silently if it now matches the plan', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines());
     harness.provider.edit('x', '2');
@@ -63,7 +63,7 @@ describe('a resource changed outside Lockkeeper', () => {
 });
 
 describe('a resource recreated outside Lockkeeper', () => {
-  test('is refused (R1.78)', async () => {
+  test('is refused', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines());
     harness.provider.remove('x');
@@ -73,7 +73,7 @@ describe('a resource recreated outside Lockkeeper', () => {
     expect(run.outcome).toBe('failed');
   });
 
-  test('is adopted by a reconcile, so a destroy restores it (R0.12, R1.69)', async () => {
+  test('is adopted by a reconcile, so a destroy restores it', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines());
     harness.provider.remove('x');
@@ -87,7 +87,7 @@ describe('a resource recreated outside Lockkeeper', () => {
 });
 
 describe('a resource that is gone', () => {
-  test('is created again, and reported as missing (R0.5)', async () => {
+  test('is created again, and reported as missing', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', lines());
     harness.provider.remove('x');
@@ -99,7 +99,7 @@ describe('a resource that is gone', () => {
 });
 
 describe('an unmanaged resource', () => {
-  test('is adopted if it matches the plan (R1.77)', async () => {
+  test('is adopted if it matches the plan', async () => {
     const harness = createHarness();
     harness.provider.edit('x', '1');
     const run = await harness.release(7, 'one', lines());
@@ -116,7 +116,7 @@ describe('an unmanaged resource', () => {
     expect(harness.provider.names()).toEqual(['x=theirs']);
   });
 
-  test('not even --reconcile touches it (R0.2, R0.10)', async () => {
+  test('not even --reconcile touches it', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', [{ id: 'b', things: { b: '1' } }]);
     harness.provider.edit('x', 'theirs');
@@ -126,7 +126,7 @@ describe('an unmanaged resource', () => {
     expect(harness.provider.find('x')?.value).toBe('theirs');
   });
 
-  test('is listed as unmanaged by a plan, and what other scopes own is not (R0.13, R0.24, R1.39)', async () => {
+  test('is listed as unmanaged by a plan, and what other scopes own is not', async () => {
     const harness = createHarness();
     harness.provider.edit('stranger', '1');
     await harness.release(8, 'eight', [{ id: 'o', things: { others: '1' } }]);
@@ -138,7 +138,7 @@ describe('an unmanaged resource', () => {
   });
 });
 
-test('a fingerprint under an unknown key stops the run (R1.79)', async () => {
+test('a fingerprint under an unknown key stops the run', async () => {
   const harness = createHarness();
   await harness.release(7, 'one', lines());
   const older = [{ ...(await entry(harness)), fingerprint: { key: 'older', mac: 'x' } }];

@@ -72,7 +72,7 @@ test('a recovered resource stays ours after a crash during its next update (P4, 
   expect(consistencyViolations(harness)).toEqual([]);
 });
 
-test('an unrecorded update is not drift, even after another crash (P4, R0.4)', async () => {
+test('an unrecorded update is not drift, even after another crash (P4)', async () => {
   const harness = createHarness();
   await harness.release(7, 'one', line('1'));
   await crashBeforeRecord(harness, 'two', '2');
@@ -80,7 +80,7 @@ test('an unrecorded update is not drift, even after another crash (P4, R0.4)', a
   expect(harness.provider.names()).toEqual(['x=3']);
 });
 
-test('a manual change between two crashes is still drift (R0.4)', async () => {
+test('a manual change between two crashes is still drift', async () => {
   const harness = createHarness();
   await harness.release(7, 'one', line('1'));
   await crashBeforeRecord(harness, 'two', '2');

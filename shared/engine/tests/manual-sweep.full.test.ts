@@ -33,7 +33,7 @@ async function confirm(harness: Harness): Promise<void> {
 }
 
 sweepFaults(
-  'no single fault loses a confirmation or leaves a run waiting forever (R1.55, R1.71, P5)',
+  'no single fault loses a confirmation or leaves a run waiting forever (P5)',
   {
     'a step is confirmed, then undone': [
       async (harness) => {

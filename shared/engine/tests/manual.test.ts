@@ -46,7 +46,7 @@ const word = (on: Harness, name: string) => ({
   at: new Date(on.clock.now()).toISOString(),
 });
 
-test('an unconfirmed step blocks only its dependents and causes no rollback (R1.55)', async () => {
+test('an unconfirmed step blocks only its dependents and causes no rollback', async () => {
   const on = harness();
   const run = await on.release(7, 'one', changes);
   expect(run).toMatchObject({ phase: 'waiting', outcome: 'partial' });
@@ -69,7 +69,7 @@ test('an unconfirmed step blocks only its dependents and causes no rollback (R1.
   });
 });
 
-test('a confirmation resumes the run and is recorded with its user (R1.55)', async () => {
+test('a confirmation resumes the run and is recorded with its user', async () => {
   const on = harness();
   const run = await on.release(7, 'one', changes);
   await confirmed(on);
@@ -107,7 +107,7 @@ test('changed instructions need a new confirmation', async () => {
   expect((await on.report(other.id)).lines.find(({ id }) => id === 'invite')?.notes?.['unused']).toContain('kim');
 });
 
-test('a failure after a step was done rolls back what the run made, and leaves the step done (R1.55)', async () => {
+test('a failure after a step was done rolls back what the run made, and leaves the step done', async () => {
   const on = harness();
   const run = await on.release(7, 'one', changes);
   on.provider.faults.fail(
@@ -142,7 +142,7 @@ test('destroy forgets a step that has no undo', async () => {
   expect(on.provider.names()).toEqual([]);
 });
 
-test("destroy keeps a step's dependencies until its undo is confirmed (R1.71)", async () => {
+test("destroy keeps a step's dependencies until its undo is confirmed", async () => {
   const on = harness();
   const withUndo = [changes[0] as object, { ...manual, undo: 'Remove the bot.', depends_on: ['a'] }, needing];
   await on.release(7, 'one', withUndo);
@@ -164,7 +164,7 @@ test("destroy keeps a step's dependencies until its undo is confirmed (R1.71)", 
   expect(on.memory.items().filter(({ sk }) => sk.startsWith('CONFIRM#'))).toMatchObject([{ usedBy: destroyed.id }]);
 });
 
-test('a pull request inherits the completed steps of its branch (R1.30, R1.97)', async () => {
+test('a pull request inherits the completed steps of its branch', async () => {
   const on = harness();
   on.code.tips.set('feat-7', commitOf('zero'));
   on.code.commit(commitOf('zero'), planPath, planOf([manual]));
@@ -199,7 +199,7 @@ test('a confirmation given while other lines are running is not lost (P5)', asyn
   expect(run).toMatchObject({ phase: 'done', outcome: 'complete', round: 2 });
 });
 
-test('a rename interrupted by a crash is completed, and destroy asks for one undo (R1.71, P4)', async () => {
+test('a rename interrupted by a crash is completed, and destroy asks for one undo (P4)', async () => {
   const on = harness();
   const undone = { ...manual, undo: 'Remove the bot.' };
   await on.release(7, 'one', [undone]);

@@ -40,7 +40,7 @@ test('without approval, one job previews and updates the stack and returns its o
   expect(await self.harness.statuses(again.id)).toMatchObject({ net: 'unchanged' });
 });
 
-test('an approved update follows its saved plan after a fresh preview (R4.1, R4.5)', async () => {
+test('an approved update follows its saved plan after a fresh preview', async () => {
   const self = createPulumiHarness();
   self.program('one', 'net', program(1));
   const run = await asked(self, [pulumiLine('net')], 'one');
@@ -54,7 +54,7 @@ test('an approved update follows its saved plan after a fresh preview (R4.1, R4.
   expect(last.at(-1)).toBe('up --yes --json --non-interactive --color never --stack dev --plan');
 });
 
-test('a change after approval stops the update and needs a new approval (R4.6, R4.8)', async () => {
+test('a change after approval stops the update and needs a new approval', async () => {
   const self = createPulumiHarness();
   self.program('one', 'net', program(1));
   await self.harness.release(7, 'one', [pulumiLine('net')]);

@@ -101,7 +101,7 @@ test('an unprotected stack is applied once despite any single fault (P9, I2, I9,
   expect(wrong).toEqual([]);
 });
 
-test('an approved stack plan is applied once despite any single fault (P7, P9, R4.2, I7, I11)', async () => {
+test('an approved stack plan is applied once despite any single fault (P7, P9, I7, I11)', async () => {
   const wrong = await sweep(
     ['before'],
     async ({ harness }) => {
@@ -203,7 +203,7 @@ test('a line that holds two stacks has each of them destroyed by a job of its ow
   expect(self.jobs().filter((did) => did.endsWith('of a destroy'))).toHaveLength(2);
 });
 
-test('a line that is planned by two functions at once has one job (P1, P9, R2.8)', async () => {
+test('a line that is planned by two functions at once has one job (P1, P9)', async () => {
   const self = watched();
   const { harness } = self;
   harness.pull(7, 'one', [stackLine('net', { a: '1' })]);

@@ -49,7 +49,7 @@ test('exactly the approved saved plan is applied', async () => {
   expect([...self.state().live]).toEqual([['thing.a', '1']]);
 });
 
-test('a state change after approval is recorded as stale before replanning and a new approval (R4.6, R4.8, R4.17)', async () => {
+test('a state change after approval is recorded as stale before replanning and a new approval', async () => {
   const self = createStackHarness();
   const run = await awaitingApproval(self, [stackLine('net', { a: '1' })]);
   self.state().serial += 1;
@@ -86,7 +86,7 @@ test('a tampered saved plan fails the line (I7)', async () => {
   expect(self.state().live.size).toBe(0);
 });
 
-test('a recheck that finds a changed value requests approval again (R4.4)', async () => {
+test('a recheck that finds a changed value requests approval again', async () => {
   const self = createStackHarness();
   putPolicy(self.harness, stacksPolicy({}, { recheck: true }));
   self.state().live.set('thing.a', '1');
@@ -116,7 +116,7 @@ test('a pull request preview does not take the state lock (I4)', async () => {
   ]);
 });
 
-test('a passing recheck applies the approved plan, not its own (R4.5)', async () => {
+test('a passing recheck applies the approved plan, not its own', async () => {
   const self = createStackHarness();
   putPolicy(self.harness, stacksPolicy({}, { recheck: true }));
   const done = await answer(self.harness, await awaitingApproval(self, [stackLine('net', { a: '1' })]));
@@ -167,7 +167,7 @@ test('closing the pull request destroys the stack using only the ledger (I8)', a
   expect(self.harness.memory.items().filter(({ pk }) => String(pk).startsWith('CLAIM#'))).toEqual([]);
 });
 
-test('a stack with older resources is released, not destroyed (R1.69)', async () => {
+test('a stack with older resources is released, not destroyed', async () => {
   const self = createStackHarness();
   const state = self.state();
   for (const kept of [state.live, state.recorded]) kept.set('thing.old', '0');
@@ -399,7 +399,7 @@ test('the tool gets only the environment from policy, and no secret is stored or
   expect(everything).not.toContain('canary-of');
 });
 
-test('an unchanged unmanaged stack is adopted and never destroyed (R0.7, R1.69)', async () => {
+test('an unchanged unmanaged stack is adopted and never destroyed', async () => {
   const self = createStackHarness();
   const state = self.state();
   for (const kept of [state.live, state.recorded]) kept.set('thing.a', '1');
@@ -415,7 +415,7 @@ test('an unchanged unmanaged stack is adopted and never destroyed (R0.7, R1.69)'
   expect(line?.['entries']).toMatchObject([{ createdBy: 'adopted', key: 'infra/net' }]);
 });
 
-test('an unchanged stack of another scope is refused, because that scope could destroy it (R1.86)', async () => {
+test('an unchanged stack of another scope is refused, because that scope could destroy it', async () => {
   const self = createStackHarness();
   await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   const run = await awaitingApproval(self, [stackLine('net', { a: '1' })], 'two');
@@ -426,7 +426,7 @@ test('an unchanged stack of another scope is refused, because that scope could d
   });
 });
 
-test('a destroy uses the last applied commit, not a later failed one (I8, R0.15)', async () => {
+test('a destroy uses the last applied commit, not a later failed one (I8)', async () => {
   const self = createStackHarness();
   const made = async () => (await readLedgerLine(self.harness.memory.table, scopeOf(7), 'net'))?.entries[0]?.stack;
   await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);

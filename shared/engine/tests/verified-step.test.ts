@@ -44,7 +44,7 @@ async function release(harness: Harness, commit: string, line: object = invite) 
 const entriesOf = async (harness: Harness) =>
   (await readLedgerLine(harness.memory.table, scopeOf(7), 'invite'))?.entries ?? [];
 
-test('a step verified by the API needs no confirmation and is checked on every run (R1.55)', async () => {
+test('a step verified by the API needs no confirmation and is checked on every run', async () => {
   const { shown, harness } = api();
   shown.state = 'joined';
   const run = await release(harness, 'a1');
@@ -63,7 +63,7 @@ test.each(['absent', 'invited'])('a step with status %s is pending and observabl
   expect((await harness.report(run.id)).lines).toMatchObject([{ status: 'waiting', manual: { observable: true } }]);
 });
 
-test('a step that no longer verifies must be done again (R0.5, R1.55)', async () => {
+test('a step that no longer verifies must be done again', async () => {
   const { shown, harness } = api();
   shown.state = 'joined';
   await release(harness, 'c1');
@@ -74,7 +74,7 @@ test('a step that no longer verifies must be done again (R0.5, R1.55)', async ()
   expect(report.drift).toMatchObject([{ kind: 'missing', line: 'invite' }]);
 });
 
-test('a confirmation overrides a failing check (R1.55)', async () => {
+test('a confirmation overrides a failing check', async () => {
   const { shown, harness } = api();
   const run = await release(harness, 'd1');
   const found = await findStep(harness.world(), scopeOf(7), 'invite');
@@ -91,7 +91,7 @@ test('a confirmation overrides a failing check (R1.55)', async () => {
   expect(shown.asked).toHaveLength(asked);
 });
 
-test('a host that policy does not list is not called (R1.55)', async () => {
+test('a host that policy does not list is not called', async () => {
   const { shown, harness } = api();
   const run = await harness.release(7, 'e1', [invite], { providers });
   expect((await harness.report(run.id)).problem?.code).toBe('POLICY_DENIED');

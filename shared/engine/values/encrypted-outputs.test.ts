@@ -8,7 +8,7 @@ const stack = encryptionKey('a'.repeat(64), randomBytes);
 const secrets = { ofOutputs: deriveRunKey(stack, 'salt') };
 const spec = { id: 'db' } as never;
 
-test('decrypting outputs masks strings and numbers, but not booleans (R1.102, I1)', () => {
+test('decrypting outputs masks strings and numbers, but not booleans (I1)', () => {
   const redactor = createRedactor();
   const outputs = { url: 'postgres://u:one-password@h/db', pin: 48_151_623, ready: true, off: false };
   const sealed = encryptOutputs(secrets.ofOutputs, 'r1', 'db', outputs);

@@ -153,7 +153,7 @@ describe('a Pulumi preview', () => {
     ],
     ['a truncated stream', stream(event('begun', 'create', urn('a'), undefined, {})), 'no summary'],
     [
-      'R2.13: a summary that counts more than its events',
+      'a summary that counts more than its events',
       stream(event('begun', 'update', urn('a'), {}, {}), summary({ update: 2 })),
       'counts more',
     ],

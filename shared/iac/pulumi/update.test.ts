@@ -100,7 +100,7 @@ describe('the update reader', () => {
 
   it.each([
     ['a line that is not an event', Buffer.from('error: panic\n')],
-    ['R2.13: a summary that counts more than its events', stream(updating({ create: 1 }))],
+    ['a summary that counts more than its events', stream(updating({ create: 1 }))],
     [
       'an event without a URN',
       stream({ resourcePreEvent: { metadata: { op: 'create', urn: 'x', old: null, new: null } } }),

@@ -39,7 +39,7 @@ const row = (change: object, more: object = {}): object => ({
 });
 
 describe('the change set of a recorded plan', () => {
-  it('has one change per changed object, with actions in order (R4.9)', () => {
+  it('has one change per changed object, with actions in order', () => {
     const summary = changesIn('terraform/plan-mixed.json').map(({ address, actions, previousAddress }) => [
       address,
       actions.join(' '),

@@ -12,19 +12,19 @@ const change = (address: string, actions: readonly StackAction[], more: Partial<
 const mac = (text: string, key = 'k') => ({ key, mac: text });
 
 describe('two change sets', () => {
-  it('match regardless of address order and no-ops (R4.9)', () => {
+  it('match regardless of address order and no-ops', () => {
     const approved = [change('a', ['update']), change('b', ['create'])];
     const fresh = [change('b', ['create']), change('c', ['none']), change('a', ['update'])];
     expect(compareChanges(approved, fresh)).toEqual({ actions: [], values: [] });
   });
 
-  it('differ by the order of the actions on one address (R4.9)', () => {
+  it('differ by the order of the actions on one address', () => {
     expect(compareChanges([change('a', ['delete', 'create'])], [change('a', ['create', 'delete'])]).actions).toEqual([
       'a',
     ]);
   });
 
-  it('differ by a read alone (R4.9)', () => {
+  it('differ by a read alone', () => {
     expect(compareChanges([], [change('data.x.a', ['read'])]).actions).toEqual(['data.x.a']);
   });
 
@@ -33,13 +33,13 @@ describe('two change sets', () => {
     expect(compareChanges([], [change('a', ['none'], { previousAddress: 'b' })]).actions).toEqual(['a']);
   });
 
-  it('use the first of duplicate addresses (R4.9)', () => {
+  it('use the first of duplicate addresses', () => {
     expect(
       compareChanges([change('a', ['create']), change('a', ['delete'])], [change('a', ['create'])]).actions,
     ).toEqual([]);
   });
 
-  it('differ by old or new values with the same actions (R4.10, R4.13)', () => {
+  it('differ by old or new values with the same actions', () => {
     const approved = [
       change('a', ['update'], { before: mac('1'), after: mac('2') }),
       change('b', ['update'], { before: mac('1'), after: mac('2') }),
@@ -51,7 +51,7 @@ describe('two change sets', () => {
     expect(compareChanges(approved, drifted)).toEqual({ actions: [], values: ['a', 'b'] });
   });
 
-  it('differ by drift in an ignored attribute of a changed resource (R4.14)', () => {
+  it('differ by drift in an ignored attribute of a changed resource', () => {
     const approved = [change('a', ['update'], { before: mac('as it was'), after: mac('with a new size') })];
     const edited = [change('a', ['update'], { before: mac('edited'), after: mac('edited, with a new size') })];
     expect(compareChanges(approved, edited).values).toEqual(['a']);

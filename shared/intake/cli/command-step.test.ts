@@ -154,7 +154,7 @@ describe('a drift read', () => {
   );
   const eve = { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' };
 
-  it('scans the default branch regardless of the checkout, and ignores a claimed user name (R2.3, I4)', async () => {
+  it('scans the default branch regardless of the checkout, and ignores a claimed user name (I4)', async () => {
     const { run } = await runCommand({
       intent: 'drift',
       branch: 'feat-7',

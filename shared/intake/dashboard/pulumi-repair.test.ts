@@ -56,7 +56,7 @@ const state = (self: PulumiHarness): string | undefined => {
   return found && rowState(found);
 };
 
-test('a scan finds changed and deleted resources, a repair restores them, and a clean check refreshes nothing (R2.11, R2.17, R2.24)', async () => {
+test('a scan finds changed and deleted resources, a repair restores them, and a clean check refreshes nothing', async () => {
   const self = await released();
   await scanned(self);
   expect(state(self)).toBe('in-sync');
@@ -76,7 +76,7 @@ test('a scan finds changed and deleted resources, a repair restores them, and a 
   expect(state(self)).toBe('in-sync');
 });
 
-test('a repair is refused if the drift changed after the scan (R2.21)', async () => {
+test('a repair is refused if the drift changed after the scan', async () => {
   const self = await released();
   self.edit('a', { size: 7 });
   await scanned(self);
@@ -89,7 +89,7 @@ test('a repair is refused if the drift changed after the scan (R2.21)', async ()
   expect(row(self)?.drift?.digest).not.toBe(before);
 });
 
-test('an attribute that drifted and changed in the commit is pending, and one request fixes both (R2.18, R2.25)', async () => {
+test('an attribute that drifted and changed in the commit is pending, and one request fixes both', async () => {
   const self = await released();
   self.edit('a', { size: 7 });
   self.edit('b', undefined);
@@ -114,7 +114,7 @@ function merged({ harness, environment, program: writes }: PulumiHarness, commit
   setPolicy(harness, policyOf(environment));
 }
 
-test('drift in a masked secret is detected without revealing it (R2.15)', async () => {
+test('drift in a masked secret is detected without revealing it', async () => {
   const self = await released();
   const { b } = self.backend().world();
   self.edit('b', {
@@ -134,7 +134,7 @@ test('drift in a masked secret is detected without revealing it (R2.15)', async 
   expect(self.backend().world()['b']).toEqual(b);
 });
 
-test('a read without live state leaves the row unchanged (R2.10, R2.13)', async () => {
+test('a read without live state leaves the row unchanged', async () => {
   const self = await released();
   self.edit('a', { size: 7 });
   await scanned(self);

@@ -57,7 +57,7 @@ async function showAgain(harness: Harness, { digest, run }: ShownCheckbox): Prom
 }
 
 describe('a dashboard request in an unprotected environment (I7)', () => {
-  test('repairs drift without applying pending changes (R2.24, R2.25)', async () => {
+  test('repairs drift without applying pending changes', async () => {
     const { harness, boxes } = await drifted();
     const sk = await submitRequest(harness, boxes.repair);
     await harness.quiet();
@@ -81,7 +81,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     expect(await runOf(harness, sk)).toMatchObject({ outcome: 'complete' });
   });
 
-  test('succeeds as a no-op if the drift is already gone (R2.23)', async () => {
+  test('succeeds as a no-op if the drift is already gone', async () => {
     const { harness, boxes } = await drifted();
     harness.provider.edit('x', '1');
     const sk = await submitRequest(harness, boxes.repair);
@@ -93,7 +93,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
-  test('reports skipped resources to the requester and in the receipt (R2.23)', async () => {
+  test('reports skipped resources to the requester and in the receipt', async () => {
     const { harness } = await drifted();
     harness.provider.edit('y', 'by hand');
     const { repair } = await showRow(harness, {
@@ -114,7 +114,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     expect((await readRequest(harness, sk)).say).toContain('line b');
   });
 
-  test('changes nothing and notifies the requester if the drift has changed (R2.21, R2.20, I12)', async () => {
+  test('changes nothing and notifies the requester if the drift has changed (I12)', async () => {
     const { harness, boxes } = await drifted();
     harness.provider.edit('x', 'by somebody else');
     const sk = await submitRequest(harness, boxes.repair);
@@ -297,7 +297,7 @@ test('a repair changes only the drifted resource of a line', async () => {
   expect(harness.provider.names().toSorted()).toEqual(['x=1', 'y=2']);
 });
 
-test('a failed drift check fails the run and notifies the requester (R2.22)', async () => {
+test('a failed drift check fails the run and notifies the requester', async () => {
   const { harness, boxes } = await drifted();
   harness.provider.faults.fail(
     ({ method }) => method === 'GET',

@@ -47,7 +47,7 @@ async function released(): Promise<Harness> {
 
 const states = (harness: Harness): string[] => rowsNow(harness).map(rowState);
 
-test('a scan finds drift and a repair brings the row back in sync (R2.17, R2.24)', async () => {
+test('a scan finds drift and a repair brings the row back in sync', async () => {
   const harness = await released();
   harness.provider.edit('x', 'by hand');
   await scanned(harness);
@@ -60,7 +60,7 @@ test('a scan finds drift and a repair brings the row back in sync (R2.17, R2.24)
   expect(boxesNow(harness).filter(({ ticked }) => ticked)).toEqual([]);
 });
 
-test('a stale repair refreshes the row, clears the checkbox and notifies the requester once (R2.21)', async () => {
+test('a stale repair refreshes the row, clears the checkbox and notifies the requester once', async () => {
   const harness = await released();
   harness.provider.edit('x', 'by hand');
   await scanned(harness);

@@ -61,13 +61,13 @@ const documents = ({ harness }: StackHarness): ReadDocument[] =>
     .filter((key) => key.startsWith('drift/'))
     .map((key) => JSON.parse(harness.bucket.bodies(key).at(-1) ?? '') as ReadDocument);
 
-test('a stack gets its own row with the first release (R2.25)', async () => {
+test('a stack gets its own row with the first release', async () => {
   const self = await released();
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'in-sync' });
   expect(bodyNow(self.harness)).toContain('**stack `net` of `main` in `staging`**');
 });
 
-test('a scan finds drift and a repair brings the stack back in sync (R2.17, R2.24)', async () => {
+test('a scan finds drift and a repair brings the stack back in sync', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -93,7 +93,7 @@ function merged({ harness }: StackHarness, commit: string, changes: readonly obj
   setPolicy(harness, policy);
 }
 
-test('one checkbox covers the pending changes and drift of a stack (R2.16, R2.18, R2.25)', async () => {
+test('one checkbox covers the pending changes and drift of a stack', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   merged(self, 'two', plan({ a: '1', b: '3' }));
@@ -135,7 +135,7 @@ test('requests for a stack and for the other lines do not affect each other', as
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'in-sync' });
 });
 
-test('a request for a dependent line reads stack outputs without applying the stack (R2.25)', async () => {
+test('a request for a dependent line reads stack outputs without applying the stack', async () => {
   const self = createStackHarness({}, 'deployed');
   enableDashboard(self.harness, watched);
   self.harness.code.people.set('mona', 'write').set('sam', 'read');
@@ -157,7 +157,7 @@ test('a request for a dependent line reads stack outputs without applying the st
   expect(requestsNow(self.harness)).toMatchObject([{ box: 'repair', state: 'done' }]);
 });
 
-test('a stale repair changes nothing, refreshes the row and notifies the requester once (R2.21)', async () => {
+test('a stale repair changes nothing, refreshes the row and notifies the requester once', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -175,7 +175,7 @@ test('a stale repair changes nothing, refreshes the row and notifies the request
   ).toHaveLength(1);
 });
 
-test('a repair succeeds as a no-op if the drift is already gone (R2.23)', async () => {
+test('a repair succeeds as a no-op if the drift is already gone', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -188,7 +188,7 @@ test('a repair succeeds as a no-op if the drift is already gone (R2.23)', async 
   expect(states(self)['net']).toBe('in-sync');
 });
 
-test('a failed drift check fails the requested run without changes (R2.22)', async () => {
+test('a failed drift check fails the requested run without changes', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -211,7 +211,7 @@ const failedPlan = (more: Partial<ToolFailure> = {}): ToolOutcome => ({
   ...more,
 });
 
-test('a scan uses one job, takes no lock or lease, and is not blocked by a held lock (R2.7, R2.8, drift-locked, R2.32)', async () => {
+test('a scan uses one job, takes no lock or lease, and is not blocked by a held lock (drift-locked)', async () => {
   const self = await released();
   self.lock = { who: 'somebody at a terminal' };
   self.state().live.set('thing.a', 'by hand');
@@ -222,7 +222,7 @@ test('a scan uses one job, takes no lock or lease, and is not blocked by a held 
   expect(states(self)['net']).toBe('drift');
 });
 
-test('a failed plan is shown and keeps the earlier findings (R2.9)', async () => {
+test('a failed plan is shown and keeps the earlier findings', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
@@ -246,7 +246,7 @@ const recorded = {
   fellBackFrom: 'plan',
 } as const;
 
-test('resources known only from the state are reported as recorded (R3.9, R3.23)', async () => {
+test('resources known only from the state are reported as recorded', async () => {
   const self = await released();
   self.instead = () => failedPlan({ drift: [{ ...recorded, address: 'thing.a' }] });
   await scanned(self);
@@ -266,7 +266,7 @@ test('resources known only from the state are reported as recorded (R3.9, R3.23)
   ]);
 });
 
-test('a failed drift check after a successful plan is counted and keeps the row (R2.10)', async () => {
+test('a failed drift check after a successful plan is counted and keeps the row', async () => {
   const self = await released();
   self.instead = () => failedPlan({ planned: { changes: [], drift: [], outputs: {}, version: '' } });
   await scanned(self);
@@ -276,7 +276,7 @@ test('a failed drift check after a successful plan is counted and keeps the row 
   expect(bodyNow(self.harness)).toContain('The last 2 drift checks (since');
 });
 
-test('the scan document holds the drift records of the tool, grouped by line (R3.1, R3.17)', async () => {
+test('the scan document holds the drift records of the tool, grouped by line', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   self.state().live.delete('thing.b');
@@ -292,7 +292,7 @@ test('the scan document holds the drift records of the tool, grouped by line (R3
   ]);
 });
 
-test('drift is reported once until it changes (R2.28)', async () => {
+test('drift is reported once until it changes', async () => {
   const self = await released();
   const news = (): number => [...self.harness.code.comments.values()].filter((body) => body.includes('thing.a')).length;
   self.state().live.set('thing.a', 'by hand');
@@ -305,7 +305,7 @@ test('drift is reported once until it changes (R2.28)', async () => {
   expect(news()).toBe(2);
 });
 
-test('ignored drift produces no finding, notice or checkbox (R2.2)', async () => {
+test('ignored drift produces no finding, notice or checkbox', async () => {
   const ignoring =
     '{drift: {enabled: true, ignore: [{line: net, resource: thing.a, reason: somebody turns it}]}, stacks: {}}';
   const self = await released(ignoring);
@@ -318,7 +318,7 @@ test('ignored drift produces no finding, notice or checkbox (R2.2)', async () =>
   expect(rows(self)['net']?.pending).toMatchObject({ changes: [{ change: { label: 'thing.a' } }] });
 });
 
-test('a scan is discarded if another run overlapped it (R2.8)', async () => {
+test('a scan is discarded if another run overlapped it', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
   const { runner } = self.harness;
@@ -354,7 +354,7 @@ test('removing a stack line deletes its row', async () => {
   expect(Object.keys(states(self))).toEqual(['plan']);
 });
 
-test('no row or drift is stored when scans and the dashboard are off (R2.30)', async () => {
+test('no row or drift is stored when scans and the dashboard are off', async () => {
   const self = createStackHarness({}, 'deployed');
   setPolicy(self.harness, '{stacks: {}}', '{enabled: false}');
   await pushed(self.harness, 'one', plan());

@@ -125,7 +125,7 @@ describe('cancel and undo use the same authorization (I7)', () => {
   });
 });
 
-describe.each(Object.entries(commands))('%s is authorized with current permissions (R1.77, I7)', (_verb, change) => {
+describe.each(Object.entries(commands))('%s is authorized with current permissions (I7)', (_verb, change) => {
   test.each([
     ['production', 'kim', undefined],
     ['production', 'bob', 'NOT_AN_APPROVER'],

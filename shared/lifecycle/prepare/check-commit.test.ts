@@ -129,7 +129,7 @@ describe('a tombstone', () => {
   });
 });
 
-describe('a commit older than the one applied last (R1.45, R1.47)', () => {
+describe('a commit older than the one applied last', () => {
   async function applied() {
     const harness = createHarness();
     for (const name of ['one', 'two', 'three']) {
@@ -191,7 +191,7 @@ describe('a commit older than the one applied last (R1.45, R1.47)', () => {
     expect(await warnings()).toEqual([]);
   });
 
-  test('is stale before a single secret is resolved (R1.46)', async () => {
+  test('is stale before a single secret is resolved', async () => {
     const { harness, run } = await applied();
     await run('two');
     const world = harness.secrets;

@@ -30,7 +30,7 @@ function putPlan(harness: Harness, commit: string): void {
   harness.code.commit(commitOf(commit), planPath, planOf(lines));
 }
 
-describe('while another run holds the lease (R1.43, P3)', () => {
+describe('while another run holds the lease (P3)', () => {
   test('a command that may not wait fails with the holder and expiry', async () => {
     const harness = createHarness();
     putPlan(harness, 'one');
@@ -42,7 +42,7 @@ describe('while another run holds the lease (R1.43, P3)', () => {
     expect(harness.provider.calls.filter((call) => call.method !== 'GET')).toEqual([]);
   });
 
-  test('a run that waits is woken by the release, before its own delayed message (R1.65)', async () => {
+  test('a run that waits is woken by the release, before its own delayed message', async () => {
     const harness = createHarness();
     harness.pull(7, 'one', lines);
     const first = await harness.event('opened', 7, 'one');
@@ -92,7 +92,7 @@ describe('while another run holds the lease (R1.43, P3)', () => {
 });
 
 describe('a run that crashes while holding the lease', () => {
-  test('is taken over by the next once the lease has run out; the takeover is recorded (R1.90)', async () => {
+  test('is taken over by the next once the lease has run out; the takeover is recorded', async () => {
     const harness = createHarness();
     harness.pull(7, 'one', lines);
     const dead = await harness.event('opened', 7, 'one');
@@ -110,7 +110,7 @@ describe('a run that crashes while holding the lease', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('cannot write to the provider, ledger or receipt chain once fenced out (I9, R1.64, R1.89)', async () => {
+  test('cannot write to the provider, ledger or receipt chain once fenced out (I9)', async () => {
     const harness = createHarness();
     harness.pull(7, 'one', lines);
     const old = await harness.event('opened', 7, 'one');
@@ -164,7 +164,7 @@ describe('a run that crashes while holding the lease', () => {
   });
 });
 
-test('a second scope that wants a resource of the first is refused, naming the owner (R1.86, R1.97)', async () => {
+test('a second scope that wants a resource of the first is refused, naming the owner', async () => {
   const harness = createHarness();
   await harness.release(7, 'one', lines);
   const run = await harness.release(8, 'two', [{ id: 'mine', things: { a: '2' } }]);
@@ -177,7 +177,7 @@ test('a second scope that wants a resource of the first is refused, naming the o
   expect(harness.provider.names()).toContain('a=1');
 });
 
-test('a resource of another scope can be used unchanged without a transfer (R1.29, R1.86)', async () => {
+test('a resource of another scope can be used unchanged without a transfer', async () => {
   const harness = createHarness();
   await harness.release(7, 'one', lines);
   const run = await harness.release(8, 'two', [{ id: 'mine', things: { a: '1' } }]);

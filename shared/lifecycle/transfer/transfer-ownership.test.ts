@@ -46,8 +46,8 @@ const there = (harness: Harness) => harness.provider.names().map((name) => name[
 const deletes = (harness: Harness) =>
   harness.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name);
 
-describe('a pull request whose head branch had a scope of its own (R1.30)', () => {
-  test('takes over its resources without provider writes and destroys each once (R1.97, I8)', async () => {
+describe('a pull request whose head branch had a scope of its own', () => {
+  test('takes over its resources without provider writes and destroys each once (I8)', async () => {
     const harness = await withBranch();
     const writes = harness.provider.writes.length;
     expect((await harness.release(7, 'one', lines)).outcome).toBe('complete');
@@ -62,7 +62,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('can update them and still detects drift (R0.4)', async () => {
+  test('can update them and still detects drift', async () => {
     const harness = await withBranch();
     expect((await harness.release(7, 'one', [{ id: 'a', things: { x: '2', y: '1' } }])).outcome).toBe('complete');
     expect(harness.provider.find('x')?.value).toBe('2');
@@ -84,7 +84,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     expect(there(harness)).toEqual(['x']);
   });
 
-  test('records the successor in the head and an unbroken receipt chain (R1.96, I6)', async () => {
+  test('records the successor in the head and an unbroken receipt chain (I6)', async () => {
     const harness = await withBranch();
     const run = await harness.release(7, 'one', lines);
     expect(await readHead(harness.memory.table, old)).toMatchObject({
@@ -194,7 +194,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
 });
 
 describe('an ownership transfer (P4)', () => {
-  test('leaves every resource exactly one owner at each of its writes (R1.97) [MUT-17]', async () => {
+  test('leaves every resource exactly one owner at each of its writes [MUT-17]', async () => {
     const harness = await withBranch();
     watchOwners(harness, ['x', 'y', 'z']);
     expect((await harness.release(7, 'one', lines)).outcome).toBe('complete');
@@ -256,7 +256,7 @@ describe('an ownership transfer (P4)', () => {
   });
 });
 
-describe('nothing is inherited (R1.30)', () => {
+describe('nothing is inherited', () => {
   test('by a pull request from a fork, though its branch has the name of one that is here', async () => {
     const harness = await withBranch();
     harness.pull(7, 'one', lines);

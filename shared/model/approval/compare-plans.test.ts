@@ -33,7 +33,7 @@ const plan = (lines: readonly PlannedLine[], more: Partial<PlanDocument> = {}): 
 });
 
 describe('compared plans', () => {
-  it('can be identical, or equal only in their effects (R4.8)', () => {
+  it('can be identical, or equal only in their effects', () => {
     const lines = [line('a', [update('r', '1')])];
     expect(comparePlans(plan(lines), plan(lines))).toMatchObject({
       same: true,
@@ -53,7 +53,7 @@ describe('compared plans', () => {
     });
   });
 
-  it('list differing actions and values by resource (R4.9, R4.10)', () => {
+  it('list differing actions and values by resource', () => {
     const replace: Effect = { ...update('s', '1'), action: 'replace', order: ['delete', 'create'] };
     const earlier = plan([line('a', [update('r', '1'), update('s', '1'), update('gone', '1')])]);
     const later = plan([line('a', [update('r', '2'), replace, update('new', '1')])]);

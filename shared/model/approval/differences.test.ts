@@ -46,7 +46,7 @@ describe('two plans', () => {
     ['another action', {}, { action: 'update' }],
     ['a replacement, which deletes first', { action: 'create' }, { action: 'replace' }],
     ['only a look', { action: 'update' }, { action: 'read' }],
-  ])('differ in a resource to which the later one would do %s (R4.9)', (_, before, after) => {
+  ])('differ in a resource to which the later one would do %s', (_, before, after) => {
     expect(findPlanDifferences(plan({ a: [effect('x', before)] }), plan({ a: [effect('x', after)] }))).toEqual([
       { line: 'a', resource: 'x', what: 'changed' },
     ]);
@@ -79,13 +79,13 @@ describe('two plans', () => {
       { paths: [{ path: 'value', waitsFor: 'b.url' }] },
       ['value'],
     ],
-  ])('report a changed value, not a different action, for %s (R4.10, R4.13)', (_, before, after, paths) => {
+  ])('report a changed value, not a different action, for %s', (_, before, after, paths) => {
     const [one, other] = [plan({ a: [effect('x', before)] }), plan({ a: [effect('x', after)] })];
     expect(findPlanDifferences(one, other)).toEqual([]);
     expect(findChangedValues(one, other)).toEqual([{ address: effect('x').address, paths }]);
   });
 
-  test('differ in reads of foreign resources, but not in unchanged ones (R4.9)', () => {
+  test('differ in reads of foreign resources, but not in unchanged ones', () => {
     const look = effect('x', { action: 'read' });
     expect(findPlanDifferences(plan({ a: [] }), plan({ a: [look] }))).toEqual([
       { line: 'a', resource: 'x', what: 'new' },
@@ -97,7 +97,7 @@ describe('two plans', () => {
     ]);
   });
 
-  test('are compared by the first of two effects of one address (R4.9)', () => {
+  test('are compared by the first of two effects of one address', () => {
     const twice = plan({ a: [effect('x', { action: 'update' })], b: [effect('x', { action: 'create' })] });
     expect(findPlanDifferences(twice, plan({ a: [effect('x', { action: 'update' })] }))).toEqual([]);
     expect(findPlanDifferences(twice, plan({ b: [effect('x', { action: 'create' })] }))).toEqual([
@@ -105,7 +105,7 @@ describe('two plans', () => {
     ]);
   });
 
-  test('are compared by address, not by line (R4.9)', () => {
+  test('are compared by address, not by line', () => {
     expect(findPlanDifferences(plan({ a: [effect('x')] }), plan({ b: [effect('x')] }))).toEqual([]);
   });
 

@@ -44,7 +44,7 @@ describe('renderDashboard', () => {
     expect(body).not.toContain('drift');
   });
 
-  it('omits a zero drift count (R2.27)', () => {
+  it('omits a zero drift count', () => {
     const line = (rows: readonly Row[]) =>
       bodyOf(rows)
         .split('\n')
@@ -55,7 +55,7 @@ describe('renderDashboard', () => {
     );
   });
 
-  it('shows a banner only with a URL and repeats the counts in its alt text (R2.29)', () => {
+  it('shows a banner only with a URL and repeats the counts in its alt text', () => {
     expect(bodyOf(sampleRows)).not.toContain('<picture>');
     const body = bodyOf([sampleRow('main', { drift: { ...driftOf('x'), counts: { changed: 1 } } })], {
       pictures: 'https://pictures.example.com',
@@ -66,7 +66,7 @@ describe('renderDashboard', () => {
     );
   });
 
-  it('places the drift section after the pending section (R2.26)', () => {
+  it('places the drift section after the pending section', () => {
     const headings = bodyOf(sampleRows)
       .split('\n')
       .filter((line) => line.startsWith('### '));
@@ -83,7 +83,7 @@ describe('renderDashboard', () => {
     );
   });
 
-  it('shows drift below pending changes, with separate checkboxes (R2.18)', () => {
+  it('shows drift below pending changes, with separate checkboxes', () => {
     const body = bodyOf(sampleRows.slice(0, 1));
     expect(parseCheckboxes(body).map(({ marker: { box, digest } }) => `${box} ${digest.slice(0, 2)}`)).toEqual([
       'rescan dd',
@@ -93,7 +93,7 @@ describe('renderDashboard', () => {
     expect(body.indexOf('Drift details')).toBeGreaterThan(body.indexOf('Planned changes'));
   });
 
-  it('ranks row states: deploying, plan failed, pending, drifted, in sync (R2.19)', () => {
+  it('ranks row states: deploying, plan failed, pending, drifted, in sync', () => {
     const everything = {
       ...sampleRows[0],
       ...sampleRows[1],
@@ -133,7 +133,7 @@ describe('renderDashboard', () => {
     expect(parseCheckboxes(bodyOf([], { answered: new Map([[key, 2]]) }))[0]?.marker.no).toBe(2);
   });
 
-  it('truncates drift and pending lists, keeping every checkbox and counting omissions (R2.31)', () => {
+  it('truncates drift and pending lists, keeping every checkbox and counting omissions', () => {
     const many = (plan: string) =>
       sampleRow(plan, { pending: pendingOf(`${plan} `, 400), drift: driftOf(`${plan} `, 400) });
     const rows = ['a', 'b', 'c'].map(many);

@@ -95,7 +95,7 @@ describe('recording a scan', () => {
     ).toBe('s3');
   });
 
-  it('keeps the row and counts the failure when a read fails (R2.9)', async () => {
+  it('keeps the row and counts the failure when a read fails', async () => {
     const harness = createHarness();
     const problem = { code: 'PROVIDER_TIMEOUT', message: 'nothing came' } as const;
     const failed = line('a', [drifted('x')], {
@@ -118,7 +118,7 @@ describe('recording a scan', () => {
     });
   });
 
-  it('keeps pending changes of a busy line until every line is scanned (R2.9)', async () => {
+  it('keeps pending changes of a busy line until every line is scanned', async () => {
     const harness = createHarness();
     const { drifted: _drifted, ...wanted } = drifted('x');
     const pending = line('a', [{ ...wanted, pending: true }]);
@@ -134,7 +134,7 @@ describe('recording a scan', () => {
     expect(seen.pending).toBeUndefined();
   });
 
-  it('of some lines keeps pending changes and updates drift only if it covers all of it (R2.6)', async () => {
+  it('of some lines keeps pending changes and updates drift only if it covers all of it', async () => {
     const harness = createHarness();
     await found(harness, findings('s1', 1, early, [line('a', [drifted('x')]), line('b', [drifted('y')])], repair('a')));
     const partly = await found(harness, findings('s2', 1, late, [line('a', [])], { partial: true }));
@@ -146,7 +146,7 @@ describe('recording a scan', () => {
     expect(all.drift).toMatchObject({ counts: { changed: 1 }, digest: 'b'.repeat(64) });
   });
 
-  it('counts a drifted resource with pending changes only under Apply (R2.18, R2.25)', async () => {
+  it('counts a drifted resource with pending changes only under Apply', async () => {
     const both = { ...drifted('x'), pending: true as const };
     const boxes = { ...repair('a'), apply: { digest: 'c'.repeat(64), lines: [] } };
     const row = await found(createHarness(), findings('s1', 1, early, [line('a', [both, drifted('y')])], boxes));
@@ -156,7 +156,7 @@ describe('recording a scan', () => {
     ]);
   });
 
-  it('of some lines merges drift into pending changes, or marks the row uncertain (R2.6, R2.18)', async () => {
+  it('of some lines merges drift into pending changes, or marks the row uncertain', async () => {
     const harness = createHarness();
     const { drifted: _drifted, firstSeen: _firstSeen, ...wanted } = drifted('x');
     const boxes = { apply: { digest: 'c'.repeat(64), lines: [] } };
@@ -173,7 +173,7 @@ describe('recording a scan', () => {
     expect([nobodyLooked.unsure, nobodyLooked.drift]).toEqual([true, undefined]);
   });
 
-  it('stores nothing without a dashboard (R2.30)', async () => {
+  it('stores nothing without a dashboard', async () => {
     const harness = createHarness();
     await recordScanOnDashboard(
       harness.world(),

@@ -50,7 +50,7 @@ async function pendingAfterRepair(): Promise<Harness> {
 const stateNow = (harness: Harness): string => rowsNow(harness).map(rowState).join();
 
 describe('a row', () => {
-  it('keeps its pending changes and checkbox while scans fail (R2.9)', async () => {
+  it('keeps its pending changes and checkbox while scans fail', async () => {
     const harness = await pendingAfterRepair();
     const [before] = rowsNow(harness);
     expect(before?.pending?.digest).toBeDefined();
@@ -73,7 +73,7 @@ describe('a row', () => {
     expect(stateNow(harness)).toBe('pending');
   });
 
-  it('is not in sync if its first scan failed (R2.9)', async () => {
+  it('is not in sync if its first scan failed', async () => {
     const harness = benchWithScans();
     await pushed(harness, 'one', released);
     await harness.memory.table.write(
@@ -152,7 +152,7 @@ describe('a row', () => {
     expect(stateNow(harness)).not.toBe('in-sync');
   });
 
-  it('shows pending changes, not a plan failure, when known drift blocks a push (R2.18)', async () => {
+  it('shows pending changes, not a plan failure, when known drift blocks a push', async () => {
     const harness = benchWithScans();
     await pushed(harness, 'one', released);
     harness.provider.edit('x', 'by hand');

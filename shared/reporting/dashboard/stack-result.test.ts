@@ -33,7 +33,7 @@ it('a refreshed stack is in sync after an apply', () => {
   });
 });
 
-it('an unrefreshed stack keeps its drift but loses the checkbox (R2.10)', () => {
+it('an unrefreshed stack keeps its drift but loses the checkbox', () => {
   const { drift, pending } = after(end('unchanged', false));
   expect(drift).toMatchObject({ counts: { changed: 1 } });
   expect(drift).not.toHaveProperty('digest');
@@ -48,7 +48,7 @@ it('a failed apply marks the stack uncertain, regardless of other lines', () => 
   });
 });
 
-it('a plan failure is recorded, except for blocked dependencies and dashboard requests (R2.22)', () => {
+it('a plan failure is recorded, except for blocked dependencies and dashboard requests', () => {
   const locked = { code: 'TOOL_LOCKED', message: 'held' };
   expect(after(end('error', true, locked))).toMatchObject({ failed: { code: 'TOOL_LOCKED', message: 'held' } });
   expect(after(end('blocked', true, { code: 'DEPENDENCY_BLOCKED', message: 'x' }))).toEqual(before);

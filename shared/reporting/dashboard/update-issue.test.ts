@@ -27,7 +27,7 @@ import { updateDashboardIssue } from './update-issue.ts';
 const changes = [{ id: 'a', things: { x: '1' } }];
 
 describe('the dashboard issue', () => {
-  it('is not created unless policy enables it (R2.30)', async () => {
+  it('is not created unless policy enables it', async () => {
     const harness = createHarness('deployed');
     await harness.push('one', changes);
     await harness.quiet();

@@ -41,8 +41,8 @@ const recordFor = (more: Partial<ScannedResource>) =>
     ),
   );
 
-describe('a scan as drift records (R3.1)', () => {
-  it('identifies the plan, engine, line and resource key (R3.3, R3.17)', () => {
+describe('a scan as drift records', () => {
+  it('identifies the plan, engine, line and resource key', () => {
     expect(records([line({ resources: [resource({ key: 'env:preview:feat/"x":NAME' })] })])).toEqual([
       {
         member: 'shop',
@@ -82,7 +82,7 @@ describe('a scan as drift records (R3.1)', () => {
     });
   });
 
-  it('omits the expected value if the plan also changed it (R2.16)', () => {
+  it('omits the expected value if the plan also changed it', () => {
     const fields = [{ path: 'value', before: literal('live'), after: literal('never applied') }];
     expect(recordFor({ drifted: 'changed', pending: true, change: change('update', ...fields) })).toEqual({
       status: 'drifted',
@@ -91,7 +91,7 @@ describe('a scan as drift records (R3.1)', () => {
     });
   });
 
-  it('marks a missing but ignored resource as not compared (R3.20)', () => {
+  it('marks a missing but ignored resource as not compared', () => {
     const ignored = [{ reason: 'marketing changes it' }];
     expect(recordFor({ ignored })).toMatchObject({ status: 'in-sync', attributesUnobserved: { reason: 'filtered' } });
     expect(recordFor({ ignored, gone: true })).toEqual({
@@ -116,7 +116,7 @@ describe('a scan as drift records (R3.1)', () => {
     expect(digest('f2', '2026-11-29T10:00:00.000Z')).not.toBe(digest('f1', '2026-11-29T10:00:00.000Z'));
   });
 
-  it('hides values of secrets and secret-looking names (I1, R3.9, R3.11)', () => {
+  it('hides values of secrets and secret-looking names (I1)', () => {
     const hidden = { path: 'value', before: { state: 'sensitive' }, after: literal('CANARY') } as const;
     const shown = { path: 'value', before: literal('CANARY'), after: literal('CANARY') };
     const attributes = [{ path: 'value', sensitive: true }];
@@ -137,7 +137,7 @@ describe('a scan as drift records (R3.1)', () => {
     });
   });
 
-  it('marks accepted and ignored resources as not compared, with a reason (R3.20)', () => {
+  it('marks accepted and ignored resources as not compared, with a reason', () => {
     const accepted = { until: '2027-01-01T00:00:00.000Z', by: 'ada', reason: 'until the move' };
     const detail = 'accepted until 2027-01-01 00:00 UTC, until the move';
     expect(recordFor({ accepted })).toEqual({
@@ -152,7 +152,7 @@ describe('a scan as drift records (R3.1)', () => {
     );
   });
 
-  it('names the output that a line is waiting for (R3.5)', () => {
+  it('names the output that a line is waiting for', () => {
     const detail = 'It waits for variables.preview_url, which is not known yet.';
     expect(records([line({ looked: 'cannot', resources: [], waits: 'variables.preview_url' })])).toMatchObject([
       { address: 'web', status: 'not-observed', unobserved: { reason: 'preview-failed', detail } },
@@ -162,7 +162,7 @@ describe('a scan as drift records (R3.1)', () => {
   it.each([
     ['busy', 'in-motion'],
     ['cannot', 'cannot-read'],
-  ] as const)('reports an unscanned line (%s) with reason %s (R3.5, R2.10)', (looked, reason) => {
+  ] as const)('reports an unscanned line (%s) with reason %s', (looked, reason) => {
     const unobserved = { status: 'not-observed', unobserved: { reason } };
     expect(records([line({ looked })])).toMatchObject([{ address: 'web["k"]', ...unobserved }]);
     expect(records([line({ looked, resources: [] })])).toMatchObject([
@@ -173,7 +173,7 @@ describe('a scan as drift records (R3.1)', () => {
   it.each([
     ['preview', 'preview-failed'],
     ['check', 'read-failed'],
-  ] as const)('reports a failed read instead of earlier findings (R2.9)', (step, reason) => {
+  ] as const)('reports a failed read instead of earlier findings', (step, reason) => {
     const problem = { code: 'PROVIDER_TIMEOUT', message: 'It did not answer.' } as const;
     const failed = { step, problem, times: 3, since: '2026-11-29T10:00:00.000Z' };
     expect(records([line({ looked: 'failed', failed, resources: [resource({ drifted: 'changed' })] })])).toMatchObject([
@@ -189,7 +189,7 @@ describe('a scan as drift records (R3.1)', () => {
   it.each([
     ['ADOPT_REQUIRED', { verdict: 'adoptable', by: 'record', adopt: true }],
     ['OWNED_BY_OTHER_SCOPE', { verdict: 'foreign', by: 'record' }],
-  ] as const)('marks a conflicting resource as unclaimed: %s (R3.6, R3.8)', (code, ownership) => {
+  ] as const)('marks a conflicting resource as unclaimed: %s', (code, ownership) => {
     const problem = { code, message: 'It is there.', details: { key: 'k2' } };
     const failed = { step: 'preview', problem, times: 1, since: '2026-11-29T10:00:00.000Z' } as const;
     const lying = { address: 'web["k2"]', status: 'unclaimed', ownership, evidence: { engineCode: code } };

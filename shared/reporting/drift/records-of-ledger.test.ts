@@ -32,7 +32,7 @@ const read = (ledger: readonly { line: string; entries: readonly Entry[] }[], ..
     evidence,
   }));
 
-describe('the ledger as drift records (R3.9, R3.19)', () => {
+describe('the ledger as drift records', () => {
   it('marks entries as recorded and lines without entries as pending', () => {
     expect(
       read(

@@ -365,7 +365,7 @@ describe('a new approval request after a stale plan', () => {
     return now(run);
   }
 
-  test('reuses the card and notifies earlier approvers in its thread (R4.8)', async () => {
+  test('reuses the card and notifies earlier approvers in its thread', async () => {
     const run = await movedOnce();
     expect(run).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
     expect(harness.slack.cards()).toHaveLength(2);

@@ -13,7 +13,7 @@ const entries = async (harness: Harness) =>
   );
 
 describe('a resource removed from the plan', () => {
-  test('is kept and reported as an orphan (R0.6, R0.21, R1.61)', async () => {
+  test('is kept and reported as an orphan', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', two);
     const run = await harness.release(7, 'two', [{ id: 'a', things: { x: '1' } }]);
@@ -34,7 +34,7 @@ describe('a resource removed from the plan', () => {
     expect(await entries(harness)).toEqual(['a x', 'a y', 'b z']);
   });
 
-  test('is forgotten and unclaimed if it was adopted (R1.61)', async () => {
+  test('is forgotten and unclaimed if it was adopted', async () => {
     const harness = createHarness();
     harness.provider.edit('z', '1');
     await harness.release(7, 'one', two);
@@ -44,7 +44,7 @@ describe('a resource removed from the plan', () => {
     expect(consistencyViolations(harness, ['z'])).toEqual([]);
   });
 
-  test('is not marked while its line is skipped (R1.82)', async () => {
+  test('is not marked while its line is skipped', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', two);
     harness.provider.edit('x', 'by hand');
@@ -56,7 +56,7 @@ describe('a resource removed from the plan', () => {
   });
 });
 
-describe('a renamed line takes over its resources (P4, R1.97)', () => {
+describe('a renamed line takes over its resources (P4)', () => {
   const renamed = (value = '1') => [{ id: 'new', things: { x: value } }];
   async function withOld(): Promise<Harness> {
     const harness = createHarness();

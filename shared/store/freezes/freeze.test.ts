@@ -200,7 +200,7 @@ describe('while an environment is frozen', () => {
     expect(check()).not.toContain('is frozen until');
   });
 
-  test('a damaged freeze record holds an approved run until it is repaired (R1.83, P7)', async () => {
+  test('a damaged freeze record holds an approved run until it is repaired (P7)', async () => {
     const harness = createHarness();
     await freezes(harness, 'production');
     const run = await runAwaitingApproval(harness, changes);

@@ -50,7 +50,7 @@ function harness() {
   return { memory, clock, world, claim, owner, take, hold, record };
 }
 
-describe('an identity (R1.74, R1.97)', () => {
+describe('an identity', () => {
   test('ignores the order of account fields', () => {
     const one = { adapter: 'vercel', account: { project: 'p', team: 't' }, key: 'k' };
     const other = { adapter: 'vercel', account: { team: 't', project: 'p' }, key: 'k' };
@@ -82,7 +82,7 @@ describe('taking a claim (P4)', () => {
     expect(again.ours && again.writeId).toBe((await claim()).writeId);
   });
 
-  test('whose owner holds a live lease is refused, entry or not (R1.86)', async () => {
+  test('whose owner holds a live lease is refused, entry or not', async () => {
     const { take, hold, owner } = harness();
     await hold(here, 'one');
     await take(here);

@@ -50,7 +50,7 @@ describe('a grant (P3)', () => {
     expect(memory.calls.length).toBeLessThan(calls + 4);
   });
 
-  test('of an expired lease raises the fence and names the old holder (R1.90)', async () => {
+  test('of an expired lease raises the fence and names the old holder', async () => {
     const { grant, clock } = harness();
     await grant('one');
     clock.advance(ttl + 1);
@@ -72,7 +72,7 @@ describe('a grant (P3)', () => {
     expect(await grant('one')).toMatchObject({ granted: true, tenure: { fence: 1 } });
   });
 
-  test("of another run's live lease is refused and names the holder (R1.43)", async () => {
+  test("of another run's live lease is refused and names the holder", async () => {
     const { grant, clock } = harness();
     await grant('one');
     clock.advance(ttl);
@@ -87,7 +87,7 @@ describe('a grant (P3)', () => {
   });
 });
 
-describe('the deadline is two clock skews before another run may start (P1.2, P3, R1.91)', () => {
+describe('the deadline is two clock skews before another run may start (P1.2, P3)', () => {
   test('from when the grant was sent', async () => {
     const { grant, clock } = harness();
     const sent = clock.now();
@@ -104,7 +104,7 @@ describe('the deadline is two clock skews before another run may start (P1.2, P3
 });
 
 describe('entering (P3)', () => {
-  test('renews when less than two thirds is left (R1.44, R1.87)', async () => {
+  test('renews when less than two thirds is left', async () => {
     const { grant, enter, lease, clock } = harness();
     await grant('one');
     clock.advance(ttl / 3);
@@ -123,7 +123,7 @@ describe('entering (P3)', () => {
     expect(await enter('one')).toMatchObject({ ours: true, tenure: { fence: 2 } });
   });
 
-  test('fails if another run holds it, whether live, expired or released (R1.89)', async () => {
+  test('fails if another run holds it, whether live, expired or released', async () => {
     const { grant, enter, clock, world } = harness();
     await grant('one');
     clock.advance(ttl + 1);
@@ -156,7 +156,7 @@ describe('fencing (P3)', () => {
     return granted.tenure;
   }
 
-  test('raises the fence of every ledger line and leaves version and content, so that a late worker is refused (I9, R1.88)', async () => {
+  test('raises the fence of every ledger line and leaves version and content, so that a late worker is refused (I9)', async () => {
     const b = harness();
     const late = await withLine(b);
     const before = await readLedgerLine(b.memory.table, scope, 'a');

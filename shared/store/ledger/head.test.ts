@@ -83,7 +83,7 @@ test('a tombstone stays until explicitly removed', async () => {
   expect(await read()).not.toHaveProperty('tombstone');
 });
 
-describe('a history of applied commits (R1.63)', () => {
+describe('a history of applied commits', () => {
   test('gets each commit once in a row, and forgets the oldest', () => {
     expect(withCommit([{ sha: 'a', at: '1' }], 'a', '2')).toEqual([{ sha: 'a', at: '1' }]);
     const long = Array.from({ length: 50 }, (_, at) => ({ sha: `c${at}`, at: `${at}` }));

@@ -69,7 +69,7 @@ test('a save with a stale version is refused (P4)', async () => {
   expect((await read()).entries).toHaveLength(1);
 });
 
-test('a save with an older fence is refused (I9, R1.88)', async () => {
+test('a save with an older fence is refused (I9)', async () => {
   const { memory, writer, read } = await harness();
   const before = await read();
   await memory.table.write(ledgerKey(scope, 'a'), { set: { fence: 2 } }, present);
@@ -97,7 +97,7 @@ test('a line is removed only as it was read', async () => {
   expect((await read()).entries).toHaveLength(1);
 });
 
-test('an item of a newer format is refused, never taken for "nothing managed" (R1.83)', async () => {
+test('an item of a newer format is refused, never taken for "nothing managed"', async () => {
   const { memory, read } = await harness();
   await memory.table.write(ledgerKey(scope, 'a'), { set: { format: 2 } }, present);
   await expect(read()).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });

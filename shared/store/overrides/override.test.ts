@@ -77,7 +77,7 @@ describe('an adoption override', () => {
   const shown = { ...lift, for: 'run-1', found: [{ identity: 'x', held }] } as Override;
   const run = { id: 'run-1', round: 1, options: { adopt: 'a' } };
 
-  test('lets only its run adopt only what was shown (R1.77) [SEC-30] [MUT-22]', () => {
+  test('lets only its run adopt only what was shown [SEC-30] [MUT-22]', () => {
     expect(adoptionCovers(shown, run, 'x', held)).toBe(true);
     expect(adoptionCovers(shown, run, 'y', held)).toBe(false);
     expect(adoptionCovers(shown, run, 'x', { ...held, mac: 'bb' })).toBe(false);
@@ -86,13 +86,13 @@ describe('an adoption override', () => {
     expect(adoptionCovers(shown, { ...run, id: 'run-2' }, 'x', held)).toBe(false);
   });
 
-  test("given before anything was shown applies to its run's first round (R1.77)", () => {
+  test("given before anything was shown applies to its run's first round", () => {
     const { found: _none, ...blind } = shown;
     expect(adoptionCovers(blind as Override, run, 'y', held)).toBe(true);
     expect(adoptionCovers(blind as Override, { ...run, round: 2 }, 'y', held)).toBe(false);
   });
 
-  test('from an earlier version allows nothing (R1.77)', () => {
+  test('from an earlier version allows nothing', () => {
     expect(adoptionCovers(lift as Override, run, 'x', held)).toBe(false);
   });
 

@@ -35,7 +35,7 @@ function harness() {
 }
 
 describe('the chain of receipts (P5, I6)', () => {
-  test("starts with a null link, and each receipt names its predecessor's digest (R1.3)", async () => {
+  test("starts with a null link, and each receipt names its predecessor's digest", async () => {
     const { store, links, bucket } = harness();
     expect(await store('one')).toBe('stored');
     expect(await store('two')).toBe('stored');
@@ -54,7 +54,7 @@ describe('the chain of receipts (P5, I6)', () => {
     expect(links().map((link) => link.run)).toEqual(['one', 'one']);
   });
 
-  test('a run has its own object for each round, written once and without a link (R1.73)', async () => {
+  test('a run has its own object for each round, written once and without a link', async () => {
     const { store, bucket } = harness();
     await store('one');
     await store('one');
@@ -77,7 +77,7 @@ describe('the chain of receipts (P5, I6)', () => {
     ]);
   });
 
-  test('stops after a conflict once the lease is lost (R1.64)', async () => {
+  test('stops after a conflict once the lease is lost', async () => {
     const { store, hold, bucket, links } = harness();
     await hold('three');
     bucket.faults.before(

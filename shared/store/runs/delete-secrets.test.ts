@@ -4,7 +4,7 @@ import { createHarness } from '../../../test/support/harness/harness.ts';
 import type { Queued } from '../../../test/support/ports/memory-queues.ts';
 import { deleteRunSecrets } from './delete-secrets.ts';
 
-test('a delayed step does not delete the secrets of a run approved meanwhile (P1, R1.31)', async () => {
+test('a delayed step does not delete the secrets of a run approved meanwhile (P1)', async () => {
   const harness = createHarness();
   harness.secrets.set('DATABASE_URL', 'hunter2-and-more');
   harness.pull(7, 'one', [{ id: 'a', things: { a: { secret: 'env://DATABASE_URL' } } }]);

@@ -244,7 +244,7 @@ describe('while GitHub is unavailable', () => {
     expect(over.honoured?.head).toBeUndefined();
   });
 
-  test('a stale plan fails the run because it cannot be replanned (I7, I12, R4.20)', async () => {
+  test('a stale plan fails the run because it cannot be replanned (I7, I12)', async () => {
     const { harness, run } = await asked();
     harness.provider.edit('x', 'theirs');
     startOutage(harness, 60);

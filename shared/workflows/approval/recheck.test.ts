@@ -28,7 +28,7 @@ const announced = (harness: Harness) =>
     .map(({ fields }) => fields);
 
 describe('with recheck', () => {
-  test('an unchanged plan applies without a new approval (R4.5)', async () => {
+  test('an unchanged plan applies without a new approval', async () => {
     const harness = rechecked();
     await approvedRun(harness, 'one', one);
     const asked = await nextRun(harness, 'two', two);
@@ -45,7 +45,7 @@ describe('with recheck', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('changed actions record a stop and request approval of the fresh plan before any apply (R4.4, R4.12, R4.20) [MUT-24]', async () => {
+  test('changed actions record a stop and request approval of the fresh plan before any apply [MUT-24]', async () => {
     const harness = rechecked();
     await approvedRun(harness, 'one', one);
     const asked = await nextRun(harness, 'two', two);
@@ -75,7 +75,7 @@ describe('with recheck', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('a failed stale-plan event is retried while waiting or at the end (R4.12)', async () => {
+  test('a failed stale-plan event is retried while waiting or at the end', async () => {
     for (const refuses of [1, 2]) {
       const harness = rechecked();
       await approvedRun(harness, 'one', one);
@@ -93,7 +93,7 @@ describe('with recheck', () => {
     }
   });
 
-  test('value-only drift is caught by the line before its first write (R4.10, R4.13, R4.15, I7)', async () => {
+  test('value-only drift is caught by the line before its first write (I7)', async () => {
     const harness = rechecked();
     await approvedRun(harness, 'one', one);
     harness.provider.edit('x', 'by hand');
@@ -111,7 +111,7 @@ describe('with recheck', () => {
     expect((await answer(harness, again)).outcome).toBe('complete');
   });
 
-  test('a failed fresh plan ends the run without recording a stop (R4.20)', async () => {
+  test('a failed fresh plan ends the run without recording a stop', async () => {
     const harness = rechecked();
     await approvedRun(harness, 'one', one);
     const asked = await nextRun(harness, 'two', two);
@@ -181,7 +181,7 @@ describe('recheck', () => {
     ['on where runs come from CI alone', { ci_only: true }, true],
     ['off where it is said, from CI alone or not', { ci_only: true, recheck: false }, false],
     ['on where it is said', { recheck: true }, true],
-  ])('is %s (R4.16)', async (_, production, on) => {
+  ])('is %s', async (_, production, on) => {
     const harness = createHarness();
     harness.code.commit(commitOf('one'), policyPath, JSON.stringify({ version: 1, environments: { production } }));
     const id = await harness.push('one', one);
@@ -192,7 +192,7 @@ describe('recheck', () => {
 });
 
 describe('without recheck', () => {
-  test('changed actions are caught by the line instead of the approval check (R4.12)', async () => {
+  test('changed actions are caught by the line instead of the approval check', async () => {
     const harness = createHarness();
     await approvedRun(harness, 'one', one);
     const asked = await nextRun(harness, 'two', [
@@ -208,7 +208,7 @@ describe('without recheck', () => {
 });
 
 describe('plan.stale', () => {
-  test('a failure to record the stop fails the run before any apply (R4.18, I12)', async () => {
+  test('a failure to record the stop fails the run before any apply (I12)', async () => {
     const harness = createHarness();
     await approvedRun(harness, 'one', one);
     const asked = await nextRun(harness, 'two', two);

@@ -148,7 +148,7 @@ describe('a recovery', () => {
     expect((await harness.release(7, 'two', [...lines, { id: 'c', things: { w: '1' } }])).outcome).toBe('complete');
   });
 
-  test('never goes back past a receipt of a newer format (R1.83)', async () => {
+  test('never goes back past a receipt of a newer format', async () => {
     const harness = await released();
     await overwriteReceipt(harness, JSON.stringify({ format: 2, run: 'newer', ledger: [] }));
     await lose(harness);
@@ -195,7 +195,7 @@ describe('a recovery', () => {
     });
   });
 
-  test('reclaims resources and reports those that have a new owner (R1.97, I5)', async () => {
+  test('reclaims resources and reports those that have a new owner (I5)', async () => {
     const harness = await released();
     await lose(harness);
     harness.code.tips.set('other', commitOf('other'));
@@ -225,7 +225,7 @@ describe('a recovery', () => {
     expect(await readHead(harness.memory.table, scope)).toMatchObject({ tombstone: { run: id } });
   });
 
-  test('preserves an ownership transfer when repeated (R1.96)', async () => {
+  test('preserves an ownership transfer when repeated', async () => {
     const harness = createHarness();
     harness.code.tips.set('feat-7', commitOf('zero'));
     harness.code.commit(commitOf('zero'), 'release.plan.yaml', planOf(lines));
@@ -247,7 +247,7 @@ describe('a recovery', () => {
     });
   });
 
-  test('restores manual steps per scope without claiming them (R1.55)', async () => {
+  test('restores manual steps per scope without claiming them', async () => {
     const harness = createHarness('deployed', { registry: createRegistry([things as Op, step as Op]) });
     const steps = [
       { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.' },

@@ -1,4 +1,4 @@
-/** Injects a fault at each call of a scan. At most one interval may be lost (R2.3, P1, I4, I10). */
+/** Injects a fault at each call of a scan. At most one interval may be lost (P1, I4, I10). */
 import { expect } from 'vitest';
 import { mayFail, runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import type { Harness } from '../../../test/support/harness/harness.ts';

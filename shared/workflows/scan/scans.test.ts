@@ -22,7 +22,7 @@ import { ledgerPrefix, scopePartition } from '../../table/keys.ts';
 const found = (harness: ReturnType<typeof createHarness>, run: string | undefined): Findings =>
   JSON.parse(harness.bucket.bodies(`runs/${run}/findings.json`).at(-1) as string) as Findings;
 
-test('disabled scans cause no items, messages, requests or output (R2.1, R2.30)', async () => {
+test('disabled scans cause no items, messages, requests or output', async () => {
   const harness = createHarness('deployed');
   const off = { version: 1, events: { push: ['preview'] }, environments: { preview: { http_hosts: [] } } };
   await released(harness, 'c1', off);
@@ -36,7 +36,7 @@ test('disabled scans cause no items, messages, requests or output (R2.1, R2.30)'
   expect(harness.bucket.keys().filter((key) => key.startsWith('drift/') || key.endsWith('findings.json'))).toEqual([]);
 });
 
-test('the first scan starts at the next poll, then once per interval (R2.3)', async () => {
+test('the first scan starts at the next poll, then once per interval', async () => {
   const harness = createHarness('deployed');
   await released(harness);
   await fire(harness);
@@ -56,7 +56,7 @@ test('the first scan starts at the next poll, then once per interval (R2.3)', as
   expect(scans(harness)).toHaveLength(3);
 });
 
-test('missed intervals produce a single scan (R2.3)', async () => {
+test('missed intervals produce a single scan', async () => {
   const harness = createHarness('deployed');
   await released(harness);
   await fire(harness);
@@ -136,7 +136,7 @@ test('a scan uses only read-only credentials if configured', async () => {
   expect(harness.memory.items().filter(({ sk }) => sk === 'SEALED')).toEqual([]);
 });
 
-test('a manual scan reads everything and stores only the run when scans are off (R2.3, R2.4)', async () => {
+test('a manual scan reads everything and stores only the run when scans are off', async () => {
   const harness = createHarness('deployed');
   await released(harness, 'c1', { version: 1, events: { push: ['preview'] } });
   harness.provider.edit('b', 'by hand');
@@ -334,7 +334,7 @@ test('overdue scans count towards the alarm after three intervals', async () => 
   });
 });
 
-test('an invalid policy starts no scan but keeps the schedule (R2.9)', async () => {
+test('an invalid policy starts no scan but keeps the schedule', async () => {
   const harness = createHarness('deployed');
   await released(harness);
   harness.code.commit(commitOf('c1'), 'lockkeeper.yaml', 'version: one');

@@ -1,4 +1,4 @@
-/** Injects a fault at each call of a stack scan. At most one interval may be lost, and the tool must change nothing (R2.7, P1, P9, I4). */
+/** Injects a fault at each call of a stack scan. At most one interval may be lost, and the tool must change nothing (P1, P9, I4). */
 import { expect } from 'vitest';
 import { runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import { commitOf, type Harness } from '../../../test/support/harness/harness.ts';

@@ -25,7 +25,7 @@ function shuffled(seed: number): Picker {
 }
 
 describe('a pull request', () => {
-  test('is applied in dependency order (R1.21, R1.33)', async () => {
+  test('is applied in dependency order', async () => {
     const harness = createHarness();
     const run = await harness.release(7, 'one', chain);
     expect(run).toMatchObject({ kind: 'apply', phase: 'done', outcome: 'complete' });
@@ -35,7 +35,7 @@ describe('a pull request', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('makes no provider writes when applied again (I3, R1.51)', async () => {
+  test('makes no provider writes when applied again (I3)', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', chain);
     const writes = harness.provider.writes.length;
@@ -57,7 +57,7 @@ describe('a pull request', () => {
     ]);
   });
 
-  test('records its commit and last finalized run (R1.63)', async () => {
+  test('records its commit and last finalized run', async () => {
     const harness = createHarness();
     const run = await harness.release(7, 'one', chain);
     const head = await readHead(harness.memory.table, scopeOf(7));
@@ -83,7 +83,7 @@ describe('a pull request', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('with an invalid plan fails before using a lease, secret or scope item (R1.42)', async () => {
+  test('with an invalid plan fails before using a lease, secret or scope item', async () => {
     const harness = createHarness();
     const run = await harness.release(7, 'one', [{ id: 'a', op: 'thingies' }]);
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'OP_UNKNOWN' } });
@@ -158,7 +158,7 @@ describe('every message may arrive twice (I10)', () => {
   });
 });
 
-test('a plan writes nothing to a provider and nothing of the scope (I4, R1.41)', async () => {
+test('a plan writes nothing to a provider and nothing of the scope (I4)', async () => {
   const harness = createHarness();
   await harness.release(7, 'one', chain);
   const before = harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'));
@@ -180,7 +180,7 @@ test('a plan writes nothing to a provider and nothing of the scope (I4, R1.41)',
   );
 });
 
-test('a run with a production line requests approval before taking the lease (I7, R1.25, R1.26)', async () => {
+test('a run with a production line requests approval before taking the lease (I7)', async () => {
   const harness = createHarness();
   const run = await harness.release(7, 'one', [...chain, { id: 'p', things: { p: '1' }, environment: 'production' }]);
   expect(run).toMatchObject({ phase: 'awaiting', gated: true });

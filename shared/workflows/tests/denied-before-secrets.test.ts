@@ -18,7 +18,7 @@ function harness(preview: object): { readonly harness: Harness; readonly asked: 
   return { harness: opened, asked };
 }
 
-describe('policy violations are refused before any secret is read (R1.31)', () => {
+describe('policy violations are refused before any secret is read', () => {
   test.each([
     ['a secret', { secrets: ['env://PUBLIC_*'] }],
     ['a credential', { credentials: [] }],

@@ -14,14 +14,14 @@ const deleted = (harness: ReturnType<typeof createHarness>) =>
   harness.provider.writes.filter((one) => one.method === 'DELETE').map((one) => one.name);
 
 describe('a destroy', () => {
-  test('deletes dependents first, and the newest resource of a line first (R1.66, R1.67)', async () => {
+  test('deletes dependents first, and the newest resource of a line first', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', [{ id: 'a', things: { a1: '1', a2: '1', a3: '1' } }, ...chain.slice(1)]);
     await harness.close(7, 'one');
     expect(deleted(harness)).toEqual(['c', 'b', 'a3', 'a2', 'a1']);
   });
 
-  test('needs no plan file: its commit may be gone (R1.66, R1.68)', async () => {
+  test('needs no plan file: its commit may be gone', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', chain, { providers: { example: { place: 'there' } } });
     expect(harness.provider.names()).toHaveLength(3);
@@ -38,7 +38,7 @@ describe('a destroy', () => {
     expect(harness.provider.names()).toEqual([]);
   });
 
-  test('keeps, reports and forgets adopted resources (R1.69)', async () => {
+  test('keeps, reports and forgets adopted resources', async () => {
     const harness = createHarness();
     harness.provider.edit('a', '1');
     await harness.release(7, 'one', chain);
@@ -48,7 +48,7 @@ describe('a destroy', () => {
     expect(consistencyViolations(harness, ['a'])).toEqual([]);
   });
 
-  test('keeps a resource that was replaced outside Lockkeeper (R0.20)', async () => {
+  test('keeps a resource that was replaced outside Lockkeeper', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', chain);
     harness.provider.remove('c');
@@ -71,7 +71,7 @@ describe('a destroy', () => {
     expect(consistencyViolations(harness, ['elsewhere'])).toEqual([]);
   });
 
-  test('deletes and reports a resource changed outside Lockkeeper (R0.15, R0.16, R0.18)', async () => {
+  test('deletes and reports a resource changed outside Lockkeeper', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', chain);
     harness.provider.edit('b', 'edited by hand');
@@ -110,7 +110,7 @@ describe('a destroy', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('removes orphans and leftovers of failed runs (R0.6, R0.21)', async () => {
+  test('removes orphans and leftovers of failed runs', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', chain);
     await harness.release(7, 'two', chain.slice(0, 1));
@@ -153,7 +153,7 @@ describe('a destroy', () => {
 });
 
 describe('when a plan switches provider projects', () => {
-  test('a destroy removes the resources in both (I8, R1.74)', async () => {
+  test('a destroy removes the resources in both (I8)', async () => {
     const harness = createHarness();
     await harness.release(7, 'one', [{ id: 'a', things: { x: '1' } }]);
     await harness.release(7, 'two', [{ id: 'a', things: { x: '1' } }], { providers: { example: { place: 'there' } } });

@@ -15,7 +15,7 @@ const deleting = (name: string) => (call: { method: string; name?: string }) =>
   call.method === 'DELETE' && call.name === name;
 
 describe('a line that fails', () => {
-  test('rolls back the creates of its run, newest first (I2, R1.57, R1.59)', async () => {
+  test('rolls back the creates of its run, newest first (I2)', async () => {
     const harness = createHarness();
     harness.provider.faults.fail(posting('c'), refused);
     const run = await harness.release(7, 'one', chain);
@@ -30,7 +30,7 @@ describe('a line that fails', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('skips unstarted lines and lets running ones finish (R1.57)', async () => {
+  test('skips unstarted lines and lets running ones finish', async () => {
     const harness = createHarness();
     harness.provider.faults.fail(posting('a'), refused);
     const run = await harness.release(7, 'one', [...chain, { id: 'z', things: { z: '1' }, depends_on: ['a'] }]);
@@ -52,7 +52,7 @@ describe('a line that fails', () => {
     expect(consistencyViolations(harness)).toEqual([]);
   });
 
-  test('after the provider created the resource still rolls it back (R1.58)', async () => {
+  test('after the provider created the resource still rolls it back', async () => {
     const harness = createHarness();
     harness.provider.faults.loseResponse(posting('c'));
     const run = await harness.release(7, 'one', chain);
@@ -79,7 +79,7 @@ describe('a line that fails', () => {
   });
 });
 
-test('a refusal stops the run and rolls back exactly as a failure (R1.50)', async () => {
+test('a refusal stops the run and rolls back exactly as a failure', async () => {
   const harness = createHarness();
   harness.provider.edit('c', 'made by hand');
   const run = await harness.release(7, 'one', chain);
@@ -90,7 +90,7 @@ test('a refusal stops the run and rolls back exactly as a failure (R1.50)', asyn
 });
 
 describe('a rollback that fails', () => {
-  test('reports remaining resources and keeps their dependencies (R1.60)', async () => {
+  test('reports remaining resources and keeps their dependencies', async () => {
     const harness = createHarness();
     harness.provider.faults.fail(posting('c'), refused);
     harness.provider.faults.fail(deleting('b'), refused);

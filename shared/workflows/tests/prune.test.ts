@@ -34,7 +34,7 @@ const deleted = (harness: Harness) =>
   harness.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name);
 
 describe('a prune', () => {
-  test('removes only orphans, dependents first (R0.6, R1.67)', async () => {
+  test('removes only orphans, dependents first', async () => {
     const harness = await withOrphans();
     const run = await prune(harness);
     expect(run).toMatchObject({ outcome: 'complete', kind: 'prune', format: 2 });
@@ -107,7 +107,7 @@ describe('a prune', () => {
     expect(harness.provider.writes).toHaveLength(writes);
   });
 
-  test('keeps and reports an orphan that was replaced outside Lockkeeper (R0.16, R0.20)', async () => {
+  test('keeps and reports an orphan that was replaced outside Lockkeeper', async () => {
     const harness = await withOrphans();
     harness.provider.remove('z');
     harness.provider.edit('z', 'by hand');
@@ -165,7 +165,7 @@ describe('a prune', () => {
   });
 });
 
-test('a plan reports orphans without removing them (R0.6, R1.39, I4)', async () => {
+test('a plan reports orphans without removing them (I4)', async () => {
   const harness = createHarness();
   await harness.release(7, 'one', all);
   harness.pull(7, 'two', left);

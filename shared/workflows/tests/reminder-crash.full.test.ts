@@ -24,7 +24,7 @@ async function hoursPass(harness: Harness, hours: number): Promise<void> {
 }
 
 sweepFaults(
-  'wherever one fault falls (P2, R4.43)',
+  'wherever one fault falls (P2)',
   {
     async 'people are reminded at half and at nine tenths of the time, each once, and the last answer still counts'(
       harness,

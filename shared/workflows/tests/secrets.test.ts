@@ -27,7 +27,7 @@ function everywhere(made: Harness): string {
 }
 
 describe('a secret of the plan', () => {
-  test('reaches its provider and nothing else: no item, object, message, comment, check or log line (I1, R1.31)', async () => {
+  test('reaches its provider and nothing else: no item, object, message, comment, check or log line (I1)', async () => {
     const made = harness();
     const run = await made.release(7, 'one', lines);
     expect(run.outcome).toBe('complete');
@@ -36,7 +36,7 @@ describe('a secret of the plan', () => {
     expect(everywhere(made)).not.toContain('token-of-');
   });
 
-  test('is masked when a provider echoes it (I1, R1.72) [SEC-52]', async () => {
+  test('is masked when a provider echoes it (I1) [SEC-52]', async () => {
     const made = harness();
     const echo = new LockkeeperError({
       code: 'PROVIDER_INVALID',
@@ -49,7 +49,7 @@ describe('a secret of the plan', () => {
     expect(everywhere(made)).not.toContain(value);
   });
 
-  test('that is too short to mask produces a warning (R1.108)', async () => {
+  test('that is too short to mask produces a warning', async () => {
     const made = createHarness();
     made.secrets.set('DATABASE_URL', 'abc');
     const run = await made.release(7, 'one', lines);
@@ -58,7 +58,7 @@ describe('a secret of the plan', () => {
     ]);
   });
 
-  test('is shown by its reference, never by its value (R1.34, R1.106, R1.107)', async () => {
+  test('is shown by its reference, never by its value', async () => {
     const made = harness();
     const run = await made.release(7, 'one', lines);
     const [a, b] = (await made.report(run.id)).lines;
@@ -67,7 +67,7 @@ describe('a secret of the plan', () => {
     expect(a?.outputs['token']).toBeNull();
   });
 
-  test('that cannot be resolved blocks its line, saying why, and the run undoes the rest (R1.32)', async () => {
+  test('that cannot be resolved blocks its line, saying why, and the run undoes the rest', async () => {
     const made = createHarness();
     const run = await made.release(7, 'one', [
       { id: 'z', things: { z: '1' } },
@@ -95,7 +95,7 @@ describe('a secret of the plan', () => {
 });
 
 describe('a secret in an unmarked provider field', () => {
-  test('in an output is encrypted, passed to dependents and noted (R1.102, I1)', async () => {
+  test('in an output is encrypted, passed to dependents and noted (I1)', async () => {
     const made = harness();
     const run = await made.release(7, 'one', [lines[0] as object, { id: 'b', things: { b: { from: 'a.value' } } }]);
     const [a, b] = (await made.report(run.id)).lines;

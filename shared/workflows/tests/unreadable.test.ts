@@ -57,34 +57,32 @@ const damages: readonly [string, (harness: Harness) => Promise<unknown>, Code, r
   ['a receipt of a newer format', receipt('{"format":2,"run":"r","ledger":[]}'), 'RECEIPT_VERSION', every],
 ];
 
-describe.each(damages)(
-  '%s fails the run instead of being read as an empty ledger (R1.83)',
-  (_what, damage, code, kinds) => {
-    test.each(kinds)('%s', async (intent) => {
-      const harness = await prepared();
-      await damage(harness);
-      const [writes, scopeItems] = [harness.provider.writes.length, held(harness)];
-      const options = { busy: 'fail' as const, ...(intent === 'prune' ? { confirmed: true as const } : {}) };
-      const id = await harness.command({
-        commit: 'three',
-        intent,
-        pullRequest: 7,
-        scope: 'pr-7',
-        branch: 'feat-7',
-        options,
-      });
-      await harness.quiet();
-      const run = await harness.run(id);
-      const report = await harness.report(id);
-      expect([run.outcome, report.problem?.code ?? report.lines.find(({ problem }) => problem)?.problem?.code]).toEqual(
-        ['failed', code],
-      );
-      expect(harness.provider.writes).toHaveLength(writes);
-      expect(held(harness)).toEqual(scopeItems);
-      expect(report.managed).toBeGreaterThan(0);
+describe.each(damages)('%s fails the run instead of being read as an empty ledger', (_what, damage, code, kinds) => {
+  test.each(kinds)('%s', async (intent) => {
+    const harness = await prepared();
+    await damage(harness);
+    const [writes, scopeItems] = [harness.provider.writes.length, held(harness)];
+    const options = { busy: 'fail' as const, ...(intent === 'prune' ? { confirmed: true as const } : {}) };
+    const id = await harness.command({
+      commit: 'three',
+      intent,
+      pullRequest: 7,
+      scope: 'pr-7',
+      branch: 'feat-7',
+      options,
     });
-  },
-);
+    await harness.quiet();
+    const run = await harness.run(id);
+    const report = await harness.report(id);
+    expect([run.outcome, report.problem?.code ?? report.lines.find(({ problem }) => problem)?.problem?.code]).toEqual([
+      'failed',
+      code,
+    ]);
+    expect(harness.provider.writes).toHaveLength(writes);
+    expect(held(harness)).toEqual(scopeItems);
+    expect(report.managed).toBeGreaterThan(0);
+  });
+});
 
 /** Keys that the scope's ledger names, whatever shape its items are in. */
 const held = (harness: Harness) =>

@@ -20,7 +20,7 @@ async function again(harness: Harness, run: string): Promise<void> {
 }
 
 describe('a line that needs a deployment output', () => {
-  test('waits with its dependents while the run pauses and releases the lease (R1.48, R1.49, R1.62)', async () => {
+  test('waits with its dependents while the run pauses and releases the lease', async () => {
     const harness = createHarness();
     const run = await harness.release(7, 'one', site);
     expect(run).toMatchObject({ phase: 'waiting', outcome: 'partial' });

@@ -48,7 +48,7 @@ describe('provider traffic', () => {
     expect(left.toSorted()).toEqual(Object.keys(notDriven).sort());
   });
 
-  it('cites only assumptions that exist (R1.9)', () => {
+  it('cites only assumptions that exist', () => {
     for (const [what, number] of [meant, unpublished, notDriven].flatMap((list) => Object.entries(list))) {
       const routes = readFileSync(
         new URL(`../../../infra/simulator/${what.split(' ')[0]}/routes.ts`, import.meta.url),

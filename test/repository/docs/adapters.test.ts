@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterAll(() => cloud.stop());
 
 describe('the page about adapters', () => {
-  it('matches the example adapter and its test (R1.6)', () => {
+  it('matches the example adapter and its test', () => {
     const sources = ['note.ts', 'note.test.ts'].map((name) =>
       readFileSync(join(root, 'infra/adapter-testing/memory', name), 'utf8'),
     );
@@ -33,7 +33,7 @@ describe('the page about adapters', () => {
     expect(named.filter((code) => !Object.hasOwn(codes, code))).toEqual([]);
   });
 
-  it('has a plan that runs once its adapter is registered: planned, applied, unchanged, and removed with the pull request (R1.7)', async () => {
+  it('has a plan that runs once its adapter is registered: planned, applied, unchanged, and removed with the pull request', async () => {
     const [plan = ''] = examples('yml');
     const house = createCloudHarness(cloud, { adapters: [note as Op] });
     house.secrets.set('preview/NOTES_TOKEN', 'notes-token-1');

@@ -20,7 +20,6 @@ describe('the examples of docs/reference/plan-format.md do what they say:', () =
       cloud,
       scenarioSchema.parse({
         name: 'http.resource',
-        rules: ['R1.117'],
         policy,
         plan: planIn(resourceExample),
         settings: { rest: { readyMs: 12_000 } },
@@ -47,7 +46,6 @@ describe('the examples of docs/reference/plan-format.md do what they say:', () =
       cloud,
       scenarioSchema.parse({
         name: 'http.list_item',
-        rules: ['R1.117'],
         policy,
         plan: planIn(listItemExample),
         world: [

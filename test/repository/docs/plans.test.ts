@@ -22,7 +22,7 @@ describe('example plans', () => {
   });
   afterAll(() => cloud.stop());
   const playPlan = (name: string, plan: string, more: object = { steps: usual }) =>
-    play(cloud, scenarioSchema.parse({ name: `The plan of ${name}`, rules: ['R1.117'], plan, ...more }));
+    play(cloud, scenarioSchema.parse({ name: `The plan of ${name}`, plan, ...more }));
 
   it.each(plans.filter(({ body }) => body.includes('clerk')))('$page, plan $at', ({ page, body }) =>
     playPlan(page, body),

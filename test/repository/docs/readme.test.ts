@@ -19,7 +19,6 @@ test('the README shows the real output of its plan', async () => {
   const [prompt = '', ...shown] = example('console').split('\n');
   const scenario = scenarioSchema.parse({
     name: 'The plan in the README requests approval',
-    rules: ['R1.25'],
     host: 'machine',
     plan: example('yaml'),
     steps: [

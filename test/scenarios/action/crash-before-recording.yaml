@@ -1,5 +1,5 @@
 name: After a crash before recording, the request is resent with the same idempotency key and takes effect once
-rules: [R1.56, P1]
+rules: [P1]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

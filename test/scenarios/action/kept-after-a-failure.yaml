@@ -1,5 +1,5 @@
 name: A rollback removes created resources and reports the request that it does not undo
-rules: [R1.56, R1.59, I2]
+rules: [I2]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

@@ -1,5 +1,4 @@
 name: Without an idempotency key, a lost response fails the line and the request is not recorded as sent
-rules: [R1.56]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

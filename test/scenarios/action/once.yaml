@@ -1,5 +1,4 @@
 name: A one-time request is sent once, and again when its content changes
-rules: [R1.36, R1.56]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

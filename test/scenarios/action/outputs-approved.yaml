@@ -1,5 +1,5 @@
 name: One approval covers an action and a line that needs its output
-rules: [R1.56, I1]
+rules: [I1]
 policy:
   version: 1
   environments:

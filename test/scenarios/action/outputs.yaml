@@ -1,5 +1,5 @@
 name: An action's outputs survive a crash, reach later runs and fill in its undo request
-rules: [R1.56, I1]
+rules: [I1]
 policy:
   version: 1
   environments: { preview: { http_hosts: [api.cdn.example] } }

@@ -1,5 +1,5 @@
 name: A plan says which requests would be sent, and sends none
-rules: [R1.36, R1.41, R1.56, I4]
+rules: [I4]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

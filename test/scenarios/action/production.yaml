@@ -1,5 +1,5 @@
 name: In production a request is approved before it is sent
-rules: [R1.36, R1.56, I7]
+rules: [I7]
 policy:
   version: 1
   environments:

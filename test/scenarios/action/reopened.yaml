@@ -1,5 +1,4 @@
 name: An action undone by a destroy runs again when the pull request is reopened
-rules: [R1.56, R1.66]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

@@ -1,5 +1,5 @@
 name: A secret in the body is sent but never shown, and rotating it triggers the action again
-rules: [R1.56, R1.107, I1]
+rules: [I1]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house, NOTE: a-note-nobody-may-read }
 plan:

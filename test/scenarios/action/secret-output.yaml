@@ -1,5 +1,5 @@
 name: An output that echoes a secret is not stored, and a line that needs it does not wait
-rules: [R1.56, I1]
+rules: [I1]
 policy:
   version: 1
   environments: { preview: { http_hosts: [api.cdn.example] } }

@@ -1,5 +1,5 @@
 name: An undo request is stored, so it may not contain secrets
-rules: [R1.56, I1]
+rules: [I1]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

@@ -1,5 +1,4 @@
 name: With a trigger, only a change to the trigger resends the request
-rules: [R1.56]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

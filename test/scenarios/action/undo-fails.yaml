@@ -1,5 +1,4 @@
 name: A destroy whose request is refused keeps the action in its ledger, and the next one sends it again
-rules: [R1.56]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

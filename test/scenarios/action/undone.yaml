@@ -1,5 +1,4 @@
 name: A destroy sends the undo request and removes the action from the ledger
-rules: [R1.56, R1.66]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 plan:

@@ -1,5 +1,5 @@
 name: An action whose response differs from expect fails and is sent again
-rules: [R1.56, I1]
+rules: [I1]
 policy:
   version: 1
   environments: { preview: { http_hosts: [api.cdn.example] } }

@@ -1,5 +1,4 @@
 name: A resource owned by another scope is never changed, even with an adoption override
-rules: [R0.10, R1.86]
 plan: [{ id: env, adapter: vercel, op: env, branch: "*", values: { MODE: owners } }]
 steps:
   - open: owner

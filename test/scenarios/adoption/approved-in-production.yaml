@@ -1,5 +1,5 @@
 name: An approval covers adopting a resource, but a value created meanwhile needs a new approval
-rules: [R1.36, R1.77, I7]
+rules: [I7]
 plan: [{ id: env, adapter: vercel, op: env, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, target: production, value: theirs } }]

@@ -1,5 +1,4 @@
 name: Without an earlier report, the adopt run adopts what it finds and lists it
-rules: [R1.77]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, MORE: ours } }]
 host: machine
 steps:

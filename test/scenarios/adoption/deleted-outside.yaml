@@ -1,5 +1,4 @@
 name: An adopted resource that was deleted is recreated as owned, and its original value is discarded
-rules: [R0.5, R1.69]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs, type: plain } }]

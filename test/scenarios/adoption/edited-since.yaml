@@ -1,5 +1,5 @@
 name: A destroy keeps and reports an adopted resource that has drifted
-rules: [R1.69, I5]
+rules: [I5]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs } }]

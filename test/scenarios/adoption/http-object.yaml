@@ -1,5 +1,4 @@
 name: An adopted HTTP object is restored to its original fields, including absent ones
-rules: [R1.69, R1.77]
 policy:
   version: 1
   environments:

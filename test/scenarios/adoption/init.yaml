@@ -1,5 +1,4 @@
 name: Resources found by init get keep lines, are recorded as adopted and survive a destroy
-rules: [R0.2, R0.3, R0.24]
 world:
   - vercel.add: { key: THEIRS, branch: feat, value: theirs }
   - neon.create: { name: by-hand }

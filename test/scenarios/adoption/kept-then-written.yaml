@@ -1,5 +1,4 @@
 name: Overwriting a kept value requires an adoption override or an approval
-rules: [R1.98, R1.77]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: { keep: true } } }]
 steps:
   - edit:

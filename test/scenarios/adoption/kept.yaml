@@ -1,5 +1,4 @@
 name: A kept value is adopted unchanged, may drift and survives a destroy
-rules: [R1.69, R1.98]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: { keep: true } } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs } }]

@@ -1,5 +1,4 @@
 name: An unbound override from an older version is readable and adopts nothing
-rules: [R1.77]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs } }]

@@ -1,5 +1,4 @@
 name: Adopted resources are listed and counted, even for a waiting line
-rules: [R1.36, R1.77]
 plan:
   - { id: db, adapter: neon, op: branch, name: rel }
   - { id: env, adapter: vercel, op: env, values: { MODE: ours, OTHER: { from: db.host } } }

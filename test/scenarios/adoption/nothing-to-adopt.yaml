@@ -1,5 +1,5 @@
 name: An override with nothing to adopt is reported and does not apply to later runs
-rules: [R1.77, I5]
+rules: [I5]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - open: feat

@@ -1,5 +1,5 @@
 name: An override adopts only the reported resources and values
-rules: [R1.77, I5]
+rules: [I5]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, MORE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs } }]

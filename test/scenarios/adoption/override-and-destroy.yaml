@@ -1,5 +1,5 @@
 name: An override does not survive closing and reopening the pull request
-rules: [R1.77, I5]
+rules: [I5]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs } }]

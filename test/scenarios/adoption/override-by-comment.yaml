@@ -1,5 +1,4 @@
 name: An adopt comment overrides the refusal, and an unknown line gets a reply
-rules: [R1.77]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs } }]

@@ -1,5 +1,5 @@
 name: An override ends with its run, even if the run fails before reaching the line
-rules: [R1.77, I5]
+rules: [I5]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours }, depends_on: [db] }

@@ -1,5 +1,5 @@
 name: An override adopts a resource once, and closing the pull request restores it
-rules: [R1.69, R1.77, I1]
+rules: [I1]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: canary-found-8e1c4b7a60, type: plain } }]

@@ -1,5 +1,5 @@
 name: A line may use another scope's resource unchanged, and only the owner's destroy removes it
-rules: [R1.29, R1.76, R1.82, R1.86, R1.97, I5]
+rules: [I5]
 plan: [{ id: cb, adapter: clerk, op: redirect_allow, url: https://acme.example/shared }]
 steps:
   - open: owner

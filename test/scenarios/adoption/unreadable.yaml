@@ -1,5 +1,4 @@
 name: Overwriting an unreadable value warns first, and a destroy cannot restore it
-rules: [R1.69]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs, type: sensitive } }]

@@ -1,5 +1,5 @@
 name: A crash after overwriting an adopted value preserves the original value
-rules: [P4, R1.69]
+rules: [P4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs } }]

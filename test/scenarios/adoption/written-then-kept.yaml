@@ -1,5 +1,4 @@
 name: A resource that was adopted, written and then kept is restored to its original value
-rules: [R1.69, R1.98]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - edit: [{ vercel.add: { key: MODE, branch: feat, value: theirs, type: plain } }]

@@ -1,5 +1,4 @@
 name: Undo after a failed rollback and retry after a failed prune remove only what was left
-rules: [R1.60]
 plan:
   - &main { id: main, adapter: neon, op: branch, name: keep }
 steps:

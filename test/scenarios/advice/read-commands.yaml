@@ -1,5 +1,4 @@
 name: Read commands complete the advice of a run in another scope
-rules: [R0.10]
 plan:
   - { id: env, adapter: vercel, op: env, values: { MODE: one } }
 steps:

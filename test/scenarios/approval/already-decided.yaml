@@ -1,5 +1,4 @@
 name: A user decides an approval request once
-rules: [R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

@@ -1,5 +1,5 @@
 name: A push to production writes nothing until it is approved
-rules: [R1.25, R1.42, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

@@ -1,5 +1,4 @@
 name: A rejection replaces the user's approval only while the request is pending
-rules: [R1.42]
 policy:
   version: 1
   environments: { production: { approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } }

@@ -1,5 +1,4 @@
 name: A plan with a blocked line fails without an approval request
-rules: [R1.40]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { NEW: { secret: env://NOWHERE } } }
 steps:

@@ -1,5 +1,5 @@
 name: Break-glass approval also works for a removal
-rules: [R4.1, I7]
+rules: [I7]
 plan: [{ id: db, adapter: neon, op: branch, name: live }]
 steps:
   - main: true

@@ -1,5 +1,5 @@
 name: While GitHub is unavailable, a mapped AWS principal can approve, and the receipt, comment and alarm report it
-rules: [R4.1, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: "${ctx.env}" }
 steps:

@@ -1,5 +1,5 @@
 name: A check button approves the displayed plan as the user who clicked
-rules: [R1.25, R4.1, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

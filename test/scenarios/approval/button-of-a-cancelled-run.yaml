@@ -1,5 +1,5 @@
 name: A cancelled run's button does not decide a new request for the same plan
-rules: [R4.1, I7]
+rules: [I7]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
 steps:

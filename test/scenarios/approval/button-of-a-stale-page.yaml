@@ -1,5 +1,5 @@
 name: A button from before a replan decides nothing, and the check explains why
-rules: [R4.1, R4.8, I7, I12]
+rules: [I7, I12]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
 steps:

@@ -1,5 +1,5 @@
 name: A superseded commit's button approves nothing
-rules: [R1.45, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

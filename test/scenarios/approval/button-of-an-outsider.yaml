@@ -1,5 +1,5 @@
 name: A non-approver's click approves nothing, and the check explains why
-rules: [R1.25, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

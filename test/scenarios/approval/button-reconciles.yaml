@@ -1,5 +1,4 @@
 name: The reconcile button reverts only drift
-rules: [R0.10, R0.11, R0.22]
 world: [{ github.role: { login: robin, role: write } }]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:

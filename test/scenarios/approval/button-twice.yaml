@@ -1,5 +1,5 @@
 name: A button pressed twice, and by two people, applies once
-rules: [R4.1, I7, I10]
+rules: [I7, I10]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

@@ -1,5 +1,4 @@
 name: An apply to production exits with the approval request and the next command
-rules: [R1.25, R1.42, R1.111]
 plan:
   - { id: db, adapter: neon, op: branch, name: live, environments: [production] }
 steps:

@@ -1,5 +1,5 @@
 name: A comment on the merged pull request approves the plan that it names
-rules: [R1.25, R4.1, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: "${ctx.env}" }
 steps:

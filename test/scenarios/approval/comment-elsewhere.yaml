@@ -1,5 +1,5 @@
 name: A decision comment on a different pull request is refused
-rules: [R1.25, I7]
+rules: [I7]
 world: [{ github.role: { login: robin, role: write } }]
 plan:
   - { id: db, adapter: neon, op: branch, name: "${ctx.env}" }

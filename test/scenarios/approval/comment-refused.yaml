@@ -1,5 +1,5 @@
 name: A refused decision comment gets a reply unless its author is an outsider
-rules: [R1.25, R1.57, I7]
+rules: [I7]
 world: [{ github.role: { login: kim, role: write } }, { github.role: { login: lou, role: write } }]
 plan:
   - { id: db, adapter: neon, op: branch, name: "${ctx.env}" }

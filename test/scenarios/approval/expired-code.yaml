@@ -1,5 +1,4 @@
 name: A late approval reports that the request expired
-rules: [R1.109, R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

@@ -1,5 +1,4 @@
 name: An expired approval request ends the run without applying
-rules: [R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

@@ -1,5 +1,4 @@
 name: GitHub is unavailable when a rechecked plan needs a new approval
-rules: [R4.1, R4.20]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A literal that changes during approval is shown with both values in every channel, without secrets
-rules: [R4.10, R4.22, I1, I12]
+rules: [I1, I12]
 policy:
   version: 1
   environments:

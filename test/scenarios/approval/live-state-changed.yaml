@@ -1,5 +1,5 @@
 name: A plan is not applied if live state changed after approval, and the stop is recorded
-rules: [I12, R1.42]
+rules: [I12]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: one } }
 steps:

@@ -1,5 +1,4 @@
 name: A commit that changes a literal requests approval again, and the CLI shows both values
-rules: [R4.10, R1.111]
 host: machine
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: classic } }

@@ -1,5 +1,5 @@
 name: An approval given on GitHub waits until GitHub is available again
-rules: [R4.1, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

@@ -1,5 +1,4 @@
 name: An unknown digest lists the pending requests
-rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

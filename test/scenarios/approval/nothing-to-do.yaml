@@ -1,5 +1,4 @@
 name: A plan without changes needs no approval
-rules: [R1.51]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

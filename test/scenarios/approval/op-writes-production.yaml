@@ -1,5 +1,4 @@
 name: A line that writes to a protected environment requires approval in any run
-rules: [R1.26]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }
 steps:

@@ -1,5 +1,5 @@
 name: A stored plan that does not match its digest is never applied
-rules: [I7, R1.42]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

@@ -1,5 +1,4 @@
 name: A plan shows which environments require approval and which run is active
-rules: [R1.25, R1.26, R1.111]
 policy:
   version: 1
   environments: { preview: { protected: true } }

@@ -1,5 +1,4 @@
 name: Approving a rejected plan reports the rejection
-rules: [R1.109, R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

@@ -1,5 +1,4 @@
 name: A user cannot approve a request after rejecting it
-rules: [R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

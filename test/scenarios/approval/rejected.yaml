@@ -1,5 +1,4 @@
 name: A rejected plan ends its run and applies nothing
-rules: [R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

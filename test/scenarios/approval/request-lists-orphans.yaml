@@ -1,5 +1,5 @@
 name: An approval request lists the lines and resources that the plan drops
-rules: [R0.6, R0.21, I7]
+rules: [I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
   - { id: old, adapter: clerk, op: redirect_allow, url: https://old.acme.example/ }

@@ -1,5 +1,4 @@
 name: A run awaiting approval cannot be retried
-rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

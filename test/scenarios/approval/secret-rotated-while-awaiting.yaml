@@ -1,5 +1,5 @@
 name: A secret rotated during approval needs a new approval and is never shown
-rules: [R4.10, R4.13, R1.32, I1, I7, I12]
+rules: [I1, I7, I12]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }
 steps:

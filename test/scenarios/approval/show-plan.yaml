@@ -1,5 +1,5 @@
 name: A plan shown by digest lists its bound effects, exclusions and visible values
-rules: [R4.2, R4.22, I1]
+rules: [I1]
 world: [{ vercel.add: { key: MENU, target: production, value: long } }]
 plan:
   - id: env

@@ -1,5 +1,4 @@
 name: A newer push supersedes an approval request
-rules: [R1.45]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:

@@ -1,5 +1,5 @@
 name: Team approval uses current membership
-rules: [R4.1, I7]
+rules: [I7]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: With two approvals required, the first shows 1 of 2 and the second must come from another user
-rules: [R4.1, I7]
+rules: [I7]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: An approved release waits for a busy provider without a second approval
-rules: [R1.52, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, values: { DATABASE_URL: { from: db.pooled_connection_string } } }

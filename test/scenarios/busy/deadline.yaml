@@ -1,5 +1,4 @@
 name: A provider that is busy for an hour fails the line with its last response
-rules: [R1.52]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 settings: { neon: { operationMs: 7200000 } }

@@ -1,5 +1,4 @@
 name: Plan, apply and destroy wait for busy providers
-rules: [R1.52]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, values: { DATABASE_URL: { from: db.pooled_connection_string } } }

@@ -17,7 +17,7 @@ const plan = [
   { id: 'env', adapter: 'vercel', op: 'env', values: { DATABASE_URL: { from: 'db.connection_string' } } },
 ];
 const start = (settings: Scenario['settings'] = {}): ScenarioFixture =>
-  createFixture(cloud, { name: 'previews', rules: [], plan, settings, steps: [] } as unknown as Scenario);
+  createFixture(cloud, { name: 'previews', plan, settings, steps: [] } as unknown as Scenario);
 const open = (fixture: ScenarioFixture, branch = 'feat', step: Step = {}) =>
   code.open.perform(fixture, branch as never, step);
 const outcomes = ({ house }: ScenarioFixture) => house.runs().map(({ outcome }) => outcome);

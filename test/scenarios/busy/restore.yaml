@@ -1,5 +1,4 @@
 name: A rollback that restores values waits for a busy provider
-rules: [R1.52]
 settings: { vercel: { updateMs: 20000 } }
 plan: [{ id: env, adapter: vercel, op: env, values: { A: first-a, B: first-b } }]
 steps:

@@ -1,5 +1,5 @@
 name: A rollback waits for busy providers
-rules: [R1.52, I2]
+rules: [I2]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, values: { DATABASE_URL: { from: db.pooled_connection_string } } }

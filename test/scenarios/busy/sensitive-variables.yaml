@@ -1,5 +1,4 @@
 name: Sensitive variables written before Vercel became busy are not taken for outside edits
-rules: [R1.52]
 settings: { vercel: { updateMs: 150000 } }
 plan: [{ id: env, adapter: vercel, op: env, sensitive: true, values: { A: first-a, B: first-b } }]
 steps:

@@ -1,5 +1,5 @@
 name: A run still gets its receipt if the provider stays busy through rollback and settling
-rules: [R1.52, I6]
+rules: [I6]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: With checks set to always, a commit without a plan file gets a neutral check
-rules: [R1.57]
 policy: { version: 1, checks: always }
 plan: none
 steps:

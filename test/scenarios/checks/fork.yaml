@@ -1,5 +1,5 @@
 name: A pull request from a fork gets a neutral check, and nothing else
-rules: [R1.57, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

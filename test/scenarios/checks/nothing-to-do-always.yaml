@@ -1,5 +1,4 @@
 name: With checks set to always, an event without an environment gets a neutral check
-rules: [R1.57]
 policy: { version: 1, checks: always, events: { pull_request: [], push: [] } }
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,5 +1,5 @@
 name: A pull request previews production with read-only credentials and no secrets
-rules: [R1.25, I1, I4, I7]
+rules: [I1, I4, I7]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: If the policy allows no preview, a check lists the lines to be planned after the merge
-rules: [R1.25, I1, I7]
+rules: [I1, I7]
 policy:
   version: 1
   events: { pull_request: [] }

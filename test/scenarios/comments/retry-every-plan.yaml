@@ -1,5 +1,4 @@
 name: A bare retry repeats every failed plan, and only those
-rules: [R1.57]
 policy:
   version: 1
   plans:

@@ -1,5 +1,4 @@
 name: A branch without a pull request gets its own unique scope
-rules: [R1.17]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.scope}.acme.example/" }
 steps:

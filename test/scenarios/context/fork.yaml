@@ -1,5 +1,4 @@
 name: A pull request from a fork starts nothing and gets no secret
-rules: [R1.30]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

@@ -1,5 +1,4 @@
 name: The receipt notes a --local run in a repository that has an installation
-rules: [R1.18]
 host: machine
 policy: { version: 1, stack: lockkeeper }
 plan:

@@ -1,5 +1,4 @@
 name: An unknown run cannot be retried
-rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: A variable without a value in this run is refused
-rules: [R1.23]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.pr.number}.acme.example/" }
 steps:

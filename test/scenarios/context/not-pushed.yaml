@@ -1,5 +1,4 @@
 name: An installation refuses a commit that is not on the branch
-rules: [R1.16]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: Omitted parameters get the op's defaults
-rules: [R1.24]
 plan:
   - { id: db, adapter: neon, op: branch }
   - { id: env, adapter: vercel, op: env, values: { APP_MODE: preview } }

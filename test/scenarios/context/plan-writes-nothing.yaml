@@ -1,5 +1,5 @@
 name: A plan writes nothing, takes no lease and leaves no ledger
-rules: [R1.41, I4]
+rules: [I4]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, branch: feat, values: { URL: { from: db.connection_string } } }

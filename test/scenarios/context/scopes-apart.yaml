@@ -1,5 +1,4 @@
 name: Two pull requests have separate scopes and do not claim or report each other's resources
-rules: [R1.17, R1.29, R0.24, R1.85]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.git.branch}.acme.example/" }
 steps:

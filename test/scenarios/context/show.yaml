@@ -1,5 +1,5 @@
 name: show lists a scope's resources without provider calls or writes
-rules: [R1.111, I4]
+rules: [I4]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
 steps:

@@ -1,5 +1,4 @@
 name: The slug is a valid host name on a branch with a slash, and the scope there is warned about
-rules: [R1.23]
 host: machine
 plan:
   - { id: good, adapter: clerk, op: redirect_allow, url: "https://${ctx.slug}.shop.example/back" }

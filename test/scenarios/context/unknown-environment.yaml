@@ -1,5 +1,4 @@
 name: An undeclared environment is refused with the valid names
-rules: [R1.19]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

@@ -1,5 +1,4 @@
 name: An unknown variable is refused regardless of its characters
-rules: [R1.23]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.git.Branch}.acme.example/" }
 steps:

@@ -1,5 +1,4 @@
 name: Context variables are interpolated into strings
-rules: [R1.23]
 plan:
   - id: cb
     adapter: clerk

@@ -1,5 +1,5 @@
 name: A crash after a create does not produce a duplicate
-rules: [R1.52, R1.58, R1.70, P4]
+rules: [P4]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

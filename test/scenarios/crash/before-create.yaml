@@ -1,5 +1,5 @@
 name: A crash before a create leaves only an intent, and the retry creates once
-rules: [R1.52, R1.58, P4]
+rules: [P4]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

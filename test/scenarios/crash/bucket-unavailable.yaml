@@ -1,5 +1,5 @@
 name: Finalizing waits for an unavailable bucket
-rules: [R1.3, P5]
+rules: [P5]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,5 @@
 name: A run finishes exactly once after a crash during finalization
-rules: [R1.62, P5]
+rules: [P5]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: After a lost create response, the resource is found and rolled back without resending
-rules: [R1.52, R1.58, R1.59]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

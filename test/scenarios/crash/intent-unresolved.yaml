@@ -1,5 +1,4 @@
 name: An interrupted create that cannot be looked up stays an intent and is reported
-rules: [R1.70, R1.58]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

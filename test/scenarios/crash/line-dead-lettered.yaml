@@ -1,5 +1,5 @@
 name: A dead-lettered line job fails the run visibly
-rules: [R1.58, I11]
+rules: [I11]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

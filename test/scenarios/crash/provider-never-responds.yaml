@@ -1,5 +1,4 @@
 name: A provider that never responds fails the run and leaves no untracked resource
-rules: [R1.70]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

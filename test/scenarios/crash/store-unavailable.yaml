@@ -1,5 +1,4 @@
 name: An unavailable store is retried and never treated as empty
-rules: [R1.3]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

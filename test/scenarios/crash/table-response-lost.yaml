@@ -1,5 +1,5 @@
 name: A table write is recognized as applied after a lost response
-rules: [R1.88, P4]
+rules: [P4]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

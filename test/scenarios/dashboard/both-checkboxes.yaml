@@ -1,5 +1,5 @@
 name: A row with pending changes and drift has an independent checkbox for each
-rules: [R2.18, R2.25, I7]
+rules: [I7]
 policy:
   version: 1
   events: { push: [production] }

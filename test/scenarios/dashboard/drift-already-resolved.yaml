@@ -1,5 +1,5 @@
 name: Repairing drift that is already resolved succeeds and reports no changes
-rules: [R2.23, I3]
+rules: [I3]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,5 @@
 name: A request for outdated drift changes nothing, refreshes the row and notifies the requester once
-rules: [R2.20, R2.21, I12]
+rules: [I12]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,5 @@
 name: Editing a digest, run or environment in the issue cannot start anything the row does not show
-rules: [R2.20, I7]
+rules: [I7]
 policy:
   version: 1
   events: { push: [preview] }

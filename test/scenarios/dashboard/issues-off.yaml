@@ -1,5 +1,4 @@
 name: With issues disabled, releases still work and `runs` explains the missing dashboard
-rules: [R2.30]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,5 @@
 name: An approver's dashboard request counts as one of two required approvals
-rules: [R2.17, R2.18, I7, P7]
+rules: [I7, P7]
 policy:
   version: 1
   events: { push: [production] }

@@ -1,5 +1,5 @@
 name: A request without write access gets a refusal, a bot's is ignored, and the checkbox is cleared
-rules: [R2.4, I5]
+rules: [I5]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,5 @@
 name: Neither the commit's author nor a non-approver can approve a repair
-rules: [R2.4, I7]
+rules: [I7]
 policy:
   version: 1
   events: { push: [production] }

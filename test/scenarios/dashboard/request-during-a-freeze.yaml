@@ -1,5 +1,4 @@
 name: A frozen environment refuses a dashboard request until the freeze ends
-rules: [R2.24]
 policy:
   version: 1
   events: { push: [preview] }

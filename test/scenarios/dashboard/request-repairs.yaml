@@ -1,5 +1,5 @@
 name: A repair request reverts only drift, updates the row and clears the checkbox
-rules: [R2.17, R2.24, I7, I10]
+rules: [I7, I10]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,5 @@
 name: A rescan refreshes the rows, clears its checkbox and writes nothing
-rules: [R2.3, R2.4, I4]
+rules: [I4]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,5 @@
 name: With recheck, three chained lines and a deployment need exactly one approval
-rules: [R4.5, R4.16, I7]
+rules: [I7]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A rejection keeps changes from an earlier round and suggests undo, which needs approval in production
-rules: [I6, I7, P7, R4.1]
+rules: [I6, I7, P7]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
   - { id: two, adapter: vercel, op: env, target: production, values: { APP_MODE: live }, depends_on: [one] }

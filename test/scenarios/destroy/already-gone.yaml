@@ -1,5 +1,4 @@
 name: An already deleted resource counts as removed
-rules: [R0.16]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
   - { id: other, adapter: clerk, op: redirect_allow, url: https://other.acme.example/ }

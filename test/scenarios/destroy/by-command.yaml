@@ -1,5 +1,4 @@
 name: The destroy command removes an open pull request's resources
-rules: [R1.66, R1.72]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { K: { secret: env://STRIPE_KEY } } }
 steps:

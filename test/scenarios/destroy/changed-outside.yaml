@@ -1,5 +1,4 @@
 name: A destroy deletes what Lockkeeper created although somebody edited it, and says so in the output, the comment and the receipt
-rules: [R0.15, R0.16, R0.17, R0.18, R0.19]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:
   - open: feat

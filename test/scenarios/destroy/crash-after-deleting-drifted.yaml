@@ -1,5 +1,4 @@
 name: A destroy reports deleted drifted resources even after a crash
-rules: [R0.17, R0.18]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, TWO: ours } }]
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: A destroy reports every restored original value even after a crash
-rules: [R1.69]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, TWO: ours } }]
 steps:
   - edit:

@@ -1,5 +1,5 @@
 name: A destroy resumes after a crash and deletes nothing twice
-rules: [I8, R1.66]
+rules: [I8]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/, depends_on: [db] }

@@ -1,5 +1,4 @@
 name: Destroy deletes what Lockkeeper created even when it was edited outside, and says so
-rules: [R0.15, R0.16, R0.17, R0.18, R0.19]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

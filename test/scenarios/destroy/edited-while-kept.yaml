@@ -1,5 +1,4 @@
 name: A created resource that is now only kept is deleted, and any drift is reported
-rules: [R0.15, R0.17, R0.18]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, SAME: ours } }]
 steps:
   - open: feat

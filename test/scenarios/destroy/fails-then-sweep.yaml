@@ -1,5 +1,4 @@
 name: A destroy that fails names what is left, and the schedule tries again
-rules: [R1.66]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

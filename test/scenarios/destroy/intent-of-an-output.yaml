@@ -1,5 +1,5 @@
 name: A destroy finds an interrupted create whose key came from another line's output
-rules: [R1.70, R1.66, I8]
+rules: [I8]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: "${lines.env.preview_url}/callback" }

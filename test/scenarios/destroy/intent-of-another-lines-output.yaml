@@ -1,5 +1,4 @@
 name: An intent is found and removed by destroy even when its key came from another line's output
-rules: [R1.70]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: cb, adapter: clerk, op: redirect_allow, url: { from: db.branch_id } }

@@ -1,5 +1,5 @@
 name: A late job from the last commit recreates nothing after a destroy
-rules: [R1.45, I8, I10]
+rules: [I8, I10]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

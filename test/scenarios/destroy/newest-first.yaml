@@ -1,5 +1,4 @@
 name: Destroy goes newest first, dependents before what they use
-rules: [R1.66, R1.67]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/, depends_on: [db] }

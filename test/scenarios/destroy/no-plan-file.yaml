@@ -1,5 +1,4 @@
 name: Destroy needs no valid plan file
-rules: [R1.66]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

@@ -1,5 +1,4 @@
 name: Closing a pull request without resources calls no provider
-rules: [R1.66]
 plan: none
 steps:
   - open: feat

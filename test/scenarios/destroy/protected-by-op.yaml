@@ -1,5 +1,5 @@
 name: Closing a pull request needs approval to remove its resources in a protected environment
-rules: [R1.26, R1.68, I7]
+rules: [I7]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }
 steps:

@@ -1,5 +1,4 @@
 name: Destroy uses the provider block recorded with each entry, whatever the plan says now
-rules: [R1.68]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: An externally recreated resource is kept and reported
-rules: [R0.20]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

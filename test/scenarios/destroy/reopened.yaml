@@ -1,5 +1,4 @@
 name: A pull request reopened after its destroy is applied again
-rules: [R1.66]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: Absorb takes the values it can and reports those that are unsupported or would discard a plan change
-rules: [R0.4, R0.9, R2.16]
 policy:
   version: 1
   environments:

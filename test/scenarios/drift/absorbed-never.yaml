@@ -1,5 +1,5 @@
 name: Absorb refuses non-literal and hidden values and suggests an alternative
-rules: [R0.4, I1]
+rules: [I1]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview, TOKEN: { secret: env://STRIPE_KEY } } }
 secrets: { STRIPE_KEY: what-nobody-may-see }

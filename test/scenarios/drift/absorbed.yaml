@@ -1,5 +1,5 @@
 name: Absorb writes a visible live value into the plan file and resolves the drift
-rules: [R0.7, R0.12, I1, I3]
+rules: [I1, I3]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: An unbound acceptance from an older version covers no drift
-rules: [R0.4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: A comment accepts a line's drift on its pull request
-rules: [R0.22]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: In a protected environment, accepting drift requires an approver and appears in the approved plan
-rules: [R1.26]
 plan:
   - { id: env, adapter: vercel, op: env, values: { MODE: production } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://acme.example/one }

@@ -1,5 +1,4 @@
 name: An accepted line lists the other changes that it skips
-rules: [R0.1]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - open: feat

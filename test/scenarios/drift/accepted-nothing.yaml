@@ -1,5 +1,4 @@
 name: Accepting a line without drift is refused and covers no earlier or later drift
-rules: [R0.4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: Drift that already matches the plan needs no override
-rules: [R0.7]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

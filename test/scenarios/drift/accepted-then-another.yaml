@@ -1,5 +1,4 @@
 name: An acceptance covers only the reported drift
-rules: [R0.4, R0.9]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, MORE: ours } }]
 steps:
   - open: feat

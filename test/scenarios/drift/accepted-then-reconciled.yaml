@@ -1,5 +1,4 @@
 name: Reconciling ends an acceptance, even if the same drift returns
-rules: [R0.11]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - open: feat

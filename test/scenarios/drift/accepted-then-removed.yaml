@@ -1,5 +1,4 @@
 name: A destroy ends an acceptance, even if the pull request is reopened
-rules: [R0.4, R1.66]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - open: feat

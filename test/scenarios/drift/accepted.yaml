@@ -1,5 +1,4 @@
 name: Accepted drift is reported without blocking releases until the acceptance expires
-rules: [R0.22]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/one, depends_on: [env] }

@@ -1,5 +1,4 @@
 name: Reconciling one line does not reconcile another
-rules: [R0.10, R0.11, R0.22]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }
   - { id: other, adapter: vercel, op: env, branch: feat, values: { LEVEL: low } }

@@ -1,5 +1,4 @@
 name: A drifted value blocks plan and apply, and the message gives the time
-rules: [R0.4, R0.8, R0.9, R0.23]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

@@ -1,5 +1,4 @@
 name: A value that drifted while kept blocks the line when it is managed again
-rules: [R0.4, R0.23]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - open: feat

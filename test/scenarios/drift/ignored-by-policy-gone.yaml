@@ -1,5 +1,4 @@
 name: A deleted resource is not recreated if fully ignored, but a path rule does not cover deletion
-rules: [R2.2]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: Ignored drift is listed in the approval request and never makes the plan stale
-rules: [R2.2, R4.14]
 policy:
   version: 1
   environments:

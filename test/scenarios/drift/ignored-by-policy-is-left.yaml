@@ -1,5 +1,4 @@
 name: Every push keeps and reports ignored drift while applying other lines
-rules: [R2.2]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: Ignore rules do not apply when the plan itself changes the value
-rules: [R2.2]
 policy:
   version: 1
   environments:

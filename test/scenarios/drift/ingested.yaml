@@ -1,5 +1,5 @@
 name: Another tool's output becomes drift records, and invalid input is refused without being quoted
-rules: [R2.11, R2.13, R2.14, R2.15, R3.17, R3.19, R3.28, I4]
+rules: [I4]
 host: machine
 plan: []
 steps:

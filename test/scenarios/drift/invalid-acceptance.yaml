@@ -1,5 +1,4 @@
 name: Accept is refused for an unknown line, a past date or an unmapped caller
-rules: [R1.110]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:
   - open: feat

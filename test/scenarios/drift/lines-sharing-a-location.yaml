@@ -1,5 +1,4 @@
 name: Lines sharing a location do not report each other's resources, and report unmanaged ones once
-rules: [R0.1, R0.2, R0.24]
 world:
   - vercel.add: { key: WANTED, branch: feat, value: theirs }
   - vercel.add: { key: NOBODYS, branch: feat, value: theirs }

@@ -1,5 +1,4 @@
 name: An externally deleted resource is recreated and reported
-rules: [R0.5]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

@@ -1,5 +1,4 @@
 name: Drift detection calls only the providers that the plan uses
-rules: [R0.13, R0.14]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 secrets: { NEON_API_KEY: null, VERCEL_TOKEN: null }

@@ -1,5 +1,4 @@
 name: Removing a line leaves a reported orphan, which a destroy deletes
-rules: [R0.6, R0.21, R1.61]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
   - { id: old, adapter: clerk, op: redirect_allow, url: https://old.acme.example/ }

@@ -1,5 +1,5 @@
 name: A plan previews a reconcile without writing
-rules: [R0.11, R1.41, I4]
+rules: [I4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
   - open: feat

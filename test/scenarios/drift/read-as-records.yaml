@@ -1,5 +1,5 @@
 name: A drift read returns live or recorded state for the default branch without writing
-rules: [R2.3, R3.1, R3.9, R3.19, R3.27, I4]
+rules: [I4]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one, OTHER: two } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/one, depends_on: [env] }

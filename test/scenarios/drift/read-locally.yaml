@@ -1,5 +1,5 @@
 name: A local drift read uses the current plan and scope, and reports pending and unclaimed resources
-rules: [R3.8, R3.19, R3.25, I4]
+rules: [I4]
 host: machine
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one } }

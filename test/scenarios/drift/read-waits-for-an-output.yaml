@@ -1,5 +1,5 @@
 name: A drift read names the output that a line is waiting for
-rules: [R3.5, R2.10, I4]
+rules: [I4]
 policy: { version: 1, events: { push: [preview] } }
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,5 +1,4 @@
 name: --reconcile overwrites nothing that Lockkeeper never managed
-rules: [R0.10]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

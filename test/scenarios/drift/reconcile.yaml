@@ -1,5 +1,4 @@
 name: With --reconcile the plan's value wins over an edit, and the line says so
-rules: [R0.4, R0.10, R0.11]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

@@ -1,5 +1,4 @@
 name: A line reconciled by comment says so, and a destroy still deletes its resource
-rules: [R0.11]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: A replaced resource is adopted by reconcile and survives a destroy
-rules: [R0.12, R0.20, R1.69]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

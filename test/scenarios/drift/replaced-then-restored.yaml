@@ -1,5 +1,4 @@
 name: A replaced resource blocks its line, is adopted by reconcile and is restored by destroy
-rules: [R0.12, R1.78]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: An externally recreated resource is reported as replaced
-rules: [R0.4, R1.78]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

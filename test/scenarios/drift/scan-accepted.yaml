@@ -1,5 +1,4 @@
 name: Accepted drift is reported as new only after the acceptance expires
-rules: [R0.22]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,4 @@
 name: A push rescans only drifted and failed lines
-rules: [R2.4, R2.6]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,4 @@
 name: A reconcile clears stored drift, and the next scan finds nothing new
-rules: [R2.4, R2.23]
 policy:
   version: 1
   events: { push: [preview] }

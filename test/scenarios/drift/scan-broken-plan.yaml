@@ -1,5 +1,4 @@
 name: An invalid plan file fails the scan and keeps earlier findings
-rules: [R2.9]
 policy:
   version: 1
   events: { push: [preview] }

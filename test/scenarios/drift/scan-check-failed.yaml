@@ -1,5 +1,4 @@
 name: A provider failure is reported and keeps earlier findings
-rules: [R2.22]
 policy:
   version: 1
   events: { push: [preview] }

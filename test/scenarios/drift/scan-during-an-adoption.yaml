@@ -1,5 +1,4 @@
 name: A conflict seen by a scan during a run is discarded and cannot back an override
-rules: [R2.8]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,5 @@
 name: An apply during a scan is neither delayed nor reported as drift
-rules: [R2.8, I4, I9]
+rules: [I4, I9]
 policy:
   version: 1
   events: { push: [preview] }

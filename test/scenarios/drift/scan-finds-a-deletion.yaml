@@ -1,5 +1,4 @@
 name: A scan finds deleted and replaced resources
-rules: [R2.14, R2.17]
 policy:
   version: 1
   events: { push: [preview] }

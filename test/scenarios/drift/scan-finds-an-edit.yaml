@@ -1,5 +1,5 @@
 name: A scheduled scan notifies once for each distinct drift
-rules: [R2.1, R2.3, R2.14, R2.15, R2.28, I1, I4, I10]
+rules: [I1, I4, I10]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,4 @@
 name: A scan reports ignored drift with its reason and still detects other drift on the line
-rules: [R2.2, R3.20]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,4 @@
 name: Lines outside drift.lines are neither scanned nor reported as orphans
-rules: [R2.2]
 policy:
   version: 1
   events: { push: [preview] }

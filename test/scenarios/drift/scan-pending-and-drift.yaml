@@ -1,5 +1,4 @@
 name: Pending changes and drift get separate checkboxes, and a resource with both counts as pending
-rules: [R2.16, R2.18, R2.25]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,4 @@
 name: A scan skips a line that cannot be planned and counts consecutive failures
-rules: [R2.9, R2.22]
 policy:
   version: 1
   events: { push: [preview] }

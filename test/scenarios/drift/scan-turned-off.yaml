@@ -1,5 +1,4 @@
 name: Disabling scans skips the next scan and deletes the schedule
-rules: [R2.1]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,4 @@
 name: Every run and scan warns about a drift rule for an unknown line
-rules: [R2.2, R2.5]
 policy:
   version: 1
   events: { push: [preview] }

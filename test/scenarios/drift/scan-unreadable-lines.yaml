@@ -1,5 +1,4 @@
 name: A scan never reports manual steps or one-time requests as in sync
-rules: [R2.10, R3.9]
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 policy:
   version: 1

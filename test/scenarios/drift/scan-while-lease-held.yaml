@@ -1,5 +1,5 @@
 name: A scan discards reads made while a run holds the lease and keeps earlier findings
-rules: [R2.7, R2.8, R2.32, I4]
+rules: [I4]
 policy:
   version: 1
   events: { push: [preview] }

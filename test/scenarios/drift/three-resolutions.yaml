@@ -1,5 +1,4 @@
 name: A drift refusal gives the location, time, last writer and three resolutions, also in the comment and check
-rules: [R0.4, R0.8, R0.9, R0.23]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: An apply reports each unmanaged resource once and does not change it
-rules: [R0.1, R0.2, R0.24]
 world:
   - clerk.add: { url: https://by-hand.acme.example/ }
   - vercel.add: { key: LOOSE, branch: feat, value: theirs }

@@ -1,5 +1,4 @@
 name: A listing failure after an apply neither fails the run nor reports unmanaged resources
-rules: [R0.2, R0.13]
 world: [{ neon.create: { name: somebodys } }]
 plan: [{ id: db, adapter: neon, op: branch, name: feat }]
 steps:

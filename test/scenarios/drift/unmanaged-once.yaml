@@ -1,5 +1,4 @@
 name: Another line's resource is not drift, and an unmanaged one is reported once
-rules: [R0.2, R0.13]
 plan:
   - { id: one, adapter: vercel, op: env, branch: "*", values: { ONE: a } }
   - { id: two, adapter: vercel, op: env, branch: "*", values: { TWO: b } }

@@ -1,5 +1,4 @@
 name: A plan lists unmanaged resources separately and leaves them unchanged
-rules: [R0.1, R0.2, R1.39]
 world: [{ clerk.add: { url: https://by-hand.acme.example/ } }]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

@@ -1,5 +1,4 @@
 name: A plan reports unmanaged resources but not those of another scope
-rules: [R0.2, R0.13, R0.24, R1.39]
 plan: [{ id: env, adapter: vercel, op: env, branch: "*", values: { ONE: a } }]
 steps:
   - open: first

@@ -1,5 +1,4 @@
 name: A command reports that the App was removed from the repository
-rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

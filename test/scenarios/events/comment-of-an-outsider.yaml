@@ -1,5 +1,4 @@
 name: A retry comment without write access starts nothing
-rules: [R1.57]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: A comment rejected by GitHub is logged and does not fail the run
-rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

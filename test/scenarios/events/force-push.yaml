@@ -1,5 +1,5 @@
 name: A force push applies the new head
-rules: [R1.47, P6]
+rules: [P6]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

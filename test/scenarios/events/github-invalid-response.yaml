@@ -1,5 +1,4 @@
 name: Invalid GitHub responses are retried and then reported
-rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

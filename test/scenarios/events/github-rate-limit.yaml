@@ -1,5 +1,4 @@
 name: A GitHub rate limit delays the retry without blocking a function
-rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

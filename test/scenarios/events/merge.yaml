@@ -1,5 +1,4 @@
 name: A merge removes the preview and requests approval for production
-rules: [R1.25, R1.66]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.env}.acme.example/" }
 steps:

@@ -1,5 +1,4 @@
 name: A command for an older commit of a branch changes nothing, resolves no secret, and exits 0
-rules: [R1.45, R1.46, R1.47]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

@@ -1,5 +1,5 @@
 name: An event about a commit that is no longer the head is superseded
-rules: [R1.45, R1.46, P6]
+rules: [P6]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

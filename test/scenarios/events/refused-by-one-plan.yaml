@@ -1,5 +1,4 @@
 name: A comment accepted by one plan and refused by another gets a reply naming the refusal
-rules: [R1.77]
 policy:
   version: 1
   plans: [{ name: main, path: release.plan.yaml }, { name: live, path: live.plan.yaml }]

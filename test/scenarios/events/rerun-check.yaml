@@ -1,5 +1,4 @@
 name: Re-run on the check of a failed run starts a run for the same commit
-rules: [R1.57]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: A line whose dependency did not finish is skipped with the line that it waits for
-rules: [R1.48]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, branch: feat, values: { URL: { from: db.connection_string } } }

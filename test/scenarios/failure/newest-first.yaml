@@ -1,5 +1,5 @@
 name: A failure deletes the run's new resources, dependents first
-rules: [R1.57, R1.59, I2]
+rules: [I2]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - id: env

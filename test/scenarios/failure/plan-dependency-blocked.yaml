@@ -1,5 +1,4 @@
 name: In a plan, a line whose dependency is blocked says which one
-rules: [R1.37, R1.40, R1.48]
 secrets: { STRIPE_KEY: null }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { K: { secret: env://STRIPE_KEY } } }

@@ -1,5 +1,4 @@
 name: A provider failure marks the line as an error, and the plan exits 1
-rules: [R1.36, R1.37, R1.40]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

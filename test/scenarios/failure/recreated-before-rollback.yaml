@@ -1,5 +1,4 @@
 name: A rollback keeps and reports an externally recreated resource
-rules: [R0.20, R1.82]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours }, depends_on: [cb] }

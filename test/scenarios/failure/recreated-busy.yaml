@@ -1,5 +1,4 @@
 name: A recreate waits for the provider to finish deleting
-rules: [R1.81]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 settings: { neon: { operationMs: 12000 } }

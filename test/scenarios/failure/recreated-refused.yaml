@@ -1,5 +1,5 @@
 name: A failed recreate reports what was deleted, and the next apply creates it
-rules: [R1.81, I2]
+rules: [I2]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,5 @@
 name: A refused redeploy rolls nothing back and is retried by the next run
-rules: [P8, R1.49, R1.62]
+rules: [P8]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }

@@ -1,5 +1,5 @@
 name: Updates from a failed run are deployed by the next run, even without new writes
-rules: [P8, R1.57, I2]
+rules: [P8, I2]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }]
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: A refusal stops the run and rolls back exactly as a failure does
-rules: [R1.50, R1.59]
 world: [{ clerk.add: { url: https://feat.acme.example/ } }]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,5 +1,4 @@
 name: A run that failed can be run again, and then applies
-rules: [R1.57]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: A rolled-back line does not orphan resources from earlier runs
-rules: [R0.21, R1.61, R1.82]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

@@ -1,5 +1,4 @@
 name: A failed rollback fails the run and names the resource
-rules: [R1.60]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/, depends_on: [db] }

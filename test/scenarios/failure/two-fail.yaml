@@ -1,5 +1,4 @@
 name: Two planning failures are both reported
-rules: [R1.62]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

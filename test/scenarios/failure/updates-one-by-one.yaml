@@ -1,5 +1,5 @@
 name: A failed run lists each remaining update and deletes what it created
-rules: [I2, R1.59]
+rules: [I2]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { FIRST: one, SECOND: one, SAME: one } }
 steps:

@@ -1,5 +1,5 @@
 name: A slow approved create runs once and needs no second approval
-rules: [R1.25, R1.53, P7]
+rules: [P7]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: An object is created, found by name on a later page, and deleted using only the ledger
-rules: [R1.51, R1.66, R1.68, R1.75, R1.76]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A drifted field blocks the line until reconciled, and undeclared fields are ignored
-rules: [R0.4, R0.8, R0.11]
 policy:
   version: 1
   environments:

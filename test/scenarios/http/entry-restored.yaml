@@ -1,5 +1,4 @@
 name: An adopted map entry is restored to its original value
-rules: [R1.69]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A create that loses a race adopts nothing
-rules: [R1.77]
 policy:
   version: 1
   environments:

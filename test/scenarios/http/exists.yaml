@@ -1,5 +1,4 @@
 name: An existing object is adopted only if it matches the plan or has an override
-rules: [R1.77, R1.86]
 policy:
   version: 1
   environments:

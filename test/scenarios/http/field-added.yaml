@@ -1,5 +1,4 @@
 name: A newly declared field is an update, and drift in other fields is still detected
-rules: [R0.4, R0.7]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A map entry's original value is hidden before adoption and restored afterwards
-rules: [R1.106, R1.69, I1]
+rules: [I1]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: An HTTP object's values are hidden before adoption
-rules: [R1.106, I1]
+rules: [I1]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A configured status means the object is gone, also in a destroy without a plan
-rules: [R0.5, R1.68]
 policy:
   version: 1
   environments:

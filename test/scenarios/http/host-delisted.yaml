@@ -1,5 +1,4 @@
 name: A host removed from the policy gets no new resources, but existing ones can be deleted
-rules: [R1.68]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A host that policy does not list is not reached, and no secret is read for it
-rules: [R1.42, R1.46]
 policy: { version: 1, environments: { preview: { http_hosts: [other.example] } } }
 plan:
   version: 1

@@ -1,5 +1,4 @@
 name: A private address is not reached though policy lists it
-rules: [R1.42]
 policy: { version: 1, environments: { preview: { http_hosts: ["169.254.169.254", "localhost:8080"] } } }
 plan:
   version: 1

@@ -1,5 +1,4 @@
 name: With an idempotency key, a create is resent after a lost response and takes effect once
-rules: [R1.52]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A kept object survives a destroy
-rules: [R1.69]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: Adding and removing a list item preserves the other items and their order
-rules: [R0.2, R1.54, R1.80]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A list that drops the item fails after three writes
-rules: [R1.57]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A map entry is written by merge patch, never shown, and removed again
-rules: [R1.106, R1.107]
 policy:
   version: 1
   environments:

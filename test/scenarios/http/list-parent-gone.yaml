@@ -1,5 +1,4 @@
 name: A list item counts as removed when its parent is deleted
-rules: [R1.66]
 policy:
   version: 1
   environments:

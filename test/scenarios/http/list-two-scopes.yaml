@@ -1,5 +1,4 @@
 name: Concurrent pull requests do not lose each other's list items
-rules: [R1.84, R1.94, R1.97]
 policy:
   version: 1
   environments:

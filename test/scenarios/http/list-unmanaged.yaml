@@ -1,5 +1,4 @@
 name: Unmanaged list items are reported and kept
-rules: [R0.1, R0.2, R0.13]
 policy:
   version: 1
   environments:

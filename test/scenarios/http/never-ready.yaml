@@ -1,5 +1,4 @@
 name: A new object in a failed state fails its line and is removed
-rules: [R1.59]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A change that the line cannot update is a plan error, reported before any write
-rules: [R1.37]
 policy:
   version: 1
   environments:

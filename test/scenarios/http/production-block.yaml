@@ -1,5 +1,4 @@
 name: A provider block marked as production requires approval in any environment
-rules: [R1.26]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: After a lost create response, the object is found by name and removed without resending
-rules: [R1.52, R1.58, R1.59]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A name that would carry a secret is refused before anything is sent
-rules: [R1.75]
 policy:
   version: 1
   environments:

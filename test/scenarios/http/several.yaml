@@ -1,5 +1,4 @@
 name: An ambiguous name is an error, and no object is written
-rules: [R1.37]
 policy:
   version: 1
   environments:

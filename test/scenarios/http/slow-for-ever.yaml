@@ -1,5 +1,4 @@
 name: A new object that is not ready after ten minutes fails its line with WAIT_TIMEOUT, and is removed
-rules: [R1.59]
 policy:
   version: 1
   environments:

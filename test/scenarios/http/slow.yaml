@@ -1,5 +1,4 @@
 name: A new object is polled without blocking, and its outputs are available once it is ready
-rules: [R1.53]
 policy:
   version: 1
   environments:

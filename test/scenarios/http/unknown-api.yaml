@@ -1,5 +1,4 @@
 name: An unknown API is reported with the closest name
-rules: [R1.14, R1.76]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A command whose lease another run took exits 3
-rules: [R1.64, R1.111]
 host: machine
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,5 +1,4 @@
 name: A local command stops at a held lease and shows its holder and expiry
-rules: [R1.43, R1.111]
 host: machine
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

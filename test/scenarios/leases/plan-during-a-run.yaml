@@ -1,5 +1,5 @@
 name: A plan takes no lease and completes while another run is active
-rules: [R1.43, I4]
+rules: [I4]
 plan: [{ id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }]
 steps:
   - open: feat

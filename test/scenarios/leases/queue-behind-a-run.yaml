@@ -1,5 +1,4 @@
 name: A commit pushed during a run is applied after it
-rules: [R1.43, R1.65]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
 steps:

@@ -1,5 +1,4 @@
 name: A push waits until another run's lease expires
-rules: [R1.43, R1.87, R1.90]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,5 @@
 name: A worker whose lease another run took writes nothing more, and its run ends fenced out
-rules: [R1.88, R1.89, R1.64, I9]
+rules: [I9]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/, depends_on: [db] }

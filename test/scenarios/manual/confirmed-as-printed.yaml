@@ -1,5 +1,4 @@
 name: The printed confirm command works for a production step
-rules: [R1.55]
 plan: [{ id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }]
 steps:
   - main: true

@@ -1,5 +1,4 @@
 name: A CLI confirmation resumes the run, and repeating it has no effect
-rules: [R1.55]
 host: machine
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

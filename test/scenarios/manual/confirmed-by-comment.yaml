@@ -1,5 +1,5 @@
 name: A comment confirms a step, the run resumes, and the step stays done
-rules: [R1.55, I10]
+rules: [I10]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/cb, depends_on: [invite] }

@@ -1,5 +1,4 @@
 name: A destroy drops a step without undo instructions
-rules: [R1.71]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }
 steps:

@@ -1,5 +1,4 @@
 name: A destroy keeps a step's dependencies until its undo is confirmed
-rules: [R1.71, R1.55]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - id: invite

@@ -1,5 +1,4 @@
 name: A failed run requests no confirmation, and the next run shows the step again
-rules: [R1.55]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }
   - { id: db, adapter: neon, op: branch, name: feat }

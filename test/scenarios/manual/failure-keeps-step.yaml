@@ -1,5 +1,4 @@
 name: A rollback leaves a confirmed step done
-rules: [R1.55, R1.59]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }

@@ -1,5 +1,5 @@
 name: Instructions cannot mention users, hide text or forge Lockkeeper's markers
-rules: [R1.38, I1]
+rules: [I1]
 plan:
   - id: invite
     adapter: manual

@@ -1,5 +1,4 @@
 name: Only a manual step is confirmed
-rules: [R1.55]
 host: machine
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,5 +1,5 @@
 name: A plan shows a manual step as `todo` and writes nothing
-rules: [R1.36, R1.38, R1.41, I4]
+rules: [I4]
 host: machine
 plan:
   - id: invite

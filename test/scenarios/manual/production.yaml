@@ -1,5 +1,5 @@
 name: In production a step is part of what is approved, and an approver confirms it
-rules: [R1.36, R1.55, I7]
+rules: [I7]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }
   - { id: db, adapter: neon, op: branch, name: feat, depends_on: [invite] }

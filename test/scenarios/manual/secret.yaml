@@ -1,5 +1,4 @@
 name: No field of a manual step may contain a secret
-rules: [R1.55]
 plan:
   - id: invite
     adapter: manual

@@ -1,5 +1,4 @@
 name: Confirming requires write access
-rules: [R1.55]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }
 steps:

@@ -1,5 +1,5 @@
 name: Each of two undo steps needs its own confirmation
-rules: [R1.71, P5]
+rules: [P5]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite., undo: Remove the bot. }
   - { id: book, adapter: manual, op: step, title: Book a room, instructions: Call the desk., undo: Cancel the room. }

@@ -1,5 +1,4 @@
 name: An unconfirmed step blocks only its dependents and rolls nothing back
-rules: [R1.36, R1.38, R1.55, R1.62]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - id: invite

@@ -1,5 +1,4 @@
 name: A dependency cycle is reported with its path before any provider call
-rules: [R1.21]
 plan:
   - { id: a, adapter: clerk, op: redirect_allow, url: https://a.acme.example/, depends_on: [b] }
   - { id: b, adapter: clerk, op: redirect_allow, url: https://b.acme.example/, depends_on: [a] }

@@ -1,5 +1,4 @@
 name: depends_on orders lines that pass no value
-rules: [R1.21]
 plan:
   - { id: second, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/2, depends_on: [first] }
   - { id: first, adapter: neon, op: branch, name: feat }

@@ -1,5 +1,4 @@
 name: A line with two dependencies runs after both, and is removed before both
-rules: [R1.21, R1.67]
 plan:
   - { id: left, adapter: clerk, op: redirect_allow, url: https://left.acme.example/, depends_on: [top] }
   - { id: right, adapter: neon, op: branch, name: right, depends_on: [top] }

@@ -1,5 +1,4 @@
 name: Lines for other environments are excluded
-rules: [R1.20]
 plan:
   - { id: here, adapter: clerk, op: redirect_allow, url: https://here.acme.example/ }
   - { id: there, adapter: clerk, op: redirect_allow, url: https://there.acme.example/, environments: [production] }

@@ -1,5 +1,4 @@
 name: A reference to a line that this environment leaves out is refused
-rules: [R1.20, R1.21]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat, environments: [production] }
   - { id: env, adapter: vercel, op: env, branch: feat, values: { URL: { from: db.connection_string } } }

@@ -1,5 +1,4 @@
 name: After a failure, ready lines do not start and applied ones are rolled back
-rules: [R1.57, R1.59]
 plan:
   - { id: app, adapter: clerk, op: redirect_allow, url: https://early.acme.example/ }
   - { id: bad, adapter: neon, op: branch, name: feat }

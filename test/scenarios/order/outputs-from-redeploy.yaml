@@ -1,5 +1,5 @@
 name: Deployment outputs come from the run's redeploy, never from the earlier build
-rules: [P8, R1.49]
+rules: [P8]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }

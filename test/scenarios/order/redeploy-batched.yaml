@@ -1,5 +1,5 @@
 name: Variables of one project that several lines write cause one redeploy, after the last write
-rules: [P8, R1.51]
+rules: [P8]
 plan:
   - { id: one, adapter: vercel, op: env, branch: feat, values: { A: one } }
   - { id: db, adapter: neon, op: branch, name: feat }

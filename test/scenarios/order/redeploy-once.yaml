@@ -1,5 +1,4 @@
 name: Variables written after a build cause one redeploy of the commit
-rules: [R1.51]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: one, B: two, C: three } }
 steps:

@@ -1,5 +1,5 @@
 name: A line that writes its own project's deployment output causes a second redeploy
-rules: [P8, R1.49]
+rules: [P8]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: self, adapter: vercel, op: env, branch: feat, values: { APP_URL: { from: env.branch_url } } }

@@ -1,5 +1,4 @@
 name: A line runs after the lines it refers to, regardless of file order
-rules: [R1.21, R1.33]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { DATABASE_URL: { from: db.connection_string } } }
   - { id: db, adapter: neon, op: branch, name: feat }

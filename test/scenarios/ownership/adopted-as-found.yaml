@@ -1,5 +1,4 @@
 name: A resource that exists as the plan wants it is adopted without a write, and destroy forgets it
-rules: [R1.77, R1.69]
 world: [{ clerk.add: { url: https://feat.acme.example/ } }]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

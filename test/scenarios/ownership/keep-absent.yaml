@@ -1,5 +1,4 @@
 name: keep on a resource that does not exist is refused
-rules: [R1.99]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { LEGACY: { keep: true } } }
 steps:

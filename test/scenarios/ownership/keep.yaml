@@ -1,5 +1,4 @@
 name: keep adopts what is live and never writes a value
-rules: [R1.98]
 world: [{ vercel.add: { key: LEGACY, branch: feat, value: theirs } }]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { LEGACY: { keep: true } } }

@@ -1,5 +1,4 @@
 name: A resource that another scope owns may be relied on, and is not changed
-rules: [R1.86, R1.97]
 plan:
   - { id: env, adapter: vercel, op: env, branch: shared, values: { APP_MODE: one } }
 steps:

@@ -1,5 +1,4 @@
 name: A resource released by another scope is adopted unchanged and deleted by neither
-rules: [R1.77, R1.97, R1.69]
 world: [{ clerk.add: { url: https://shared.acme.example/ } }]
 plan: [{ id: cb, adapter: clerk, op: redirect_allow, url: https://shared.acme.example/ }]
 steps:

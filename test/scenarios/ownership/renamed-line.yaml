@@ -1,5 +1,5 @@
 name: A renamed line keeps its resources without a write
-rules: [R1.97, P4]
+rules: [P4]
 plan:
   - { id: before, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

@@ -1,5 +1,4 @@
 name: A protected plan with two lines for one resource requests no approval
-rules: [R1.36, R1.86]
 plan:
   - { id: one, adapter: vercel, op: env, values: { MODE: ours } }
   - { id: two, adapter: vercel, op: env, values: { MODE: other } }

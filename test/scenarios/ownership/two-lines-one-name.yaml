@@ -1,5 +1,5 @@
 name: Two lines for one resource are refused by both plan and apply
-rules: [R1.36, R1.86, I5]
+rules: [I5]
 plan:
   - { id: one, adapter: vercel, op: env, branch: "*", values: { MODE: ours } }
   - { id: two, adapter: vercel, op: env, branch: "*", values: { MODE: other, MORE: m } }

@@ -1,5 +1,4 @@
 name: YAML anchors work and produce a warning
-rules: [R1.14]
 plan: |
   version: 1
   providers: &p { neon: { project: calm-river-12345678 } }

@@ -1,5 +1,4 @@
 name: A likely typo in an environment name produces a warning
-rules: [R1.2]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat, environments: [preveiw] }
 steps:

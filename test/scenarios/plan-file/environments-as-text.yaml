@@ -1,5 +1,4 @@
 name: environments given as a string is refused with the correct syntax
-rules: [R1.15]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat, environments: preview }
 steps:

@@ -1,5 +1,4 @@
 name: A line too large for a ledger item is refused with a suggested fix
-rules: [R1.110]
 plan:
   version: 1
   providers: { vercel: { project: prj_Qm4tT8cVb2XyLw6RkZs1HdNf3PaE, team: team_7GhJk2LmNp4QrSt6UvWx8YzA } }

@@ -1,5 +1,4 @@
 name: A literal under a secret-looking name is refused, and the value is shown nowhere
-rules: [R1.15]
 secrets: { LEAKED: literal-that-looks-like-a-secret }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { API_TOKEN: something-plain } }

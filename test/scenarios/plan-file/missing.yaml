@@ -1,5 +1,4 @@
 name: A commit without a plan file releases nothing, and a command says what is missing
-rules: [R1.1]
 plan: none
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: Invalid YAML is refused with its position
-rules: [R1.14]
 plan: "version: 1\nchanges:\n  - id: [\n"
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: A placeholder pasted from plan output is refused
-rules: [R1.15]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "(pending ← env.preview_url)" }
 steps:

@@ -1,5 +1,4 @@
 name: The receipts key is ignored with a warning
-rules: [R1.3]
 plan:
   version: 1
   receipts: local

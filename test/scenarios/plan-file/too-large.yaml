@@ -1,5 +1,4 @@
 name: Aliases that expand too far are refused before anything is built from them
-rules: [R1.14]
 plan: |
   version: 1
   changes:

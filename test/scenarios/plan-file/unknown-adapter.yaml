@@ -1,5 +1,4 @@
 name: An unknown adapter is refused with the valid names
-rules: [R1.15]
 plan:
   - { id: db, adapter: neno, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: An unknown key is refused with the closest match
-rules: [R1.14, R1.116]
 plan:
   version: 1
   provider: { neon: { project: calm-river-12345678 } }

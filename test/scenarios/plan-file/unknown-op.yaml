@@ -1,5 +1,4 @@
 name: An unknown op is refused with the valid names
-rules: [R1.15]
 plan:
   - { id: db, adapter: neon, op: brunch, name: feat }
 steps:

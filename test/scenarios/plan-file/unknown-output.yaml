@@ -1,5 +1,4 @@
 name: An unknown output is refused with the valid names
-rules: [R1.22]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, branch: feat, values: { URL: { from: db.uri } } }

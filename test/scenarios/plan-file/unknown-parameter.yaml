@@ -1,5 +1,4 @@
 name: An unknown parameter is refused
-rules: [R1.116]
 plan:
   - { id: db, adapter: neon, op: branch, nmae: feat }
 steps:

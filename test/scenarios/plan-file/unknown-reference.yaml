@@ -1,5 +1,4 @@
 name: A reference to an unknown line is refused with the closest match
-rules: [R1.15]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, branch: feat, values: { URL: { from: dv.connection_string } } }

@@ -1,5 +1,4 @@
 name: A pull request whose plan is called release.plan.yml gets its preview
-rules: [R1.1]
 plan: none
 steps:
   - open: feat

@@ -1,5 +1,4 @@
 name: An invalid policy stops every run and never falls back to the defaults
-rules: [R1.110]
 policy: "version: 1\nenvironmentz: {}\n"
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,5 +1,4 @@
 name: A pull request's policy change is reported and validated, but the current policy applies
-rules: [R4.1]
 plan: [{ id: db, adapter: neon, op: branch, name: feat }]
 steps:
   - open: feat

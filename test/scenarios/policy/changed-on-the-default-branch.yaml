@@ -1,5 +1,4 @@
 name: A policy change on the default branch is not attributed to the pull request
-rules: [R4.1]
 plan: [{ id: db, adapter: neon, op: branch, name: feat }]
 steps:
   - open: feat

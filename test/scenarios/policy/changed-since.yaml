@@ -1,5 +1,4 @@
 name: A run uses the current policy
-rules: [R1.26, R1.31]
 plan: [{ id: db, adapter: neon, op: branch, name: feat }]
 steps:
   - open: feat

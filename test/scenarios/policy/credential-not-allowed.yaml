@@ -1,5 +1,4 @@
 name: A provider's credential that policy does not list is refused before anything is resolved
-rules: [R1.31]
 policy: { version: 1, environments: { preview: { credentials: [VERCEL_*] } } }
 plan: [{ id: db, adapter: neon, op: branch, name: feat }]
 steps:

@@ -1,5 +1,4 @@
 name: Freezing requires an approver and a known environment
-rules: [R1.110]
 policy:
   version: 1
   environments:

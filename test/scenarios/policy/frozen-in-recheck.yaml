@@ -1,5 +1,5 @@
 name: A freeze during the recheck holds the run and keeps its approval
-rules: [R4.5, P7, I7]
+rules: [P7, I7]
 policy:
   version: 1
   environments:

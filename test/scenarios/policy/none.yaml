@@ -1,5 +1,4 @@
 name: Without a policy file the defaults hold, and production is protected
-rules: [R1.25]
 policy: none
 plan:
   - { id: db, adapter: neon, op: branch, name: "${ctx.env}" }

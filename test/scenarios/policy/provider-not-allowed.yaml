@@ -1,5 +1,4 @@
 name: A provider block that policy does not list may not be used
-rules: [R1.26]
 policy: { version: 1, environments: { preview: { providers: { neon: [{ project: another-one }] } } } }
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,5 +1,4 @@
 name: A secret that policy does not let this environment use blocks its line before anything is resolved
-rules: [R1.31]
 policy: { version: 1, environments: { preview: { secrets: ["env://PUBLIC_*"] } } }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { K: { secret: env://STRIPE_KEY } } }

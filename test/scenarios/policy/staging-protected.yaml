@@ -1,5 +1,4 @@
 name: Only protected environments require approval
-rules: [R1.25]
 policy:
   version: 1
   events: { pull_request: [staging] }

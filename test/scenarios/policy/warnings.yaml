@@ -1,5 +1,4 @@
 name: validate warns about likely policy mistakes
-rules: [R1.109]
 policy: { version: 1, environments: { production: { protected: false } } }
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

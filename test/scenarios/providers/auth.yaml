@@ -1,5 +1,4 @@
 name: A credential that the provider refuses is named, with where to create one
-rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

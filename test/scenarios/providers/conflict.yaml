@@ -1,5 +1,4 @@
 name: A variable shared by several targets is not split
-rules: [R1.110]
 world:
   - { vercel.add: { key: SHARED, value: theirs } }
   - { vercel.move: { key: SHARED, to: { target: [preview, development] } } }

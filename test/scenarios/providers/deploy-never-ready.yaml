@@ -1,5 +1,4 @@
 name: A deployment that never finishes times out
-rules: [R1.49]
 plan:
   - { id: site, adapter: vercel, op: deploy }
 steps:

@@ -1,5 +1,4 @@
 name: An explicit deployment is watched until it is ready
-rules: [R1.53]
 settings: { vercel: { outcome: READY, outcomeMs: 60000 } }
 plan:
   - { id: site, adapter: vercel, op: deploy }

@@ -1,5 +1,4 @@
 name: An invalid response is reported, and the created resource is found again
-rules: [R1.58]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: A one-hour retry delay is respected, and the schedule resumes the line
-rules: [R1.52, R1.49]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

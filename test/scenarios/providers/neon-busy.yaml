@@ -1,5 +1,4 @@
 name: A project that is busy with an operation is waited for
-rules: [R1.52]
 settings: { neon: { operationMs: 5000 } }
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

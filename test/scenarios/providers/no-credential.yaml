@@ -1,5 +1,4 @@
 name: A missing credential blocks only its line
-rules: [R1.110]
 secrets: { NEON_API_KEY: null }
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,5 +1,4 @@
 name: Temporary provider failures are retried until the line is applied
-rules: [R1.52]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: A command reports that a delayed line will be retried automatically
-rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

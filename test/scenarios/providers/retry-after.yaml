@@ -1,5 +1,4 @@
 name: A long Retry-After is respected without blocking a function
-rules: [R1.52]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,4 @@
 name: An unknown project is named in the error
-rules: [R1.110]
 plan:
   version: 1
   providers: { neon: { project: no-such-project-1 } }

@@ -1,5 +1,4 @@
 name: Paginated lists are read completely
-rules: [R1.2]
 settings: { vercel: { pageSize: 1 }, neon: { pageSize: 1 }, clerk: { pageSize: 1 } }
 world:
   - { neon.create: { name: feat } }

@@ -1,5 +1,4 @@
 name: A variable refused by Vercel is reported, and the accepted ones are rolled back
-rules: [R1.59]
 settings: { vercel: { refuseKeys: [BAD] } }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { GOOD: one, BAD: two } }

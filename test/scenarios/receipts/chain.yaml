@@ -1,5 +1,5 @@
 name: Every writing run adds one link to the chain of receipts, and a plan adds none
-rules: [R1.3, R1.63, R1.114, I6]
+rules: [I6]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,5 @@
 name: A receipt that does not parse stops the run with a clear code, and is never taken for an empty ledger
-rules: [R1.73, R1.3, I6]
+rules: [I6]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

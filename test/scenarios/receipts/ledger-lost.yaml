@@ -1,5 +1,5 @@
 name: A ledger line that is gone from the table stops the run, and a recovery brings it back from the receipt
-rules: [R1.83, R1.73, I8]
+rules: [I8]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
   - { id: other, adapter: clerk, op: redirect_allow, url: https://other.acme.example/ }

@@ -1,5 +1,4 @@
 name: A receipt of a newer format stops every run, and no recovery goes back past it
-rules: [R1.83]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

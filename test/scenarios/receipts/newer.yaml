@@ -1,5 +1,4 @@
 name: A receipt of a newer format is refused
-rules: [R1.83, R1.73]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:

@@ -1,5 +1,5 @@
 name: runs, log and receipt describe a run without writing
-rules: [R1.3, R1.114, I1]
+rules: [I1]
 plan: [{ id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }]
 steps:
   - open: feat

@@ -1,5 +1,5 @@
 name: A damaged receipt stops every run with its code, and a recovery goes back past it
-rules: [R1.83, R1.73, I6]
+rules: [I6]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

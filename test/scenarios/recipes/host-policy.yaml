@@ -1,5 +1,4 @@
 name: A recipe cannot reach a host that policy does not allow
-rules: [R1.42]
 policy:
   version: 1
   environments:

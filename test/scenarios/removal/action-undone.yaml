@@ -1,5 +1,5 @@
 name: A production action's undo request is sent after approval
-rules: [R1.56, I7]
+rules: [I7]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A prune and a release can both await approval, and applying one makes the other request it again
-rules: [R0.6, R4.3, R4.11, I12]
+rules: [I12]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }
   - { id: old, adapter: clerk, op: redirect_allow, url: https://old.acme.example/ }

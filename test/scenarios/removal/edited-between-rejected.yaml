@@ -1,5 +1,5 @@
 name: A partial removal that is then rejected keeps the rest and reports what was deleted
-rules: [R4.17, I12, I6]
+rules: [I12, I6]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/, depends_on: [env] }

@@ -1,5 +1,5 @@
 name: A resource that drifted after the request is not deleted without a new approval
-rules: [R4.1, R4.8, R0.15, I7, I12]
+rules: [I7, I12]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/, depends_on: [env] }

@@ -1,5 +1,5 @@
 name: An expired removal deletes nothing and can be requested again
-rules: [R1.42, I7]
+rules: [I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }
 steps:

@@ -1,5 +1,5 @@
 name: With recheck, a removal stops before its first delete if a resource is missing
-rules: [R4.4, R4.5, I12]
+rules: [I12]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: Recreating a production resource requires approval
-rules: [R1.81, I7]
+rules: [I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }
 steps:

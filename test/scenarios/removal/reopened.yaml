@@ -1,5 +1,5 @@
 name: Reopening a pull request ends its pending removal and keeps its resources
-rules: [R1.66, I7]
+rules: [I7]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }
 steps:

@@ -1,5 +1,5 @@
 name: A production destroy requests approval, and a rejection keeps everything managed
-rules: [R1.25, R1.26, R1.66, I7]
+rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/, depends_on: [db] }

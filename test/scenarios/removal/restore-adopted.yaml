@@ -1,5 +1,5 @@
 name: Restoring an adopted production value requires approval
-rules: [R1.69, I7, I5]
+rules: [I7, I5]
 plan: [{ id: env, adapter: vercel, op: env, target: production, values: { MODE: ours } }]
 world: [{ vercel.add: { key: MODE, target: production, value: theirs } }]
 steps:

@@ -1,5 +1,4 @@
 name: A removal's digest shows the effects that its approval covers
-rules: [R4.2, R1.66]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }
 steps:

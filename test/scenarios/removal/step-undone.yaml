@@ -1,5 +1,5 @@
 name: Undoing a production step needs one approval and an approver's confirmation
-rules: [R1.71, R1.55, I7, I12]
+rules: [I7, I12]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
   - id: invite

@@ -1,5 +1,5 @@
 name: A removal that requires two approvals excludes its requester
-rules: [I7, R0.6]
+rules: [I7]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: After a crash, an approved removal resumes without a new approval
-rules: [I7, I8, I12, R1.66]
+rules: [I7, I8, I12]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/, depends_on: [db] }

@@ -1,5 +1,5 @@
 name: The nightly cleanup removes and reports a pull request whose close event was missed
-rules: [R1.66, P6]
+rules: [P6]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.git.branch}.acme.example/" }
 steps:

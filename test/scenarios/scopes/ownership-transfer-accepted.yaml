@@ -1,5 +1,5 @@
 name: A branch's drift acceptance moves to its pull request
-rules: [R0.22, R1.30, R1.97, P4]
+rules: [P4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:
   - open: feat

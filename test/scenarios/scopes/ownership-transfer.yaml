@@ -1,5 +1,5 @@
 name: A pull request takes over its branch's resources without a write and removes them once
-rules: [R1.30, R1.96, R1.97, I8, P4]
+rules: [I8, P4]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
 steps:

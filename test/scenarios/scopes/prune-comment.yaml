@@ -1,5 +1,4 @@
 name: A prune comment gets its own reply and leaves the scope's comment and check unchanged
-rules: [R0.6]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
   - { id: old, adapter: clerk, op: redirect_allow, url: https://old.acme.example/ }

@@ -1,5 +1,5 @@
 name: A protected prune needs approval and removes only the listed orphans
-rules: [R0.6, I7]
+rules: [I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
   - { id: old, adapter: clerk, op: redirect_allow, url: https://old.acme.example/ }

@@ -1,5 +1,4 @@
 name: A prune lists orphans and removes them only when confirmed
-rules: [R0.6, R0.21, R1.67]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
   - { id: old, adapter: clerk, op: redirect_allow, url: https://old.acme.example/ }

@@ -1,5 +1,4 @@
 name: AWS secrets and parameters are readable if listed or under the environment's prefix
-rules: [R1.31]
 policy:
   version: 1
   environments:

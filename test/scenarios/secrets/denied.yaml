@@ -1,5 +1,4 @@
 name: A denied secret ends the run before any source or provider is called
-rules: [R1.31]
 policy: { version: 1, environments: { preview: { secrets: ["env://STRIPE_*"] } } }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: { secret: env://OTHER_KEY } } }

@@ -1,5 +1,5 @@
 name: A destroy masks echoed secrets using the ledger's references
-rules: [R1.72, I1]
+rules: [I1]
 secrets: { STRIPE_KEY: sk_live_echoed_on_removal }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

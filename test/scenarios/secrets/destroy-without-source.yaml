@@ -1,5 +1,4 @@
 name: A destroy works without the plan's secrets
-rules: [R1.72, R1.66]
 secrets: { STRIPE_KEY: sk_live_gone_before_the_destroy }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

@@ -1,5 +1,5 @@
 name: A secret is masked when a provider error echoes the escaped request
-rules: [R1.102, R1.103, I1]
+rules: [I1]
 secrets: { STRIPE_KEY: 'sk_live_"quoted" & <escaped> 100%' }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

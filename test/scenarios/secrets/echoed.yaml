@@ -1,5 +1,5 @@
 name: A secret in a provider error is masked everywhere
-rules: [R1.103, R1.102, I1]
+rules: [I1]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }
 steps:

@@ -1,5 +1,4 @@
 name: A key that would carry a secret is refused before the create
-rules: [R1.80, R1.106]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: { secret: env://STRIPE_KEY } }
 secrets: { STRIPE_KEY: "https://canary-in-a-url.acme.example/cb" }

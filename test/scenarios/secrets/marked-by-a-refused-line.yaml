@@ -1,5 +1,5 @@
 name: A value marked sensitive by a blocked line is masked in earlier results
-rules: [R1.102, R1.34, I1]
+rules: [I1]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A value marked sensitive later is masked when the round is finalized
-rules: [R1.102, R1.34, I1]
+rules: [I1]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A sensitive output is masked in unrelated lines too
-rules: [R1.102, R1.34, I1]
+rules: [I1]
 policy:
   version: 1
   environments:

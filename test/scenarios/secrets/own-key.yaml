@@ -1,5 +1,4 @@
 name: No policy can expose internal secrets or another environment's secrets
-rules: [R1.31]
 policy: { version: 1, environments: { preview: { secrets: ["aws-sm://*", "ssm://*"] } } }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: { secret: aws-sm://lockkeeper/sealing-key } } }

@@ -1,5 +1,4 @@
 name: A plan resolves the secrets of its lines as an apply does, and says which line it would block
-rules: [R1.31, R1.32, R1.40]
 secrets: { STRIPE_KEY: null }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

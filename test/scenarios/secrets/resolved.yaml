@@ -1,5 +1,5 @@
 name: A secret reaches the provider and nothing else
-rules: [R1.31, R1.102, R1.107, I1]
+rules: [I1]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }
 steps:

@@ -1,5 +1,4 @@
 name: A line that adopts and whose secret was rotated says both
-rules: [R1.32]
 plan: [{ id: env, adapter: vercel, op: env, values: { K: { secret: env://STRIPE_KEY } } }]
 steps:
   - main: true

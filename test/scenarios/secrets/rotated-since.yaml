@@ -1,5 +1,4 @@
 name: A secret that was rotated is an ordinary update, and the plan says since which run
-rules: [R1.31, R1.34, R1.106, R1.107]
 secrets: { STRIPE_KEY: sk_live_before_the_rotation }
 plan:
   - id: env

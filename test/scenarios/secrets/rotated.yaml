@@ -1,5 +1,4 @@
 name: A rotated secret is detected by its fingerprint and applied as an update
-rules: [R1.31, R1.79]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }
 steps:

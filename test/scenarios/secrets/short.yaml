@@ -1,5 +1,4 @@
 name: A secret too short to be masked is warned about
-rules: [R1.108]
 secrets: { PIN: abc }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { PIN: { secret: env://PIN } } }

@@ -1,5 +1,4 @@
 name: A secret store that is not configured blocks the line and names the missing setting
-rules: [R1.32]
 policy: { version: 1, environments: { preview: { secrets: ["op://*"] } } }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: { secret: op://vault/item/field } } }

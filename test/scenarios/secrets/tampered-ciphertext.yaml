@@ -1,5 +1,4 @@
 name: A modified secret set fails to decrypt, and the line reports it
-rules: [R1.31]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
   - { id: two, adapter: clerk, op: redirect_allow, url: https://two.acme.example/, depends_on: [one] }

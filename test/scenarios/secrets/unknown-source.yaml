@@ -1,5 +1,4 @@
 name: An unknown secret source is a plan error that lists the valid sources
-rules: [R1.31]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: { secret: keychain://shop/key } } }
 steps:

@@ -1,5 +1,4 @@
 name: A missing secret blocks only its line, until it is set
-rules: [R1.31, R1.32]
 secrets: { STRIPE_KEY: null }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

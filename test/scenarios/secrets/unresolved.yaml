@@ -1,5 +1,4 @@
 name: A secret that cannot be resolved blocks its line and names what is missing
-rules: [R1.32]
 secrets: { STRIPE_KEY: null }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

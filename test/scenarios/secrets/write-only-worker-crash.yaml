@@ -1,5 +1,5 @@
 name: After a crash, a worker's write-only value is not drift, but a later external change is
-rules: [P4, R0.4]
+rules: [P4]
 secrets: { STRIPE_KEY: sk_live_write_dies_1 }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

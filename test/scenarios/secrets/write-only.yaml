@@ -1,5 +1,4 @@
 name: A write-only value is compared with the last write until it is changed externally or rotated
-rules: [R1.51, R1.32]
 secrets: { STRIPE_KEY: sk_live_write_only_1 }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

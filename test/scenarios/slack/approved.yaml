@@ -1,5 +1,5 @@
 name: An approver's click applies the plan, and the Slack card names the approver
-rules: [R4.1, I7, I10]
+rules: [I7, I10]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A stale plan updates the same card, notifies its approvers and invalidates the old button
-rules: [R4.1, R4.8, I7, I12]
+rules: [I7, I12]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A stack is applied exactly as it was approved, and a second run finds nothing to do
-rules: [R4.1, R4.2, I7, I3]
+rules: [I7, I3]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A tool that reports unapproved changes causes a warning, although the line is applied
-rules: [R4.1]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: An approver's dashboard request for a stack approves both its repair and its pending changes
-rules: [R2.16, R2.18, R2.25, I7, P7]
+rules: [I7, P7]
 policy:
   version: 1
   events: { push: [production] }

@@ -1,5 +1,5 @@
 name: Stack drift is found by a scan, notified once and repaired from the stack's dashboard row
-rules: [R2.3, R2.7, R2.8, R2.14, R2.15, R2.17, R2.24, R2.28, R2.32, I7, I10]
+rules: [I7, I10]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,4 @@
 name: A held state lock does not block a scan, but a repair waits, fails and leaves the row unchanged
-rules: [R2.7, R2.11, R2.32]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,4 @@
 name: A stack whose plan fails keeps its earlier findings and is never reported as in sync
-rules: [R2.9, R2.22, R3.23]
 policy:
   version: 1
   events: { push: [preview] }

@@ -1,5 +1,4 @@
 name: A deleted stack resource is shown as missing and recreated from the dashboard
-rules: [R2.14, R2.17, R2.32]
 policy:
   version: 1
   events: { push: [preview] }

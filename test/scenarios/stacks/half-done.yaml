@@ -1,5 +1,5 @@
 name: A partial stack apply fails the line, reports its progress and is not rolled back
-rules: [R1.57, I2]
+rules: [I2]
 policy:
   version: 1
   environments:

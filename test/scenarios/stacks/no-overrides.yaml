@@ -1,5 +1,4 @@
 name: Stacks do not support recreate, adopt or accept
-rules: [R1.81]
 policy: { version: 1, environments: { preview: { stacks: {} } } }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }

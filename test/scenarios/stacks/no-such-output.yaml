@@ -1,5 +1,4 @@
 name: A reference to a missing stack output fails without waiting
-rules: [R1.22]
 policy:
   version: 1
   environments:

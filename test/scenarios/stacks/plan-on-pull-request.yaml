@@ -1,5 +1,5 @@
 name: A production preview runs tools only if the policy allows it, with the plan role and no secrets
-rules: [R1.31, I1, I4]
+rules: [I1, I4]
 policy:
   version: 1
   events: { pull_request: [] }

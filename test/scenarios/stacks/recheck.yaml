@@ -1,5 +1,4 @@
 name: A recheck detects a changed value under the same action and requests a new approval
-rules: [R4.4, R4.10, R4.13]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: Removing a protected stack applies exactly the approved destroy plan
-rules: [R1.66, I7, I8]
+rules: [I7, I8]
 policy:
   version: 1
   environments:

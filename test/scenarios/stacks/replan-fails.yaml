@@ -1,5 +1,4 @@
 name: If replanning fails after a state change, the stop is recorded and the run fails with the tool's error
-rules: [R4.7, R4.20, R4.21]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A stack's secrets reach only its tool and are never stored in plaintext
-rules: [I1, R1.31]
+rules: [I1]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A state change after approval needs a new approval, even for an identical plan
-rules: [R4.3, R4.6, R4.8, R4.11, R4.17]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A saved plan that was swapped in the bucket is not applied
-rules: [R4.2, I7]
+rules: [I7]
 policy:
   version: 1
   environments:

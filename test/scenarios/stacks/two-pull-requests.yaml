@@ -1,5 +1,5 @@
 name: Two pull requests cannot both apply one stack; with a workspace for each they can
-rules: [R1.97, P4]
+rules: [P4]
 policy: { version: 1, environments: { preview: { stacks: {} } } }
 plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" } }

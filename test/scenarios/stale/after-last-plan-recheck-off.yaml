@@ -1,5 +1,5 @@
 name: A line detects a change made after the last plan (recheck off)
-rules: [R4.15, R4.19, I7, I12]
+rules: [I7, I12]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A change between a line's last read and its write is overwritten, because providers cannot be fenced
-rules: [R4.15, I12]
+rules: [I12]
 policy:
   version: 1
   environments:

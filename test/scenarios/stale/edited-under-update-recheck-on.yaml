@@ -1,5 +1,5 @@
 name: Drift in a value that the plan updates blocks the line without a new approval request (recheck on)
-rules: [R4.7, R4.13, R4.20, R4.21, I7, I12]
+rules: [I7, I12]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A change to a kept value does not make the plan stale (recheck on)
-rules: [R4.14, R4.5, I3]
+rules: [I3]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: An external deletion stops its line before the write, and earlier lines stay applied (recheck off)
-rules: [R4.4, R4.12, R4.17, R4.19, I7, I12]
+rules: [I7, I12]
 policy:
   version: 1
   environments:

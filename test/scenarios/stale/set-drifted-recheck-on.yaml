@@ -1,5 +1,5 @@
 name: An external deletion stops the run before anything is applied (recheck on)
-rules: [R4.4, R4.12, R4.17, R4.19, I7, I12]
+rules: [I7, I12]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A ledger change after approval needs a new approval, even for identical effects (recheck off)
-rules: [R4.3, R4.6, R4.8, R4.11, R4.17, I12]
+rules: [I12]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A changed value under the same action is caught by its line before the write (recheck off)
-rules: [R4.10, R4.13, R4.8, I7, I12]
+rules: [I7, I12]
 policy:
   version: 1
   environments:

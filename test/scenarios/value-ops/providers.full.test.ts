@@ -178,7 +178,7 @@ describe('launchdarkly.flag_target', () => {
     providers: { launchdarkly: { project: 'storefront', environment } },
   });
 
-  it('needs approval to write a production environment from a pull request (R1.27)', () =>
+  it('needs approval to write a production environment from a pull request', () =>
     check(op, [
       { open: 'feat', plan: planIn('production', op.line(0)), expect: { status: 'awaiting', writes: 0 } },
       {

@@ -1,5 +1,4 @@
 name: Values reach Vercel as typed, and the comment shows line breaks and hides a URL's password
-rules: [R1.107]
 plan: |
   version: 1
   providers: { vercel: { project: storefront, team: acme } }

@@ -1,5 +1,5 @@
 name: A plan says where each value comes from, and shows none that is sensitive
-rules: [R1.98, R1.100, R1.101, I1]
+rules: [I1]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - id: env

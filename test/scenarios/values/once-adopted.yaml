@@ -1,5 +1,4 @@
 name: The one-time value of a resource that existed before is unavailable
-rules: [R1.81]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: A drifted one-time value is reconciled from its stored copy, and recreating its producer yields a new one
-rules: [R1.81, R0.10]
 policy:
   version: 1
   environments:

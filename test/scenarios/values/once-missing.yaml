@@ -1,5 +1,4 @@
 name: A deleted variable gets its one-time value again, without a new credential
-rules: [R1.81]
 policy:
   version: 1
   environments:

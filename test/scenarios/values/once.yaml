@@ -1,5 +1,5 @@
 name: A value returned only on create is written then and kept afterwards
-rules: [R1.80, R1.81, I1]
+rules: [I1]
 policy:
   version: 1
   environments:

@@ -1,5 +1,4 @@
 name: An adopted resource cannot be recreated
-rules: [R1.81, R1.69]
 world:
   - neon.create: { name: feat }
 plan:

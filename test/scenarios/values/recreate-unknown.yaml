@@ -1,5 +1,4 @@
 name: A line that is not in the plan cannot be recreated
-rules: [R1.81]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
 steps:

@@ -1,5 +1,4 @@
 name: An interpolated secret is a plan error that shows the correct syntax
-rules: [R1.15, R1.23]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: "postgres://${env.DB_PASSWORD}@host" } }
 steps:

@@ -1,5 +1,5 @@
 name: A string with a pending output is approved once, as its template
-rules: [R1.25, R1.33, P7]
+rules: [P7]
 plan:
   - { id: env, adapter: vercel, op: env, values: { APP_MODE: live } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: "${lines.env.preview_url}/callback" }

@@ -1,5 +1,4 @@
 name: A string that references an output is written once the output is known
-rules: [R1.21, R1.23, R1.33, R1.49]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: "preview of ${ctx.scope}, $${HOME}" } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: "${lines.env.preview_url}/callback" }

@@ -1,5 +1,4 @@
 name: An unknown line in a string is refused with the closest match
-rules: [R1.15, R1.22]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: b } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: "${lines.emv.preview_url}/callback" }

@@ -1,5 +1,4 @@
 name: An unknown output in a string is refused with the valid names
-rules: [R1.22]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: b } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: "${lines.env.preview_ur}/callback" }

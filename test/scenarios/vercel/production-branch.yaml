@@ -1,5 +1,4 @@
 name: Preview variables for the Vercel production branch are refused before anything is written
-rules: [R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
   - { id: env, adapter: vercel, op: env, branch: main, values: { DATABASE_URL: { from: db.connection_string } } }

@@ -1,5 +1,5 @@
 name: A callback that uses the branch URL is not rewritten on each commit
-rules: [R1.49, R1.51, I3]
+rules: [I3]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: "${lines.env.branch_url}/callback" }

@@ -1,5 +1,4 @@
 name: A pull request closed while its run waits is removed, and the event then does nothing
-rules: [R1.66]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }

@@ -1,5 +1,4 @@
 name: Dependents of a waiting line wait for the same event
-rules: [R1.48]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }

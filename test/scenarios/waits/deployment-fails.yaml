@@ -1,5 +1,4 @@
 name: A deployment that fails rolls nothing back, and the lines that need it say so
-rules: [R1.49]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }

@@ -1,5 +1,4 @@
 name: A line waits for a deployment URL without a running function and resumes on the event
-rules: [R1.49, R1.53]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }

@@ -1,5 +1,4 @@
 name: A deployment that had finished before the run began is used at once
-rules: [R1.35, R1.49]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }

@@ -1,5 +1,5 @@
 name: A duplicate deployment event changes nothing
-rules: [R1.49, I10]
+rules: [I10]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }

@@ -1,5 +1,4 @@
 name: A newer commit takes over from a run that waits
-rules: [R1.96]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }

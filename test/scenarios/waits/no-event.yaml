@@ -1,5 +1,5 @@
 name: A wait for a Vercel build ends without any event, even after a failed poll
-rules: [R1.49, I11]
+rules: [I11]
 plan:
   - { id: env, adapter: vercel, op: env, values: { MODE: one } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: { from: env.branch_url } }

@@ -1,5 +1,4 @@
 name: Without --wait, a run ends as partial, exits 0 and shows how to continue
-rules: [R1.49]
 host: machine
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }

@@ -1,5 +1,4 @@
 name: A plan reports a failed deployment like an apply does, and exits 1
-rules: [R1.36, R1.40, R1.49]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: "${lines.env.preview_url}/callback" }

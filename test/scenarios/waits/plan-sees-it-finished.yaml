@@ -1,5 +1,4 @@
 name: A plan turns pending into create once the deployment has finished
-rules: [R1.35, R1.36, R1.38]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
   - { id: cb, adapter: clerk, op: redirect_allow, url: { from: env.preview_url } }

@@ -1,5 +1,4 @@
 name: A skipped Vercel build does not fail the preview, with or without an earlier deployment
-rules: [R1.49]
 plan:
   - { id: env, adapter: vercel, op: env, values: { MODE: one } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: { from: env.branch_url } }

@@ -1,5 +1,5 @@
 name: A wait that an earlier version stored without a deadline is polled after the next night
-rules: [R1.49, I11]
+rules: [I11]
 plan:
   - { id: env, adapter: vercel, op: env, values: { MODE: one } }
   - { id: callback, adapter: clerk, op: redirect_allow, url: { from: env.branch_url } }

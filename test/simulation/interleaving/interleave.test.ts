@@ -9,7 +9,7 @@ const root = new URL('../../../', import.meta.url);
 const here = 150;
 const long = 300_000;
 
-test(`in ${here} interleavings, each dashboard request ends once and the issue matches the table (R2.20, R2.21, I4, I7, I10, I11)`, {
+test(`in ${here} interleavings, each dashboard request ends once and the issue matches the table (I4, I7, I10, I11)`, {
   timeout: long,
 }, async () => {
   const tally: Record<string, number> = {};

@@ -18,7 +18,7 @@ beforeAll(async () => {
 }, slowest);
 
 test.each(settings.map(({ name }) => name))(
-  '%s: no unapproved writes and no lost decisions (I7, I9, I11, I12, P2, P7, R4.1)',
+  '%s: no unapproved writes and no lost decisions (I7, I9, I11, I12, P2, P7)',
   (name) => {
     const explored = seen.explored.find(({ setting }) => setting === name);
     expect(explored?.states).toBeGreaterThan(0);

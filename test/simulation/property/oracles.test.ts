@@ -64,9 +64,9 @@ describe('oracles for a pull request', () => {
     expect(said(told)).toMatch(/^I5: .* sent DELETE/m);
   });
 
-  test('R0.4: an overwritten outside change', () => {
+  test('an overwritten outside change', () => {
     spoil(told, { method: 'PATCH', from: 'edited', entry: { createdBy: 'lockkeeper' } as Sent['entry'] });
-    expect(said(told)).toMatch(/^R0.4: .* over edited, which nobody had recorded/m);
+    expect(said(told)).toMatch(/^Outside change: .* over edited, which nobody had recorded/m);
   });
 
   test('I6: a receipt that does not name the one before it', () => {

@@ -9,13 +9,13 @@ const long = 900_000;
 
 describe('a pull request under random faults', () => {
   test.each([...loadCounterexamples('preview').map((one) => [one.file, one.broke, one.story] as const)])(
-    'regression: %s, %s (R1.118)',
+    'regression: %s, %s',
     async (_file, _broke, story) => {
       await playScenario(story);
     },
   );
 
-  test('I1 to I6 and I8 to I11 hold, and the release converges and can be destroyed (R1.52, R1.59, R1.112)', {
+  test('I1 to I6 and I8 to I11 hold, and the release converges and can be destroyed', {
     timeout: long,
   }, async () => {
     const { tally, stories } = await runScenarios(previewScenario, 0.6);

@@ -9,13 +9,13 @@ const long = 900_000;
 
 describe('a protected environment under random faults', () => {
   test.each([...loadCounterexamples('protected').map((one) => [one.file, one.broke, one.story] as const)])(
-    'regression: %s, %s (R1.118)',
+    'regression: %s, %s',
     async (_file, _broke, story) => {
       await playScenario(story);
     },
   );
 
-  test('only approved changes are written, one request is open at a time (I7, I12), and I1 to I6 and I9 to I11 hold (R4.1)', {
+  test('only approved changes are written, one request is open at a time (I7, I12), and I1 to I6 and I9 to I11 hold', {
     timeout: long,
   }, async () => {
     const { tally, stories } = await runScenarios(protectedScenario, 0.4);

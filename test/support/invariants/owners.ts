@@ -29,7 +29,7 @@ export function watchOwners(
     const answer = await write.apply(harness.memory.table, given);
     for (const name of names) {
       const owners = ownersOf(harness, name);
-      if (owners.length !== 1) wrong(`R1.97: ${name} is owned by ${owners.join(' and ') || 'nobody'}`);
+      if (owners.length !== 1) wrong(`${name} is owned by ${owners.join(' and ') || 'nobody'}`);
     }
     return answer;
   };

@@ -29,7 +29,7 @@ const stream = [driftStart(of, [{ address: urn }]), driftLine(record), driftSett
   .join('');
 const line = { tool: 'pulumi', root: { path: 'infra', stack: 'dev', varFiles: [] } } as const;
 
-it('reads a project with a plunge backend using plunge (R3.19)', async () => {
+it('reads a project with a plunge backend using plunge', async () => {
   const { request, calls } = fakeToolRead(line, [['plunge drift', printed(stream)]], { folder, read: 'refresh' });
   const { records, engine } = await readPulumi(request);
   expect([engine, records.map(({ member, status, node }) => [member, status, node])]).toEqual([
@@ -43,7 +43,7 @@ it('reads a project with a plunge backend using plunge (R3.19)', async () => {
 it.each([
   ['not-reached', printed([driftStart(of, []), driftSettle(of, [])].map(encodeDriftLine).join(''))],
   ['read-failed', failed('CANARY', 'no stream')],
-])('reports a resource without a readable record as %s (R3.19)', async (reason, result) => {
+])('reports a resource without a readable record as %s', async (reason, result) => {
   const { request, calls } = fakeToolRead(line, [['plunge drift', result]], { folder, read: 'refresh', resource: urn });
   expect((await readPulumi(request)).records).toEqual([
     expect.objectContaining({ address: urn, status: 'not-observed', unobserved: { reason } }),

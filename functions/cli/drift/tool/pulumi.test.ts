@@ -43,7 +43,7 @@ function targeted(urn: string, end: 'same' | 'failed'): CommandOutcome {
 }
 
 describe('reading a Pulumi stack', () => {
-  it('streams a refresh of the line’s stack without a lock (R2.11, R2.12)', async () => {
+  it('streams a refresh of the line’s stack without a lock', async () => {
     const { found, calls } = read([['pulumi refresh', recording('pulumi/refresh-drift.ndjson')]]);
     const { records } = await found;
     expect(records.map(({ status }) => status).sort()).toEqual([
@@ -62,7 +62,7 @@ describe('reading a Pulumi stack', () => {
     });
   });
 
-  it('retries unread resources individually after a failed refresh (R3.22)', async () => {
+  it('retries unread resources individually after a failed refresh', async () => {
     const whole = await read([['pulumi refresh', failed('', down)]]).found.catch((error: unknown) => error);
     const missed = (whole as { records: { address: string; status: string }[] }).records?.filter(
       ({ status }) => status === 'not-observed',
@@ -95,7 +95,7 @@ describe('reading a Pulumi stack', () => {
     ]);
   });
 
-  it('fails if the stack does not exist (R3.31)', async () => {
+  it('fails if the stack does not exist', async () => {
     const { found } = read([['pulumi refresh', failed("error: no stack named 'dev' found", '', 'exit 6')]]);
     await expect(found).rejects.toMatchObject({
       code: 'no-drift-read',

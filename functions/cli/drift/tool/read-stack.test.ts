@@ -103,7 +103,7 @@ const calls = () =>
     .map((line) => line.replace(/^\S+ /, ''));
 
 describe('drift of a stack line', () => {
-  it('prints the tool’s records and exits with 0, even with drift (R3.13, R3.27, R3.32)', async () => {
+  it('prints the tool’s records and exits with 0, even with drift', async () => {
     const result = await drift('--member', 'network', '--read', 'plan', '--env', 'production');
     expect(result).toMatchObject({ exit: 0, problem: undefined });
     expect(documentOf(result)).toMatchObject({
@@ -153,7 +153,7 @@ describe('drift of a stack line', () => {
     });
   });
 
-  it('names the fallback in the start line of --stream (R3.23, R3.25)', async () => {
+  it('names the fallback in the start line of --stream', async () => {
     const whole = (await drift('--member', 'network', '--read', 'plan', '--stream')).printed;
     expect(foldDriftLines(decodeDriftLines(whole), '2027-01-01T00:00:00Z').doubts).toEqual([]);
     terraform({ plan: 1 });
@@ -214,7 +214,7 @@ describe('drift of a stack line', () => {
     ['no-drift-read', ['--member', 'nothing']],
     ['env-required', ['--member', 'elsewhere']],
     ['command-failed', ['--member', 'elsewhere', '--env', 'preview']],
-  ])('fails with %s without running the tool (R3.28)', async (code, argv) => {
+  ])('fails with %s without running the tool', async (code, argv) => {
     const result = await drift(...argv);
     expect(result.exit).toBe(1);
     expect(documentOf(result)).toMatchObject({ records: [], error: { code } });

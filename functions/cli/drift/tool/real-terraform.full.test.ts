@@ -90,7 +90,7 @@ module "inner" { source = "./inner" }
     });
   }
 
-  it('reports an uninitialized root without initializing it (R3.24)', async () => {
+  it('reports an uninitialized root without initializing it', async () => {
     const before = contents();
     const { records, unread } = await reading();
     expect(records).toEqual([expect.objectContaining({ address: 'network', status: 'not-observed' })]);
@@ -118,7 +118,7 @@ module "inner" { source = "./inner" }
     expect(contents()).toEqual(applied);
   });
 
-  it('reads while the state is locked (drift-locked, R2.32)', async () => {
+  it('reads while the state is locked (drift-locked)', async () => {
     const lock = join(folder, '.terraform.tfstate.lock.info');
     writeFileSync(lock, JSON.stringify({ ID: 'x', Operation: 'OperationTypeApply', Who: 'somebody' }));
     expect((await reading()).read).toBe('plan');
@@ -126,7 +126,7 @@ module "inner" { source = "./inner" }
     rmSync(lock);
   });
 
-  it('falls back to the state if the plan fails (R3.23)', async () => {
+  it('falls back to the state if the plan fails', async () => {
     const further = join(folder, 'further.tf');
     writeFileSync(further, 'variable "nobody_sets_it" { description = "CANARY" }\n');
     const { records, read, notes } = await reading();
@@ -138,7 +138,7 @@ module "inner" { source = "./inner" }
     expect(JSON.stringify([records, notes])).not.toContain('CANARY');
   });
 
-  it('fails for a missing workspace without creating it (R3.31)', async () => {
+  it('fails for a missing workspace without creating it', async () => {
     const before = contents();
     await expect(reading({ root: { path: 'infra', stack: 'blue', varFiles: [] } })).rejects.toMatchObject({
       code: 'no-drift-read',

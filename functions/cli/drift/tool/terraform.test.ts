@@ -43,7 +43,7 @@ describe('reading a Terraform root with a plan', () => {
     expect(JSON.stringify(shown.records)).not.toContain('CANARY');
   });
 
-  it('places resources under their root, except those whose block was removed (R3.17)', async () => {
+  it('places resources under their root, except those whose block was removed', async () => {
     const mixed = ['terraform show -json -no-color /', recording('terraform/plan-mixed.json')] as const;
     const { records } = await readTerraform(
       fakeToolRead({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], mixed]).request,
@@ -55,7 +55,7 @@ describe('reading a Terraform root with a plan', () => {
     for (const { node } of records) expect(node === null || node.startsWith('network/network/')).toBe(true);
   });
 
-  it('falls back to the state if the plan fails, and marks each record (R3.23)', async () => {
+  it('falls back to the state if the plan fails, and marks each record', async () => {
     const { request } = fakeToolRead({ tool: 'terraform' }, [
       terraformVersion,
       ['terraform plan', failed('', broken)],
@@ -71,7 +71,7 @@ describe('reading a Terraform root with a plan', () => {
     expect(notes.join()).not.toContain('CANARY');
   });
 
-  it('gives a hint without quoting the tool if both reads fail (R3.9)', async () => {
+  it('gives a hint without quoting the tool if both reads fail', async () => {
     const { records, unread } = await readTerraform(
       fakeToolRead({ tool: 'terraform' }, [
         terraformVersion,
@@ -87,7 +87,7 @@ describe('reading a Terraform root with a plan', () => {
     expect(JSON.stringify([records, unread])).not.toContain('CANARY');
   });
 
-  it('reports an uninitialized root without initializing it (R3.24)', async () => {
+  it('reports an uninitialized root without initializing it', async () => {
     const init = failed('│ Error: Module not installed\n│ run "terraform\n│ init" to install all modules');
     const { request, calls } = fakeToolRead({ tool: 'terraform' }, [
       terraformVersion,
@@ -105,7 +105,7 @@ describe('reading a Terraform root with a plan', () => {
 describe('reading an OpenTofu root from its state', () => {
   const tofu = ['tofu version', printed('{"terraform_version":"1.12.6"}')] as const;
 
-  it('reports recorded resources without a refresh (R3.9)', async () => {
+  it('reports recorded resources without a refresh', async () => {
     const { request, calls } = fakeToolRead(
       { tool: 'tofu' },
       [tofu, ['tofu show -json', recording('opentofu-drift/state-before.json')]],
@@ -133,7 +133,7 @@ describe('reading an OpenTofu root from its state', () => {
     expect(calls.map(({ variables }) => variables['TF_WORKSPACE'])).toEqual([undefined, undefined, 'blue']);
   });
 
-  it('fails if the workspace does not exist (R3.31)', async () => {
+  it('fails if the workspace does not exist', async () => {
     const line = { tool: 'tofu', root: { path: 'infra', stack: 'red', varFiles: [] } } as const;
     const { request, calls } = fakeToolRead(line, [tofu, ['tofu workspace list', printed('* default\n  reddish\n')]], {
       read: 'state',

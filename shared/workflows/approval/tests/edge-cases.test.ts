@@ -109,7 +109,7 @@ describe('an approval', () => {
     expect(harness.provider.writes).toEqual([]);
   });
 
-  test('of an earlier plan does not cover the new plan (R4.8)', async () => {
+  test('of an earlier plan does not cover the new plan', async () => {
     open();
     await approvedRun(harness, 'one', one);
     const first = await nextRun(harness, 'two', two);
@@ -173,7 +173,7 @@ describe('a stale approved plan', () => {
     { id: 'b', things: { y: '2' } },
   ];
 
-  test('found by two lines produces one stop, one event and one request (R4.17)', async () => {
+  test('found by two lines produces one stop, one event and one request', async () => {
     open();
     await approvedRun(harness, 'one', [
       { id: 'a', things: { x: '1' } },
@@ -209,7 +209,7 @@ describe('a stale approved plan', () => {
     expect((await harness.report(run.id)).stops).toMatchObject([{ step: 'b', cause: 'drift', replanned: null }]);
   });
 
-  test('ends with the replanning error and records replanned as null (R4.7, R4.20, R4.21)', async () => {
+  test('ends with the replanning error and records replanned as null', async () => {
     open();
     await approvedRun(harness, 'one', one);
     const run = await nextRun(harness, 'two', two);
@@ -236,7 +236,7 @@ describe('a stale approved plan', () => {
     expect(harness.logged.filter(({ level, message }) => level === 'bus' && message === 'plan.stale')).toEqual([]);
   });
 
-  test('is recorded before any other action (R4.6)', async () => {
+  test('is recorded before any other action', async () => {
     open();
     await approvedRun(harness, 'one', one);
     const run = await nextRun(harness, 'two', two);

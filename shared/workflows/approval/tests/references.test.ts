@@ -198,7 +198,7 @@ describe('a template with outputs', () => {
     expect(stored).not.toContain('token-of-id-1');
   });
 
-  test('waits for the event that supplies an output (R1.49)', async () => {
+  test('waits for the event that supplies an output', async () => {
     const harness = createHarness();
     const waiting = await harness.release(7, 'one', [
       { id: 'a', things: { x: '1' } },

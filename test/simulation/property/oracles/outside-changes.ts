@@ -26,7 +26,8 @@ export function editsOverwritten(stage: Observations): string[] {
       one.method === 'PATCH' && one.done && one.run.kind === 'apply' && !one.run.options.reconcile && !known(one),
   );
   return overwritten.map(
-    (one) => `R0.4: run ${one.run.id} wrote ${one.name}=${one.value} over ${one.from}, which nobody had recorded`,
+    (one) =>
+      `Outside change: run ${one.run.id} wrote ${one.name}=${one.value} over ${one.from}, which nobody had recorded`,
   );
 }
 

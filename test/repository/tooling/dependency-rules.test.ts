@@ -76,7 +76,7 @@ describe('the dependency rules', () => {
     expect(verdict.modules).toBeGreaterThan(100);
   });
 
-  it('catch a planted violation of each rule (R1.4, R1.5, R1.8)', async () => {
+  it('catch a planted violation of each rule', async () => {
     const offenders = [
       ['not-resolved', 'shared/plan/unresolved.ts', 'shared/plan/nowhere.ts', '../../shared/plan/nowhere.ts'],
       [
