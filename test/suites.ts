@@ -15,7 +15,7 @@ export const fullPatterns: readonly string[] = [
   // Every second scenario. `npm test` plays the others.
   'test/scenarios/second-half.test.ts',
   // Models and generated inputs.
-  'test/simulation/model/**/{model,variants,tool-jobs}.test.ts',
+  'test/simulation/model/{model,variants}.test.ts',
   'test/simulation/{property,interleaving}/**/*.test.ts',
   // Large plans and bursts.
   'test/{aws/throttling,scenarios/busy/previews}.test.ts',

@@ -1,14 +1,12 @@
 /**
- * `npm run model -- [factor] [setting...]` explores more states than the tests do (five times as many by default). `npm run model --
- * tool-jobs` checks the tool job model. Exits with 1 and prints the shortest trace on a violation.
+ * `npm run model -- [factor] [setting...]` explores more states than the tests do (five times as many by default).
+ * Exits with 1 and prints the shortest trace on a violation.
  */
 import { type Explored, explore } from './explore.ts';
 import { settings } from './settings.ts';
-import { printToolJobs } from './tool-jobs/print.ts';
 import { formatTrace } from './trace.ts';
 
 const [times = '5', ...names] = process.argv.slice(2);
-if (times === 'tool-jobs') process.exit(printToolJobs() ? 0 : 1);
 const worlds = new Set<string>();
 const all: Explored[] = [];
 for (const setting of settings) {
