@@ -89,6 +89,7 @@ test('every development dependency is imported, or is a tool that a script runs'
     '@vitest/coverage-v8',
     'aws-cdk',
     'dependency-cruiser',
+    'knip',
     'typescript',
     'vite',
   ];
