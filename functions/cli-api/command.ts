@@ -3,9 +3,10 @@ import type { RetireRequest, RunRequest } from '../../events/cli-request.ts';
 import { controlFormat } from '../../events/control-format.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { absent } from '../../shared/ports/condition.ts';
-import { runLifetime } from '../../shared/store/runs/run-log.ts';
+import { runTtl } from '../../shared/store/runs/run-log.ts';
 import { commandIdOf, commandKey } from '../../shared/table/keys.ts';
 import { write } from '../../shared/table/write.ts';
+import { isoTime } from '../../shared/time/timestamps.ts';
 import type { CliApiPorts } from './ports.ts';
 
 /** Stored as format 2, so that a reader of format 1 does not mistake them for an apply. */
@@ -60,14 +61,14 @@ async function record<Fields extends { readonly repository: { readonly id: strin
 ): Promise<{ command: string }> {
   const id = commandIdOf(requestId);
   const now = ports.clock.now();
-  const receivedAt = new Date(now).toISOString();
+  const receivedAt = isoTime(now);
   const command = { kind: 'command', id, ...fields, person: { principal } };
   const put = {
     ...command,
     receivedAt,
     status: 'recorded',
     since: receivedAt,
-    ttl: Math.floor(now / 1000) + runLifetime,
+    ttl: runTtl(now),
   };
   const written = await write(ports, commandKey(id), { put }, absent);
   if (!written.won && !isDeepStrictEqual(written.found, { ...written.found, ...command }))

@@ -11,6 +11,7 @@ import { openRequestOf } from '../../shared/store/approvals/find-request.ts';
 import { queueStep } from '../../shared/store/runs/phase.ts';
 import { logEvent, readLog } from '../../shared/store/runs/run-log.ts';
 import { readRun } from '../../shared/store/runs/run-store.ts';
+import { isoNow, isoTime } from '../../shared/time/timestamps.ts';
 import { policyOfRun } from './policy.ts';
 import type { CliApiPorts } from './ports.ts';
 
@@ -69,12 +70,12 @@ async function withdrawDecision(
   { q, digest, decidedAt }: Extract<DecideRequest, { action: 'withdraw' }>,
   by: Person,
 ): Promise<void> {
-  const before = decidedAt && new Date(Date.parse(decidedAt) + 1).toISOString();
+  const before = decidedAt && isoTime(Date.parse(decidedAt) + 1);
   await withdrawFrom(
     ports,
     { run, q, digest },
     by,
-    new Date(ports.clock.now()).toISOString(),
+    isoNow(ports.clock),
     before ? { approve: before, reject: before } : undefined,
   );
   // A retry writes the event if the first attempt crashed before it, and does not repeat it otherwise.

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type * as z from 'zod/mini';
 import { parseButtonId } from '../../events/check-button.ts';
@@ -15,6 +14,7 @@ import {
   pushPayload,
 } from '../../events/github.ts';
 import type { InboundEvent, InboundEventOf } from '../../events/inbound-event.ts';
+import { sha256 } from '../../shared/json/sha256.ts';
 import { parseDashboardVersion } from '../../shared/model/dashboard/marker.ts';
 
 type StorageField = 'kind' | 'id' | 'source' | 'deliveryId' | 'receivedAt' | 'status' | 'since' | 'writeId' | 'ttl';
@@ -69,8 +69,7 @@ export function parseEvent(event: string, payload: Readonly<Record<string, unkno
 }
 
 /** Derived from the delivery id, so a redelivery gets the same event id (P6). */
-export const inboundEventId = (deliveryId: string): string =>
-  createHash('sha256').update(`github:${deliveryId}`).digest('hex').slice(0, 32);
+export const inboundEventId = (deliveryId: string): string => sha256(`github:${deliveryId}`).slice(0, 32);
 
 function fromPullRequest(payload: z.infer<typeof pullRequestPayload>): ParsedEventOf<'pull_request'> | 'nothing' {
   const { action, pull_request: pull, changes, ...common } = payload;

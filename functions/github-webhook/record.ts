@@ -1,6 +1,7 @@
 import { controlFormat } from '../../events/control-format.ts';
 import type { InboundEvent } from '../../events/inbound-event.ts';
 import { runKey } from '../../shared/table/keys.ts';
+import { epochSeconds, isoNow } from '../../shared/time/timestamps.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';
 import { inboundEventId, type ParsedEvent } from './parse-event.ts';
 
@@ -15,8 +16,8 @@ const NINETY_DAYS_S = 90 * 24 * 3600;
 export async function recordAndQueue(ports: RecordPorts, deliveryId: string, event: ParsedEvent): Promise<string> {
   // mutation-point: webhook.event-id
   const id = inboundEventId(deliveryId);
-  const receivedAt = new Date(ports.clock.now()).toISOString();
-  const ttl = Math.floor(ports.clock.now() / 1000) + NINETY_DAYS_S;
+  const receivedAt = isoNow(ports.clock);
+  const ttl = epochSeconds(ports.clock.now()) + NINETY_DAYS_S;
   const recorded = { status: 'recorded', receivedAt, since: receivedAt, writeId: ports.ids.fresh(), ttl } as const;
   const intake: InboundEvent = { kind: 'intake', id, source: 'github', deliveryId, ...event, ...recorded };
   await putOnce(ports.table, runKey(id), intake);

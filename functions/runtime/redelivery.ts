@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import type { SQSRecord } from 'aws-lambda';
 import { isPermanent, problemOf } from '../../shared/errors/error.ts';
 import { RetryLater } from '../../shared/errors/retry-later.ts';
+import { hashedJitter } from '../../shared/json/sha256.ts';
 import { ResponseLost } from '../../shared/ports/table.ts';
 
 /** Only a dead-letter queue delivers a message more often. It has no limit, so fast retries must end here. */
@@ -23,12 +23,8 @@ export function redeliverySeconds(
     return undefined;
   const receives = Number(attributes.ApproximateReceiveCount);
   if (isPermanent(problem) && receives <= MAX_FAST_RECEIVES) return 1;
-  return Math.ceil(Math.min(longest, 5 ** receives) * (1 - jitterOf(messageId, receives)));
+  return Math.ceil(Math.min(longest, 5 ** receives) * (1 - hashedJitter(`${messageId} ${receives}`)));
 }
-
-/** From 0 to a half. The message id is random already, and keeps simulations repeatable. */
-const jitterOf = (messageId: string, receives: number): number =>
-  createHash('sha256').update(`${messageId} ${receives}`).digest().readUInt8() / 512;
 
 /**
  * Seconds until a message is delivered again after GitHub was unavailable, limited requests or refused a new token; undefined for any other
@@ -40,7 +36,7 @@ export function codeHostSeconds(
   longest: number,
 ): number | undefined {
   const receives = Number(attributes.ApproximateReceiveCount);
-  const jitter = jitterOf(messageId, receives);
+  const jitter = hashedJitter(`${messageId} ${receives}`);
   if (error instanceof RetryLater)
     return error.because === 'limited' ? error.seconds + Math.ceil(Math.min(60, error.seconds) * jitter) : undefined;
   const { code, details } = problemOf(error);

@@ -1,8 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SourceTree } from '../../shared/iac/checkout/tree.ts';
-import { decryptObject, sha256Of } from '../../shared/iac/jobs/encrypted-object.ts';
+import { decryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses } from '../../shared/iac/values/compare-changes.ts';
+import { sha256 } from '../../shared/json/sha256.ts';
 import type { StateFacts } from '../../shared/model/iac/state-facts.ts';
 import type {
   EncryptedObjectRef,
@@ -259,7 +260,7 @@ async function loadVerifiedObject(
   } catch {
     throw new ToolFailed({ cause, message: `The stored object for ${what} was altered and cannot be decrypted.` });
   }
-  if (sha256Of(bytes) !== reference.sha256)
+  if (sha256(bytes) !== reference.sha256)
     throw new ToolFailed({
       cause,
       message: `The stored object for ${what} was altered and does not match its checksum.`,

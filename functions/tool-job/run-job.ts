@@ -3,6 +3,7 @@ import { type JobMailbox, openJobMailbox } from '../../shared/iac/jobs/job-mailb
 import type { ToolWork } from '../../shared/model/iac/tool-work.ts';
 import type { Clock } from '../../shared/ports/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
+import { isoNow } from '../../shared/time/timestamps.ts';
 import { bucketStore, folderStore } from './cache/store.ts';
 import { watchCancellation } from './cancellation.ts';
 import { executeWork } from './job.ts';
@@ -72,7 +73,7 @@ export async function runJob({
       cacheStore: cacheFolder === undefined ? bucketStore(objects, place.purpose) : folderStore(cacheFolder),
       path,
       fetchesTool,
-      began: new Date(clock.now()).toISOString(),
+      began: isoNow(clock),
       ending: cancellation.signal,
       graceMs,
       sleep: clock.sleep,

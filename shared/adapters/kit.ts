@@ -5,6 +5,7 @@ export { LockkeeperError, type Problem } from '../errors/error.ts';
 export { goneOrHidden, orAbsent } from '../http/absent.ts';
 export type { CredentialSpec } from '../http/credential.ts';
 export type { ProviderHttp, ProviderRequest } from '../http/request.ts';
+export { sha256 } from '../json/sha256.ts';
 export type { Params, PlanValue, ProviderBlock, ReleaseContext, Scalar } from '../model/config/plan.ts';
 export type { Connection, OpCall } from '../model/op/call.ts';
 export type { AdoptedLine, Op, OutputSpec } from '../model/op/op.ts';
@@ -30,5 +31,5 @@ export {
 export { scalar, templated, value } from '../plan/value-forms.ts';
 export { path } from './http/path.ts';
 export { refusedAsExisting } from './http/refused-create.ts';
-export { sha256, stateDigest } from './params/digest.ts';
+export { stateDigest } from './params/digest.ts';
 export { invalid, keyText, known, manyValues, oneValue } from './params/param.ts';

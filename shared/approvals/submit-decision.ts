@@ -7,6 +7,7 @@ import type { ApprovalRequest } from '../store/approvals/approval-request.ts';
 import { recordDecision } from '../store/approvals/decision.ts';
 import { queueStep } from '../store/runs/phase.ts';
 import { logEvent } from '../store/runs/run-log.ts';
+import { isoNow } from '../time/timestamps.ts';
 
 /**
  * Stores a user's decision, then wakes the run. Safe to repeat: a user's second decision changes nothing. The approval check validates it
@@ -21,7 +22,7 @@ export async function submitDecision(
   answer: Pick<Decision, 'verdict' | 'person' | 'told' | 'reason'> & Partial<Pick<Decision, 'at'>>,
 ): Promise<Decision> {
   // mutation-point: decision.submitted
-  const decision: Decision = { at: new Date(ports.clock.now()).toISOString(), ...answer };
+  const decision: Decision = { at: isoNow(ports.clock), ...answer };
   // mutation-point: decision.stored
   const stored = await recordDecision(ports, { ...question, run: run.id }, decision);
   if (stored === decision)

@@ -6,6 +6,7 @@ import type { BasePorts } from '../runtime/ports.ts';
 import { type WithdrawalCutoff, withdrawDecision } from '../store/approvals/decision.ts';
 import { findWithdrawableRequest, type PendingApproval } from '../store/approvals/find-request.ts';
 import { queueStep } from '../store/runs/phase.ts';
+import { isoNow, isoTime } from '../time/timestamps.ts';
 
 /** The resolution of GitHub timestamps. */
 const second = 1000;
@@ -16,8 +17,8 @@ const second = 1000;
  * @param written the comment's time, epoch ms.
  */
 export const givenBefore = (written: number, { skew }: { readonly skew: number }): WithdrawalCutoff => ({
-  approve: new Date(written + second + skew).toISOString(),
-  reject: new Date(written - skew).toISOString(),
+  approve: isoTime(written + second + skew),
+  reject: isoTime(written - skew),
 });
 
 /**
@@ -34,7 +35,7 @@ export async function withdrawDecisionByDigest(
   given?: WithdrawalCutoff,
 ): Promise<Run> {
   const request = await findWithdrawableRequest(ports, repository, wanted);
-  const now = new Date(ports.clock.now()).toISOString();
+  const now = isoNow(ports.clock);
   // Use the comment's time, so a decision made after it still counts if delivered late.
   const at = given && given.approve < now ? given.approve : now;
   return withdrawFrom(ports, request, by, at, given);

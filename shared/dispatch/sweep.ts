@@ -2,6 +2,7 @@ import { controlFormat } from '../../events/control-format.ts';
 import { sweepDashboards } from '../reporting/dashboard/sweep-dashboards.ts';
 import { sweepOutbox } from '../reporting/publish/sweep-outbox.ts';
 import type { WorkerPorts } from '../runtime/ports.ts';
+import { isoTime } from '../time/timestamps.ts';
 
 /** Numbers of items woken. `still` counts stalled events and runs. */
 export interface SweepCounts {
@@ -33,7 +34,7 @@ export async function sweep(ports: Pick<WorkerPorts, 'table' | 'queues' | 'clock
     const items = await ports.table.list({
       index: 'due',
       partition: status,
-      ...(before === undefined ? {} : { atMost: new Date(before).toISOString() }),
+      ...(before === undefined ? {} : { atMost: isoTime(before) }),
     });
     for (const item of items)
       await ports.queues.control({

@@ -22,6 +22,7 @@ import { LedgerConflict } from '../store/ledger/ledger-line.ts';
 import { limitDeployWait } from '../store/runs/deploy-wait.ts';
 import { completeLine, queueLines } from '../store/runs/phase.ts';
 import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
+import { secondsUntil } from '../time/timestamps.ts';
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
 import { withParentHint } from './parent-hint.ts';
 import { readForLine } from './read-for-line.ts';
@@ -138,7 +139,7 @@ function outcomeOfError(
     });
   else if (problem.code === 'STORE_UNREACHABLE') throw new RetryLater(problem.message, 2, 'unavailable');
   if (problem.code === 'PROVIDER_AGAIN')
-    return { later: secondsUntil(ports, problem), ...(problem.details?.['busy'] ? { busy: problem.message } : {}) };
+    return { later: retrySeconds(ports, problem), ...(problem.details?.['busy'] ? { busy: problem.message } : {}) };
   if (problem.code === 'INTERNAL')
     ports.log.error('a job failed unexpectedly', { run: run.id, line: line.spec.id, problem });
   return { result: failedResult(run, line, problem) };
@@ -157,9 +158,9 @@ function parentBusy(ports: Pick<Ports, 'clock'>, run: Run, line: RunLine, { hold
 }
 
 /** The provider's requested retry delay. */
-function secondsUntil(ports: Pick<Ports, 'clock'>, problem: Problem): number {
+function retrySeconds(ports: Pick<Ports, 'clock'>, problem: Problem): number {
   const at = problem.details?.['at'];
-  return typeof at === 'number' ? Math.ceil((at - ports.clock.now()) / 1000) : 5;
+  return typeof at === 'number' ? secondsUntil(at, ports.clock.now()) : 5;
 }
 
 const nothing = { changes: [], outputs: {} } as const;

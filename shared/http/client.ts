@@ -2,6 +2,7 @@ import type { Code } from '../errors/codes.ts';
 import { LockkeeperError } from '../errors/error.ts';
 import { formatSize, maxBytes } from '../input/limits.ts';
 import type { Clock } from '../ports/clock.ts';
+import { isoTime } from '../time/timestamps.ts';
 import { classify, isBusy } from './classify.ts';
 import { type CredentialSpec, credentialHint } from './credential.ts';
 import { errorText } from './error-text.ts';
@@ -168,7 +169,7 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
         );
         if (next.step === 'give-up') return toResult(request, attempt);
         if (next.step === 'again') {
-          throw failure(request, 'PROVIDER_AGAIN', `can be retried at ${new Date(next.at).toISOString()}.`, {
+          throw failure(request, 'PROVIDER_AGAIN', `can be retried at ${isoTime(next.at)}.`, {
             at: next.at,
             status,
           });

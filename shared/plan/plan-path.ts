@@ -1,7 +1,5 @@
 import type { CodeHost, FileContent, Repository } from '../ports/code-host.ts';
 
-export const defaultPlanPath = 'release.plan.yaml';
-
 /** Paths to try, in order. `release.plan.yml` is the fallback for `release.plan.yaml`. */
 export const planSpellings = (path: string): string[] =>
   /(^|\/)release\.plan\.yaml$/.test(path) ? [path, path.replace(/yaml$/, 'yml')] : [path];

@@ -4,6 +4,7 @@ import type { Context } from 'aws-lambda';
 import type { Clock } from '../ports/clock.ts';
 import type { Log } from '../ports/log.ts';
 import type { Redactor } from '../redact/redactor.ts';
+import { isoNow } from '../time/timestamps.ts';
 
 /** Keys that this format or Powertools owns. A field with one of these names is written with the prefix `field_`. */
 const reserved = new Set(['level', 'time', 'message', 'requestId', 'traceId', 'sampling_rate', 'service', 'timestamp']);
@@ -56,7 +57,7 @@ export function jsonLog(
       const plain = Object.fromEntries(
         Object.entries(fields).map(([name, value]) => [reserved.has(name) ? `field_${name}` : name, loggable(value)]),
       );
-      logger[level](redactor.mask(message), { ...redactor.maskJson(plain), time: new Date(clock.now()).toISOString() });
+      logger[level](redactor.mask(message), { ...redactor.maskJson(plain), time: isoNow(clock) });
     };
   return { info: at('info'), warn: at('warn'), error: at('error') };
 }

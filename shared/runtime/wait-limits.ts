@@ -3,6 +3,7 @@
  * queue functions, so nothing else ends such a chain. docs/reference/aws-limits.md lists every self-requeue.
  */
 import { type Problem, permanentError } from '../errors/error.ts';
+import { isoTime } from '../time/timestamps.ts';
 
 const HOUR = 3_600_000;
 
@@ -55,7 +56,7 @@ export function limitHostWait(run: string, deadline: number, now: number): void 
   if (now < deadline) return;
   throw permanentError({
     code: 'WAIT_TIMEOUT',
-    message: `GitHub was still unreachable at ${new Date(deadline).toISOString()}, so the run stopped waiting.`,
+    message: `GitHub was still unreachable at ${isoTime(deadline)}, so the run stopped waiting.`,
     hint: `When GitHub responds again, run \`lockkeeper retry ${run}\`.`,
   });
 }

@@ -1,5 +1,6 @@
-import { createHash, createHmac } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import { LockkeeperError } from '../errors/error.ts';
+import { sha256Bytes } from '../json/sha256.ts';
 
 /** HMAC-SHA256 key for fingerprints. `id` distinguishes rotated keys without revealing them. */
 export interface FingerprintKey {
@@ -50,7 +51,7 @@ export const freshSalt = ({ nonce }: EncryptionKey): string => Buffer.concat([no
 /** Derives the key for one run's outputs. Deleting the salt makes them unrecoverable. */
 export function deriveRunKey(rootKey: EncryptionKey, salt: string): EncryptionKey {
   const key = createHmac('sha256', rootKey.key).update(`lockkeeper key of a run\n${salt}`).digest();
-  const id = hashOf(`lockkeeper key of a run, id\n${salt}`).toString('hex').slice(0, 8);
+  const id = sha256Bytes(`lockkeeper key of a run, id\n${salt}`).toString('hex').slice(0, 8);
   return {
     key,
     id,
@@ -62,7 +63,7 @@ export function deriveRunKey(rootKey: EncryptionKey, salt: string): EncryptionKe
 /** Derives a key per drift document member, so that equal values in two members have different fingerprints. */
 export function deriveMemberKey({ id, key }: FingerprintKey, member: string): FingerprintKey {
   const own = createHmac('sha256', key).update(`lockkeeper key of a member\n${member}`).digest();
-  return { key: own, id: hashOf(`lockkeeper key of a member, id\n${id}\n${member}`).toString('hex').slice(0, 8) };
+  return { key: own, id: sha256Bytes(`lockkeeper key of a member, id\n${id}\n${member}`).toString('hex').slice(0, 8) };
 }
 
 function derive(text: string, use: 'fingerprint' | 'sealing'): { id: string; key: Uint8Array } {
@@ -72,8 +73,8 @@ function derive(text: string, use: 'fingerprint' | 'sealing'): { id: string; key
       message: `The ${use} key is shorter than ${minSecretLength} characters.`,
     });
   }
-  const key = hashOf(`lockkeeper ${use} key\n${text}`);
-  const id = hashOf(`lockkeeper ${use} key id\n${text}`).toString('hex').slice(0, 8);
+  const key = sha256Bytes(`lockkeeper ${use} key\n${text}`);
+  const id = sha256Bytes(`lockkeeper ${use} key id\n${text}`).toString('hex').slice(0, 8);
   return { id, key };
 }
 
@@ -96,5 +97,3 @@ export function parseKeySecret(secret: string): KeySecret {
 }
 
 const stringsOf = (list: unknown): string[] => [list].flat().filter((one) => typeof one === 'string');
-
-const hashOf = (text: string) => createHash('sha256').update(text).digest();

@@ -33,6 +33,7 @@ import { readOpenWork } from '../store/runs/phase.ts';
 import { freeStep, readLinesOfRound, saveRunOrRetry } from '../store/runs/run-store.ts';
 import { linePrefix, runPartition } from '../table/keys.ts';
 import { readAhead } from '../table/read-ahead.ts';
+import { isoNow } from '../time/timestamps.ts';
 import { checkApprovalOrBreakGlass } from './approval/break-glass.ts';
 import { processApprovalRequest } from './approval/process-request.ts';
 import { resumeRecheck } from './approval/recheck.ts';
@@ -142,7 +143,7 @@ function afterAllLines(next: Step): Step {
 async function startFinalizing(ports: Ports, run: Run): Promise<void> {
   // The reads depend on the lines having ended, not on the phase. If the swap loses, they are not used.
   const [settling, table] = await together([
-    saveRunOrRetry(ports, run, { phase: 'settling', since: new Date(ports.clock.now()).toISOString() }),
+    saveRunOrRetry(ports, run, { phase: 'settling', since: isoNow(ports.clock) }),
     isPlanning(run) ? ports.table : readForFinalize(ports, run),
   ]);
   await phaseSteps.settling({ ...ports, table }, settling);

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { defaultPlanPath } from '../../../shared/plan/plan-path.ts';
+import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { ciFacts } from '../checkout/ci-variables.ts';
 import { planReference } from '../checkout/plan-name.ts';
 import { repositoryRoot, resolveProjectFolder } from '../checkout/project-folder.ts';

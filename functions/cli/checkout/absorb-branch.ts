@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { AbsorbedValue } from '../../../shared/plan/absorb/absorbable.ts';
 import type { Context } from '../model/context.ts';
 import { git, gitWith } from './git.ts';
@@ -36,7 +36,7 @@ const bodyOf = ({ absorbed }: PlanFileChange): string =>
 /** Each line has one branch. An id with unsafe characters gets a hash suffix to stay unique. */
 function branchOf(line: string): string {
   const safe = line.replace(/[^A-Za-z0-9_-]/g, '-');
-  return `lockkeeper/absorb-${safe === line ? safe : `${safe}-${createHash('sha256').update(line).digest('hex').slice(0, 6)}`}`;
+  return `lockkeeper/absorb-${safe === line ? safe : `${safe}-${sha256(line).slice(0, 6)}`}`;
 }
 
 /**
@@ -87,10 +87,7 @@ function isAbsorbCommit(tree: string, parents: string, message: string): boolean
 
 /** This commit trailer holds a checksum of the tree, parent and message. */
 const trailer = 'Lockkeeper-Absorbed';
-const checksum = (tree: string, parent: string, text: string): string =>
-  createHash('sha256')
-    .update(JSON.stringify([tree, parent, text]))
-    .digest('hex');
+const checksum = (tree: string, parent: string, text: string): string => sha256(JSON.stringify([tree, parent, text]));
 
 function branchEditedError(remote: string, branch: string): LockkeeperError {
   const message = `Refusing to overwrite branch ${branch} on ${remote}: it has a commit that absorb did not create.`;

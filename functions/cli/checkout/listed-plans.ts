@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Problem } from '../../../shared/errors/error.ts';
+import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { PlanSource } from '../../../shared/model/run/run.ts';
-import { defaultPlanPath } from '../../../shared/plan/plan-path.ts';
 import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
 import { gitIn } from '../../../shared/platform/git/git.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';

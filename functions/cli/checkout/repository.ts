@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 
 /** Identifies a repository for local runs. The id hashes the remote's address, so all clones share it; without a remote, it hashes the folder's path. */
@@ -17,10 +17,7 @@ export function localRepository({
   const place = address ?? realpathSync(root);
   const parts = place.split('/').filter((part) => part !== '');
   return {
-    id: createHash('sha256')
-      .update(address === undefined ? `path ${place}` : `remote ${address}`)
-      .digest('hex')
-      .slice(0, 32),
+    id: sha256(address === undefined ? `path ${place}` : `remote ${address}`).slice(0, 32),
     owner: address === undefined ? 'local' : (parts.at(-2) ?? 'local'),
     name: parts.at(-1) ?? basename(root),
     defaultBranch: defaultBranch ?? 'main',

@@ -12,6 +12,7 @@ import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../shared/store/approvals/find-plan.ts';
 import { readPlanDiff } from '../../../shared/store/runs/plan-diffs.ts';
 import { readRun } from '../../../shared/store/runs/run-store.ts';
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { withFlags } from '../output/next-command.ts';
@@ -40,7 +41,7 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
         q,
         state,
         askedAt,
-        expiresAt: new Date(expiresAt).toISOString(),
+        expiresAt: isoTime(expiresAt),
       })),
       changes: shown ? shown.lines.map(({ id, changes }) => ({ line: id, changes })) : null,
       ...(diffs ? { diffs } : {}),

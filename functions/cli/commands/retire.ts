@@ -1,9 +1,10 @@
 import { typedRepositoryPattern } from '../../../events/retire-command.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { shellQuote } from '../../../shared/model/run/suggested-commands.ts';
-import { defaultPlanPath, planSpellings } from '../../../shared/plan/plan-path.ts';
+import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';

@@ -11,6 +11,7 @@ import { isLive, type Lease, readLease } from '../../../shared/store/lease/lease
 import { readHead } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { readRun } from '../../../shared/store/runs/run-store.ts';
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
@@ -143,8 +144,8 @@ async function readOwnLedger(
 
 const lockOf = ({ holder, grantedAt, expiresAt }: Lease) => ({
   holder,
-  acquiredAt: new Date(grantedAt).toISOString(),
-  expiresAt: new Date(expiresAt).toISOString(),
+  acquiredAt: isoTime(grantedAt),
+  expiresAt: isoTime(expiresAt),
 });
 
 function managedOf({ line }: LedgerLine, entry: Entry): ManagedResource {

@@ -178,9 +178,7 @@ function deliveryFinding(deliveries: readonly Delivery[]): Finding {
   if (newest === undefined) return passed(check, 'no deliveries in the last 24 hours');
   const failed = deliveries.filter(({ status }) => !isAccepted(status));
   const period =
-    deliveries.length < maxDeliveriesRead
-      ? 'in the last 24 hours'
-      : `since ${formatUtc(new Date(deliveries.at(-1)?.at ?? 0).toISOString())}`;
+    deliveries.length < maxDeliveriesRead ? 'in the last 24 hours' : `since ${formatUtc(deliveries.at(-1)?.at ?? 0)}`;
   const counted = `${failed.length} of ${deliveries.length} failed ${period}`;
   if (!isAccepted(newest.status))
     return failure(check, `${counted}; the latest got ${newest.status || 'no response'}`, remedyOf(newest.status));

@@ -2,6 +2,7 @@ import { type ReadDocument, readDocument } from '../../../shared/drift/format/re
 import type { Plan } from '../../../shared/model/config/plan.ts';
 import { recordsOfLedger } from '../../../shared/reporting/drift/records-of-ledger.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
+import { isoNow } from '../../../shared/time/timestamps.ts';
 import type { LocatedScope } from '../checkout/release.ts';
 import type { Store } from '../model/session.ts';
 import { filterRecords } from './filter-records.ts';
@@ -19,7 +20,7 @@ export async function documentOfLedger(
   const ledger = await readLedger(table, place.key);
   const declared = lines.filter(({ environments }) => environments?.includes(environment) ?? true);
   assertKnownLine(request, [...declared, ...ledger.map(({ line }) => ({ id: line }))]);
-  const observedAt = new Date(clock.now()).toISOString();
+  const observedAt = isoNow(clock);
   const records = recordsOfLedger({ plan, ledger, declared, observedAt });
   return readDocument(
     { member: plan, lockkeeper: version },

@@ -4,6 +4,7 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import type { PendingApproval } from '../../../shared/store/approvals/find-request.ts';
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { Screen } from '../model/result.ts';
 import { type HintFlags, withFlags } from './next-command.ts';
 
@@ -26,7 +27,7 @@ export interface ListedApproval {
 
 export const toListedApproval = ({ digest, expiresAt, run }: PendingApproval, frozen?: Freeze): ListedApproval => ({
   digest,
-  expiresAt: new Date(expiresAt).toISOString(),
+  expiresAt: isoTime(expiresAt),
   run: run.id,
   kind: runKindOf(run),
   environment: run.environment,

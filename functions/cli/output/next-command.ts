@@ -1,6 +1,7 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
+import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import {
   type CommandContext,
   completeCommand,
@@ -10,7 +11,6 @@ import {
 } from '../../../shared/model/run/complete-commands.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { defaultPlanPath } from '../../../shared/model/run/suggested-commands.ts';
 import { completeProblem, completeReport, contextOfReport } from '../../../shared/render/text/complete-report.ts';
 import type { Invocation } from '../model/input.ts';
 import type { Envelope } from './envelope.ts';

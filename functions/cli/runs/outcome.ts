@@ -3,6 +3,7 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
 import { isLive, readLease } from '../../../shared/store/lease/lease.ts';
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { Invocation } from '../model/input.ts';
 import type { RecoverableSession, Store } from '../model/session.ts';
 import type { PollOptions } from './poll-run.ts';
@@ -60,7 +61,7 @@ async function lockOf(store: Store, scope: string): Promise<PlanFacts['lock']> {
   if (!lease || !isLive(lease, store.clock.now())) return null;
   return {
     holder: lease.holder,
-    acquiredAt: new Date(lease.grantedAt).toISOString(),
-    expiresAt: new Date(lease.expiresAt).toISOString(),
+    acquiredAt: isoTime(lease.grantedAt),
+    expiresAt: isoTime(lease.expiresAt),
   };
 }

@@ -1,9 +1,9 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
-import type { Plan, ProviderBlock } from '../../../shared/model/config/plan.ts';
+import { defaultPlanPath, type Plan, type ProviderBlock } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
-import { defaultPlanPath, planSpellings } from '../../../shared/plan/plan-path.ts';
+import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import { environmentPolicy, policyOf } from '../../../shared/policy/policy.ts';
 import { credentialsOf } from '../../../shared/runtime/line-call.ts';
 import { parseReference } from '../../../shared/secrets/reference.ts';

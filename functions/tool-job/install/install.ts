@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { extractSync } from 'tar';
 import { defaultVersions } from '../../../shared/iac/values/version.ts';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { Tool } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { type Release, type ReleaseSites, releaseOf, releaseSites } from './releases.ts';
@@ -40,7 +40,7 @@ export async function installTool(
   if (expected === undefined)
     throw installError(`The checksum list of ${tool} ${version} has no entry for ${release.name}.`);
   const archive = await fetchBytes(release.archive);
-  if (createHash('sha256').update(archive).digest('hex') !== expected)
+  if (sha256(archive) !== expected)
     throw installError(`The download of ${tool} ${version} does not match its checksum and was not run.`);
   try {
     return unpack(archive, release, tool, folder);

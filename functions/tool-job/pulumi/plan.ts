@@ -2,7 +2,6 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
 import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
-import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { valuesOfSteps } from '../../../shared/iac/pulumi/change.ts';
 import { destroyPreviewArgs, previewArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
 import { kindOf } from '../../../shared/iac/pulumi/diagnostics.ts';
@@ -15,6 +14,7 @@ import {
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import type { Json } from '../../../shared/json/json-value.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
@@ -112,5 +112,5 @@ export function savedPlan({ file }: SavedPreview): Pick<StackPlan, 'saved'> {
       message: 'The saved plan is larger than 16 MB: split the stack.',
     });
   const bytes = readFileSync(file);
-  return { saved: { bytes: bytes.toString('base64'), sha256: sha256Of(bytes) } };
+  return { saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) } };
 }

@@ -1,5 +1,4 @@
 /** Finds the files that a plan creates, changes or deletes, and reproduces them for the apply. */
-import { createHash } from 'node:crypto';
 import {
   chmodSync,
   existsSync,
@@ -15,6 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { sha256OfParts } from '../../../shared/json/sha256.ts';
 import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { filesTooLarge, largestUnpacked, type PlanFile } from './plan-bundle.ts';
@@ -113,12 +113,11 @@ function withRealParent(path: string): string {
 }
 
 /** A plan file holds the configuration of modules but not their scripts and templates, which can change if a module is not pinned. */
-export function modulesDigest(data: string): string {
-  const folder = join(data, 'modules');
-  const hash = createHash('sha256');
+export const modulesDigest = (data: string): string => sha256OfParts(moduleContents(join(data, 'modules')));
+
+function* moduleContents(folder: string): Generator<string | Uint8Array> {
   for (const [path, stats] of walk(folder, (one) => one === join(folder, 'modules.json'))) {
     const body = stats.isFile() ? readFileSync(path) : Buffer.of();
-    hash.update(`${relative(folder, path)}\0${body.length}\0`).update(body);
+    yield* [`${relative(folder, path)}\0${body.length}\0`, body];
   }
-  return hash.digest('hex');
 }

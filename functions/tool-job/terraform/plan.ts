@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { planArgs, showArgs } from '../../../shared/iac/terraform/commands.ts';
 import { outputNamesOfPlan, outputsOfPlan } from '../../../shared/iac/terraform/outputs.ts';
 import { hasValue, membersIn, optionalChild, rootNode } from '../../../shared/json/json-node.ts';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
@@ -52,7 +52,7 @@ export async function createPlan(
     ...diffOf(job, json, changes),
     drift,
     ...(state === undefined ? {} : { state }),
-    ...(bytes === undefined ? {} : { saved: { bytes: bytes.toString('base64'), sha256: sha256Of(bytes) } }),
+    ...(bytes === undefined ? {} : { saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) } }),
     outputs: outputsOfPlan(json),
     version,
   };
@@ -65,7 +65,7 @@ export async function showPlan(
   file: string,
   defaultCause: 'plan-failed' | 'apply-failed',
 ): Promise<PlanDocument> {
-  const digest = sha256Of(readFileSync(file));
+  const digest = sha256(readFileSync(file));
   const known = shown.get(digest);
   if (known) return known;
   const end = await call(showArgs(file));

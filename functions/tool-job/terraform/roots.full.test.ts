@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { zipSync } from 'fflate';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan, Tool, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 
@@ -219,7 +219,7 @@ for (const tool of ['terraform', 'tofu'] as const) {
           cause: 'init-failed',
           message: expect.stringContaining('providers lock -platform'),
         });
-        files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256Of(zip));
+        files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256(zip));
         const planned = await plan({ environment });
         rmSync(join(folder, 'fn.zip'));
         expectApplied(await apply(planned, { environment }));
@@ -269,7 +269,7 @@ describe.skipIf(missing.includes('terraform'))('a fetched module', () => {
       });
     rmSync(job, { recursive: true });
     const bare = readFileSync(join(folder, 'bare'));
-    expectApplied(await apply({ ...planned, saved: { bytes: bare.toString('base64'), sha256: sha256Of(bare) } }));
+    expectApplied(await apply({ ...planned, saved: { bytes: bare.toString('base64'), sha256: sha256(bare) } }));
   });
 });
 
@@ -317,7 +317,7 @@ for (const tool of ['terraform', 'tofu', 'terragrunt'] as const) {
       const work = { environment: providersFrom(join(folder, 'packed')), cacheKey: 'a'.repeat(44) };
       files['stack/terragrunt.hcl'] = '';
       files['stack/main.tf'] = 'provider "archive" {}';
-      files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256Of(zip));
+      files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256(zip));
       expect(await job(work)).toMatchObject({ did: 'planned' });
       // From here on, a download fails its checksum.
       publishProvider(folder, provider, '# another build');

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import { readAll } from '../http/read-all.ts';
 import { tag } from '../s3/xml.ts';
 import { account } from '../template/endpoints.ts';
@@ -31,7 +32,7 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
       ),
     );
   const id = randomUUID().replaceAll('-', '').toUpperCase();
-  const until = new Date(Date.now() + Number(form.get('DurationSeconds') ?? 3600) * 1000).toISOString();
+  const until = isoTime(Date.now() + Number(form.get('DurationSeconds') ?? 3600) * 1000);
   const made =
     tag('AccessKeyId', `ASIA${id.slice(0, 16)}`) +
     tag('SecretAccessKey', `secret-of-${role}`) +

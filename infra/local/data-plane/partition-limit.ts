@@ -1,4 +1,5 @@
 import type { RequestListener, Server } from 'node:http';
+import { epochSeconds } from '../../../shared/time/timestamps.ts';
 
 /** Write units a second that one DynamoDB partition accepts. A unit is one started kilobyte. */
 const WRITE_UNITS = 1000;
@@ -11,7 +12,7 @@ export function partitionLimit(now: () => number): PartitionLimit {
   const used = new Map<string, number>();
   let second = 0;
   return (partition, bytes) => {
-    const current = Math.floor(now() / 1000);
+    const current = epochSeconds(now());
     if (current !== second) used.clear();
     second = current;
     const before = used.get(partition) ?? 0;

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { DataPlane } from '../data-plane/data-plane.ts';
 import type { Resource } from '../resources/kind.ts';
 import { account } from '../template/endpoints.ts';
@@ -33,7 +33,7 @@ export function createRoles(
     const role = find(roleArn);
     if (role?.type !== 'AWS::IAM::Role')
       throw unsupported(caller, `its role ${roleArn} is not a role in this template`);
-    const accessKeyId = `ASIA${createHash('sha256').update(caller).digest('hex').slice(0, 16).toUpperCase()}`;
+    const accessKeyId = `ASIA${sha256(caller).slice(0, 16).toUpperCase()}`;
     return {
       caller,
       accessKeyId,

@@ -1,8 +1,8 @@
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { ObjectStore, ObjectVersion } from './object-store.ts';
 import { document, tag } from './xml.ts';
 
 const pageSize = 1000;
-const iso = (at: number): string => new Date(at).toISOString();
 
 interface Page {
   readonly prefix: string;
@@ -49,7 +49,7 @@ export function listObjects(store: ObjectStore, bucket: string, query: URLSearch
 }
 
 const contents = (version: ObjectVersion, page: Page): string =>
-  `<Contents>${tag('Key', page.key(version.key))}${tag('LastModified', iso(version.at))}${tag('ETag', version.etag)}${tag('Size', version.size)}` +
+  `<Contents>${tag('Key', page.key(version.key))}${tag('LastModified', isoTime(version.at))}${tag('ETag', version.etag)}${tag('Size', version.size)}` +
   '<StorageClass>STANDARD</StorageClass></Contents>';
 
 /** ListObjectVersions: every version and delete marker, by key, newest first, with key and version markers. */
@@ -74,7 +74,7 @@ export function listVersions(store: ObjectStore, bucket: string, query: URLSearc
 }
 
 function versionEntry(version: ObjectVersion, latest: boolean, page: Page): string {
-  const both = `${tag('Key', page.key(version.key))}${tag('VersionId', version.id)}${tag('IsLatest', latest)}${tag('LastModified', iso(version.at))}`;
+  const both = `${tag('Key', page.key(version.key))}${tag('VersionId', version.id)}${tag('IsLatest', latest)}${tag('LastModified', isoTime(version.at))}`;
   if (version.deleteMarker) return `<DeleteMarker>${both}</DeleteMarker>`;
   return `<Version>${both}${tag('ETag', version.etag)}${tag('Size', version.size)}<StorageClass>STANDARD</StorageClass></Version>`;
 }

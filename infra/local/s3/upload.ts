@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { crc32 } from 'node:zlib';
+import { sha256Bytes } from '../../../shared/json/sha256.ts';
 import { decodeAwsChunked } from './aws-chunked.ts';
 import { S3Error } from './s3-error.ts';
 
@@ -19,7 +20,7 @@ const checksums: Readonly<Record<string, (body: Buffer) => string>> = {
     return sum.toString('base64');
   },
   'x-amz-checksum-sha1': (body) => createHash('sha1').update(body).digest('base64'),
-  'x-amz-checksum-sha256': (body) => createHash('sha256').update(body).digest('base64'),
+  'x-amz-checksum-sha256': (body) => sha256Bytes(body).toString('base64'),
 };
 
 /**

@@ -1,4 +1,5 @@
 import type { StateMachine as Machine, StateMachineDefinition } from 'aws-local-stepfunctions';
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import { type Definition, maxTimerSeconds, runnable, tasksOf, timeoutField } from './definition.ts';
 import { type Message, messageOf, waitsForToken } from './integrations.ts';
 import type { TaskResult, TaskTokens } from './task-tokens.ts';
@@ -61,7 +62,7 @@ export function startExecution(
     },
     State: {
       get EnteredTime() {
-        return new Date(now()).toISOString();
+        return isoTime(now());
       },
       RetryCount: 0, // each retry re-enters the state
     },

@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { SimResponse } from '../wire/message.ts';
 
 /** Clerk's error shape. */
 export function clerkError(status: number, code: string, message: string): SimResponse {
-  const trace = createHash('sha256').update(`${code}${message}`).digest('hex').slice(0, 32);
+  const trace = sha256(`${code}${message}`).slice(0, 32);
   return { status, body: { errors: [{ message, long_message: message, code }], clerk_trace_id: trace } };
 }

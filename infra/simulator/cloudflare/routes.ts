@@ -9,6 +9,7 @@
  * - F6 A deleted project returns 404 with code 8000007, and a token without access code 10000. Reported by users, not verified.
  */
 import { z } from 'zod';
+import { secondsUntil } from '../../../shared/time/timestamps.ts';
 import type { SimContext } from '../state/world.ts';
 import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { rateLimited } from '../wire/rate-limit.ts';
@@ -38,7 +39,7 @@ export const cloudflareRoutes = rateLimited<SimContext>(
     windowMs: 300_000,
     refuse: (resetAt, now) => ({
       ...cloudflareError(429, 'Too many requests', 971),
-      headers: { 'retry-after': String(Math.ceil((resetAt - now) / 1000)) },
+      headers: { 'retry-after': String(secondsUntil(resetAt, now)) },
     }),
   },
 );

@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
+import { sha256Bytes } from '../../../shared/json/sha256.ts';
 import type { Json } from '../wire/message.ts';
 
 /** Derives a stable account id from the login. */
 export function accountId(login: string): number {
-  return 1_000_000 + (createHash('sha256').update(login).digest().readUInt32BE(0) % 90_000_000);
+  return 1_000_000 + (sha256Bytes(login).readUInt32BE(0) % 90_000_000);
 }
 
 export function nodeId(kind: string, id: number | string): string {

@@ -1,3 +1,4 @@
+import { startOfSecond } from '../../../shared/time/timestamps.ts';
 import { alphanumeric } from '../state/ids.ts';
 import type { SimContext } from '../state/world.ts';
 import { iso } from '../state/world.ts';
@@ -51,7 +52,7 @@ export function createToken(request: SimRequest, scene: SimContext): SimResponse
     status: 201,
     body: {
       token,
-      expires_at: iso(Math.floor(expires / 1000) * 1000),
+      expires_at: iso(startOfSecond(expires)),
       permissions: objectOf(wanted['permissions']) ?? permissions,
       repository_selection: 'selected',
       ...(narrowed ? { repositories: chosen.map((each) => repositoryShape(scene.urls.github, each)) } : {}),

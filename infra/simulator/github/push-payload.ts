@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { epochSeconds } from '../../../shared/time/timestamps.ts';
 import type { SimContext } from '../state/world.ts';
 import { iso } from '../state/world.ts';
 import type { Json } from '../wire/message.ts';
@@ -28,7 +29,7 @@ export function pushPayload(
   const { repository: place, ...others } = commonPayload(scene, repository, sender) as {
     repository: Json & { owner: Json };
   };
-  const seconds = Math.floor(repository.createdAt / 1000);
+  const seconds = epochSeconds(repository.createdAt);
   return {
     ref,
     before,

@@ -9,6 +9,8 @@
  * - M6 A token without access gets the same 404 as a deleted database (planetscale/cli#492). Access to any database allows listing the
  * organization's. The list's permissions verified; the 404 not.
  */
+
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import { alphanumeric, mixed } from '../state/ids.ts';
 import type { SimContext } from '../state/world.ts';
 import { type Json, numberOf, type SimRequest, type SimResponse, stringOf } from '../wire/message.ts';
@@ -85,7 +87,7 @@ function branchShape(branch: PlanetScaleBranch, scene: SimContext): Json {
     name,
     kind,
     parent_branch: branch.parent,
-    created_at: new Date(branch.createdAt).toISOString(),
+    created_at: isoTime(branch.createdAt),
     ...state,
   };
 }
@@ -95,7 +97,7 @@ function passwordShape({ createdAt, ...password }: PlanetScalePassword): Json {
     ...password,
     access_host_url: 'aws.connect.psdb.cloud',
     plain_text: null,
-    created_at: new Date(createdAt).toISOString(),
+    created_at: isoTime(createdAt),
   };
 }
 

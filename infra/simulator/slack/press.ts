@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { epochSeconds } from '../../../shared/time/timestamps.ts';
 import { objectOf } from '../wire/message.ts';
 import type { SlackState } from './state.ts';
 
@@ -80,7 +81,7 @@ export function payloadOf({
 /** The request as Slack signs it. @param at epoch ms. */
 export function signed(payload: object, secret: string, at: number): SlackRequest {
   const body = new URLSearchParams({ payload: JSON.stringify(payload) }).toString();
-  const sent = String(Math.floor(at / 1000));
+  const sent = String(epochSeconds(at));
   const signature = `v0=${createHmac('sha256', secret).update(`v0:${sent}:${body}`).digest('hex')}`;
   return {
     headers: {

@@ -10,6 +10,7 @@
  * - S6 Ephemeral messages reach one channel member and appear in no history. Not verified.
  */
 
+import { epochSeconds } from '../../../shared/time/timestamps.ts';
 import type { SimContext } from '../state/world.ts';
 import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
 import { objectOf } from '../wire/message.ts';
@@ -82,7 +83,7 @@ function postMessage(request: SimRequest, scene: SimContext): SimResponse {
 /** Seconds with six decimals, always later than the one before. */
 function stamp(scene: SimContext): string {
   const at = scene.moment();
-  return `${Math.floor(at / 1000)}.${String((at % 1000) * 1000).padStart(6, '0')}`;
+  return `${epochSeconds(at)}.${String((at % 1000) * 1000).padStart(6, '0')}`;
 }
 
 function updateMessage(request: SimRequest, scene: SimContext): SimResponse {

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256, sha256Bytes } from '../../../shared/json/sha256.ts';
 
 /** Generator state for ids and times. It is saved, so that both continue after a restart. */
 export interface Source {
@@ -44,14 +44,14 @@ export function wordy(source: Source): string {
 /** A UUID of version 4's form. */
 export function uuid(source: Source): string {
   source.counter += 1;
-  const hex = createHash('sha256').update(`${source.salt}:${source.counter}`).digest('hex');
+  const hex = sha256(`${source.salt}:${source.counter}`);
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 }
 
 function spell(seed: string, alphabet: string, length: number): string {
   let bytes = Buffer.alloc(0);
   for (let block = 0; bytes.length < length; block += 1) {
-    bytes = Buffer.concat([bytes, createHash('sha256').update(`${seed}:${block}`).digest()]);
+    bytes = Buffer.concat([bytes, sha256Bytes(`${seed}:${block}`)]);
   }
   return Array.from(bytes.subarray(0, length), (byte) => alphabet[byte % alphabet.length]).join('');
 }

@@ -1,3 +1,4 @@
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import type { ClerkState } from '../clerk/state.ts';
 import type { CloudflareState } from '../cloudflare/state.ts';
 import type { GitHubState } from '../github/state.ts';
@@ -54,5 +55,5 @@ export function scene(world: SimState, now: number, urls: SimContext['urls']): S
 
 /** An instant as providers write it: `2026-01-31T12:00:00Z`, or with milliseconds where there are some. */
 export function iso(moment: number): string {
-  return new Date(moment).toISOString().replace('.000Z', 'Z');
+  return isoTime(moment).replace('.000Z', 'Z');
 }

@@ -14,6 +14,8 @@
  * - B10 Services start after a branch reports that it is ready (supabase/supabase#39604), and `/health` shows them. Route verified; timing not.
  * - B11 A paused branch has the database status `INACTIVE`. Status verified; that its password is then withheld is not.
  */
+
+import { isoTime } from '../../../shared/time/timestamps.ts';
 import { mixed } from '../state/ids.ts';
 import type { SimContext } from '../state/world.ts';
 import { type Json, objectOf, type SimRequest, type SimResponse, stringOf } from '../wire/message.ts';
@@ -99,7 +101,7 @@ function showHealth({ createdAt }: SupabaseBranch, { world, now }: SimContext): 
 
 function branchShape(branch: SupabaseBranch, scene: SimContext): Json {
   const { id, name, ref, parent, persistent } = branch;
-  const at = new Date(branch.createdAt).toISOString();
+  const at = isoTime(branch.createdAt);
   const state = {
     persistent,
     with_data: false,

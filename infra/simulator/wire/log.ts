@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { Provider } from './rule.ts';
 
 /** `at` is a sequence number across providers. `status` is undefined for held or hung requests. `performed` is true if the request was processed. */
@@ -51,7 +51,7 @@ export function writesOf(log: readonly LoggedRequest[], query: LogQuery): Logged
       provider,
       method,
       path,
-      bodyHash: createHash('sha256').update(body).digest('hex'),
+      bodyHash: sha256(body),
       status,
       performed,
     }));

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { goneOrHidden, orAbsent } from '../../http/absent.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
-import { sha256 } from '../params/digest.ts';
 import { keyText, oneValue } from '../params/param.ts';
 import { baseUrl, credential, identity, provider } from './provider.ts';
 import {

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { ProviderHttp, ProviderRequest } from '../../http/request.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { TokenRequest } from '../../model/op/call.ts';
-import { sha256 } from '../params/digest.ts';
 
 interface AccessToken {
   readonly value: string;

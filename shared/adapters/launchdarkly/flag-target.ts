@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
 import type { CredentialSpec } from '../../http/credential.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { AdoptedLine, Op } from '../../model/op/op.ts';
 import type {
@@ -15,7 +16,6 @@ import type {
 import { fieldHashes, type ResolvedParams, type Side, sideOf, type Value } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
-import { sha256 } from '../params/digest.ts';
 import { keptHash } from '../params/named-variable.ts';
 import { invalid, keyText, known } from '../params/param.ts';
 import { asScalar, collapseTree, valueTree } from '../params/value-tree.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { orAbsent } from '../../http/absent.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { fetchAllPages, type Page } from '../http/pages.ts';
 import { path } from '../http/path.ts';
-import { sha256 } from '../params/digest.ts';
 import { type NeonCall, projectOf } from './provider.ts';
 import {
   annotatedBranch,

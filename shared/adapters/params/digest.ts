@@ -1,7 +1,5 @@
 import { sha256 } from '../../json/sha256.ts';
 
-export { sha256 };
-
 /** Hex SHA-256 of the attributes, independent of key order. */
 export function stateDigest(state: Readonly<Record<string, string | null>>): string {
   const sorted = Object.entries(state).sort(([a], [b]) => (a < b ? -1 : 1));

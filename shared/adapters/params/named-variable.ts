@@ -1,10 +1,11 @@
 /** Environment variables that a provider identifies by name and stores either readable or as a secret. */
 import { z } from 'zod';
+import { sha256 } from '../../json/sha256.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
-import { sha256, stateDigest } from './digest.ts';
+import { stateDigest } from './digest.ts';
 import { invalid } from './param.ts';
 
 export const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, {

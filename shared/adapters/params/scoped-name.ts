@@ -1,5 +1,5 @@
+import { sha256 } from '../../json/sha256.ts';
 import type { ReleaseContext } from '../../model/config/plan.ts';
-import { sha256 } from './digest.ts';
 
 const maxLength = 63;
 

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Outputs, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
@@ -8,7 +9,6 @@ import { value } from '../../plan/value-forms.ts';
 import { stillProvisioning } from '../http/provisioning.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
 import { createdFields } from '../params/created-fields.ts';
-import { sha256 } from '../params/digest.ts';
 import { ignoredParent } from '../params/ignored-parent.ts';
 import { invalid, keyText, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
@@ -8,7 +9,6 @@ import type { ResolvedParams } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { createdFields } from '../params/created-fields.ts';
-import { sha256 } from '../params/digest.ts';
 import { invalid, keyText, oneValue } from '../params/param.ts';
 import { projectOf, projectRef, supabase } from './provider.ts';
 import { listBranches, readAllowList, writeAllowList } from './requests.ts';

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
@@ -9,7 +10,6 @@ import { value } from '../../plan/value-forms.ts';
 import { stillProvisioning } from '../http/provisioning.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
 import { createdFields } from '../params/created-fields.ts';
-import { sha256 } from '../params/digest.ts';
 import { invalid, keyText } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { notRunning, readOutputs } from './outputs.ts';

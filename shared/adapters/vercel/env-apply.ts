@@ -1,10 +1,10 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { isBusy, mentionsExisting } from '../../http/classify.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import type { Value } from '../../model/op/value.ts';
-import { sha256 } from '../params/digest.ts';
 import { known } from '../params/param.ts';
 import { branchHint } from './preflight.ts';
 import { isPublicName } from './sensitive.ts';

@@ -1,6 +1,6 @@
+import { sha256 } from '../../json/sha256.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
-import { sha256 } from '../params/digest.ts';
 import { invalid } from '../params/param.ts';
 import {
   isShared,

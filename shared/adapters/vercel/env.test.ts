@@ -3,11 +3,11 @@ import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts'
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { VercelTarget } from '../../../infra/simulator/vercel/state.ts';
 import { simWorld } from '../../../test/contract/sim-world.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { PlanValue } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Remembered } from '../../model/op/resource.ts';
 import type { Resolved, ResolvedParams } from '../../model/op/value.ts';
-import { sha256 } from '../params/digest.ts';
 import { env } from './env.ts';
 
 const { sha, branch } = context;

@@ -1,10 +1,11 @@
 /** An environment variable as the Vercel API returns it. */
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { AdoptedLine } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
-import { sha256, stateDigest } from '../params/digest.ts';
+import { stateDigest } from '../params/digest.ts';
 import { everyBranch, isTarget } from './target.ts';
 
 const listedVariable = z.object({

@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { DriftRecordError, driftRecord } from './drift-record.ts';
 import { DriftInputError } from './input-error.ts';
 import { normalizedFields, parseJsonText } from './other-writers.ts';
@@ -53,7 +53,7 @@ const order = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 /** Hex SHA-256 of the records without `observedAt` and `evidence`. It is for auditing only; approvals do not depend on it. */
 export function driftDocumentDigest({ records }: Pick<DriftDocument, 'records'>): string {
   const found = sortUniqueRecords(records).map(({ observedAt: _, evidence: __, ...rest }) => rest);
-  return createHash('sha256').update(canonicalJson(found)).digest('hex');
+  return sha256(canonicalJson(found));
 }
 
 /**

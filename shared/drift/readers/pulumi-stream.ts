@@ -15,6 +15,7 @@ import {
 import { isMap, jsonEquals } from '../../json/json-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { createMasking, type Masking } from '../format/masking.ts';
 import type { Disclosure } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
@@ -99,7 +100,7 @@ function parseEvent({ line, bytes }: InputLine): Event {
   const seconds = childNode(root, 'timestamp').value;
   const at =
     typeof seconds === 'number' && seconds > 0 && seconds < 32_503_680_000
-      ? new Date(Math.floor(seconds) * 1000).toISOString()
+      ? isoTime(Math.floor(seconds) * 1000)
       : undefined;
   return { line, kind, body: childNode(root, kind), at };
 }

@@ -9,6 +9,7 @@ import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { listed } from '../../text/quoted.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { hideSecrets, secretInKey, shownChanges } from '../inspect/inspect.ts';
@@ -132,7 +133,7 @@ export const undoIdempotencyKey = (scope: string, entry: Entry): string =>
 
 /** Skips the deadline check: a request that the provider accepted must always be recorded. */
 async function record(job: ApplyContext, evaluation: ActionEvaluation): Promise<void> {
-  await save(job, evaluation, { at: new Date(job.ports.clock.now()).toISOString(), run: job.run.id });
+  await save(job, evaluation, { at: isoNow(job.ports.clock), run: job.run.id });
 }
 
 /** Rewrites the entry of an already sent action only if its undo request, owning line or fingerprint key changed. */

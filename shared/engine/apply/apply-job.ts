@@ -18,6 +18,7 @@ import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { lockHolder } from '../../store/lease/parent-lock.ts';
 import { createLedgerLine, readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { secondsUntil } from '../../time/timestamps.ts';
 import { nothingToAdopt } from '../inspect/adoption.ts';
 import { type ExternalOutputs, pollLineOutputs } from '../inspect/await-external.ts';
 import type { ApplyContext, EvaluatedResource } from '../inspect/context.ts';
@@ -78,7 +79,7 @@ export async function runApplyJob(
   // mutation-point: apply.deadline
   const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
   const paused = await pausedUntil(ports, line.spec);
-  if (paused !== undefined) return { later: Math.ceil((paused - ports.clock.now()) / 1000) };
+  if (paused !== undefined) return { later: secondsUntil(paused, ports.clock.now()) };
   const { op, call } = await bindLineOp(ports, run, line, secrets, guard);
   if (readOnly && (op.manual || op.action)) return { result: unselectedResult };
   const ledger = await ensureLedgerLine(ports, run, line, scope, entry.tenure, guard);

@@ -7,7 +7,7 @@ import type { Applied, OutputReasons, Outputs } from '../../model/op/resource.ts
 import { isUser, takeClaim } from '../../store/lease/claim.ts';
 import { LedgerConflict } from '../../store/ledger/ledger-line.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
-import { formatUtc } from '../../time/timestamps.ts';
+import { formatUtc, secondsUntil } from '../../time/timestamps.ts';
 import { recordShownAdoptions } from '../inspect/adoption.ts';
 import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/context.ts';
 import { recordShownDrift } from '../inspect/drift-acceptance.ts';
@@ -390,7 +390,7 @@ async function handleFailure(
     return {
       outcome: 'later',
       cause: problem.details?.['busy'] ? 'busy' : 'pause',
-      seconds: Math.ceil((at - job.ports.clock.now()) / 1000),
+      seconds: secondsUntil(at, job.ports.clock.now()),
       why: problem.message,
     };
   }

@@ -4,6 +4,7 @@ import type { ManualOp } from '../../model/op/kinds.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { effectOf, givenOutputs } from '../inspect/effects.ts';
 import { evaluateStep, pendingStep, type StepEvaluation, todoOf } from './manual-step.ts';
@@ -70,7 +71,7 @@ async function record(
   const { ports, scope, run } = job;
   const { confirmation } = evaluation;
   const used = how === 'confirmed' ? confirmation : undefined;
-  const at = used?.at ?? new Date(ports.clock.now()).toISOString();
+  const at = used?.at ?? isoNow(ports.clock);
   await save(job, evaluation, { how, at, ...(used ? { by: used.by.name } : {}) });
   if (used) await consumeOverride(ports, scope, run.id, used);
   return { kind: 'create', notes: { done: used ? `confirmed by ${used.by.name}` : 'verified at the provider' } };

@@ -5,6 +5,7 @@ import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { Writer } from '../../table/write.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 
 /** A completed manual step or one-time action. */
@@ -34,7 +35,7 @@ export function buildOneTimeEntry(
     run: run.id,
     fence: tenure.fence,
     sequence: before?.sequence ?? ports.ids.fresh(),
-    cleanAt: new Date(ports.clock.now()).toISOString(),
+    cleanAt: isoNow(ports.clock),
     ...kind,
   };
 }

@@ -3,7 +3,7 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { isAdoptRun } from '../../store/overrides/adoption.ts';
 import { type ObservedResources, storeObserved } from '../../store/overrides/observed.ts';
-import { runLifetime } from '../../store/runs/run-log.ts';
+import { runTtl } from '../../store/runs/run-log.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import type { Verdict } from './evaluate-resource.ts';
 
@@ -23,7 +23,7 @@ export async function recordShownAdoptions(
       ? [{ identity: identityHash(identity), held: fingerprint(ports.keys.fingerprint, live.hash) }]
       : [],
   );
-  const until = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  const until = runTtl(ports.clock.now());
   await storeObserved(ports, scope, line.spec.id, 'lift', { run: run.id, resources: found, until });
 }
 

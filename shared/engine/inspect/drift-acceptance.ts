@@ -4,7 +4,7 @@ import type { LiveResource } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { bindAcceptance, type DriftedResource, endAcceptance, isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { type ObservedResources, storeObserved } from '../../store/overrides/observed.ts';
-import { runLifetime } from '../../store/runs/run-log.ts';
+import { runTtl } from '../../store/runs/run-log.ts';
 import { storableIdAndLabel } from '../values/secret-in-identity.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import type { Evidence, Verdict } from './evaluate-resource.ts';
@@ -42,7 +42,7 @@ export async function recordShownDrift(
   const { ports, scope, run, line } = job;
   if (refusal?.code === 'NOTHING_TO_ACCEPT') return endAcceptance(ports, scope, run.id, line.spec.id);
   const refused = resources.filter(({ verdict }) => isRefusedForDrift(verdict));
-  const until = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  const until = runTtl(ports.clock.now());
   if (refused.length > 0)
     await storeObserved(ports, scope, line.spec.id, 'accept', { run: run.id, resources: foundIn(job, refused), until });
   const left = resources.filter(({ verdict }) => verdict.do === 'leave' && verdict.drift?.accepted);

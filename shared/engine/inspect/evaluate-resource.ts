@@ -6,6 +6,7 @@ import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { adoptionHint, type SuggestedCommands } from '../../model/run/suggested-commands.ts';
 import type { ScannedResource } from '../../model/scan/scanned-line.ts';
 import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';
+import { startOfSecond } from '../../time/timestamps.ts';
 import { buildDriftProblem, type OutsideEdit } from './drift-problem.ts';
 import { ownedByOther } from './ownership-conflict.ts';
 
@@ -152,7 +153,7 @@ export function matchesIntent(intent: Entry, live: LiveResource, found: Fingerpr
   if (wasOurs || live.opaque || matchesPendingWrite(intent, found)) return true;
   if (live.createdAt === undefined || intent.begunAt === undefined) return false;
   // mutation-point: intent.created-after
-  return live.createdAt >= Math.floor(intent.begunAt / 1000) * 1000;
+  return live.createdAt >= startOfSecond(intent.begunAt);
 }
 
 /** Longest time from recording an intent to finishing the write: the function timeout plus clock skew in both directions. */
@@ -171,7 +172,7 @@ function isInterruptedHiddenWrite(
 export function isWrittenAround(begunAt: number | undefined, { changedAt, opaque }: LiveResource): boolean {
   if (opaque) return begunAt !== undefined;
   if (begunAt === undefined || changedAt === undefined) return false;
-  return changedAt >= Math.floor(begunAt / 1000) * 1000 && changedAt <= begunAt + maxWriteMs;
+  return changedAt >= startOfSecond(begunAt) && changedAt <= begunAt + maxWriteMs;
 }
 
 /** Whether live state matches a write that we started but have not recorded. */

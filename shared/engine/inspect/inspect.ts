@@ -15,6 +15,7 @@ import { suggestCommands } from '../../model/run/suggested-commands.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
 import { revealListedValues } from '../values/reveal.ts';
 import { secretInIdentity, storableIdAndLabel } from '../values/secret-in-identity.ts';
@@ -357,7 +358,7 @@ function observedState(
   observed: LiveResource,
   before: Entry | undefined,
 ): Partial<Entry> {
-  const cleanAt = new Date(clock.now()).toISOString();
+  const cleanAt = isoNow(clock);
   const found = fingerprint(keys.fingerprint, observed.hash);
   if (!observed.kept) return { fingerprint: found, cleanAt };
   const { fingerprint: written, foretells, begunAt, cleanAt: cleanThen } = before ?? {};

@@ -14,6 +14,7 @@ import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { secondsUntil } from '../../time/timestamps.ts';
 import { type ExternalOutputs, pollExternalOutputs } from '../inspect/await-external.ts';
 import { registerOutputs } from '../inspect/inspect.ts';
 import { emptyResult, leaseLost } from '../values/job-outcomes.ts';
@@ -49,7 +50,7 @@ export async function redeployLine(
   const entry = await enterLease(ports, scope, run.id);
   if (!entry.ours) return leaseLost(entry.lease?.holder);
   const paused = await pausedUntil(ports, line.spec);
-  if (paused !== undefined) return { later: Math.ceil((paused - ports.clock.now()) / 1000) };
+  if (paused !== undefined) return { later: secondsUntil(paused, ports.clock.now()) };
   const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
   try {
     const job = {
@@ -138,7 +139,7 @@ async function afterError(
     const at = problem.details?.['at'];
     const until = typeof at === 'number' ? at : ports.clock.now() + retryDelaySeconds * 1000;
     await pauseProvider(ports, line.spec, until);
-    return { later: Math.ceil((until - ports.clock.now()) / 1000) };
+    return { later: secondsUntil(until, ports.clock.now()) };
   }
   const since = line.pollingSince ?? ports.clock.now();
   const isTransient = problem.code === 'PROVIDER_TRANSIENT' || problem.code === 'PROVIDER_TIMEOUT';

@@ -5,6 +5,7 @@ import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { SeenState, StackBaseline, StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext } from '../inspect/context.ts';
 import { sealSecrets } from './former-secrets.ts';
 import { readInputs, sealInputs } from './inputs.ts';
@@ -142,7 +143,7 @@ export function finalizedEntry(
     ...createdIn(entry),
     ...(applied?.found || imported ? { createdBy: 'adopted' as const } : {}),
     ...(by === undefined ? {} : { updatedBy: by }),
-    ...(applied ? { cleanAt: new Date(ports.clock.now()).toISOString() } : {}),
+    ...(applied ? { cleanAt: isoNow(ports.clock) } : {}),
     stack: {
       ...stack,
       ...(state ? { state } : {}),

@@ -14,6 +14,7 @@ import { type LeasedLine, ledgerRecordStore, planRecordStore } from '../../store
 import { storeUnsavedState } from '../../store/tool-jobs/unsaved-state.ts';
 import { lineKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { secondsUntil } from '../../time/timestamps.ts';
 import { requireToolPorts, type StackContext, type StackRequest } from './job.ts';
 import { endLockWait, endLockWaitIfRunning, noteLockWait } from './lock-wait.ts';
 
@@ -139,7 +140,7 @@ const retryDelaySeconds = ({ ports }: Pick<StackContext, 'ports'>): number =>
   Math.max(1, Math.min(30, Math.floor(ports.timing.leaseTtl / 3000)));
 
 const untilNextTry = (job: StackContext, before: RetryHistory | undefined): number =>
-  before?.at === undefined ? 0 : Math.ceil((before.at - job.ports.clock.now()) / 1000) + retryDelaySeconds(job);
+  before?.at === undefined ? 0 : secondsUntil(before.at, job.ports.clock.now()) + retryDelaySeconds(job);
 
 const maxLockWaitMs = 10 * 60_000;
 const maxStarts = 5;

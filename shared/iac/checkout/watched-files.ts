@@ -1,6 +1,6 @@
 /** Selects the files that `when_changed` compares. Watching too many costs a plan; watching too few would hide a change. */
-import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { sha256OfParts } from '../../json/sha256.ts';
 import type { WatchedFiles } from '../../model/run/run-line.ts';
 import { matchAcrossFolders } from './possible-paths.ts';
 import { referencesIn, withoutComments } from './references.ts';
@@ -21,10 +21,13 @@ export const packageFiles = (tree: SourceTree, folder: string): string[] => find
 
 /** SHA-256 over the names, modes, link targets and contents of files. */
 export function digestFiles({ files }: SourceTree, paths: Iterable<string>): string {
-  const hash = createHash('sha256');
-  for (const { path, executable, link, body } of [...paths].sort().flatMap((one) => files.get(one) ?? []))
-    hash.update(JSON.stringify([path, executable === true, link, body.length])).update(body);
-  return hash.digest('hex');
+  const sorted = [...paths].sort().flatMap((one) => files.get(one) ?? []);
+  return sha256OfParts(
+    sorted.flatMap(({ path, executable, link, body }) => [
+      JSON.stringify([path, executable === true, link, body.length]),
+      body,
+    ]),
+  );
 }
 
 /** @param patterns further files and folders, relative to the stack's folder. */

@@ -2,8 +2,9 @@
  * Encrypted bucket objects have the format `lko1.<nonce>.<ciphertext and tag>` in base64url, fixed by a golden test. Each uses AES-256-GCM
  * with its own key. The object name is authenticated, so a copy under another name cannot be decrypted.
  */
-import { createCipheriv, createDecipheriv, createHash } from 'node:crypto';
+import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { LockkeeperError } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
 
 const format = 'lko1';
@@ -20,7 +21,7 @@ export function encryptObject(
   cipher.setAAD(Buffer.from(`${format}\n${object}`));
   const ciphertext = Buffer.concat([cipher.update(bytes), cipher.final(), cipher.getAuthTag()]);
   const body = [format, Buffer.from(nonce).toString('base64url'), ciphertext.toString('base64url')].join('.');
-  return { body, opens: { object, key: Buffer.from(key).toString('base64'), sha256: sha256Of(bytes) } };
+  return { body, opens: { object, key: Buffer.from(key).toString('base64'), sha256: sha256(bytes) } };
 }
 
 /**
@@ -42,8 +43,6 @@ export function decryptObject(body: string, { object, key }: Pick<EncryptedObjec
     throw unreadable(object);
   }
 }
-
-export const sha256Of = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
 const unreadable = (object: string) =>
   new LockkeeperError({

@@ -4,16 +4,9 @@
  * To stop a job early, a worker writes "closed" as `hello` or `input`. A late process or stalled worker then finds the slot taken, so only a
  * job that has `input` must be stopped and waited for.
  */
-import {
-  createHash,
-  createHmac,
-  createPrivateKey,
-  createPublicKey,
-  diffieHellman,
-  hkdfSync,
-  type KeyObject,
-} from 'node:crypto';
+import { createHmac, createPrivateKey, createPublicKey, diffieHellman, hkdfSync, type KeyObject } from 'node:crypto';
 import { z } from 'zod';
+import { sha256 } from '../../json/sha256.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';
 
@@ -82,7 +75,7 @@ export function deriveMessageKey(
     ),
   );
   return {
-    id: createHash('sha256').update(`lockkeeper mailbox key id\n${publicKeys}`).digest('hex').slice(0, 8),
+    id: sha256(`lockkeeper mailbox key id\n${publicKeys}`).slice(0, 8),
     key,
     nonce,
   };

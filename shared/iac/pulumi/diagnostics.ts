@@ -1,5 +1,6 @@
 import { urnParts } from '../../drift/format/urn.ts';
 import type { Diagnostic, ToolFailure, ToolFailureCause } from '../../model/iac/tool-work.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { noSuchStackExitCode } from './commands.ts';
 import type { PulumiMessage } from './event.ts';
 
@@ -92,5 +93,5 @@ export function parseLockHolder(text: string): ToolFailure['lock'] {
       text,
     ) ?? [];
   if (who === undefined || since === undefined) return {};
-  return { who, since: new Date(since).toISOString(), ...(id === undefined ? {} : { id }) };
+  return { who, since: isoTime(since), ...(id === undefined ? {} : { id }) };
 }

@@ -7,6 +7,7 @@ import { formatUtc } from '../../render/text/labels.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { listRequestsForPlan } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, findPreviousDecision, type PendingApproval } from '../../store/approvals/find-request.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { recordGitHubDecision } from '../requests/submit-decision.ts';
 import { isTransientProblem } from '../requests/transient.ts';
 import { type CommentRequest, refusal } from './comment-request.ts';
@@ -41,7 +42,7 @@ async function decide(
   const later = await checkCommentTime(ports, found, at);
   if (later) return later;
   // Use the comment's time, because GitHub may deliver it after the user has withdrawn the decision.
-  const receivedAt = new Date(Math.min(at, Date.parse(event.receivedAt))).toISOString();
+  const receivedAt = isoTime(Math.min(at, Date.parse(event.receivedAt)));
   return recordGitHubDecision(
     ports,
     { ...event, receivedAt },
@@ -105,7 +106,7 @@ async function checkCommentTime(
   const from = isRepeated ? askedAt + timing.skew : Math.floor(askedAt / second) * second;
   if (posted >= from) return undefined;
   const [plan, short] = [digest.slice(0, 12), run.id.slice(0, 12)];
-  const message = `The comment was written before run ${short} requested approval of plan ${plan} at ${formatUtc(new Date(askedAt).toISOString())}.`;
+  const message = `The comment was written before run ${short} requested approval of plan ${plan} at ${formatUtc(askedAt)}.`;
   return { code: 'QUESTION_UNKNOWN', message, hint: 'Review the current plan and post the comment again.' };
 }
 

@@ -11,6 +11,7 @@ import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { planOfScope } from '../requests/stored-plans.ts';
 
 /**
@@ -56,7 +57,7 @@ export async function destroyIfAbandoned(
     ...left,
     options: { busy: 'wait', cleanUp: true },
   };
-  const id = await createRun(ports, `clean-up#${scope}#${new Date(ports.clock.now()).toISOString().slice(0, 10)}`, run);
+  const id = await createRun(ports, `clean-up#${scope}#${isoNow(ports.clock).slice(0, 10)}`, run);
   ports.log.info('destroying abandoned scope', { ...address, run: id });
   return 'removing';
 }

@@ -3,6 +3,7 @@ import { always } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { deliveriesKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { isoTime } from '../../time/timestamps.ts';
 
 /** GitHub can redeliver a webhook for three days. */
 const retentionMs = 3 * 24 * 3_600_000;
@@ -46,7 +47,7 @@ export async function redeliverFailedWebhooks(
     if (++read < limits.read && ports.clock.now() <= deadline) continue;
     ports.log.warn('stopped reading webhook deliveries: there are too many', {
       read,
-      reached: new Date(delivery.at).toISOString(),
+      reached: isoTime(delivery.at),
     });
     break;
   }

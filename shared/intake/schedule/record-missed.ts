@@ -5,6 +5,7 @@ import { absent } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { epochSeconds, isoTime } from '../../time/timestamps.ts';
 import { recoveredPrefix } from '../requests/handled-state.ts';
 
 const ninetyDays = 90 * 24 * 3600;
@@ -35,9 +36,9 @@ export async function recordMissedEvent(
   const now = ports.clock.now();
   const deliveryId = `${recoveredPrefix}${repository.id}:${sha256(JSON.stringify(event)).slice(0, 16)}:${Math.floor(now / 60_000)}`;
   const id = sha256(deliveryId).slice(0, 32);
-  const receivedAt = new Date(now).toISOString();
+  const receivedAt = isoTime(now);
   const sender = { login, type: login.endsWith('[bot]') ? 'Bot' : 'User' };
-  const recorded = { status: 'recorded', receivedAt, since: receivedAt, ttl: Math.floor(now / 1000) + ninetyDays };
+  const recorded = { status: 'recorded', receivedAt, since: receivedAt, ttl: epochSeconds(now) + ninetyDays };
   await write(
     ports,
     runKey(id),

@@ -11,6 +11,7 @@ import { type ScanSchedule, slotAt } from '../../store/scans/schedule.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 import { advanceScanSchedule, deleteScanSchedule, readScanSchedule } from '../../store/scans/update-schedule.ts';
 import { scopeKey } from '../../table/keys.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
 import { isServed } from '../requests/is-served.ts';
 import { findPolicy } from '../requests/policy.ts';
@@ -50,7 +51,7 @@ export async function startScheduledScans(
   await advanceScanSchedule(ports, item, nextSlot(slot, drift.scheduleMs), { plans, scheduleMs: drift.scheduleMs });
 }
 
-const nextSlot = (slot: string, scheduleMs: number): string => new Date(Date.parse(slot) + scheduleMs).toISOString();
+const nextSlot = (slot: string, scheduleMs: number): string => isoTime(Date.parse(slot) + scheduleMs);
 
 /** Until then, every sweep tries the scan again and it counts as overdue. GitHub does not say whether a repository was deleted. */
 const maxDelayMs = 7 * 24 * 3_600_000;

@@ -83,9 +83,7 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
 /** Also wakes the run, which may not have noticed the expiry yet. */
 async function refuseExpired(ports: Pick<Ports, 'queues'>, run: Run, expiresAt: number): Promise<Problem> {
   await queueStep(ports, run);
-  return unknown(
-    `This approval request expired at ${formatUtc(new Date(expiresAt).toISOString())}. The plan will not be applied.`,
-  );
+  return unknown(`This approval request expired at ${formatUtc(expiresAt)}. The plan will not be applied.`);
 }
 
 /** Also refreshes the stale card, in case its final update was lost. */

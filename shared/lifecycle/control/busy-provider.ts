@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hashedJitter } from '../../json/sha256.ts';
 import { isPlanning, isRollingBack } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
@@ -8,12 +8,9 @@ import { isStack } from '../../runtime/line-call.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 
-/**
- * Seconds until a line tries a busy provider again: a quarter of its wait so far, from 6 to 60, less up to half.
- * The jitter is a hash, so that competing runs spread out and simulations stay repeatable.
- */
+/** Seconds until a line tries a busy provider again: a quarter of its wait so far, from 6 to 60, less up to half. */
 export function busySeconds(run: string, line: string, waitedMs: number): number {
-  const jitter = createHash('sha256').update(`${run} ${line} ${waitedMs}`).digest().readUInt8() / 512;
+  const jitter = hashedJitter(`${run} ${line} ${waitedMs}`);
   return Math.round(Math.min(60, Math.max(6, waitedMs / 4000)) * (1 - jitter));
 }
 

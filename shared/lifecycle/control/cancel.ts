@@ -10,6 +10,7 @@ import { logEvent } from '../../store/runs/run-log.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { isoNow } from '../../time/timestamps.ts';
 
 /**
  * Stops a run permanently: running lines finish and no new line starts. Applied changes are kept, because `undo` needs its own authorization.
@@ -29,7 +30,7 @@ export async function cancelRun(
   };
   const inTime = all(present, lacks('stopping'), any(...cancellablePhases.map((phase) => equal('phase', phase))));
   // The new version makes a concurrent step's save fail. `since` makes a waiting run visible to the sweep.
-  const since = new Date(ports.clock.now()).toISOString();
+  const since = isoNow(ports.clock);
   const stopped = await write(
     ports,
     runKey(run.id),

@@ -3,6 +3,7 @@ import { approvalRequestOf, isRechecking, type Run } from '../../model/run/run.t
 import type { Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { requestApprovalOutput } from './task-tokens.ts';
 
 /** A Step Functions state that is waiting for the controller to complete its task token. */
@@ -58,7 +59,7 @@ async function enterApprovalCheck(
   run: Run,
   { token, entered }: StateMachineTask,
 ): Promise<Run> {
-  const since = new Date(ports.clock.now()).toISOString();
+  const since = isoNow(ports.clock);
   return saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', guard: { token, entered }, since });
 }
 

@@ -5,6 +5,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { readRun, saveRun } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 
 /** Cleared when a run resumes. */
 const perRoundFields = [
@@ -25,7 +26,7 @@ const perRoundFields = [
 export async function resumeRun(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run): Promise<boolean> {
   const retried = hasEnded(run) && run.outcome === 'failed' && run.resumeAt !== undefined;
   if ((!isWaitingForEvent(run) && !retried) || isCancelled(run)) return false;
-  const since = new Date(ports.clock.now()).toISOString();
+  const since = isoNow(ports.clock);
   // An approved run keeps its approval. The approval check tests only expiry and live state again (P2).
   const phase = run.honoured && !retried ? ('guarding' as const) : ('preparing' as const);
   const change = { phase, round: run.round + 1, status: 'open', since };

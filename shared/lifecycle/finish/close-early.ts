@@ -14,6 +14,7 @@ import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { readRun, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { endRun } from './end-run.ts';
 import { finalizeRun } from './finalize.ts';
 
@@ -34,7 +35,7 @@ export async function closeEarly(
     status,
     lines: [],
     managed: await countManagedResources(ports, run),
-    finishedAt: new Date(ports.clock.now()).toISOString(),
+    finishedAt: isoNow(ports.clock),
     ...(reason ? { problem: reason } : {}),
   });
   const key = await storeReport(ports, report);
@@ -58,7 +59,7 @@ export async function finalizeAs(
   ending: RunStatus,
   why: { problem?: Problem; answers?: readonly Decision[] } = {},
 ): Promise<void> {
-  const since = new Date(ports.clock.now()).toISOString();
+  const since = isoNow(ports.clock);
   await finalizeRun(
     ports,
     await saveRunOrRetry(ports, run, { phase: 'settling', ending, status: 'open', since, ...why }),

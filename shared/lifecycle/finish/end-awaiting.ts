@@ -15,6 +15,7 @@ import { dropOpenRuns } from '../../store/ledger/head.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
+import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { finalizeAs, hasApplied } from './close-early.ts';
 import { endRun } from './end-run.ts';
 
@@ -51,9 +52,9 @@ async function endWithoutReceipt(
   const lines = await readLinesOfRound(ports.table, run);
   const managed = await countManagedResources(ports, run);
   const decisions = reportedDecisions(counted);
-  const finishedAt = new Date(ports.clock.now()).toISOString();
+  const finishedAt = isoNow(ports.clock);
   const question = approvalRequestOf(run);
-  const shown = { digest: question.digest, expiresAt: new Date(question.expiresAt).toISOString() };
+  const shown = { digest: question.digest, expiresAt: isoTime(question.expiresAt) };
   const report = ports.redactor.maskJson(
     buildReport(run, {
       status,

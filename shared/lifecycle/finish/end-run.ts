@@ -18,6 +18,7 @@ import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
 import { deployWaitsOf, firstPollAfter, longestDeployWait } from '../../store/runs/deploy-wait.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, readRunLines, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { resumeRun } from '../control/resume.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { completeAllTasks, completeObsoleteTasks } from '../control/task-tokens.ts';
@@ -32,7 +33,7 @@ export async function endRun(
 ): Promise<void> {
   await deleteRunSecrets(ports, run);
   const retryAt = nextRetryAt(ports, run, report);
-  const due = retryAt === undefined ? {} : { since: new Date(retryAt).toISOString(), resumeAt: retryAt };
+  const due = retryAt === undefined ? {} : { since: isoTime(retryAt), resumeAt: retryAt };
   const problem = report.problem ? { problem: report.problem } : {};
   const change = {
     ...ended(run, report, key),
@@ -79,7 +80,7 @@ export async function pauseRun(ports: BasePorts, run: Run, report: RunReport, ke
   const wakeAt = polls ? ports.clock.now() + firstPollAfter : resumeAt;
   const timed = {
     ...(resumeAt !== undefined && { resumeAt }),
-    ...(wakeAt !== undefined && { since: new Date(wakeAt).toISOString() }),
+    ...(wakeAt !== undefined && { since: isoTime(wakeAt) }),
     ...(polls && { deployWaits }),
   };
   const unset = (['since', 'resumeAt', 'deployWaits'] as const).filter((name) => !(name in timed));
@@ -144,7 +145,7 @@ function redeployWatchFields(
   const now = ports.clock.now();
   return {
     status: 'deploying',
-    since: new Date(now + firstPollAfter).toISOString(),
+    since: isoTime(now + firstPollAfter),
     watchUntil: now + longestDeployWait,
   };
 }

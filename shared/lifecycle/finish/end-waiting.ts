@@ -9,6 +9,7 @@ import { countManagedResources } from '../../store/ledger/managed.ts';
 import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { readRunLines, saveRun } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 
 /**
  * Ends a superseded or cancelled run that is waiting for an event. Its receipt was already written when the wait began.
@@ -27,7 +28,7 @@ export async function endWaiting(
     status,
     lines,
     managed,
-    finishedAt: new Date(ports.clock.now()).toISOString(),
+    finishedAt: isoNow(ports.clock),
     ...reason,
   });
   const key = await storeReport(ports, report);

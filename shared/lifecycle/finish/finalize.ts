@@ -57,6 +57,7 @@ import {
   scopePath,
   stalePrefix,
 } from '../../table/keys.ts';
+import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { awaitLease } from '../control/run-lease.ts';
 import { endRun, pauseRun } from './end-run.ts';
 import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-ledger.ts';
@@ -76,7 +77,7 @@ export async function finalizePlan(ports: Ports, run: Run): Promise<void> {
       lines,
       inputs: planInputs(ports, lines),
       managed: 0,
-      finishedAt: iso(ports),
+      finishedAt: isoNow(ports.clock),
       drift,
     }),
   );
@@ -173,7 +174,7 @@ function approvalOf({ honoured, answers, question }: Run): Pick<RunReport, 'ques
   const [asked, decisions] = answers ? [question, answers] : [honoured, honoured?.decisions ?? []];
   if (!asked || decisions.length === 0) return {};
   return {
-    question: { digest: asked.digest, expiresAt: new Date(asked.expiresAt).toISOString() },
+    question: { digest: asked.digest, expiresAt: isoTime(asked.expiresAt) },
     decisions: reportedDecisions(decisions),
   };
 }
@@ -202,7 +203,16 @@ function buildFinalReport(
     stays: keptChanges(run, ledger),
     ...(run.round > 1 && !isRemoval(run.kind) ? { earlier: writtenByLine(run.id, ledger) } : {}),
   };
-  return buildReport(run, { status, lines, managed, finishedAt: iso(ports), drift, ...left, ...gate, ...problem });
+  return buildReport(run, {
+    status,
+    lines,
+    managed,
+    finishedAt: isoNow(ports.clock),
+    drift,
+    ...left,
+    ...gate,
+    ...problem,
+  });
 }
 
 /** Resources that an apply wrote before it was cancelled, rejected or otherwise stopped (P7). */
@@ -298,10 +308,8 @@ async function endFencedOut(ports: Ports, run: Run, holder: string): Promise<voi
   const { lines } = await loadMaskedLines(ports, run);
   const problem: Problem = { code: 'LOCK_LOST', message: `The lease expired and is now held by ${holder}.` };
   const managed = await countManagedResources(ports, run);
-  const report = buildReport(run, { status: 'fenced-out', lines, managed, finishedAt: iso(ports), problem });
+  const report = buildReport(run, { status: 'fenced-out', lines, managed, finishedAt: isoNow(ports.clock), problem });
   await logEvent(ports, run, 'fenced out', { problem });
   await publishFencedOut(ports, run, report, holder);
   await endRun(ports, run, report, await storeReport(ports, report));
 }
-
-const iso = (ports: Pick<Ports, 'clock'>): string => new Date(ports.clock.now()).toISOString();

@@ -13,7 +13,7 @@ import { freshSalt } from '../../secrets/keys.ts';
 import { encryptSecretSet, resolveSecretSet, type SecretSet } from '../../secrets/secret-set.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { deleteRunSecrets } from '../../store/runs/delete-secrets.ts';
-import { runLifetime } from '../../store/runs/run-log.ts';
+import { runTtl } from '../../store/runs/run-log.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { runSecretsKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -136,7 +136,7 @@ async function store(ports: Pick<Ports, 'keys' | 'table' | 'clock' | 'ids'>, run
   const key = runSecretsKey(run.id);
   const found = await ports.table.get(key);
   const salt = found?.['salt'] ?? freshSalt(ports.keys.sealing);
-  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  const ttl = runTtl(ports.clock.now());
   const put = {
     sealed: encryptSecretSet(ports.keys.sealing, run.id, set),
     salt,

@@ -5,6 +5,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { grantLease, type Lease } from '../../store/lease/lease.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { awaitLease, type HeldLease, toHeldLease } from '../control/run-lease.ts';
 import { closeEarly } from '../finish/close-early.ts';
 
@@ -24,7 +25,7 @@ export function withLeaseTtl(run: Run, policy: Policy): Run {
 }
 
 export function leaseHeld(lease: Lease): Problem {
-  const [since, until] = [lease.grantedAt, lease.expiresAt].map((at) => new Date(at).toISOString());
+  const [since, until] = [lease.grantedAt, lease.expiresAt].map(isoTime);
   const message = `Run ${lease.holder} has held the lease since ${since}. It expires at ${until} unless renewed.`;
   return { code: 'LOCK_HELD', message, details: { holder: lease.holder, since, until } };
 }

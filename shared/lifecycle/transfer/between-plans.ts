@@ -20,6 +20,7 @@ import { readLatestReceipt, receiptKey, storeReceipt } from '../../store/receipt
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { scopeKey, scopePath } from '../../table/keys.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { pollForLease, releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
 import type { LeasedScope, Transfer } from './transfer-line.ts';
@@ -85,7 +86,7 @@ async function recordInOtherPlan(
     code: 'SUPERSEDED',
     message: `Resources moved between this plan and plan ${run.plan.name}.`,
   };
-  const finishedAt = new Date(ports.clock.now()).toISOString();
+  const finishedAt = isoNow(ports.clock);
   const report = buildReport(
     { ...run, plan, warnings: [] },
     { status: 'superseded', lines: [], managed: countManaged(ledger), finishedAt, problem },

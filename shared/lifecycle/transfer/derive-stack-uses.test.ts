@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
-import { digestOf } from '../../store/receipts/chain.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { derivedUsesKey } from '../../table/keys.ts';
 
 const net = stackLine('net', { a: '1' });
@@ -29,7 +29,7 @@ async function relyingOnPreview(isRunExpired: boolean) {
     ...line,
     status: 'unchanged',
   }));
-  await harness.bucket.objects.put(key, JSON.stringify({ ...receipt, run: run.id, lines, previous: digestOf(body) }), {
+  await harness.bucket.objects.put(key, JSON.stringify({ ...receipt, run: run.id, lines, previous: sha256(body) }), {
     ifMatch: etag,
   });
   await harness.memory.table.write(derivedUsesKey, { delete: true }, always);

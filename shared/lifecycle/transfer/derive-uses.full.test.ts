@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { mayFail, runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
 import { createHarness, type Harness, scopeOf } from '../../../test/support/harness/harness.ts';
-import { digestOf } from '../../store/receipts/chain.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { derivedUsesKey } from '../../table/keys.ts';
 
 const lines = [{ id: 'a', things: { x: '1', y: '1' } }];
@@ -21,7 +21,7 @@ async function relyUnrecorded(harness: Harness, user: number): Promise<void> {
   const older = {
     ...receipt,
     ledger: receipt.ledger.map((line: object) => ({ ...line, entries: [] })),
-    previous: digestOf(body),
+    previous: sha256(body),
   };
   await harness.bucket.objects.put(key, JSON.stringify(older), { ifMatch: etag });
 }

@@ -19,6 +19,7 @@ import { logEvent } from '../../store/runs/run-log.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { scopeKey, scopePath } from '../../table/keys.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
 import { checkBranchState } from '../prepare/check-commit.ts';
@@ -121,7 +122,7 @@ async function transferLines(ports: Ports, run: Run, to: LeasedScope, from: Leas
     scope: run.scope,
     run: run.id,
     round: run.round,
-    at: new Date(ports.clock.now()).toISOString(),
+    at: isoNow(ports.clock),
   };
   await saveHead(ports, from.scope, from.tenure, head, { supersededBy });
   let moved = 0;
@@ -144,7 +145,7 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure
     status: 'superseded',
     lines: [],
     managed,
-    finishedAt: new Date(ports.clock.now()).toISOString(),
+    finishedAt: isoNow(ports.clock),
     problem,
   });
   const receipt = {

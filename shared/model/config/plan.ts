@@ -132,3 +132,6 @@ export interface ActiveLine {
   /** The parameter, usually `name`, that identifies the resource and was left to the op's default. */
   readonly defaultName?: string;
 }
+
+/** The default of `--plan`. */
+export const defaultPlanPath = 'release.plan.yaml';

@@ -1,5 +1,6 @@
+import { defaultPlanPath } from '../config/plan.ts';
 import type { Run } from './run.ts';
-import { defaultPlanPath, scopeFlagsOf, shellQuote } from './suggested-commands.ts';
+import { scopeFlagsOf, shellQuote } from './suggested-commands.ts';
 
 /** A line of a plan, by the plan's name. */
 export interface PlanLineRef {

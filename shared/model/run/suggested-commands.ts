@@ -1,9 +1,7 @@
+import { defaultPlanPath } from '../config/plan.ts';
 import type { Run } from './run.ts';
 
 type RunLocation = Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>;
-
-/** The default of `--plan`. */
-export const defaultPlanPath = 'release.plan.yaml';
 
 /** Commands that resolve a blocked line, with the flags for its run's scope. */
 export interface SuggestedCommands {

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { sha256Bytes, sha256OfParts } from '../../json/sha256.ts';
 
 /**
  * Identifies a build by the first 16 hex digits of a SHA-256 over its function bundles, since different builds can share a version number.
@@ -12,8 +12,5 @@ export function codeHash(functions: string): string | undefined {
   );
   const built = bundles.filter(([, file]) => existsSync(file));
   if (built.length === 0) return undefined;
-  const hash = createHash('sha256');
-  for (const [name, file] of built)
-    hash.update(`${name}\0`).update(createHash('sha256').update(readFileSync(file)).digest());
-  return hash.digest('hex').slice(0, 16);
+  return sha256OfParts(built.flatMap(([name, file]) => [`${name}\0`, sha256Bytes(readFileSync(file))])).slice(0, 16);
 }

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Code } from '../../errors/codes.ts';
 import { parseResponse } from '../../http/parse-response.ts';
 import { ResponseTooLarge } from '../../input/read-bytes.ts';
+import { isoTime } from '../../time/timestamps.ts';
 
 export interface FailedCall {
   readonly failed: 'timed-out' | 'unreadable' | 'broken' | 'limited' | 'refused';
@@ -67,8 +68,7 @@ export function describeFailedCall(
   timeoutMs: number,
   at: number | undefined,
 ): { readonly code: Code; readonly said: string } {
-  if (at !== undefined)
-    return { code: 'PROVIDER_AGAIN', said: `asked Lockkeeper to retry at ${new Date(at).toISOString()}` };
+  if (at !== undefined) return { code: 'PROVIDER_AGAIN', said: `asked Lockkeeper to retry at ${isoTime(at)}` };
   if (failed === 'timed-out') return { code: 'PROVIDER_TIMEOUT', said: `did not respond within ${timeoutMs} ms` };
   if (failed === 'unreadable') return { code: 'CODE_HOST', said: 'returned a response that is too large' };
   if (failed === 'broken')

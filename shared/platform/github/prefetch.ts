@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import type { Prefetched, PrefetchedFile, PrefetchQuery, PullRequest, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import { authorOf, graphqlBase } from './issue-edits.ts';
+import { blobId } from './restore-files.ts';
 
 const blobEntry = z.object({
   mode: z.int(),
@@ -127,9 +127,7 @@ const regularModes: readonly number[] = [0o100644, 0o100755];
 /** GraphQL returns text, which may be truncated or re-encoded, and does not follow links. Only text that matches its blob id is used. */
 function exactFile(commit: string, path: string, { mode, oid, object }: z.infer<typeof blobEntry>): PrefetchedFile[] {
   const content = Buffer.from(object?.text ?? '');
-  const isExact =
-    regularModes.includes(mode) &&
-    createHash('sha1').update(`blob ${content.length}\0`).update(content).digest('hex') === oid;
+  const isExact = regularModes.includes(mode) && blobId(content) === oid;
   return isExact ? [{ commit, path, content }] : [];
 }
 

@@ -68,7 +68,8 @@ function fromArchive(
   return intact ? { files: [file], gaps: [] } : undefined;
 }
 
-const blobId = (body: Uint8Array): string =>
+/** Git's id of a file with this content. */
+export const blobId = (body: Uint8Array): string =>
   createHash('sha1').update(`blob ${body.length}\0`).update(body).digest('hex');
 
 /** Configuration and links first, then the other files in their folders, then a few of the rest. */

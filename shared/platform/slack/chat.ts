@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import type { Chat, ChatMessage } from '../../ports/chat.ts';
+import { epochSeconds } from '../../time/timestamps.ts';
 import { type SlackTransport, slackApi } from './api.ts';
 
 /** Default API URL. The environment variable of the same name overrides it. */
@@ -78,7 +79,7 @@ export function slackChat(transport: SlackTransport): Chat {
     },
     async find(channel, blockId, { since, until }, thread) {
       const method = thread === undefined ? 'conversations.history' : 'conversations.replies';
-      const [oldest, latest] = [String(Math.floor(since / 1000)), String(Math.ceil(until / 1000))];
+      const [oldest, latest] = [String(epochSeconds(since)), String(Math.ceil(until / 1000))];
       const within = { channel, oldest, latest, limit: 100, ...(thread === undefined ? {} : { ts: thread }) };
       let cursor = '';
       for (let page = 0; page < maxPages; page += 1) {

@@ -2,6 +2,8 @@
  * Escapes untrusted text for Slack mrkdwn. `&`, `<` and `>` become entities, which prevents links and mentions. A zero-width space breaks up
  * other formatting, and `verbatim` disables automatic links. See docs.slack.dev/messaging/formatting-message-text.
  */
+
+import { epochSeconds, formatUtc } from '../../time/timestamps.ts';
 import { plain, splitCodeSpans } from '../text/escape.ts';
 
 const ZERO_WIDTH_SPACE = '\u200B';
@@ -31,7 +33,7 @@ export function code(text: string, longest = 60): string {
 
 /** Shows a time in the reader's time zone, with UTC as the fallback. @param at epoch ms. */
 export const slackDate = (at: number): string =>
-  `<!date^${Math.floor(at / 1000)}^{date_short_pretty} {time}|${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC>`;
+  `<!date^${epochSeconds(at)}^{date_short_pretty} {time}|${formatUtc(at)}>`;
 
 /** Mentions a Slack user id. Anything else is shown as plain text. */
 export const mentionUser = (named: string): string =>

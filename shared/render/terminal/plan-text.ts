@@ -48,7 +48,7 @@ export function planText(
     `  Effects  ${effectsDigest(document)} (digest of the changes only)`,
     `  Ledger   ${state.length === 0 ? 'empty when planned' : `${count(state.length, 'line')} when planned: ${state.map(({ line }) => plain(line)).join(', ')}`}`,
     ...plan.questions.map(({ run, q, expiresAt, state: is }) => {
-      const until = formatUtc(new Date(expiresAt).toISOString());
+      const until = formatUtc(expiresAt);
       return `  Approval request ${q} of run ${run.slice(0, 12)}: ${is === 'open' ? `open until ${until}` : (closedOutcome?.(run, q) ?? 'closed')}`;
     }),
     ...lines.flatMap((line) => ['', ...lineTexts(line, plan, paint, diffFollows)]),

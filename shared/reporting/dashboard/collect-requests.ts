@@ -15,6 +15,7 @@ import {
 } from '../../store/dashboard/request-store.ts';
 import { readRows } from '../../store/dashboard/row-store.ts';
 import { dashboardRequestPrefix } from '../../table/keys.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { findCheckboxEdits } from './checkbox-edits.ts';
 
 /** Enough for any user within one update interval, while limiting scripted edits. */
@@ -90,7 +91,7 @@ async function loadMarkerValidator(
 }
 
 /** GitHub can list edits out of order, so each read overlaps the last by two minutes. */
-const withOverlap = (at: string): string => `${new Date(Date.parse(at) - 120_000).toISOString().slice(0, 19)}Z`;
+const withOverlap = (at: string): string => `${isoTime(Date.parse(at) - 120_000).slice(0, 19)}Z`;
 
 const wake = ({ queues }: Pick<Ports, 'queues'>, repository: Repository, id: string): Promise<void> =>
   queues.control({

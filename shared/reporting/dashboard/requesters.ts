@@ -4,7 +4,7 @@ import type { Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import type { ApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { recordDecision } from '../../store/approvals/decision.ts';
-import { runLifetime } from '../../store/runs/run-log.ts';
+import { runTtl } from '../../store/runs/run-log.ts';
 import { requesterKey, requesterPrefix, runPartition } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
@@ -23,7 +23,7 @@ export async function recordRequester(
   run: string,
   requester: DashboardRequester,
 ): Promise<void> {
-  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  const ttl = runTtl(ports.clock.now());
   await write(ports, requesterKey(run, requester.login.toLowerCase()), { put: { ...requester, ttl } }, absent);
 }
 

@@ -1,5 +1,6 @@
 import { controlFormat } from '../../../events/control-format.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
+import { isoTime } from '../../time/timestamps.ts';
 
 /** Requeues dashboard updates and requests that have been stalled since `before` (epoch ms). */
 export async function sweepDashboards(
@@ -7,7 +8,7 @@ export async function sweepDashboards(
   before: number,
 ): Promise<{ readonly dashboards?: number }> {
   const listStalled = async (status: string) =>
-    table.list({ index: 'due', partition: status, atMost: new Date(before).toISOString() });
+    table.list({ index: 'due', partition: status, atMost: isoTime(before) });
   const [unshown, ticked] = [await listStalled('unshown'), await listStalled('ticked')];
   for (const { id } of unshown)
     await queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: String(id) });

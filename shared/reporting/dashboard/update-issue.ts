@@ -16,6 +16,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { claimMargin } from '../../store/runs/run-store.ts';
 import { issueKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { republishForMs } from '../publish/outbox.ts';
 import { collectDashboardRequests, expireUnattributed } from './collect-requests.ts';
 import { createDashboardIssue, findIssue } from './find-issue.ts';
@@ -96,7 +97,7 @@ async function publish(
   try {
     const finding = { issues, repository, policy: policy.dashboard, known: item.number };
     const issue = isOn ? await findIssue(finding) : await issues.read(repository, item.number as number);
-    const off = new Date(ports.clock.now()).toISOString();
+    const off = isoNow(ports.clock);
     if (!isOn && !issue) return { off };
     if (issue && (await isNewer(issues, repository, issue))) {
       ports.log.warn('skipping the dashboard update: a newer Lockkeeper version wrote the issue', {
@@ -194,7 +195,7 @@ function handleIssuesDisabled(
     code,
     why: ports.redactor.mask(message),
   });
-  const problem = { code, since: item.problem?.since ?? new Date(ports.clock.now()).toISOString() };
+  const problem = { code, since: item.problem?.since ?? isoNow(ports.clock) };
   return { problem, ...(details?.['status'] === 403 && whileAccessIsLost(ports, item)) };
 }
 

@@ -1,5 +1,6 @@
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
+import { isoTime } from '../../time/timestamps.ts';
 
 /** The run and moment that a check's or comment's content describes. */
 export interface Origin {
@@ -16,7 +17,7 @@ export const originOfProgress = ({ id, startedAt, round }: Run, now: number): Or
   run: id,
   startedAt,
   progress: 2 * round,
-  at: new Date(now).toISOString(),
+  at: isoTime(now),
 });
 
 export const originOfReport = ({ id, startedAt, round }: Run, { status, finishedAt }: RunReport): Origin => ({

@@ -8,9 +8,10 @@ import type { Repository } from '../../ports/code-host.ts';
 import { absent, always, equal, present } from '../../ports/condition.ts';
 import type { Key } from '../../ports/table.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { runLifetime } from '../../store/runs/run-log.ts';
+import { runTtl } from '../../store/runs/run-log.ts';
 import { claimMargin } from '../../store/runs/run-store.ts';
 import { write } from '../../table/write.ts';
+import { isoTime } from '../../time/timestamps.ts';
 
 export type OutboxPorts = BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName'>;
 
@@ -75,7 +76,7 @@ export async function deferWith(
   request: OutboxRequest,
   unchanged = false,
 ): Promise<boolean> {
-  const change = { ...changeOf(ports, request), since: iso(Math.max(ports.clock.now(), known?.notBefore ?? 0)) };
+  const change = { ...changeOf(ports, request), since: isoTime(Math.max(ports.clock.now(), known?.notBefore ?? 0)) };
   const { won } = await write(
     ports,
     key,
@@ -148,7 +149,7 @@ async function releaseRefused(
   const isAbandoned = now - item.changedAt > republishForMs;
   if (isAbandoned) ports.log.error('gave up publishing to GitHub or Slack', fields);
   else ports.log.warn('could not publish to GitHub or Slack', fields);
-  const retry = isAbandoned ? {} : { since: iso(limit ?? now), ...(limit !== undefined && { notBefore: limit }) };
+  const retry = isAbandoned ? {} : { since: isoTime(limit ?? now), ...(limit !== undefined && { notBefore: limit }) };
   await release(ports, item, { tries, unsure: true, ...retry }, [], isAbandoned);
   if (tries <= quickRetries)
     await queueSend(ports, item, item.repository.id, limit === undefined ? retrySeconds * tries : (limit - now) / 1000);
@@ -171,7 +172,7 @@ async function release(
   if (isDone && (await write(ports, key, change(['status', 'since']), equal('version', item.version))).won) return;
   if ((await write(ports, key, change([]), equal('claim', item.claim as string))).won) return;
   // This writer stalled past its claim, and may have overwritten its successor's content. Ending that claim too makes the doubt last.
-  const again = { status: unsent, since: iso(ports.clock.now()), unsure: true };
+  const again = { status: unsent, since: isoTime(ports.clock.now()), unsure: true };
   await write(ports, key, (version) => ({ set: { ...again, version }, remove: ['claim'] }), present);
   await queueSend(ports, key, item.repository.id, 0);
 }
@@ -187,7 +188,7 @@ async function claim<T extends OutboxItem>(
   const set = {
     ...change,
     claimedUntil,
-    since: iso(claimedUntil),
+    since: isoTime(claimedUntil),
     ...(known?.claimedUntil !== undefined && { unsure: true }),
   };
   const result = await write(ports, key, (version) => ({ set: { ...set, version, claim: version } }), stillIs(known));
@@ -198,7 +199,7 @@ async function claim<T extends OutboxItem>(
 
 function changeOf({ clock }: BasePorts, request: OutboxRequest): object {
   const now = clock.now();
-  return { ...request, format: 1, status: unsent, changedAt: now, ttl: Math.floor(now / 1000) + runLifetime };
+  return { ...request, format: 1, status: unsent, changedAt: now, ttl: runTtl(now) };
 }
 
 /** A live claim is polled, because it usually ends long before it expires. */
@@ -228,4 +229,3 @@ export const isShown = (item: OutboxItem | undefined, hash: string): boolean =>
 
 const stillIs = (known: OutboxItem | undefined) => (known ? equal('version', known.version) : absent);
 const keyOf = ({ pk, sk }: Key): Key => ({ pk, sk });
-const iso = (at: number): string => new Date(at).toISOString();

@@ -13,7 +13,7 @@ import {
   sectionOfComment,
   sharedMarker,
 } from '../../render/github/plans-comment.ts';
-import { runLifetime } from '../../store/runs/run-log.ts';
+import { runTtl } from '../../store/runs/run-log.ts';
 import { commentOutboxKey, sectionKey, sectionPrefix } from '../../table/outbox-keys.ts';
 import type { Read } from '../../table/read-ahead.ts';
 import { write } from '../../table/write.ts';
@@ -94,7 +94,7 @@ async function saveSection(
     format: 1,
     section,
     ...(origin && { origin }),
-    ttl: Math.floor(ports.clock.now() / 1000) + runLifetime,
+    ttl: runTtl(ports.clock.now()),
   };
   const result = await write(
     ports,

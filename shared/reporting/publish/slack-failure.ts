@@ -3,7 +3,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { always } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
-import { runLifetime } from '../../store/runs/run-log.ts';
+import { runTtl } from '../../store/runs/run-log.ts';
 import { chatKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
@@ -32,7 +32,7 @@ export async function recordSlackFailure(
   why: string | undefined,
 ): Promise<'changed' | 'same'> {
   if (((await ports.table.get(keyOf(run))) === undefined) === (why === undefined)) return 'same';
-  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  const ttl = runTtl(ports.clock.now());
   await write(ports, keyOf(run), why === undefined ? { delete: true } : { put: { format: 1, why, ttl } }, always);
   return 'changed';
 }

@@ -1,4 +1,5 @@
 import type { BasePorts } from '../../runtime/ports.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { type OutboxItem, queueSend, unsent } from './outbox.ts';
 
 /** GitHub allows 80 content-creating requests a minute, and new runs need some of them. */
@@ -12,7 +13,7 @@ export async function sweepOutbox(
   const items = (await ports.table.list({
     index: 'due',
     partition: unsent,
-    atMost: new Date(ports.clock.now()).toISOString(),
+    atMost: isoNow(ports.clock),
   })) as unknown as OutboxItem[];
   for (const [at, item] of items.entries())
     await queueSend(ports, item, item.repository.id, Math.min(Math.floor(at / sendsPerMinute) * 60, maxDelaySeconds));

@@ -9,6 +9,7 @@ import { readStaleRecords } from '../../store/approvals/stale-plans.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
 import { writtenBy } from '../../store/ledger/written-by.ts';
+import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { buildReport } from './build-report.ts';
 import { findOrphans } from './orphans.ts';
 import { planInputs } from './plan-inputs.ts';
@@ -35,7 +36,7 @@ export async function storeRequestReport(
     lines,
     inputs: planInputs(ports, lines),
     managed: await countManagedResources(ports, run),
-    finishedAt: new Date(ports.clock.now()).toISOString(),
+    finishedAt: isoNow(ports.clock),
     stops: await readStaleRecords(ports, run.id),
     drift,
   });
@@ -43,7 +44,7 @@ export async function storeRequestReport(
   const reportedRequest: ReportedApprovalRequest = {
     digest,
     q: question.q,
-    expiresAt: new Date(expiresAt).toISOString(),
+    expiresAt: isoTime(expiresAt),
     ...(approvers && { approvers }),
     ...(required !== undefined && required > 1 && { required }),
     ...(allowSelf && { allowSelf }),

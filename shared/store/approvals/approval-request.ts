@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256Bytes } from '../../json/sha256.ts';
 import { absent, all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { approvalRequestKey, planPartition } from '../../table/keys.ts';
@@ -22,7 +22,7 @@ export interface ApprovalRequest {
 
 /** A request id short enough for a check button. A second request for the same plan gets a different tag. */
 export const approvalRequestTag = ({ run, q }: Pick<ApprovalRequest, 'run' | 'q'>): string =>
-  createHash('sha256').update(`${run}#${q}`).digest('base64url').slice(0, 6);
+  sha256Bytes(`${run}#${q}`).toString('base64url').slice(0, 6);
 
 export interface ApprovalTarget {
   readonly repository: string;

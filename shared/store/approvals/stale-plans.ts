@@ -12,7 +12,7 @@ import { absent, all, lacks, present } from '../../ports/condition.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { runPartition, staleKey, stalePrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { runLifetime } from '../runs/run-log.ts';
+import { runTtl } from '../runs/run-log.ts';
 
 /** The fields of a stale record that are filled in after replanning. */
 type ReplanResult = Pick<PlanStale, 'replanned' | 'differs' | 'different' | 'moved'>;
@@ -34,7 +34,7 @@ export async function recordStale(
 ): Promise<boolean> {
   const approved = run.honoured?.digest ?? run.question?.digest ?? '';
   const entry: PlanStale = { round: run.round, step, cause, approved, ...found };
-  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  const ttl = runTtl(ports.clock.now());
   // mutation-point: stale.record
   return (await write(ports, staleKey(run.id, run.round), { put: { ...entry, format: 1, ttl } }, absent)).won;
 }

@@ -4,6 +4,7 @@ import { always, type Condition, has } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { issueKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { issueItemOf } from './issue-item.ts';
 
 export type DashboardPorts = Pick<BasePorts, 'table' | 'queues' | 'ids' | 'clock'>;
@@ -31,7 +32,7 @@ export async function markDashboardDirty(
   const mark = (since: string, when: Condition) =>
     write(ports, key, (dirty) => ({ set: { ...named, dirty, since } }), when);
   if (since !== undefined && now - Date.parse(since) < resendAfterMs && (await mark(since, has('dirty'))).won) return;
-  await mark(since ?? new Date(now).toISOString(), always);
+  await mark(since ?? isoTime(now), always);
   await ports.queues.control(
     { format: controlFormat.dashboard, look: 'dashboard', group: repository.id },
     debounceSeconds,

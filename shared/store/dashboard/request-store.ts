@@ -3,6 +3,7 @@ import { absent, all, any, below, equal } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import { dashboardPartition, dashboardRequestKey, dashboardRequestPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { epochSeconds, isoNow } from '../../time/timestamps.ts';
 import { type DashboardRequest, isActiveRequest, parseDashboardRequest } from './dashboard-request.ts';
 import { type DashboardPorts, markDashboardDirty } from './mark-dirty.ts';
 
@@ -24,7 +25,7 @@ export async function recordDashboardRequest(
   request: Pick<DashboardRequest, 'by' | 'at'>,
 ): Promise<string | undefined> {
   const put = (more: Pick<DashboardRequest, 'again' | 'late'>) => {
-    const since = new Date(ports.clock.now()).toISOString();
+    const since = isoNow(ports.clock);
     const state = request.by ? 'asked' : 'nameless';
     const item = {
       format: 1,
@@ -105,7 +106,7 @@ export async function updateDashboardRequest(
   request: DashboardRequest,
   change: DashboardRequestChange,
 ): Promise<DashboardRequest | undefined> {
-  const since = new Date(ports.clock.now()).toISOString();
+  const since = isoNow(ports.clock);
   const set = { ...change, status: 'ticked', since };
   const result = await write(
     ports,
@@ -123,7 +124,7 @@ export async function closeDashboardRequests(
   ports: Pick<DashboardPorts, 'table' | 'ids' | 'clock'>,
   requests: readonly DashboardRequest[],
 ): Promise<void> {
-  const ttl = Math.floor(ports.clock.now() / 1000) + retentionSeconds;
+  const ttl = epochSeconds(ports.clock.now()) + retentionSeconds;
   for (const request of requests.filter((one) => !isActiveRequest(one) && one.status !== undefined)) {
     const notified = request.say === undefined ? {} : { told: true };
     await write(

@@ -1,6 +1,7 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { listed, quoted } from '../../text/quoted.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import type { Actor, NewOverride } from './override.ts';
 import { parseUntil } from './until.ts';
 
@@ -19,8 +20,7 @@ export function overrideForLineCommand(
 ): NewOverride | undefined {
   // `confirmStep` builds confirmations, because they are bound to the instructions that the run showed.
   if (verb === 'reconcile' || verb === 'recreate' || verb === 'confirm') return undefined;
-  if (verb === 'adopt')
-    return { kind: 'lift', line, by, at, until: new Date(Date.parse(at) + adoptionTtlMs).toISOString() };
+  if (verb === 'adopt') return { kind: 'lift', line, by, at, until: isoTime(Date.parse(at) + adoptionTtlMs) };
   const why = reason?.trim() ?? '';
   if (until === undefined) throw usage(`Accepting drift on line ${line} requires an end date.`);
   if (why === '') throw usage(`Accepting drift on line ${line} requires a reason.`);

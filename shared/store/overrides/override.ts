@@ -4,6 +4,7 @@ import { absent, all, any, below, equal, lacks } from '../../ports/condition.ts'
 import type { Item, Table } from '../../ports/table.ts';
 import { overrideKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { observedResourcesSchema } from './observed.ts';
 
 /** `accept` tolerates a line's drift until a deadline. `lift` lets it adopt and change existing resources. `confirm` marks its manual step as done. */
@@ -68,7 +69,7 @@ export async function writeOverride(
 
 /** Advances `at` past the previous override if necessary, so that clock skew cannot reorder them. */
 export const timestampAfter = (before: Pick<Override, 'at'> | undefined, at: string): string =>
-  before === undefined || before.at < at ? at : new Date(Date.parse(before.at) + 1).toISOString();
+  before === undefined || before.at < at ? at : isoTime(Date.parse(before.at) + 1);
 
 /** Uses a strongly consistent read. @throws LockkeeperError RECEIPT_VERSION for a newer format. */
 export async function readOverride(

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { durationMs, durationPattern } from '../../policy/schema/duration.ts';
+import { isoTime } from '../../time/timestamps.ts';
 
 /** A change that should last longer belongs in the plan file. */
 const maxAcceptDays = 90;
@@ -19,7 +20,7 @@ export function parseUntil(text: string, now: number, maxDays = maxAcceptDays): 
   if (at === undefined) throw usage(`${JSON.stringify(text)} is not a valid date or duration.`);
   if (at <= now) throw usage(`${JSON.stringify(text)} is in the past.`);
   if (at > now + durationMs(`${maxDays}d`)) throw usage(`${JSON.stringify(text)} is more than ${maxDays} days away.`);
-  return new Date(at).toISOString();
+  return isoTime(at);
 }
 
 function parseTime(text: string, now: number): number | undefined {

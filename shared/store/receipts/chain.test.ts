@@ -4,8 +4,9 @@ import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryObjects } from '../../../test/support/ports/memory-objects.ts';
 import { memoryTable } from '../../../test/support/ports/memory-table.ts';
 import { reportOf } from '../../../test/support/reports/report.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { grantLease } from '../lease/lease.ts';
-import { digestOf, latestKey, parseReceipt, receiptKey, storeReceipt } from './chain.ts';
+import { latestKey, parseReceipt, receiptKey, storeReceipt } from './chain.ts';
 import type { Receipt } from './receipt.ts';
 
 const at = { path: '71/main/preview/pr-7', scope: '71#main#preview#pr-7' };
@@ -42,7 +43,7 @@ describe('the chain of receipts (P5, I6)', () => {
     const [first] = bucket.bodies(latest);
     expect(links()).toEqual([
       { run: 'one', previous: null },
-      { run: 'two', previous: digestOf(first as string) },
+      { run: 'two', previous: sha256(first as string) },
     ]);
   });
 
@@ -73,7 +74,7 @@ describe('the chain of receipts (P5, I6)', () => {
     expect(await store('two')).toBe('stored');
     expect(links()).toEqual([
       { run: 'one', previous: null },
-      { run: 'two', previous: digestOf(bucket.bodies(latest)[0] as string) },
+      { run: 'two', previous: sha256(bucket.bodies(latest)[0] as string) },
     ]);
   });
 

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { together } from '../../async/together.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { isRecord, isText } from '../../table/damaged.ts';
 import { isLive, type LeasePorts, readLease } from '../lease/lease.ts';
@@ -30,9 +30,6 @@ export async function* receiptsOf(objects: Objects, path: string): AsyncGenerato
   }
 }
 
-/** The digest that links the next version to this one. */
-export const digestOf = (body: string): string => createHash('sha256').update(body).digest('hex');
-
 /** `lost`: another run has taken the lease and will link its own receipt. */
 export type StoreReceiptResult = 'stored' | 'lost';
 
@@ -60,7 +57,7 @@ export async function storeReceipt(
     // mutation-point: receipt.newer-fence
     if (newest && newest.fence > own.fence) return 'lost';
     // mutation-point: receipt.link-previous
-    const link: LatestReceipt = { ...own, previous: top ? digestOf(top.body) : null };
+    const link: LatestReceipt = { ...own, previous: top ? sha256(top.body) : null };
     const put = await objects.put(
       latestKey(at.path),
       JSON.stringify(link),

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { type MemoryObjects, memoryObjects } from '../../../test/support/ports/memory-objects.ts';
-import { digestOf, latestKey, receiptKey } from './chain.ts';
+import { sha256 } from '../../json/sha256.ts';
+import { latestKey, receiptKey } from './chain.ts';
 import { verifyChain } from './verify-chain.ts';
 
 const path = 'repo/main/preview/pr-1';
@@ -16,10 +17,10 @@ function bucket(...bodies: readonly string[]): MemoryObjects {
 }
 
 const first = receipt('a', null);
-const second = receipt('b', digestOf(first));
+const second = receipt('b', sha256(first));
 
 test('an intact chain verifies', async () => {
-  const chain = await verifyChain(bucket(first, second, receipt('c', digestOf(second))).objects, path);
+  const chain = await verifyChain(bucket(first, second, receipt('c', sha256(second))).objects, path);
   expect(chain).toMatchObject({ links: 3, latest: { run: 'c' } });
   expect(chain?.broken).toBeUndefined();
 });
@@ -29,7 +30,7 @@ test('a scope without a receipt has no chain', async () => {
 });
 
 test('a removed version is detected [SEC-115]', async () => {
-  expect((await verifyChain(bucket(first, receipt('c', digestOf(second))).objects, path))?.broken).toBe(
+  expect((await verifyChain(bucket(first, receipt('c', sha256(second))).objects, path))?.broken).toBe(
     'the receipt of run c does not match the digest of the previous receipt',
   );
 });
@@ -38,7 +39,7 @@ test('a newest version that was edited, added or removed is detected [SEC-190]',
   const faultOf = async (...bodies: string[]) =>
     (await verifyChain(bucket(...bodies).objects, path, receiptKey(path, 'b', 1)))?.broken;
   expect(await faultOf(first, second.replace('"fence":1', '"fence":2'))).toContain('no matching copy');
-  expect(await faultOf(first, second, receipt('added', digestOf(second)))).toContain('no matching copy');
+  expect(await faultOf(first, second, receipt('added', sha256(second)))).toContain('no matching copy');
   expect(await faultOf(first)).toContain('does not include the latest recorded receipt');
 });
 
@@ -53,7 +54,7 @@ test('a missing first receipt is detected', async () => {
 });
 
 test('an old version that does not parse breaks the chain, and the newest is shown all the same', async () => {
-  expect(await verifyChain(bucket('{', receipt('b', digestOf('{'))).objects, path)).toMatchObject({
+  expect(await verifyChain(bucket('{', receipt('b', sha256('{'))).objects, path)).toMatchObject({
     latest: { run: 'b' },
     broken: 'A stored receipt is not JSON.',
   });

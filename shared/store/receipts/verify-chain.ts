@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { problemOf } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { digestOf, latestKey, parseReceipt, receiptKey, tryParseReceipt } from './chain.ts';
+import { latestKey, parseReceipt, receiptKey, tryParseReceipt } from './chain.ts';
 import type { LatestReceipt } from './receipt.ts';
 
 /** The result of verifying a scope's receipts. `broken` describes the fault, if any. */
@@ -41,7 +42,7 @@ export function findChainFault(bodies: readonly (string | undefined)[]): string 
   for (const body of bodies) {
     if (body === undefined) return 'a version was deleted while the chain was being read';
     const receipt = tryParseReceipt(body);
-    const isLinked = after?.receipt === undefined || after.receipt.previous === digestOf(body);
+    const isLinked = after?.receipt === undefined || after.receipt.previous === sha256(body);
     if (!isLinked) return `the receipt of run ${after?.receipt?.run} does not match the digest of the previous receipt`;
     const bridged = receipt === undefined && (after?.bridged === true || after?.receipt?.kind === 'recover');
     if (receipt === undefined && !bridged) return problemOf(thrownBy(body)).message;

@@ -2,7 +2,8 @@
 
 import { posix } from 'node:path';
 import { LockkeeperError } from '../../errors/error.ts';
-import { defaultPlanPath, planSpellings } from '../../plan/plan-path.ts';
+import { defaultPlanPath } from '../../model/config/plan.ts';
+import { planSpellings } from '../../plan/plan-path.ts';
 import { recipeFolder } from '../../plan/recipes/schema.ts';
 import { misspelledPolicyPath, policyPath } from '../../policy/policy-file.ts';
 import type {

@@ -5,8 +5,9 @@ import { absent } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { queueStep } from './phase.ts';
-import { runLifetime } from './run-log.ts';
+import { runTtl } from './run-log.ts';
 
 export type NewRun = Pick<
   Run,
@@ -35,7 +36,7 @@ export async function createRun(
 ): Promise<string> {
   const id = runIdOf(start, run);
   const now = ports.clock.now();
-  const startedAt = new Date(now).toISOString();
+  const startedAt = isoTime(now);
   const due = { status: 'open', since: startedAt };
   // Scans are frequent, so they are indexed separately from other runs.
   const listed = { repo: run.repository.id, order: `${isScan(run.intent) ? 'scan' : 'run'}#${startedAt}` };
@@ -48,7 +49,7 @@ export async function createRun(
     phase: 'preparing',
     round: 1,
     startedAt,
-    ttl: Math.floor(now / 1000) + runLifetime,
+    ttl: runTtl(now),
   };
   await write(ports, runKey(id), (writeId) => ({ put: { ...fixed, ...due, ...listed, version: writeId } }), absent);
   await queueStep(ports, { id, repository: run.repository });

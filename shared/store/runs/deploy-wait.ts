@@ -3,6 +3,7 @@
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { readLinesOfRound, saveRun } from './run-store.ts';
 
 const HOURS = 2;
@@ -43,6 +44,5 @@ export async function addDeadlineToStoredWait(ports: Pick<Ports, 'table' | 'cloc
   if (run.deployWaits !== undefined) return;
   const now = ports.clock.now();
   const deployWaits = deployWaitsOf(run, await readLinesOfRound(ports.table, run), now);
-  if (Object.keys(deployWaits).length > 0)
-    await saveRun(ports, run, { deployWaits, since: new Date(now).toISOString() });
+  if (Object.keys(deployWaits).length > 0) await saveRun(ports, run, { deployWaits, since: isoTime(now) });
 }

@@ -11,7 +11,7 @@ import { bulkWrites, inBatches } from '../../table/in-batches.ts';
 import { lineKey, openKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { type PhaseLine, queueStep, swapPhase } from './phase.ts';
-import { runLifetime } from './run-log.ts';
+import { runTtl } from './run-log.ts';
 import { claimMargin, freeStep, type RunChange, readRunLines, saveRun } from './run-store.ts';
 
 export interface PhaseEntry {
@@ -64,7 +64,7 @@ async function putItems(
   const halfTime = (run.step?.until ?? 0) - claimMargin - ports.timing.functionTimeout / 2;
   const known = new Map((await readRunLines(ports.table, run.id)).map((line) => [line.spec.id, line]));
   const dependants = dependantsOf(lines);
-  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  const ttl = runTtl(ports.clock.now());
   for (let at = start; at < lines.length; at += bulkWrites) {
     if (at > start && ports.clock.now() >= halfTime) return at;
     // mutation-point: phase.items-deadline

@@ -9,6 +9,7 @@ import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { openKey, openPrefix, runPartition } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { freedStep, type RunChange, saveRun } from './run-store.ts';
 
 export interface PhaseLine {
@@ -24,7 +25,7 @@ export async function swapPhase(
   phase: LinePhase,
   change: RunChange,
 ): Promise<Run | undefined> {
-  const now = new Date(ports.clock.now()).toISOString();
+  const now = isoNow(ports.clock);
   // The work items are complete before the swap, and no job changes them until it has won, so they can be read meanwhile.
   const [swapped, open] = await together([
     saveRun(ports, run, { ...change, phase, step: freedStep(run), since: now }, ['cursor']),

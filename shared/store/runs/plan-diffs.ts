@@ -5,7 +5,7 @@ import type { Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { planDiffKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { runLifetime } from './run-log.ts';
+import { runTtl } from './run-log.ts';
 
 /** Stores the diffs of a plan's stacks under its digest. The lines' own results are replaced by the apply, and by any later plan of the run. */
 export async function recordPlanDiffs(
@@ -13,7 +13,7 @@ export async function recordPlanDiffs(
   digest: string,
   lines: readonly RunLine[],
 ): Promise<void> {
-  const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
+  const ttl = runTtl(ports.clock.now());
   for (const { spec, result } of lines) {
     const diff = result?.stack?.diff;
     if (diff) await write(ports, planDiffKey(digest, spec.id), { put: { format: 1, diff, ttl } }, always);

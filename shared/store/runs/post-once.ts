@@ -5,7 +5,7 @@ import type { Item } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { chatKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { runLifetime } from './run-log.ts';
+import { runTtl } from './run-log.ts';
 
 /** The item `RUN#<id>` / `CHAT#<purpose>`. Without `ts`, the outcome of the post is unknown. */
 export interface PostedMessage {
@@ -39,7 +39,7 @@ export const cardPurpose = 'card';
 
 export const pendingPost = (ports: Pick<Ports, 'clock'>, run: Pick<Run, 'id'>, channel: string) => {
   const at = ports.clock.now();
-  return { format: 1, run: run.id, channel, at, ttl: Math.floor(at / 1000) + runLifetime };
+  return { format: 1, run: run.id, channel, at, ttl: runTtl(at) };
 };
 
 const slackClockSkewMs = 60_000;

@@ -3,9 +3,13 @@ import { absent } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { logKey, logPrefix, runPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
+import { epochSeconds, isoTime } from '../../time/timestamps.ts';
 
 /** How long run items are kept, seconds: 90 days. */
 export const runLifetime = 90 * 24 * 3600;
+
+/** The `ttl` of a run's item that is written at `now`. */
+export const runTtl = (now: number): number => epochSeconds(now) + runLifetime;
 
 /** An entry in a run's log. Event names are stored and must not change. Callers mask the text. */
 export interface RunEvent {
@@ -46,13 +50,8 @@ export async function logEvent(
   more: Pick<RunEvent, 'problem' | 'detail'> = {},
 ): Promise<void> {
   const now = ports.clock.now();
-  const entry = { at: new Date(now).toISOString(), event, round: run.round, ...more };
-  await write(
-    ports,
-    logKey(run.id, ports.ids.fresh()),
-    { put: { ...entry, ttl: Math.floor(now / 1000) + runLifetime } },
-    absent,
-  );
+  const entry = { at: isoTime(now), event, round: run.round, ...more };
+  await write(ports, logKey(run.id, ports.ids.fresh()), { put: { ...entry, ttl: runTtl(now) } }, absent);
 }
 
 /** A run's log, oldest first. */

@@ -5,7 +5,8 @@ import type { Key, Table } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { runPartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
-import { runLifetime } from './run-log.ts';
+import { isoTime } from '../../time/timestamps.ts';
+import { runTtl } from './run-log.ts';
 
 interface Unpublished extends Key {
   /** When the run was marked (ISO 8601). */
@@ -21,13 +22,8 @@ export async function markUnpublished(
   { id, repository }: Run,
 ): Promise<void> {
   const now = ports.clock.now();
-  const listed = { status: 'untold', since: new Date(now).toISOString() };
-  await write(
-    ports,
-    keyOf(id),
-    { put: { format: 1, id, repository, ...listed, ttl: Math.floor(now / 1000) + runLifetime } },
-    always,
-  );
+  const listed = { status: 'untold', since: isoTime(now) };
+  await write(ports, keyOf(id), { put: { format: 1, id, repository, ...listed, ttl: runTtl(now) } }, always);
 }
 
 export const readUnpublished = async (table: Table, run: string): Promise<Unpublished | undefined> =>

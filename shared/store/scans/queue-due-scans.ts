@@ -1,5 +1,6 @@
 import { controlFormat } from '../../../events/control-format.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { isOverdue, parseScanSchedule, scanStatus, slotAt } from './schedule.ts';
 
 /** A schedule event delayed by more than this is dropped, because the next event covers it. */
@@ -28,7 +29,7 @@ export async function queueDueScans(
   const late = now - scheduledAt > scheduleIntervalMs;
   if (late)
     ports.log.warn('skipped scans: the schedule event arrived too late', {
-      scheduledAt: new Date(scheduledAt).toISOString(),
+      scheduledAt: isoTime(scheduledAt),
     });
   else
     for (const item of due)

@@ -1,6 +1,7 @@
 import type { Repository } from '../../ports/code-host.ts';
 import type { Item } from '../../ports/table.ts';
 import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
+import { isoTime } from '../../time/timestamps.ts';
 
 /**
  * An environment's scan schedule, stored as `ENV#<repository>#<environment>` / `SCAN` while scans are enabled. The item's `status` and `since`
@@ -55,7 +56,7 @@ export function parseScanSchedule(item: Item): ScanSchedule {
 /** Returns the latest slot at or before `until`. Missed slots are skipped. */
 export function slotAt({ next, scheduleMs }: Pick<ScanSchedule, 'next' | 'scheduleMs'>, until: number): string {
   const missed = Math.max(0, Math.floor((until - Date.parse(next)) / scheduleMs));
-  return new Date(Date.parse(next) + missed * scheduleMs).toISOString();
+  return isoTime(Date.parse(next) + missed * scheduleMs);
 }
 
 /** Intervals without a completed scan before the schedule counts as overdue. */

@@ -5,6 +5,7 @@ import { absent, equal } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { scanKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
+import { isoTime, startOfSecond } from '../../time/timestamps.ts';
 import { parseScanSchedule, type ScanSchedule, scanStatus } from './schedule.ts';
 
 export async function readScanSchedule(
@@ -40,17 +41,14 @@ async function syncSchedule(
 ): Promise<void> {
   const now = ports.clock.now();
   const known = await readScanSchedule(ports, repository.id, environment);
-  if (!known) return createSchedule(ports, repository, environment, scheduleMs, startOfSecond(now));
+  if (!known) return createSchedule(ports, repository, environment, scheduleMs, isoTime(startOfSecond(now)));
   const { owner, name, defaultBranch } = known.repository;
   const same = owner === repository.owner && name === repository.name && defaultBranch === repository.defaultBranch;
   if (same && known.scheduleMs === scheduleMs) return;
-  const next = new Date(Math.min(Date.parse(known.next), now + scheduleMs)).toISOString();
+  const next = isoTime(Math.min(Date.parse(known.next), now + scheduleMs));
   // If this write loses a race, the next policy read repeats it.
   await updateSchedule(ports, known, { repository: { ...repository }, scheduleMs, next, since: next });
 }
-
-/** Schedule times have one-second precision, so round down to be due in the current second. */
-const startOfSecond = (at: number): string => new Date(Math.floor(at / 1000) * 1000).toISOString();
 
 async function createSchedule(
   writer: Writer,

@@ -7,7 +7,7 @@ import { absent } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import { runPartition, unsavedStateKey, unsavedStatePrefix } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
-import { logEvent, runLifetime } from '../runs/run-log.ts';
+import { logEvent, runTtl } from '../runs/run-log.ts';
 
 export const unsavedStateAdvice = (run: string, line: string): string =>
   `Before you apply again, retrieve the state and push it to the backend: \`lockkeeper unsaved-state ${run.slice(0, 12)} ${line} --output errored.tfstate\`.`;
@@ -33,12 +33,7 @@ export async function storeUnsavedState(
     Buffer.from(packed, 'base64'),
   );
   await logEvent(ports, { id: run, round }, 'state not saved', { detail: unsavedStateAdvice(run, line) });
-  await write(
-    ports,
-    key,
-    { put: { format: 1, sealed, started, ttl: Math.floor(ports.clock.now() / 1000) + runLifetime } },
-    absent,
-  );
+  await write(ports, key, { put: { format: 1, sealed, started, ttl: runTtl(ports.clock.now()) } }, absent);
 }
 
 /** Returns a reference to the newest unsaved state of a line in a run. The content is gzipped. */

@@ -15,6 +15,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type Head, saveHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { planForApproval } from '../release/plan-for-approval.ts';
 import { planRemoval, selectForRemoval, startRemoval } from '../release/prepare-removal.ts';
 
@@ -89,7 +90,7 @@ async function loadApprovedRemoval(ports: Ports, run: Run): Promise<ApprovedWork
       if (run.kind !== 'destroy') return;
       await supersedeOpenRuns(ports, run, head.openRuns);
       await saveHead(ports, runScope(run), tenure, head, {
-        tombstone: { run: run.id, at: new Date(ports.clock.now()).toISOString() },
+        tombstone: { run: run.id, at: isoNow(ports.clock) },
       });
     },
     prepare: (saved, tenure, approved) => startRemoval(ports, saved, ledger, tenure, approved),

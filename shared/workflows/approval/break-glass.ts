@@ -12,6 +12,7 @@ import {
 import { snapshotCodeHost, updateSnapshotPolicy } from '../../store/runs/host-snapshot.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { freedStep, readRun, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { checkApproval } from './check-approval.ts';
 
 /**
@@ -46,7 +47,7 @@ async function handleOutage(ports: Ports, run: Run, error: unknown): Promise<voi
     away,
     step: freedStep(now),
     status: 'open',
-    since: new Date(ports.clock.now()).toISOString(),
+    since: isoNow(ports.clock),
   });
   await releaseAndWake(ports, waiting);
   await queueStep(ports, waiting, outageProbeSeconds);

@@ -12,6 +12,7 @@ import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoTime } from '../../time/timestamps.ts';
 import { recheckDashboardRequest } from './recheck-request.ts';
 import { replan } from './replan.ts';
 
@@ -133,7 +134,7 @@ async function returnToAwaiting(
   run: Run,
   protects: readonly string[],
 ): Promise<undefined> {
-  const since = new Date(approvalRequestOf(run).expiresAt).toISOString();
+  const since = isoTime(approvalRequestOf(run).expiresAt);
   const parked = { phase: 'awaiting' as const, status: 'awaiting', since, step: freedStep(run), protects };
   const awaitingRun = await saveRunOrRetry(ports, run, parked, ['honoured', 'recheck', 'cursor']);
   await releaseAndWake(ports, awaitingRun);

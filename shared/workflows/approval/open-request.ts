@@ -23,6 +23,7 @@ import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freeStep, readRun } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 
 /**
  * Publishes the plan, supersedes older runs and stores the approval request. The request is written last, so its existence proves the other
@@ -41,7 +42,7 @@ export async function publishApprovalRequest(ports: Ports, run: Run): Promise<bo
   await inheritCard(ports, run);
   await supersedeOlderRuns(ports, run);
   await logEvent(ports, run, 'asked', { detail: digest });
-  const askedAt = new Date(ports.clock.now()).toISOString();
+  const askedAt = isoNow(ports.clock);
   const shown = run.report === undefined ? {} : { report: run.report };
   await openApprovalRequest(ports, { run: run.id, q, digest, askedAt, expiresAt, ...shown }, runAddress(run));
   await wakeDashboardRequests(ports, run);

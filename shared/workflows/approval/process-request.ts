@@ -30,6 +30,7 @@ import { newerOpenRun } from '../../store/runs/open-runs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { freedStep, freeStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { publishApprovalRequest, reopenForDecisions, startExecution } from './open-request.ts';
 
 /**
@@ -181,7 +182,7 @@ async function startCheckWithoutToken(
   ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   run: Run,
 ): Promise<void> {
-  const since = new Date(ports.clock.now()).toISOString();
+  const since = isoNow(ports.clock);
   await saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', since, step: freedStep(run) });
   await queueStep(ports, run);
 }

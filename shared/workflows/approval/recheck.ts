@@ -16,6 +16,7 @@ import { queueStep } from '../../store/runs/phase.ts';
 import { planStateKey } from '../../store/runs/plan-state.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { type ApprovedWork, loadApprovedWork } from './approved-work.ts';
 import { type ConsumedApproval, endIfRejectedMeanwhile, logBreakGlass } from './consume-approval.ts';
 
@@ -84,7 +85,7 @@ async function returnToApprovalCheck(
   run: Run,
   change: Pick<Run, 'recheck'> | object,
 ): Promise<void> {
-  const since = new Date(ports.clock.now()).toISOString();
+  const since = isoNow(ports.clock);
   await saveRunOrRetry(ports, run, { ...change, phase: 'guarding', status: 'open', since, step: freedStep(run) });
   await queueStep(ports, run);
 }

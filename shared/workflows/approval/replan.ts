@@ -6,6 +6,7 @@ import { closeApprovalRequest } from '../../store/approvals/approval-request.ts'
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 
 /**
  * Starts a new round that plans again and requests a new approval, and releases the lease meanwhile. The round is incremented by
@@ -17,7 +18,7 @@ export async function replan(ports: BasePorts & Pick<Ports, 'machine'>, run: Run
   const { question, guard } = run;
   // mutation-point: replan.close-request
   if (question) await closeApprovalRequest(ports, { ...question, run: run.id });
-  const since = new Date(ports.clock.now()).toISOString();
+  const since = isoNow(ports.clock);
   const round = run.round + 1;
   const step = freedStep(run);
   // mutation-point: replan.execution-name

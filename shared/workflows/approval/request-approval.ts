@@ -26,6 +26,7 @@ import { queueStep } from '../../store/runs/phase.ts';
 import { recordPlanDiffs } from '../../store/runs/plan-diffs.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { enterApprovalState, publishApprovalRequest } from './open-request.ts';
 import { evaluateRecheck } from './recheck.ts';
 
@@ -80,7 +81,7 @@ async function requestApproval(
   const execution = run.execution ?? `${run.id}-${run.round}`;
   const report = await storeRequestReport(ports, run, question, lines);
   await recordPlanOnDashboard(ports, run, lines);
-  const since = new Date(expiresAt).toISOString();
+  const since = isoTime(expiresAt);
   const parked = await saveRunOrRetry(ports, run, {
     phase: 'awaiting',
     question,
@@ -105,7 +106,7 @@ async function endFailedPlan(ports: Ports, run: Run, lines: readonly RunLine[]):
       lines,
       inputs: planInputs(ports, lines),
       managed,
-      finishedAt: iso(ports),
+      finishedAt: isoNow(ports.clock),
       stops,
     }),
   );
@@ -127,5 +128,3 @@ async function recordReplanResult(
   await completeStale(ports, run, compareReplanned(approved.document, document, digest));
   return undefined;
 }
-
-const iso = (ports: Pick<Ports, 'clock'>): string => new Date(ports.clock.now()).toISOString();

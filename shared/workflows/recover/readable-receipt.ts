@@ -4,6 +4,7 @@ import type { Objects } from '../../ports/objects.ts';
 import { latestKey, parseReceipt } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { findChainFault } from '../../store/receipts/verify-chain.ts';
+import { isoTime } from '../../time/timestamps.ts';
 
 /** The receipt that a scope can be rebuilt from. */
 export interface ReadableReceipt {
@@ -35,7 +36,7 @@ export async function findReadableReceipt(objects: Objects, path: string): Promi
       const broken = findChainFault(older);
       return { receipt: read.receipt, skipped, ...(broken === undefined ? {} : { broken }) };
     }
-    skipped.push({ version, at: new Date(at).toISOString(), why: read.why });
+    skipped.push({ version, at: isoTime(at), why: read.why });
   }
   throw new LockkeeperError({
     code: 'RECEIPT_CORRUPT',

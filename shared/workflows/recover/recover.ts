@@ -22,6 +22,7 @@ import { storeReport } from '../../store/runs/reports.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopePath } from '../../table/keys.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { findReadableReceipt, type ReadableReceipt } from './readable-receipt.ts';
 import {
   keptLineOutcome,
@@ -61,7 +62,7 @@ async function previewRecovery(ports: Ports, run: Run, good: ReadableReceipt): P
     status: 'complete',
     lines: [],
     managed: await countManagedResources(ports, run),
-    finishedAt: iso(ports),
+    finishedAt: isoNow(ports.clock),
     recovery,
   });
   await endRun(ports, run, report, await storeReport(ports, ports.redactor.maskJson(report)));
@@ -106,7 +107,7 @@ async function record(
       status: 'complete',
       lines: [],
       managed,
-      finishedAt: iso(ports),
+      finishedAt: isoNow(ports.clock),
       recovery,
     }),
   );
@@ -162,5 +163,3 @@ function withChainWarning(run: Run, { broken }: ReadableReceipt): Run {
     broken === undefined ? [] : [{ code: 'RECEIPT_CORRUPT', message: `The receipt chain is broken: ${broken}.` }];
   return { ...run, kind: 'recover', warnings: [...(run.warnings ?? []), ...warning] };
 }
-
-const iso = (ports: Pick<Ports, 'clock'>): string => new Date(ports.clock.now()).toISOString();

@@ -12,6 +12,7 @@ import { dropNotes, type Head, readHead, saveHead } from '../../store/ledger/hea
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { freeStep, setRunKind } from '../../store/runs/run-store.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { prepareRemovalForApproval, startRemoval } from './prepare-removal.ts';
 
 /** A destroy uses only the ledger and writes a tombstone before its first delete (P5). Protected resources require approval. */
@@ -38,7 +39,7 @@ export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> 
   await supersedeOpenRuns(ports, run, head.openRuns);
   await dropNotes(ports, scope, head.notes);
   await saveHead(ports, scope, held.tenure, head, {
-    tombstone: { run: run.id, at: new Date(ports.clock.now()).toISOString() },
+    tombstone: { run: run.id, at: isoNow(ports.clock) },
   });
   await startRemoval(ports, run, ledger, held.tenure);
 }

@@ -20,6 +20,7 @@ import { countManagedResources } from '../../store/ledger/managed.ts';
 import { storeReport } from '../../store/runs/reports.ts';
 import { setRunKind } from '../../store/runs/run-store.ts';
 import { listed, quoted } from '../../text/quoted.ts';
+import { isoNow } from '../../time/timestamps.ts';
 import { prepareRemovalForApproval, selectForRemoval, startRemoval } from './prepare-removal.ts';
 
 /**
@@ -57,7 +58,7 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
 async function showOrphans(ports: Ports, run: Run): Promise<void> {
   const ledger = await readLedger(ports.table, runScope(run));
   const drift = ledger.flatMap((line) => line.entries.filter(isOrphan).map((entry) => orphanDrift(line, entry)));
-  const finishedAt = new Date(ports.clock.now()).toISOString();
+  const finishedAt = isoNow(ports.clock);
   const report = ports.redactor.maskJson(
     buildReport(run, {
       status: 'complete',

@@ -22,6 +22,7 @@ import { storeReport } from '../../store/runs/reports.ts';
 import { readDriftStates } from '../../store/scans/drift-state.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
 import { readFindings, storeFindings } from '../../store/scans/store-findings.ts';
+import { isoNow } from '../../time/timestamps.ts';
 
 /**
  * Stores and publishes a scan's report and findings. Takes no lease and changes neither the ledger nor the receipt chain (I4). Safe to repeat:
@@ -32,7 +33,7 @@ export async function finalizeScan(ports: Ports, run: Run): Promise<void> {
   const lines = blockConflictingLines(planned);
   const orphanDrift = await readOrphanDrift(ports, run, lines);
   const status = roundStatus(run, lines);
-  const finishedAt = new Date(ports.clock.now()).toISOString();
+  const finishedAt = isoNow(ports.clock);
   const report = ports.redactor.maskJson(
     buildReport(run, { status, lines, inputs: planInputs(ports, lines), managed: 0, finishedAt, drift: orphanDrift }),
   );
@@ -46,7 +47,7 @@ export async function finalizeScan(ports: Ports, run: Run): Promise<void> {
 
 /** Publishes the error of a scan that could not start. Earlier findings are kept. */
 export async function publishScanFailure(ports: Ports, run: Run, problem: Problem): Promise<void> {
-  const findings = { ...scanMetadata(run, new Date(ports.clock.now()).toISOString()), lines: [], beside: [], problem };
+  const findings = { ...scanMetadata(run, isoNow(ports.clock)), lines: [], beside: [], problem };
   await publishFindings(ports, run, (await readFindings(ports, run)) ?? (await storeFindings(ports, findings)));
 }
 

@@ -1,6 +1,7 @@
 import { demo } from '../../../infra/simulator/seed.ts';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { digestOf, latestKey } from '../../../shared/store/receipts/chain.ts';
+import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import type { LatestReceipt } from '../../../shared/store/receipts/receipt.ts';
 import { checksOf, commentsOf, leaseOf, ledgerOf, readScopeLease } from './actions.ts';
 import { productionScope } from './approvals.ts';
@@ -85,7 +86,7 @@ async function checkReceiptChain(context: DemoContext, scope: string): Promise<v
   const bodies = await versionsOf(context, latestKey(`${demo.repositoryId}/main/${scope}`));
   check(bodies.length > 0, `${scope} has a receipt`);
   for (const [at, body] of bodies.entries()) {
-    const wanted = at === 0 ? null : digestOf(String(bodies[at - 1]));
+    const wanted = at === 0 ? null : sha256(String(bodies[at - 1]));
     check(
       (JSON.parse(body) as LatestReceipt).previous === wanted,
       `receipt ${at + 1} of ${scope} links to the previous receipt`,

@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../../shared/model/ledger/identity.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { Item } from '../../../shared/ports/table.ts';
-import { digestOf } from '../../../shared/store/receipts/chain.ts';
 import type { LatestReceipt } from '../../../shared/store/receipts/receipt.ts';
 import { withoutUses } from '../../support/invariants/uses.ts';
 import { canaries, type EmulatorHarness, isPausedOrDone } from './harness.ts';
@@ -93,6 +93,6 @@ export async function expectChain(
   const links = versions.filter(({ key }) => key.endsWith(`/pr-${pull.number}/latest.json`)).map(({ body }) => body);
   const receipts = links.map((body) => JSON.parse(body) as LatestReceipt);
   expect(receipts.length).toBeGreaterThan(0);
-  expect(receipts.map((receipt) => receipt.previous)).toEqual([null, ...links.slice(0, -1).map(digestOf)]);
+  expect(receipts.map((receipt) => receipt.previous)).toEqual([null, ...links.slice(0, -1).map(sha256)]);
   return receipts;
 }

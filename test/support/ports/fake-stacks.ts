@@ -1,7 +1,8 @@
 /** An in-memory infrastructure tool that creates one resource per variable, with configurable failures. */
 import { createHash } from 'node:crypto';
-import { decryptObject, sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
+import { decryptObject } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses, unownedDeletions } from '../../../shared/iac/values/compare-changes.ts';
+import { sha256 } from '../../../shared/json/sha256.ts';
 import {
   isEmptyState,
   type StateFacts,
@@ -207,7 +208,7 @@ function planOf(self: FakeStacks, work: ToolWork, state: FakeState): StackPlan {
     changes,
     drift,
     ...(state.serial > 0 ? { state: { lineage: state.lineage, serial: state.serial } } : {}),
-    saved: { bytes: bytes.toString('base64'), sha256: sha256Of(bytes) },
+    saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) },
     outputs,
     version: '1.11.4',
   };
@@ -222,7 +223,7 @@ function applySaved(self: FakeStacks, work: ToolWork, state: FakeState): Omit<To
   } catch {
     return toolFailed('plan-altered');
   }
-  if (sha256Of(bytes) !== plan?.sha256) return toolFailed('plan-altered');
+  if (sha256(bytes) !== plan?.sha256) return toolFailed('plan-altered');
   const saved = JSON.parse(bytes.toString()) as { desired: [string, string][]; serial: number; changes: StackChange[] };
   if (saved.serial !== state.serial) return toolFailed('state-moved');
   return applied(self, work, state, { changes: saved.changes }, new Map(saved.desired));

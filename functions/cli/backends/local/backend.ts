@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
+import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { isFile } from '../../checkout/plan-name.ts';
 import { locateScope, resolveCheckout, resolveScope } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';

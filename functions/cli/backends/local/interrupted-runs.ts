@@ -42,7 +42,7 @@ export async function chooseBusyPolicy(
   const holder = await readRun(store.table, lease.holder);
   if (holder) await queueStep(store, holder);
   note(
-    `Run ${lease.holder.slice(0, 12)} ended without releasing its lease. Waiting until ${formatUtc(new Date(lease.expiresAt).toISOString())} at the latest.`,
+    `Run ${lease.holder.slice(0, 12)} ended without releasing its lease. Waiting until ${formatUtc(lease.expiresAt)} at the latest.`,
   );
   return 'wait';
 }

@@ -11,8 +11,9 @@ import {
   storedPlans,
 } from '../../../../shared/intake/requests/stored-plans.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
+import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { PlanSource, Run, RunOptions } from '../../../../shared/model/run/run.ts';
-import { defaultPlanPath, planSpellings, planWithPath } from '../../../../shared/plan/plan-path.ts';
+import { planSpellings, planWithPath } from '../../../../shared/plan/plan-path.ts';
 import { listed as listOf, quoted } from '../../../../shared/text/quoted.ts';
 import { listedPlans } from '../../checkout/listed-plans.ts';
 import { readPlanBytes } from '../../checkout/plan-file.ts';

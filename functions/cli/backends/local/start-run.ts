@@ -1,10 +1,9 @@
 import { confirmStep, findStep } from '../../../../shared/intake/requests/confirm-line.ts';
 import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
-import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
+import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { flagsForPlan } from '../../../../shared/model/run/move-command.ts';
 import type { PlanSource, RunOptions } from '../../../../shared/model/run/run.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
-import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
@@ -14,6 +13,7 @@ import { recordOverrideForRun } from '../../../../shared/store/overrides/adoptio
 import { assertLineExists, overrideForLineCommand } from '../../../../shared/store/overrides/line-command.ts';
 import { createRun, runIdOf } from '../../../../shared/store/runs/create-run.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
+import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
 import { configuredInstallation } from '../../checkout/configured-installation.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
@@ -63,8 +63,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const release = await resolveRelease(request, environment, cwd);
   const lineIds = file ? activate(file, release, context).map(({ id }) => id) : [];
   if (lineCommand) assertLineExists(lineCommand.line, lineIds);
-  const override =
-    lineCommand && overrideForLineCommand(lineCommand, localUser(), new Date(systemClock.now()).toISOString());
+  const override = lineCommand && overrideForLineCommand(lineCommand, localUser(), isoNow(systemClock));
   if (inCi(environment)) await fetchMissing(release, reporter.note);
 
   return withResumedState(release, context, async (sessions, polling) => {

@@ -18,6 +18,7 @@ import { createRun } from '../../../../shared/store/runs/create-run.ts';
 import { logEvent } from '../../../../shared/store/runs/run-log.ts';
 import { readRun, saveRun } from '../../../../shared/store/runs/run-store.ts';
 import { buildUndoRun } from '../../../../shared/store/runs/undo.ts';
+import { isoNow } from '../../../../shared/time/timestamps.ts';
 import type { Checkout } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import type { Target } from '../../model/input.ts';
@@ -46,7 +47,7 @@ export function runAuthor(): Pick<RunOptions, 'localUser'> {
 export const attribution = ({ ids, clock }: Store) => ({
   by: localUser(),
   start: ids.fresh(),
-  at: new Date(clock.now()).toISOString(),
+  at: isoNow(clock),
 });
 
 /** Writes directly to the local state. */

@@ -9,6 +9,7 @@ import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { runCommand } from '../../../../shared/platform/secrets/run-command.ts';
 import { listed, quoted } from '../../../../shared/text/quoted.ts';
+import { isoNow } from '../../../../shared/time/timestamps.ts';
 import type { Context } from '../../model/context.ts';
 import type { DriftInput } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
@@ -42,7 +43,7 @@ export async function readStack(input: DriftInput, context: Context): Promise<Dr
   const show = visibleAttributes({ ...input, env: environment }, context.cwd);
   const scratch = mkdtempSync(join(tmpdir(), 'lockkeeper-drift-'));
   try {
-    const observedAt = new Date(systemClock.now()).toISOString();
+    const observedAt = isoNow(systemClock);
     const request: ToolRead = {
       member,
       line,

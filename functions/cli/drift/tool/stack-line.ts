@@ -1,7 +1,6 @@
 import { registry } from '../../../../shared/adapters/registry.ts';
-import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
+import { type ActiveLine, defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { StackLine } from '../../../../shared/model/op/kinds.ts';
-import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
 import { resolveParams } from '../../../../shared/plan/resolve.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';

@@ -1,6 +1,6 @@
 import type { Sim } from '../../../../infra/simulator/sim.ts';
+import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
-import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { installationFromOutputs } from '../../backends/remote/installation.ts';
 import { webhookAddress } from '../../backends/remote/webhook-address.ts';

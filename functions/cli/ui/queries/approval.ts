@@ -20,6 +20,7 @@ import { readDecisions } from '../../../../shared/store/approvals/decision.ts';
 import { findPlan, type PlanWithRequests } from '../../../../shared/store/approvals/find-plan.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
+import { isoTime } from '../../../../shared/time/timestamps.ts';
 import { diffPlans, showPlan } from '../../commands/plans.ts';
 import type { View } from '../../commands/view.ts';
 import { runKindOf } from '../../output/approval-list.ts';
@@ -49,7 +50,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     commit: document.commit,
     run: run?.id,
     badge: run && !replacedBy ? runBadge(run) : { text: replacedBy ? 'out of date' : 'closed', tone: 'neutral' },
-    expiresAt: isOpen ? new Date(request.expiresAt).toISOString() : undefined,
+    expiresAt: isOpen ? isoTime(request.expiresAt) : undefined,
     replacedBy,
     previous: report && (await previousPlan(view, digest, report)),
     details: [

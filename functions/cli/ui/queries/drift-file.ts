@@ -5,6 +5,7 @@ import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import { decodeDriftLines } from '../../../../shared/drift/format/stream.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
+import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { capturedOutput } from '../../drift/captured-output.ts';
 import type { DriftView } from '../views.ts';
 import { blocksOf } from './drift.ts';
@@ -55,6 +56,6 @@ function parseDocument(text: string): Contents {
 }
 
 function parseStream(text: string): Contents {
-  const { records, doubts } = foldDriftLines(decodeDriftLines(text), new Date(systemClock.now()).toISOString());
+  const { records, doubts } = foldDriftLines(decodeDriftLines(text), isoNow(systemClock));
   return { records, warnings: doubts.map(({ what, line }) => `Line ${line}: ${streamDefects[what]}.`) };
 }

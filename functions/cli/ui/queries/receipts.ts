@@ -1,8 +1,9 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { sha256 } from '../../../../shared/json/sha256.ts';
 import { outcomeOf } from '../../../../shared/render/text/outcome.ts';
 import { validateStoredReport } from '../../../../shared/render/text/validate-report.ts';
 import { readReceiptKey } from '../../../../shared/store/ledger/head.ts';
-import { digestOf, tryParseReceipt } from '../../../../shared/store/receipts/chain.ts';
+import { tryParseReceipt } from '../../../../shared/store/receipts/chain.ts';
 import type { Receipt } from '../../../../shared/store/receipts/receipt.ts';
 import { findChainFault, findEndFault, readChain } from '../../../../shared/store/receipts/verify-chain.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
@@ -26,7 +27,7 @@ export async function receiptsView(state: State, place: Omit<Place, 'title'>): P
   const readable = bodies.toReversed().flatMap((body = '') => {
     const receipt = tryParseReceipt(body);
     return receipt
-      ? [{ ...receipt, ...validateStoredReport(receipt, `The receipt of run ${receipt.run}`), hash: digestOf(body) }]
+      ? [{ ...receipt, ...validateStoredReport(receipt, `The receipt of run ${receipt.run}`), hash: sha256(body) }]
       : [];
   });
   return {

@@ -1,11 +1,11 @@
 import { canonicalJson } from '../../../json/canonical-json.ts';
+import { sha256 } from '../../../json/sha256.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import type { StoredRequest } from '../../../model/op/kinds.ts';
 import type { Op } from '../../../model/op/op.ts';
 import type { Outputs, ResourceChange } from '../../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../../model/op/value.ts';
 import { leaves } from '../../../plan/resolve.ts';
-import { sha256 } from '../../params/digest.ts';
 import { noResource } from '../../params/no-resource.ts';
 import { invalid } from '../../params/param.ts';
 import { entriesAt, literalAt, numbersAt, partAt, textAt, toJsonValue } from '../../params/value-tree.ts';

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../../errors/error.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
+import { sha256 } from '../../../json/sha256.ts';
 import type { Recall } from '../../../model/op/resource.ts';
 import { scalar } from '../../../plan/value-forms.ts';
-import { sha256 } from '../../params/digest.ts';
 import { sameJson } from '../../params/value-tree.ts';
 import { valueAt } from '../pointer.ts';
 import { paging } from './paging.ts';

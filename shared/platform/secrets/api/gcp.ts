@@ -1,6 +1,7 @@
 import { sign } from 'node:crypto';
 import { z } from 'zod';
 import type { ReferenceTo } from '../../../secrets/reference.ts';
+import { epochSeconds } from '../../../time/timestamps.ts';
 import { cloudScope, federatedToken, federationConfig } from './gcp-federation.ts';
 import { gcpPayload } from './gcp-payload.ts';
 import { explain, LookupFailed, parseJson, type Session } from './session.ts';
@@ -39,7 +40,7 @@ async function keyToken(session: Session, key: z.infer<typeof serviceAccountKey>
 }
 
 function signAssertion(session: Session, key: z.infer<typeof serviceAccountKey>): string {
-  const iat = Math.floor(session.now() / 1000);
+  const iat = epochSeconds(session.now());
   const claims = { iss: key.client_email, scope: cloudScope, aud: tokenUrl, iat, exp: iat + 600 };
   const unsigned = [{ alg: 'RS256', typ: 'JWT' }, claims]
     .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
