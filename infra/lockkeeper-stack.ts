@@ -1,8 +1,14 @@
 import { CfnParameter, Stack, type StackProps } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { addInstallation, type InstallationProps } from './constructs/installation.ts';
+import {
+  allowListRoom,
+  checkSetting,
+  defaultSecretsPrefix,
+  defaultStack,
+  repositoriesPattern,
+} from './constructs/settings.ts';
 import { awsTiming } from './constructs/timing.ts';
-import { allowListRoom, checkSetting, defaultSecretsPrefix, defaultStack, repositoriesPattern } from './settings.ts';
 
 export interface LockkeeperStackProps extends StackProps, Omit<InstallationProps, 'repositories'> {
   /** Default for the `Repositories` allow-list parameter. If omitted, no repository is allowed. */

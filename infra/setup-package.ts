@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { App, CliCredentialsStackSynthesizer, type IReusableStackSynthesizer } from 'aws-cdk-lib';
+import { defaultStack, placeholders, type SetupPackage, setupDescription } from './constructs/settings.ts';
 import { awsTiming } from './constructs/timing.ts';
 import { LockkeeperStack } from './lockkeeper-stack.ts';
-import { defaultStack, placeholders, type SetupPackage, setupDescription } from './settings.ts';
 
 interface AssetManifest {
   readonly files: Readonly<Record<string, { readonly source: { readonly path: string; readonly packaging: string } }>>;

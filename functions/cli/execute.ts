@@ -4,8 +4,8 @@ import { currentCommand } from './backends/remote/current-command.ts';
 import type { CommandSpec } from './command-specs/spec.ts';
 import type { CommandName } from './command-table.ts';
 import { commandTable } from './command-table.ts';
-import type { CommandHandler, FrontEndContext } from './commands/command.ts';
-import type { Context } from './model/context.ts';
+import type { CommandHandler } from './commands/command.ts';
+import type { Context, FrontEndContext } from './model/context.ts';
 import type { Target } from './model/input.ts';
 import type { CommandResult } from './model/result.ts';
 

@@ -1,7 +1,7 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { Table } from '../../shared/ports/table.ts';
 import { hadListedName } from '../../shared/store/repositories/served-repository.ts';
-import type { AllowList } from './allow-list.ts';
+import type { AllowList } from '../runtime/allow-list.ts';
 import { type ParsedEvent, parseEvent } from './parse-event.ts';
 import { isSignedBy } from './signature.ts';
 

@@ -4,9 +4,9 @@ import { systemClock } from '../../shared/platform/clock.ts';
 import { readSecret } from '../../shared/platform/secrets/secrets-manager.ts';
 import type { Redactor } from '../../shared/redact/redactor.ts';
 import { createRecordPorts } from '../recording/ports.ts';
+import { allowList } from '../runtime/allow-list.ts';
 import { type Logging, lambdaHandler } from '../runtime/chain.ts';
 import { requireVariable } from '../runtime/variable.ts';
-import { allowList } from './allow-list.ts';
 import { type WebhookPorts, webhook } from './webhook.ts';
 
 /** Two attempts fit within GitHub's ten-second webhook timeout. */

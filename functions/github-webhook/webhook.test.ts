@@ -10,8 +10,8 @@ import { countingIds } from '../../test/support/ports/counting-ids.ts';
 import { type ManualClock, manualClock } from '../../test/support/ports/manual-clock.ts';
 import { type MemoryQueues, memoryQueues } from '../../test/support/ports/memory-queues.ts';
 import { type MemoryTable, memoryTable } from '../../test/support/ports/memory-table.ts';
+import { allowList } from '../runtime/allow-list.ts';
 import { MAX_BODY_BYTES } from './admission.ts';
-import { allowList } from './allow-list.ts';
 import { inboundEventId } from './parse-event.ts';
 import { webhook } from './webhook.ts';
 

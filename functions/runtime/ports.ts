@@ -33,7 +33,7 @@ import { simulatedSource } from '../../shared/platform/secrets/simulated-source.
 import type { BasePorts, Ports, WorkerPorts } from '../../shared/runtime/ports.ts';
 import { type Keys, reloadableKeys } from '../../shared/secrets/key-ring.ts';
 import type { SecretSource } from '../../shared/secrets/source.ts';
-import { allowList } from '../github-webhook/allow-list.ts';
+import { allowList } from './allow-list.ts';
 import { createLogging, type Logging } from './chain.ts';
 import { createChat } from './chat.ts';
 import { createCodeHost } from './code-hosts.ts';

@@ -16,22 +16,22 @@ import type {
 } from '../../shared/model/iac/tool-work.ts';
 import { openDownloadCache } from './cache/download-cache.ts';
 import type { CacheStore } from './cache/store.ts';
-import { checkState, rejectExistingDeletions, type SeeState } from './check-state.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './checkout/check-out.ts';
-import type { ApplyResult, DriverContext, DriverFactory, PlanToApply, ToolDriver } from './driver.ts';
+import { pathInSource } from './checkout/source.ts';
+import { publicDiagnostic } from './diagnostics/public-diagnostic.ts';
+import { ToolFailed } from './diagnostics/tool-failed.ts';
+import type { ToolLog } from './diagnostics/tool-log.ts';
+import { createToolLog } from './diagnostics/tool-log.ts';
+import { checkState, rejectExistingDeletions, type SeeState } from './driver/check-state.ts';
+import type { ApplyResult, DriverContext, DriverFactory, PlanToApply, ToolDriver } from './driver/driver.ts';
 import { installTool } from './install/install.ts';
 import { versionsToInstall, versionWarning } from './install/versions.ts';
-import type { PrivateFolder } from './private-folder.ts';
-import { publicDiagnostic } from './public-diagnostic.ts';
+import type { PrivateFolder } from './process/private-folder.ts';
+import { createProcessRunner } from './process/run-tool.ts';
 import { pulumiDriver } from './pulumi/driver.ts';
 import { withCachedPackages } from './pulumi/package-cache.ts';
-import { createProcessRunner } from './run-tool.ts';
-import { pathInSource } from './source.ts';
 import { terraformDriver } from './terraform/driver.ts';
 import { terragruntDriver } from './terraform/terragrunt.ts';
-import { ToolFailed } from './tool-failed.ts';
-import type { ToolLog } from './tool-log.ts';
-import { createToolLog } from './tool-log.ts';
 
 const drivers: Readonly<Record<Tool, DriverFactory>> = {
   terraform: terraformDriver,

@@ -7,7 +7,7 @@ import { isoNow } from '../../shared/time/timestamps.ts';
 import { bucketStore, folderStore } from './cache/store.ts';
 import { watchCancellation } from './cancellation.ts';
 import { executeWork } from './job.ts';
-import { createPrivateFolder } from './private-folder.ts';
+import { createPrivateFolder } from './process/private-folder.ts';
 
 export interface RunJobOptions {
   readonly place: JobEnvironment;

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../../shared/platform/secrets/run-command.ts';
-import type { DriverContext } from './driver.ts';
-import { createProcessRunner } from './run-tool.ts';
+import { createToolLog } from './diagnostics/tool-log.ts';
+import type { DriverContext } from './driver/driver.ts';
+import { createProcessRunner } from './process/run-tool.ts';
 import { pushErroredState } from './terraform/errored-state.ts';
-import { createToolLog } from './tool-log.ts';
 
 const environment = { PATH: '/usr/bin:/bin' };
 const guard = { watch: () => undefined, unwatch: () => undefined };

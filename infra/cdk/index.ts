@@ -8,8 +8,8 @@ import type { Topic } from 'aws-cdk-lib/aws-sns';
 import { Construct } from 'constructs';
 import { githubApiUrl } from '../../shared/platform/github/urls.ts';
 import { addInstallation } from '../constructs/installation.ts';
+import { checkAllowListFits, checkSetting, defaultSecretsPrefix } from '../constructs/settings.ts';
 import { awsTiming } from '../constructs/timing.ts';
-import { checkAllowListFits, checkSetting, defaultSecretsPrefix } from '../settings.ts';
 import { linkAdapters } from './link-adapters.ts';
 import { placeToolJobs, type ToolJobNetwork } from './tool-job-network.ts';
 

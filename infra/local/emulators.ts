@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { listenOnLoopback } from '../../shared/platform/loopback.ts';
 import { buildOperations } from './aws/build-operations.ts';
 import { jsonService } from './aws/json-service.ts';
 import { eventOperations, parameterOperations, secretOperations } from './aws/operations.ts';
@@ -6,9 +7,7 @@ import { roleService } from './aws/role-service.ts';
 import { stateOperations } from './aws/state-operations.ts';
 import type { Builds } from './builds/builds.ts';
 import { type DataPlane, startDataPlane } from './data-plane/data-plane.ts';
-import { createRequestCounter, type RequestCounter } from './data-plane/request-counts.ts';
 import type { Bus } from './events/bus.ts';
-import { listenOnLoopback } from './http/loopback.ts';
 import { createEnforcer, type Enforcer, type JudgedCall } from './iam/enforcer.ts';
 import { enforceRoles } from './iam/guard.ts';
 import type { LocalStackOptions } from './options.ts';
@@ -17,6 +16,7 @@ import { type ObjectStore, openObjectStore } from './s3/object-store.ts';
 import { readsMissingObject, s3Server } from './s3/s3-server.ts';
 import { openVault, type Vault } from './secrets/vault.ts';
 import type { Machines } from './states/machines.ts';
+import { createRequestCounter, type RequestCounter } from './wire/request-counts.ts';
 
 /** The emulated AWS services. */
 export interface Emulators {

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Builds } from './builds/builds.ts';
-import { advanceClock } from './clock.ts';
 import type { DataPlane } from './data-plane/data-plane.ts';
 import type { FunctionHost } from './lambda/function-host.ts';
+import { advanceClock } from './process/clock.ts';
 import type { Mappings } from './sqs/mappings.ts';
 import type { Machines } from './states/machines.ts';
 

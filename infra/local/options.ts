@@ -1,6 +1,6 @@
 import type { IsolatedFunction } from './lambda/isolated.ts';
 import type { HandlerLoader } from './lambda/runner.ts';
-import type { LocalLog } from './log.ts';
+import type { LocalLog } from './process/log.ts';
 import type { SynthesizedTemplate } from './template/template.ts';
 
 /** Ports to listen on. Defaults to free ones. Reuse the ports when restarting in a process that has cached SDK clients. */

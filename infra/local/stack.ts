@@ -1,15 +1,14 @@
 import { mkdir } from 'node:fs/promises';
+import { type Listening, listenOnLoopback } from '../../shared/platform/loopback.ts';
 import { buildProgram } from './builds/build-process.ts';
 import { type Builds, createBuilds } from './builds/builds.ts';
 import type { QueueDepth } from './data-plane/queues.ts';
-import { type RequestCounts, sumOf } from './data-plane/request-counts.ts';
 import { type Emulators, startEmulators } from './emulators.ts';
 import { type Bus, type BusEvent, createBus } from './events/bus.ts';
 import { createSchedules, type Schedules } from './events/schedules.ts';
 import { createTargets, type Targets } from './events/targets.ts';
 import { recordFailedDeliveries } from './failed-deliveries.ts';
 import { createGateway } from './http/gateway.ts';
-import { type Listening, listenOnLoopback } from './http/loopback.ts';
 import { createRoutes } from './http/routes.ts';
 import type { JudgedCall } from './iam/enforcer.ts';
 import type { Grant } from './iam/grant.ts';
@@ -27,6 +26,7 @@ import { type Endpoints, endpointVariables } from './template/endpoints.ts';
 import { modelOf, type StackModel } from './template/stack-model.ts';
 import { templateSchema } from './template/template.ts';
 import { unsupported } from './template/unsupported.ts';
+import { type RequestCounts, sumOf } from './wire/request-counts.ts';
 
 export type { LocalPorts, LocalStackOptions } from './options.ts';
 
@@ -159,7 +159,8 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
     const roles = createRoles(emulators.enforcer, dataPlane, find);
     const parts = { ...emulators, roles, functions, mappings, schedules, routes, bus, machines, builds, targets, find };
     for (const kind of kinds) {
-      for (const resource of model.resources) if (resource.kind === kind) await kind.create?.(resource, parts);
+      for (const resource of model.resources)
+        if (kind.types.includes(resource.type)) await kind.create?.(resource, parts);
     }
     await dataPlane.resetCounts();
     mappings.start(dataPlane.sqs);

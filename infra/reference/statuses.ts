@@ -1,6 +1,7 @@
 /** Descriptions of statuses, drift kinds and input states for the reference pages. */
-import { exitCodeByStatus } from '../../functions/cli/output/exit-code.ts';
+
 import type { DriftKind } from '../../shared/model/ledger/drift.ts';
+import { exitCodeByStatus } from '../../shared/model/run/exit-code.ts';
 import type { AppliedStatus, InputState, PlannedStatus, RunStatus } from '../../shared/model/run/report.ts';
 import { driftLabels, statusStyles } from '../../shared/render/text/labels.ts';
 import { code, table } from './markdown.ts';

@@ -2,7 +2,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { listenOnLoopback } from '../../infra/local/http/loopback.ts';
+import { listenOnLoopback } from '../platform/loopback.ts';
 import { exchange, maxResponseBytes, type OutgoingRequest } from './exchange.ts';
 import { directFetch } from './node-request.ts';
 

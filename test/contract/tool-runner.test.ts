@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { createLocalStore } from '../../functions/cli/backends/local/store.ts';
+import { createLocalStore } from '../../functions/cli/backends/local/state/store.ts';
 import { localToolRunner } from '../../functions/cli/backends/local/workers/tool-runner.ts';
 import type { Context } from '../../functions/cli/model/context.ts';
 import { buildOperations } from '../../infra/local/aws/build-operations.ts';

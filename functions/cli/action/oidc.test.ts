@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 import { expect, it, onTestFinished } from 'vitest';
-import { listenOnLoopback } from '../../../infra/local/http/loopback.ts';
+import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { fetchIdToken } from './oidc.ts';
 

@@ -6,8 +6,8 @@ import { maxBytes } from '../../../shared/input/limits.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../../shared/model/config/plan.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
+import { limitHeapGrowth } from '../../../shared/platform/limit-heap.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
-import { limitHeapGrowth } from '../limit-heap.ts';
 import { mergedRecipes } from './recipe-files.ts';
 
 /** A validated plan file. */

@@ -167,3 +167,11 @@ export function locateScope(resolved: ResolvedScope, plan: string): LocatedScope
   };
   return { ...resolved, plan, key: scopeKey(address), path: scopePath(address) };
 }
+
+/** Gives every `ctx` variable a value, so that a plan for pull requests can be validated anywhere. */
+export function placeholderRelease(
+  environment: string,
+  { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Partial<Selector>,
+): ReleaseContext {
+  return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr };
+}

@@ -39,7 +39,7 @@ export const inspectionCommands = {
     arguments: [digest, { field: 'other', usage: '<other>', help: 'digest of the later plan' }],
     examples: ['3f2a9c81e4d0 9c56cc51b374'],
     access: 'read',
-    load: async () => (await import('../commands/plans.ts')).diffCommand,
+    load: async () => (await import('../commands/diff.ts')).diffCommand,
   },
   runs: {
     group,

@@ -1,5 +1,6 @@
 import type { Option } from 'commander';
-import type { CommandHandler, FrontEndContext } from '../commands/command.ts';
+import type { CommandHandler } from '../commands/command.ts';
+import type { FrontEndContext } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 
 export interface CommandSpec {

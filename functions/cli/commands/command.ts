@@ -2,14 +2,10 @@ import type { Backend } from '../backends/backend.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
+import type { View } from '../queries/view.ts';
 
 export interface CommandContext extends Context {
   readonly backend: Backend;
-}
-
-/** For a command that runs other commands. Importing `execute` would form a cycle through the command table. */
-export interface FrontEndContext extends Context {
-  readonly execute: (name: string, input: Input, context: Context) => Promise<CommandResult>;
 }
 
 /** A command returns its result as data and never prints. @throws LockkeeperError, Interrupted */
@@ -17,3 +13,9 @@ export type CommandHandler<I, Extra = unknown> = (
   input: I,
   context: CommandContext & Extra,
 ) => CommandResult | Promise<CommandResult>;
+
+/** Turns a query of the state into a command. */
+export function readCommand<I extends Input>(query: (view: View) => Promise<CommandResult>): CommandHandler<I> {
+  return (input, { backend }) =>
+    backend.read(({ store, repository }) => query({ ...input, store, repository, flags: input }));
+}

@@ -10,9 +10,9 @@ import { type RunEvent, readLog } from '../../../shared/store/runs/run-log.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { problemOfRunWithFlags } from '../output/next-command.ts';
+import type { View } from '../queries/view.ts';
+import { readCommand } from './command.ts';
 import { listedRun, runRows } from './runs.ts';
-import type { View } from './view.ts';
-import { readCommand } from './view.ts';
 
 export const logCommand = readCommand<Input<'run'>>(log);
 

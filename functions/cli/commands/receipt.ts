@@ -11,11 +11,11 @@ import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
 import { type HintFlags, reportWithFlags, withFlags } from '../output/next-command.ts';
+import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
+import { readCommand } from './command.ts';
 import { forEachPlan, plansToRead } from './each-plan.ts';
-import type { View } from './view.ts';
-import { readCommand } from './view.ts';
 
 export const receiptCommand: CommandHandler<Input<never, 'run'>> = async (input, context) =>
   input.run === undefined

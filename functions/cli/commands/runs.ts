@@ -16,9 +16,9 @@ import type { Store } from '../model/session.ts';
 import { approvalSections, type ListedApproval, toListedApproval } from '../output/approval-list.ts';
 import { freezeRows, listFreezes } from '../output/freeze-list.ts';
 import { type HintFlags, reportWithFlags } from '../output/next-command.ts';
+import type { View } from '../queries/view.ts';
 import { loadRunReport } from '../runs/run-report.ts';
-import type { View } from './view.ts';
-import { readCommand } from './view.ts';
+import { readCommand } from './command.ts';
 
 export const runsCommand = readCommand<Input>(runs);
 

@@ -9,9 +9,9 @@ import { painter } from '../../../shared/render/terminal/paint.ts';
 import { parseCommandLine } from '../command-line.ts';
 import { createSecretStore } from '../secrets/secret-store.ts';
 import { storePlanSecrets } from '../setup/plan-secrets.ts';
-import { memoryStore, testSession } from '../setup/session.fixture.ts';
-import type { SetupInput } from '../setup/session.ts';
-import { readSuppliedSecrets } from '../setup/supplied-secrets.ts';
+import { memoryStore, testSession } from '../setup/session/session.fixture.ts';
+import type { SetupInput } from '../setup/session/session.ts';
+import { readSuppliedSecrets } from '../setup/session/supplied-secrets.ts';
 import { listSecrets, setSecret } from './secrets.ts';
 
 const withoutValue = { code: 'USAGE', message: expect.not.stringContaining('canary') };

@@ -8,8 +8,8 @@ import { readNeededSecrets } from '../secrets/needed-secrets.ts';
 import { removeInstallation } from '../setup/remove/remove.ts';
 import { runSetup, withAccount } from '../setup/run-setup.ts';
 import { selectStack } from '../setup/select-stack.ts';
-import type { SetupInput } from '../setup/session.ts';
-import { readSuppliedSecrets } from '../setup/supplied-secrets.ts';
+import type { SetupInput } from '../setup/session/session.ts';
+import { readSuppliedSecrets } from '../setup/session/supplied-secrets.ts';
 
 /** Installs, updates or removes Lockkeeper in the caller's AWS account. With `--sim`, rehearses this on MiniStack. */
 export async function setupCommand(input: SetupInput, context: Context): Promise<CommandResult> {

@@ -20,12 +20,12 @@ import type { Store } from '../model/session.ts';
 import { approvalSections } from '../output/approval-list.ts';
 import { freezeRows } from '../output/freeze-list.ts';
 import type { HintFlags } from '../output/next-command.ts';
+import { showPlan } from '../queries/plans.ts';
 import { listActiveRuns } from '../runs/poll-run.ts';
 import type { CommandContext, CommandHandler } from './command.ts';
+import { readCommand } from './command.ts';
 import { forEachPlan, plansToRead } from './each-plan.ts';
-import { showPlan } from './plans.ts';
 import { listApprovals, listedRun, runRows, waitingRows } from './runs.ts';
-import { readCommand } from './view.ts';
 
 export const showCommand: CommandHandler<Input<never, 'digest' | 'full'>> = (input, context) =>
   input.digest === undefined ? showScope(input, context) : readCommand(showPlan)(input, context);

@@ -1,40 +1,5 @@
-import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { findRun } from '../../../shared/store/runs/find-run.ts';
-import { readRunLine } from '../../../shared/store/runs/run-store.ts';
 import type { Input } from '../model/input.ts';
-import type { CommandResult } from '../model/result.ts';
-import { diffText, printable, readEncrypted } from '../output/tool-text.ts';
-import type { View } from './view.ts';
-import { readCommand } from './view.ts';
+import { toolOutput } from '../queries/tool-output.ts';
+import { readCommand } from './command.ts';
 
 export const toolOutputCommand = readCommand<Input<'run' | 'other'>>(toolOutput);
-
-/**
- * Shows the end of a line's tool output and its diff, with known secrets masked. Output can hold unknown secrets, so decrypting it needs
- * access to both the table and the bucket.
- * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE
- */
-export async function toolOutput({ store, repository, run: wanted, other: line }: View): Promise<CommandResult> {
-  if (wanted === undefined || line === undefined)
-    throw new LockkeeperError({ code: 'USAGE', message: 'A run id and a line id are required.' });
-  const run = await findRun(store, repository.id, wanted);
-  const found = await readRunLine(store.table, run.id, line);
-  const stored = [found?.result?.stack, found?.applied?.stack].find((stack) => stack?.words ?? stack?.diff);
-  const [text = '', diff] = await Promise.all(
-    [stored?.words, stored?.diff].map(async (encrypted) => (await readEncrypted(store, encrypted))?.toString('utf8')),
-  );
-  if (text === '' && diff === undefined) {
-    const id = run.id.slice(0, 12);
-    throw new LockkeeperError({
-      code: 'NOT_FOUND',
-      message: found ? `Run ${id} has no tool output for line ${line}.` : `Run ${id} has no line ${line}.`,
-      hint: `Tool output is kept for 90 days, for Terraform, OpenTofu and Pulumi lines only. See what the run did with \`lockkeeper log ${id}\`.`,
-    });
-  }
-  return {
-    exit: 0,
-    document: { run: run.id, line, words: text, ...(diff === undefined ? {} : { diff }) },
-    text: ({ paint }) =>
-      `${printable(text).trimEnd()}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}`,
-  };
-}

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { isFolderHeld } from '../../../infra/local/lock-file.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { checkTarget } from '../backends/check-target.ts';
-import { findStateFolder } from '../backends/local/state-folder.ts';
+import { isFolderHeld } from '../backends/local/lock/lock-file.ts';
+import { findStateFolder } from '../backends/local/state/state-folder.ts';
 import { localGit } from '../checkout/local-git.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';

@@ -7,9 +7,9 @@ import { findUnsavedState } from '../../../shared/store/tool-jobs/unsaved-state.
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { readEncrypted } from '../output/tool-text.ts';
+import type { View } from '../queries/view.ts';
 import type { CommandHandler } from './command.ts';
-import type { View } from './view.ts';
-import { readCommand } from './view.ts';
+import { readCommand } from './command.ts';
 
 export const unsavedStateCommand: CommandHandler<Input<'run' | 'other' | 'output'>> = (input, context) =>
   readCommand<typeof input>(unsavedState)({ ...input, output: resolve(context.cwd, input.output) }, context);

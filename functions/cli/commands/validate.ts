@@ -1,6 +1,6 @@
 import { registry } from '../../../shared/adapters/registry.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
-import type { Plan, ReleaseContext } from '../../../shared/model/config/plan.ts';
+import type { Plan } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
@@ -11,6 +11,7 @@ import { count } from '../../../shared/render/text/labels.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout/recipe-files.ts';
+import { placeholderRelease } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -98,12 +99,4 @@ function validateEnvironments(
     }
   }
   return { environments, problems: [...problems.values()] };
-}
-
-/** Gives every `ctx` variable a value, so that a plan for pull requests can be validated anywhere. */
-export function placeholderRelease(
-  environment: string,
-  { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Partial<Selector>,
-): ReleaseContext {
-  return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr };
 }

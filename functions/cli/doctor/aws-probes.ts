@@ -8,7 +8,7 @@ import {
 import { GetAccountSettingsCommand, LambdaClient, ListEventSourceMappingsCommand } from '@aws-sdk/client-lambda';
 import { HeadObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { GetScheduleCommand, SchedulerClient } from '@aws-sdk/client-scheduler';
-import { paginateListSecrets, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import { GetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs';
@@ -21,10 +21,12 @@ import { githubSend } from '../../../shared/platform/github/send.ts';
 import { secretText } from '../../../shared/platform/secrets/secrets-manager.ts';
 import { SLACK_API_URL, slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
+import type { StackDescription } from '../backends/remote/outputs.ts';
 import { awsClientSettings } from '../backends/remote/outputs.ts';
 import { webhookAddress } from '../backends/remote/webhook-address.ts';
+import { secretNames } from '../secrets/secret-store.ts';
 import { readBuildQuota } from './build-quota.ts';
-import type { Probes, StackDescription } from './probes.ts';
+import type { Probes } from './probes.ts';
 
 /** Matches GitHub's webhook delivery timeout. */
 const PING_TIMEOUT_MS = 10_000;
@@ -174,17 +176,6 @@ async function mappingState(
 async function subscriptions(client: SNSClient, TopicArn: string): Promise<number> {
   const { Attributes = {} } = await client.send(new GetTopicAttributesCommand({ TopicArn }));
   return Number(Attributes['SubscriptionsConfirmed'] ?? 0);
-}
-
-export async function secretNames(client: SecretsManagerClient, prefix: string): Promise<string[]> {
-  const names: string[] = [];
-  for await (const { SecretList = [] } of paginateListSecrets(
-    { client },
-    { Filters: [{ Key: 'name', Values: [prefix] }] },
-  )) {
-    names.push(...SecretList.flatMap(({ Name }) => (Name?.startsWith(prefix) ? [Name] : [])));
-  }
-  return names;
 }
 
 async function iamDetails(client: IAMClient): ReturnType<Probes['iamDetails']> {

@@ -1,7 +1,7 @@
 import { cliRoutes } from '../../../events/cli-request.ts';
+import type { Remedies } from '../backends/remote/remedies.ts';
 import { type Finding, failure, passed } from './finding.ts';
 import type { Probes } from './probes.ts';
-import type { Remedies } from './remedies.ts';
 
 const check = 'CLI API';
 

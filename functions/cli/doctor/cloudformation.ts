@@ -1,6 +1,6 @@
+import type { StackDescription } from '../backends/remote/outputs.ts';
+import { isDeployedBySetup, type Remedies, remediesFor } from '../backends/remote/remedies.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
-import type { StackDescription } from './probes.ts';
-import { isDeployedBySetup, type Remedies, remediesFor } from './remedies.ts';
 
 /** The CloudFormation outputs that the CLI reads. */
 export const neededOutputs = [

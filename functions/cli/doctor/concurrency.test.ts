@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { remediesFor } from '../backends/remote/remedies.ts';
 import { concurrencyFinding } from './concurrency.ts';
-import { remediesFor } from './remedies.ts';
 
 const remedies = remediesFor('Lockkeeper', { outputs: {} });
 

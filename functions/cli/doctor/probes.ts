@@ -2,14 +2,7 @@ import type { GetAccountAuthorizationDetailsResponse } from '@aws-sdk/client-iam
 import type { GithubApp } from '../../../shared/platform/github/app.ts';
 import type { AppKey } from '../../../shared/platform/github/as-app.ts';
 import type { Resolution } from '../../../shared/secrets/source.ts';
-
-export interface StackDescription {
-  /** For example `UPDATE_COMPLETE`. */
-  readonly status: string;
-  readonly description?: string;
-  readonly outputs: Readonly<Record<string, string>>;
-  readonly parameters: Readonly<Record<string, string>>;
-}
+import type { StackDescription } from '../backends/remote/outputs.ts';
 
 export interface QueueDepth {
   readonly visible: number;

@@ -1,6 +1,6 @@
+import type { Remedies } from '../backends/remote/remedies.ts';
 import { type Finding, failure, passed } from './finding.ts';
 import type { Probes } from './probes.ts';
-import type { Remedies } from './remedies.ts';
 
 const sections = { control: 'dead-control-steps', lines: 'dead-lines' } as const;
 const outputsOf = {

@@ -1,4 +1,6 @@
 import { problemOf } from '../../../shared/errors/error.ts';
+import { prefixOf } from '../backends/remote/outputs.ts';
+import { type Remedies, remediesFor } from '../backends/remote/remedies.ts';
 import { appFindings } from './app.ts';
 import { cliApiFinding } from './cli-api.ts';
 import { type CliVersion, stackFindings } from './cloudformation.ts';
@@ -6,8 +8,7 @@ import { concurrencyFinding } from './concurrency.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 import type { Probes } from './probes.ts';
 import { queueFindings } from './queues.ts';
-import { type Remedies, remediesFor } from './remedies.ts';
-import { planSecretsFinding, prefixOf, type SecretFindings, secretFindings } from './secrets.ts';
+import { planSecretsFinding, type SecretFindings, secretFindings } from './secrets.ts';
 import { slackFindings } from './slack.ts';
 import { stackToolFindings } from './stack-tools.ts';
 import { tableWritersFinding } from './table-writers.ts';

@@ -2,6 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import type { AppKey } from '../../../shared/platform/github/as-app.ts';
 import { fingerprintKey } from '../../../shared/secrets/keys.ts';
 import type { Resolution } from '../../../shared/secrets/source.ts';
+import { prefixOf } from '../backends/remote/outputs.ts';
 import { type Finding, failure, passed } from './finding.ts';
 import type { Probes } from './probes.ts';
 
@@ -53,9 +54,6 @@ export async function secretFindings(
   }
   return { findings, ...(typeof key === 'object' ? { app: key } : {}) };
 }
-
-/** The name prefix shared by all of the installation's secrets. */
-export const prefixOf = (webhookSecret: string): string => webhookSecret.replace(/\/[^/]*$/, '');
 
 /** Lists the names of the secrets that plans can use, by environment. */
 export function planSecretsFinding(names: readonly string[], prefix: string): Finding {

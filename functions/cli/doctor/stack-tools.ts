@@ -1,8 +1,8 @@
 import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
+import type { Remedies } from '../backends/remote/remedies.ts';
 import { buildQuotaFinding } from './build-quota.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 import type { Probes } from './probes.ts';
-import type { Remedies } from './remedies.ts';
 
 /**
  * Checks the CodeBuild projects that run tool jobs. Stack roles cannot be tested here, because only the worker may assume them; a line reports

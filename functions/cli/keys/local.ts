@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { hasState } from '../backends/local/migration/migrate.ts';
-import { findStateFolder } from '../backends/local/state-folder.ts';
+import { findStateFolder } from '../backends/local/state/state-folder.ts';
 import { createStorage } from '../backends/local/storage.ts';
 import { keyName, openSecretsFile, storedRepositories } from '../backends/local/workers/key-file.ts';
 import type { Context } from '../model/context.ts';

@@ -10,7 +10,8 @@ import { answer } from '../../../test/support/harness/approvals.ts';
 import { type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { approvedRun, deployedTo, nextRun } from '../../../test/support/harness/rounds.ts';
 import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
-import { formatKeySecret, type KeyStore, newKey } from './key-store.ts';
+import { formatKeySecret, newKey } from '../backends/key-secret.ts';
+import type { KeyStore } from './key-store.ts';
 import { isLost, resetKeys, retireKeys, rotateKeys } from './manage-keys.ts';
 import { surveyKeys } from './survey.ts';
 

@@ -1,7 +1,8 @@
 /** Each change writes one secret at a time. Every state in between is valid, so an interrupted command can be repeated. */
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { listed } from '../../../shared/text/quoted.ts';
-import { formatKeySecret, type KeyStore, newKey } from './key-store.ts';
+import { formatKeySecret, newKey } from '../backends/key-secret.ts';
+import type { KeyStore } from './key-store.ts';
 import { type KeyState, type KeySurvey, surveyKeys } from './survey.ts';
 
 export const isLost = ({ secret, missing }: KeyState): boolean => secret === undefined || missing.length > 0;

@@ -1,7 +1,6 @@
 import type { CallToolResult } from '@modelcontextprotocol/server';
 import { problemOf } from '../../../shared/errors/error.ts';
-import type { FrontEndContext } from '../commands/command.ts';
-import type { Context } from '../model/context.ts';
+import type { Context, FrontEndContext } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { Interrupted, interruptedProblem } from '../model/interrupted.ts';
 import { maskedJson } from '../output/console.ts';

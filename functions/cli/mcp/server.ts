@@ -8,8 +8,7 @@ import {
 } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { listed } from '../../../shared/text/quoted.ts';
-import type { FrontEndContext } from '../commands/command.ts';
-import type { Context } from '../model/context.ts';
+import type { Context, FrontEndContext } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { SendProgress } from './call-reporter.ts';
 import { callTool, type ServerState } from './call-tool.ts';

@@ -1,4 +1,6 @@
 import type { Redactor } from '../../../shared/redact/redactor.ts';
+import type { Input } from './input.ts';
+import type { CommandResult } from './result.ts';
 
 export interface Progress {
   /** Reports the current step, such as "Applying", and a detail such as "2 of 5 lines". */
@@ -32,4 +34,9 @@ export interface Context {
   readonly stdin?: () => NodeJS.ReadableStream;
   /** Unmasked output, for a protocol. `failed` resolves when it can no longer be written. */
   readonly stdout?: { write(text: string): unknown; readonly failed: Promise<unknown> };
+}
+
+/** For a command that runs other commands. Importing `execute` would form a cycle through the command table. */
+export interface FrontEndContext extends Context {
+  readonly execute: (name: string, input: Input, context: Context) => Promise<CommandResult>;
 }

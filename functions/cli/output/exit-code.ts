@@ -1,6 +1,7 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import type { RunReport, RunStatus } from '../../../shared/model/run/report.ts';
+import { exitCodeByStatus } from '../../../shared/model/run/exit-code.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
 import { isRemoval } from '../../../shared/model/run/run-kind.ts';
 import {
   approvalsText,
@@ -12,19 +13,6 @@ import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { frozenProblem } from '../../../shared/store/freezes/active-freeze.ts';
 import { afterFreezeText, decisionCommands, type HintFlags } from './next-command.ts';
-
-export const exitCodeByStatus: Readonly<Record<RunStatus, number>> = {
-  complete: 0,
-  partial: 0,
-  awaiting: 2,
-  rejected: 1,
-  expired: 1,
-  cancelled: 1,
-  superseded: 0,
-  stale: 0,
-  failed: 1,
-  'fenced-out': 3,
-};
 
 /** A run that failed before processing any line exits with its error's exit code. A failed line always gives 1. */
 export function exitOfReport(report: RunReport): number {

@@ -10,7 +10,7 @@ import { parseReference } from '../../../shared/secrets/reference.ts';
 import { storeSettings } from '../../../shared/secrets/store-settings.ts';
 import { readPlanFile } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
-import { placeholderRelease } from '../commands/validate.ts';
+import { placeholderRelease } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
 

@@ -2,13 +2,13 @@ import {
   CreateSecretCommand,
   GetSecretValueCommand,
   PutSecretValueCommand,
+  paginateListSecrets,
   type SecretsManagerClient,
 } from '@aws-sdk/client-secrets-manager';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
 import { minSecretLength } from '../../../shared/redact/forms.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
-import { secretNames } from '../doctor/aws-probes.ts';
 import type { Context } from '../model/context.ts';
 
 /** An installation's secrets, named without their prefix: `github-app`, `preview/VERCEL_TOKEN`. */
@@ -70,4 +70,15 @@ export function createSecretStore(client: SecretsManagerClient, prefix: string, 
 export function warnIfUnmaskable({ reporter }: Pick<Context, 'reporter'>, name: string, value: string): void {
   if (value.length < minSecretLength)
     reporter.note(`${name} is shorter than ${minSecretLength} characters and cannot be masked in output.`);
+}
+
+export async function secretNames(client: SecretsManagerClient, prefix: string): Promise<string[]> {
+  const names: string[] = [];
+  for await (const { SecretList = [] } of paginateListSecrets(
+    { client },
+    { Filters: [{ Key: 'name', Values: [prefix] }] },
+  )) {
+    names.push(...SecretList.flatMap(({ Name }) => (Name?.startsWith(prefix) ? [Name] : [])));
+  }
+  return names;
 }

@@ -1,7 +1,7 @@
 import { type Finding, failure, passed } from '../doctor/finding.ts';
 import { isPlanSecret } from '../secrets/needed-secrets.ts';
 import { type SecretStore, warnIfUnmaskable } from '../secrets/secret-store.ts';
-import type { SetupSession } from './session.ts';
+import type { SetupSession } from './session/session.ts';
 
 /** Stores the supplied secrets, asks for the others that the plans need, and reports what is still missing. Replaces none. */
 export async function storePlanSecrets(session: SetupSession, store: SecretStore): Promise<Finding> {

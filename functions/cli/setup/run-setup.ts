@@ -3,20 +3,19 @@ import { systemClock } from '../../../shared/platform/clock.ts';
 import { githubSend } from '../../../shared/platform/github/send.ts';
 import { githubSiteUrl } from '../../../shared/platform/github/urls.ts';
 import { explainAwsError } from '../backends/remote/aws-problem.ts';
-import type { AwsClientSettings } from '../backends/remote/outputs.ts';
-import { localCodeHash } from '../commands/doctor.ts';
+import type { AwsClientSettings, StackDescription } from '../backends/remote/outputs.ts';
 import type { Finding } from '../doctor/finding.ts';
-import type { StackDescription } from '../doctor/probes.ts';
+import { localCodeHash } from '../doctor/local-code.ts';
 import { doctorResult } from '../doctor/report.ts';
 import { runChecks } from '../doctor/run-checks.ts';
 import type { CommandResult } from '../model/result.ts';
-import { type Account, openAccount } from './deploy/account.ts';
+import { type Account, openAccount } from './account/account.ts';
 import { deploy } from './deploy/deploy.ts';
 import { readSetupPackage } from './deploy/package.ts';
 import { settingsOf } from './deploy/settings.ts';
 import { checkAppFlags, connectGithubApp } from './github/connect-app.ts';
 import { storePlanSecrets } from './plan-secrets.ts';
-import { type SetupSession, setupFailed, stopIfInterrupted } from './session.ts';
+import { type SetupSession, setupFailed, stopIfInterrupted } from './session/session.ts';
 import { connectSlack } from './slack.ts';
 
 export interface SetupResult extends CommandResult {

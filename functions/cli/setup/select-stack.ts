@@ -1,4 +1,4 @@
-import { checkSetting, defaultStack } from '../../../infra/settings.ts';
+import { checkSetting, defaultStack } from '../../../infra/constructs/settings.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { configuredInstallation } from '../checkout/configured-installation.ts';

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { memoryStore, testSession } from './session.fixture.ts';
+import { memoryStore, testSession } from './session/session.fixture.ts';
 import { connectSlack } from './slack.ts';
 
 const url = 'https://hooks.example.test/slack/interactions';

@@ -2,8 +2,8 @@ import { slackSecretOf } from '../../../shared/platform/slack/secret.ts';
 import type { Probes } from '../doctor/probes.ts';
 import { confirm } from '../output/prompt.ts';
 import type { SecretStore } from '../secrets/secret-store.ts';
-import { type SetupSession, setupFailed } from './session.ts';
-import { slackInputs } from './supplied-secrets.ts';
+import { type SetupSession, setupFailed } from './session/session.ts';
+import { slackInputs } from './session/supplied-secrets.ts';
 
 /** The history scopes let Lockkeeper find its own message after a lost response. */
 const slackManifest = (interactionsUrl: string): object => ({

@@ -7,8 +7,8 @@ import { maxInputBytes } from '../../../shared/json/input-bytes.ts';
 import { readStreamUpTo } from '../../../shared/platform/read-limited.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { Context } from '../model/context.ts';
+import type { DriftView } from './model/views.ts';
 import { driftFileHint, parseDriftFile, parseUnfinishedDrift } from './queries/drift-file.ts';
-import type { DriftView } from './views.ts';
 
 /** The drift document or stream named on the command line. */
 export interface DriftInput {

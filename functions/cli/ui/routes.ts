@@ -3,11 +3,12 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
 import { outcomeOf } from '../../../shared/render/text/outcome.ts';
 import type { Backend } from '../backends/backend.ts';
-import { toolOutput } from '../commands/tool-output.ts';
-import type { View } from '../commands/view.ts';
 import type { VerdictCommand } from '../model/input.ts';
 import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
+import { toolOutput } from '../queries/tool-output.ts';
+import type { View } from '../queries/view.ts';
 import type { DriftInput } from './drift-input.ts';
+import type { Actions, Badge, Queries, SessionView } from './model/views.ts';
 import { approvalView, toolDiffs } from './queries/approval.ts';
 import { plainScreen, statusBadge } from './queries/display.ts';
 import { listScans, scanView } from './queries/drift.ts';
@@ -17,7 +18,6 @@ import { receiptsView } from './queries/receipts.ts';
 import { runView } from './queries/run.ts';
 import { listScopes } from './queries/scopes.ts';
 import { createSummaryCache } from './queries/summary-cache.ts';
-import type { Actions, Badge, Queries, SessionView } from './views.ts';
 
 /** What the console reads from and acts on. */
 export interface UiSource extends Project {

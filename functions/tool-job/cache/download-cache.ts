@@ -13,7 +13,7 @@ import { decryptObject, encryptObject } from '../../../shared/iac/jobs/encrypted
 import type { EncryptedObjectRef } from '../../../shared/model/iac/tool-work.ts';
 import { decrypt, encrypt } from '../../../shared/secrets/encryption.ts';
 import { encryptionKey } from '../../../shared/secrets/keys.ts';
-import type { ToolLog } from '../tool-log.ts';
+import type { ToolLog } from '../diagnostics/tool-log.ts';
 import type { CacheStore } from './store.ts';
 
 export interface CacheEntry {

@@ -5,8 +5,8 @@ import { packCheckout, submoduleGap } from '../../../shared/iac/checkout/checkou
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import type { Stack } from '../../../shared/iac/checkout/usage.ts';
 import { git, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
-import { ToolFailed } from '../tool-failed.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './check-out.ts';
 
 /** Files by path; `-> target` is a link. */

@@ -5,9 +5,9 @@ import { withoutComments } from '../../../shared/iac/checkout/references.ts';
 import { resolvePath, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { analyzeUsage, type Stack } from '../../../shared/iac/checkout/usage.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
-import { unpackSource } from '../source.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { provideGit } from './git-folder.ts';
+import { unpackSource } from './source.ts';
 
 /**
  * Writes the commit's files into `source`, and refuses a stack that uses one that differs from a git checkout.

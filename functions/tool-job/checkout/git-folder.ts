@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runsPrograms, type Usage } from '../../../shared/iac/checkout/usage.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
 
 const supportedCommands =
   /\bgit (?:-C \S+ )?rev-parse (?:--show-(?:toplevel|prefix|cdup)|(?:--verify |--short(?:=\d+)? )*HEAD(?![:^~@]))|\bget_(?:path_(?:to|from)_)?repo_root\(/g;

@@ -10,7 +10,7 @@ import { githubCodeHost } from '../../../shared/platform/github/code-host.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { githubOver } from '../../../test/support/tools/git/github.ts';
 import { cloneOf, commitFiles, git, gitBytes, scratchFolder } from '../../../test/support/tools/git/repository.ts';
-import { unpackSource } from '../source.ts';
+import { unpackSource } from './source.ts';
 
 const host = mkdtempSync(join(tmpdir(), 'lockkeeper-host-'));
 const origin = join(host, 'acme/shop');

@@ -4,7 +4,7 @@ import { extractSync } from 'tar';
 import { defaultVersions } from '../../../shared/iac/values/version.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { Tool } from '../../../shared/model/iac/tool-work.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { type Release, type ReleaseSites, releaseOf, releaseSites } from './releases.ts';
 import { fileInZip } from './zip.ts';
 

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { foldersUp, resolvePath, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { defaultVersions, minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
 import type { Tool, ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { fileInZip } from './zip.ts';
 
 type Work = Pick<ToolWork, 'tool' | 'version' | 'root' | 'environment' | 'destroys'>;

@@ -7,9 +7,9 @@ import { createUpdateReader, type UpdateOutput } from '../../../shared/iac/pulum
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
 import type { StackOutput } from '../../../shared/model/iac/tool-work.ts';
-import type { ApplyResult, DriverContext } from '../driver.ts';
-import type { ToolExit } from '../run-tool.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { ApplyResult, DriverContext } from '../driver/driver.ts';
+import type { ToolExit } from '../process/run-tool.ts';
 import { callFailed, logMessage, parseOrFail, pulumi, requireSuccess } from './call.ts';
 import type { SavedPreview } from './plan.ts';
 import { stackOf } from './prepare.ts';

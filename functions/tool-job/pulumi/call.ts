@@ -3,9 +3,9 @@ import { causeOf, diagnosticOfExit, diagnosticsOf, parseLockHolder } from '../..
 import type { PulumiMessage } from '../../../shared/iac/pulumi/event.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { ToolFailure, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
-import type { DriverContext } from '../driver.ts';
-import type { ProcessOutput, ToolCall, ToolExit } from '../run-tool.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext } from '../driver/driver.ts';
+import type { ProcessOutput, ToolCall, ToolExit } from '../process/run-tool.ts';
 import { sourcePosition } from './source-position.ts';
 
 export interface FailureOptions {

@@ -7,9 +7,9 @@ import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/co
 import { type ExportedState, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
-import type { DriverContext } from '../driver.ts';
-import { maskDrift } from '../mask-drift.ts';
-import { readerContext } from '../reader-context.ts';
+import type { DriverContext } from '../driver/driver.ts';
+import { maskDrift } from '../driver/mask-drift.ts';
+import { readerContext } from '../driver/reader-context.ts';
 import { callFailed, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 

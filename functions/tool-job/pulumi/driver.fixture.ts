@@ -12,9 +12,9 @@ import {
   type Properties,
   type PulumiFaults,
 } from '../../../test/support/tools/pulumi/stack.ts';
-import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
-import { ToolFailed } from '../tool-failed.ts';
-import { createToolLog } from '../tool-log.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import { createToolLog } from '../diagnostics/tool-log.ts';
+import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver/driver.ts';
 import { pulumiDriver } from './driver.ts';
 
 /** Runs the Pulumi driver in this process against a fake Pulumi. */

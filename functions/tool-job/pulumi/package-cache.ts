@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { digestFiles, packageFiles } from '../../../shared/iac/checkout/watched-files.ts';
-import type { DriverContext } from '../driver.ts';
+import type { DriverContext } from '../driver/driver.ts';
 
 /** Download folders under `HOME`. None holds credentials or settings, and `pulumi install` still runs. */
 const downloadFolders = [

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { configSetArgs, installArgs, versionArgs } from '../../../shared/iac/pulumi/commands.ts';
-import type { DriverContext } from '../driver.ts';
-import { ToolFailed } from '../tool-failed.ts';
-import { validateVersion } from '../validate.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext } from '../driver/driver.ts';
+import { validateVersion } from '../driver/validate.ts';
 import { callFailed, pulumi, requireSuccess } from './call.ts';
 
 /** @throws ToolFailed `tool-missing`, `tool-too-old`, `wrong-version` */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { Diagnostic } from '../../../shared/model/iac/tool-work.ts';
-import type { DriverContext } from '../driver.ts';
+import type { DriverContext } from '../driver/driver.ts';
 
 /** `index.ts:3:9` (Node.js, Go, Java), `index.ts(3,9)` (tsc, .NET), `"main.py", line 3`, `Program.cs:line 3`, `Pulumi.yaml line 3`. */
 const position =

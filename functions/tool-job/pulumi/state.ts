@@ -9,9 +9,9 @@ import type { Json } from '../../../shared/json/json-value.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
 import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
-import type { DriverContext } from '../driver.ts';
-import { ToolFailed } from '../tool-failed.ts';
-import { holdsInputSecret } from '../tool-log.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import { holdsInputSecret } from '../diagnostics/tool-log.ts';
+import type { DriverContext } from '../driver/driver.ts';
 import { pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 

@@ -1,7 +1,7 @@
 import type { Diagnostic, StackAction, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
-import type { ToolExit } from '../run-tool.ts';
-import { ToolFailed } from '../tool-failed.ts';
-import type { ToolLog } from '../tool-log.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { ToolLog } from '../diagnostics/tool-log.ts';
+import type { ToolExit } from '../process/run-tool.ts';
 import { diagnosticText, isStale, parseLockHolder, summarizeDiagnostics } from './diagnostics.ts';
 import { diagnosticsInText, parseEvent, type ToolDiagnostic } from './events.ts';
 

@@ -3,8 +3,8 @@ import { showArgs, statePullArgs, terraformEnvironment } from '../../../shared/i
 import { parseStateVersion } from '../../../shared/iac/terraform/state-version.ts';
 import { withEarlyVariables } from '../../../shared/iac/terraform/variables.ts';
 import type { StateVersion, ToolFailureCause } from '../../../shared/model/iac/tool-work.ts';
-import type { DriverContext } from '../driver.ts';
-import type { ToolCall, ToolExit } from '../run-tool.ts';
+import type { DriverContext } from '../driver/driver.ts';
+import type { ToolCall, ToolExit } from '../process/run-tool.ts';
 import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
 import { type PlanDocument, readState, type StateDocument } from './documents.ts';
 import { variableFiles } from './variable-files.ts';

@@ -1,5 +1,5 @@
-import type { DriverContext } from '../driver.ts';
-import { publicDiagnostic } from '../public-diagnostic.ts';
+import { publicDiagnostic } from '../diagnostics/public-diagnostic.ts';
+import type { DriverContext } from '../driver/driver.ts';
 import { summarizeDiagnostics } from './diagnostics.ts';
 import type { ToolDiagnostic } from './events.ts';
 

@@ -12,10 +12,10 @@ import type { Json } from '../../../shared/json/json-value.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
 import { UnreadableError } from '../../../shared/json/unreadable.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
-import type { DriverContext } from '../driver.ts';
-import { maskDrift } from '../mask-drift.ts';
-import { readerContext } from '../reader-context.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext } from '../driver/driver.ts';
+import { maskDrift } from '../driver/mask-drift.ts';
+import { readerContext } from '../driver/reader-context.ts';
 
 /** Parsed `show -json` output for a plan. */
 export interface PlanDocument {

@@ -5,9 +5,9 @@ import { stateFactsOf, stateLocation } from '../../../shared/iac/terraform/state
 import { unapprovedAddresses } from '../../../shared/iac/values/compare-changes.ts';
 import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
-import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
-import { ToolFailed } from '../tool-failed.ts';
-import { holdsInputSecret } from '../tool-log.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import { holdsInputSecret } from '../diagnostics/tool-log.ts';
+import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver/driver.ts';
 import { applyPlan } from './apply.ts';
 import { type Calls, terraformCalls } from './calls.ts';
 import { rejectIgnoredFiles } from './ignored-files.ts';

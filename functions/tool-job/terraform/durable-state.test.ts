@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import type { ToolFailed } from '../tool-failed.ts';
+import type { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { requireDurableState } from './durable-state.ts';
 
 interface Root {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { type Backend, recordedBackend } from '../../../shared/iac/terraform/backend.ts';
-import type { DriverContext } from '../driver.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext } from '../driver/driver.ts';
 import { workspaceOf } from './workspace.ts';
 
 /**

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { statePushArgs } from '../../../shared/iac/terraform/commands.ts';
 import type { ToolFailure } from '../../../shared/model/iac/tool-work.ts';
-import type { DriverContext } from '../driver.ts';
+import type { DriverContext } from '../driver/driver.ts';
 import type { Calls } from './calls.ts';
 import { isSuccess } from './calls.ts';
 

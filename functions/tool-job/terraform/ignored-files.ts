@@ -6,8 +6,8 @@ import { parseEmbeddedJson } from '../../../shared/drift/format/sensitive-key.ts
 import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.ts';
 import { isAtLeast } from '../../../shared/iac/values/version.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
-import type { DriverContext } from '../driver.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext } from '../driver/driver.ts';
 
 const manifest = z.object({ Modules: z.array(z.object({ Dir: z.string() })) });
 const tofuSuffix = /\.tofu(\.json)?$/;

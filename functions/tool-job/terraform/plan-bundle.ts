@@ -7,7 +7,7 @@
  */
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
 
 const magic = Buffer.from('lkp1\n');
 /** The line worker has 512 MB, and needs over ten times the size of a bundle to decode and store it. */

@@ -15,8 +15,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { sha256OfParts } from '../../../shared/json/sha256.ts';
-import type { DriverContext } from '../driver.ts';
-import { ToolFailed } from '../tool-failed.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext } from '../driver/driver.ts';
 import { filesTooLarge, largestUnpacked, type PlanFile } from './plan-bundle.ts';
 
 type Folders = Pick<DriverContext, 'source' | 'root' | 'folder'>;

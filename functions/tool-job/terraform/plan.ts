@@ -4,9 +4,9 @@ import { outputNamesOfPlan, outputsOfPlan } from '../../../shared/iac/terraform/
 import { hasValue, membersIn, optionalChild, rootNode } from '../../../shared/json/json-node.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
-import type { DriverContext } from '../driver.ts';
-import { ToolFailed } from '../tool-failed.ts';
-import { rejectMissingOutputs } from '../validate.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext } from '../driver/driver.ts';
+import { rejectMissingOutputs } from '../driver/validate.ts';
 import type { StreamResult } from './call-result.ts';
 import { callFailed } from './call-result.ts';
 import type { Calls } from './calls.ts';

@@ -5,10 +5,10 @@ import { isHcp, missingLockSetting } from '../../../shared/iac/terraform/backend
 import { initArgs, terraformEnvironment, versionArgs, versionIn } from '../../../shared/iac/terraform/commands.ts';
 import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
-import type { DriverContext } from '../driver.ts';
-import type { ToolExit } from '../run-tool.ts';
-import { ToolFailed } from '../tool-failed.ts';
-import { validateVersion } from '../validate.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext } from '../driver/driver.ts';
+import { validateVersion } from '../driver/validate.ts';
+import type { ToolExit } from '../process/run-tool.ts';
 import { callFailed } from './call-result.ts';
 import type { CallOptions, Calls } from './calls.ts';
 import { isSuccess } from './calls.ts';

@@ -3,7 +3,7 @@ import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import type { CacheEntry } from '../cache/download-cache.ts';
-import type { DriverContext } from '../driver.ts';
+import type { DriverContext } from '../driver/driver.ts';
 import type { Calls } from './calls.ts';
 import { jobFolder } from './plan-files.ts';
 import { lockFileOf } from './saved-plan.ts';

@@ -7,10 +7,10 @@ import {
   terragruntVersionIn,
   unitIn,
 } from '../../../shared/iac/terraform/terragrunt.ts';
-import type { DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
-import type { RunTool, ToolExit } from '../run-tool.ts';
-import { ToolFailed } from '../tool-failed.ts';
-import { validateVersion } from '../validate.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext, PlanToApply, ToolDriver } from '../driver/driver.ts';
+import { validateVersion } from '../driver/validate.ts';
+import type { RunTool, ToolExit } from '../process/run-tool.ts';
 import { callFailed } from './call-result.ts';
 import { isSuccess } from './calls.ts';
 import { terraformDriver } from './driver.ts';

@@ -4,8 +4,8 @@ import { z } from 'zod';
 import { variableValues } from '../../../shared/iac/terraform/variables.ts';
 import { type Json, toPlainJson } from '../../../shared/json/json-value.ts';
 import { readDeclarations } from '../../../shared/platform/terraform-files.ts';
-import type { DriverContext } from '../driver.ts';
-import { pathInSource } from '../source.ts';
+import { pathInSource } from '../checkout/source.ts';
+import type { DriverContext } from '../driver/driver.ts';
 
 /** A file that the line names, absolute. It is relative to the line's `path`, which under Terragrunt is not where the tool runs. */
 export const lineFile = ({ source, work }: DriverContext, file: string): string =>

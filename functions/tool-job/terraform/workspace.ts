@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { splitInitArgs } from '../../../shared/iac/terraform/backend.ts';
 import { initArgs, workspaceListArgs, workspacesIn } from '../../../shared/iac/terraform/commands.ts';
-import type { DriverContext } from '../driver.ts';
+import type { DriverContext } from '../driver/driver.ts';
 import { callFailed } from './call-result.ts';
 import { type CallOptions, type Calls, isSuccess } from './calls.ts';
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { readAll } from '../http/read-all.ts';
+import { buffer } from 'node:stream/consumers';
 
 /** An error response that the SDK turns into an exception of the same name. */
 export class ServiceError extends Error {
@@ -31,7 +31,7 @@ async function answer(
 ): Promise<void> {
   try {
     const target = String(request.headers['x-amz-target'] ?? '');
-    const body = (await readAll(request)).toString();
+    const body = (await buffer(request)).toString();
     const operation = Object.hasOwn(operations, target) ? operations[target] : undefined;
     if (!operation)
       throw new ServiceError(

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { buffer } from 'node:stream/consumers';
 import { isoTime } from '../../../shared/time/timestamps.ts';
-import { readAll } from '../http/read-all.ts';
-import { tag } from '../s3/xml.ts';
 import { account } from '../template/endpoints.ts';
+import { sessionTokenOf } from '../wire/session-token.ts';
+import { tag } from '../wire/xml.ts';
 import type { OtherProtocol } from './json-service.ts';
-import { sessionTokenOf } from './session-token.ts';
 
 /** Only roles in the emulated account can be assumed. */
 const ownRole = new RegExp(`^arn:aws:iam::${account}:role/[\\w+=,.@/-]+$`);
@@ -18,7 +18,7 @@ export const roleService: OtherProtocol = (request, response) => {
 };
 
 async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const form = new URLSearchParams((await readAll(request)).toString());
+  const form = new URLSearchParams((await buffer(request)).toString());
   const role = form.get('RoleArn') ?? '';
   if (form.get('Action') !== 'AssumeRole')
     return send(response, 400, error('InvalidAction', 'This action is not supported by the local emulator'));

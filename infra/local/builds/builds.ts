@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Bus } from '../events/bus.ts';
-import type { LocalLog } from '../log.ts';
+import type { LocalLog } from '../process/log.ts';
 import { arn } from '../template/endpoints.ts';
 import type { BuildProcess, BuildProgram } from './build-process.ts';
 

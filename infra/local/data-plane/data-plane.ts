@@ -1,9 +1,9 @@
 import { Worker } from 'node:worker_threads';
-import { clockOffset } from '../clock.ts';
 import type { JudgedCall, Session } from '../iam/enforcer.ts';
-import { siblingScript } from '../program.ts';
+import { clockOffset } from '../process/clock.ts';
+import { siblingScript } from '../process/program.ts';
+import type { RequestCounts } from '../wire/request-counts.ts';
 import type { QueueDepth } from './queues.ts';
-import type { RequestCounts } from './request-counts.ts';
 import type { TableSpec } from './tables.ts';
 
 export interface DataPlaneSettings {

@@ -1,5 +1,5 @@
 import type { Server } from 'node:http';
-import { type SqsRequest, storeTraceHeader } from '../sqs/trace-header.ts';
+import { type SqsRequest, storeTraceHeader } from '../wire/trace-header.ts';
 
 /** The part of a fauxqs queue that is used here. */
 export interface EmulatedQueue {

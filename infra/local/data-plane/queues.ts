@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
-import { listenOnLoopback } from '../http/loopback.ts';
+import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 import type { Enforcer } from '../iam/enforcer.ts';
 import { enforceRoles } from '../iam/guard.ts';
 import { account, arn } from '../template/endpoints.ts';
+import type { RequestCounter } from '../wire/request-counts.ts';
 import { type EmulatorParts, loadEmulator } from './fauxqs-parts.ts';
-import type { RequestCounter } from './request-counts.ts';
 
 /** Message counts of one queue. */
 export interface QueueDepth {

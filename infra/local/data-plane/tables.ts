@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import dynalite from 'dynalite';
-import { type Listening, listenOnLoopback } from '../http/loopback.ts';
+import { type Listening, listenOnLoopback } from '../../../shared/platform/loopback.ts';
 import type { Enforcer } from '../iam/enforcer.ts';
 import { enforceRoles } from '../iam/guard.ts';
+import type { RequestCounter } from '../wire/request-counts.ts';
 import { partitionLimit, throttleWrites } from './partition-limit.ts';
-import type { RequestCounter } from './request-counts.ts';
 
 /** DynamoDB's CreateTable input. */
 export interface TableSpec {

@@ -1,9 +1,9 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { type ClockOffset, followClock } from '../clock.ts';
 import { createEnforcer } from '../iam/enforcer.ts';
+import { type ClockOffset, followClock } from '../process/clock.ts';
+import { createRequestCounter } from '../wire/request-counts.ts';
 import type { DataPlaneSettings, Reply, Request } from './data-plane.ts';
 import { startQueues } from './queues.ts';
-import { createRequestCounter } from './request-counts.ts';
 import { startTables } from './tables.ts';
 
 /** Entry point of the worker thread that runs DynamoDB and SQS. */

@@ -1,9 +1,9 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { signerOf } from '../aws/session-token.ts';
+import { buffer } from 'node:stream/consumers';
 import type { FunctionHost } from '../lambda/function-host.ts';
-import type { LocalLog } from '../log.ts';
+import type { LocalLog } from '../process/log.ts';
+import { signerOf } from '../wire/session-token.ts';
 import { eventOf, toHttpResponse } from './payload.ts';
-import { readAll } from './read-all.ts';
 import type { Routes } from './routes.ts';
 
 /** Serves all HTTP API routes and function URLs on one port. */
@@ -28,7 +28,7 @@ async function serve(
   if (!match) return send(response, 404, 'Not Found');
   const caller = match.iam && signerOf(request.headers, 'execute-api');
   if (match.iam && !caller) return send(response, 403, 'Forbidden');
-  const event = eventOf(request, url, await readAll(request), match, new Date(), caller);
+  const event = eventOf(request, url, await buffer(request), match, new Date(), caller);
   try {
     const { status, headers, body } = toHttpResponse(await functions.invoke(match.functionId, event));
     response.writeHead(status, headers).end(body);

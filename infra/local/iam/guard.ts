@@ -1,5 +1,5 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
-import { document, tag } from '../s3/xml.ts';
+import { document, tag } from '../wire/xml.ts';
 import { type AwsCall, callsOf, type SignedRequest } from './call.ts';
 import { denialOf, type Enforcer, type Session } from './enforcer.ts';
 

@@ -1,7 +1,6 @@
 import { sha256 } from '../../../shared/json/sha256.ts';
-import type { DataPlane } from '../data-plane/data-plane.ts';
-import type { Resource } from '../resources/kind.ts';
 import { account } from '../template/endpoints.ts';
+import type { Resource } from '../template/resource.ts';
 import { unsupported } from '../template/unsupported.ts';
 import type { AwsCall } from './call.ts';
 import { denialOf, type Enforcer, type JudgedCall, type Session } from './enforcer.ts';
@@ -24,7 +23,7 @@ export interface Roles {
 
 export function createRoles(
   enforcer: Enforcer,
-  dataPlane: DataPlane,
+  dataPlane: { addSession(session: Session): Promise<void> },
   find: (reference: string) => Resource | undefined,
 ): Roles {
   const sessions = new Map<string, Session>();

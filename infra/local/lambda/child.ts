@@ -1,7 +1,7 @@
 /** Program of an isolated function's process. The first message loads the handler; each later one is an invocation. */
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { advanceClock, offsetMs } from '../clock.ts';
+import { advanceClock, offsetMs } from '../process/clock.ts';
 import { contextOf } from './context.ts';
 import type { ChildRequest, ChildResponse } from './isolated.ts';
 import type { LambdaHandler } from './runner.ts';

@@ -1,8 +1,8 @@
-import { setAlarm } from '../clock.ts';
-import type { LocalLog } from '../log.ts';
-import { nextTraceHeader, TooManyRequestsException } from '../sqs/lambda-limits.ts';
+import { setAlarm } from '../process/clock.ts';
+import type { LocalLog } from '../process/log.ts';
 import { unsupported } from '../template/unsupported.ts';
 import { type FunctionSpec, FunctionTimedOut, factsOf } from './context.ts';
+import { nextTraceHeader, TooManyRequestsException } from './limits.ts';
 import type { ExecutionEnvironment, Runner } from './runner.ts';
 
 /** Runs Lambda functions, addressed by logical id or entry name. */

@@ -1,9 +1,9 @@
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { advanceClock } from '../clock.ts';
-import { type Listening, listenOnLoopback } from '../http/loopback.ts';
-import { readAll } from '../http/read-all.ts';
+import { type Listening, listenOnLoopback } from '../../../shared/platform/loopback.ts';
+import { advanceClock } from '../process/clock.ts';
 import { sendTo } from '../sample-clients.ts';
 import { functionNamed, jobsFor, templateOf } from '../sample-template.ts';
 import { type LocalStack, startLocalStack } from '../stack.ts';
@@ -39,7 +39,7 @@ beforeEach(async () => {
   works = [];
   meet = () => undefined;
   const server = createServer(async (request, response) => {
-    const work = JSON.parse((await readAll(request)).toString()) as Work;
+    const work = JSON.parse((await buffer(request)).toString()) as Work;
     works.push(work);
     await meet(work);
     response.end();

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { offsetMs } from '../clock.ts';
-import { siblingScript } from '../program.ts';
+import { offsetMs } from '../process/clock.ts';
+import { siblingScript } from '../process/program.ts';
 import type { FunctionSpec, InvocationFacts } from './context.ts';
 import type { Runner } from './runner.ts';
 

@@ -1,5 +1,5 @@
 import { stackName } from '../template/endpoints.ts';
-import type { Declared, Identity } from './kind.ts';
+import type { Declared, Identity } from '../template/resource.ts';
 
 /** The name the template gives in `property`, else one made of stack and logical id. */
 export function physicalName(declared: Declared, property: string): string {

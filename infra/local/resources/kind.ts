@@ -10,31 +10,7 @@ import type { ObjectStore } from '../s3/object-store.ts';
 import type { Vault } from '../secrets/vault.ts';
 import type { Mappings } from '../sqs/mappings.ts';
 import type { Machines } from '../states/machines.ts';
-import type { Endpoints } from '../template/endpoints.ts';
-
-/** A resource's physical name and its Ref and Fn::GetAtt values. */
-export interface Identity {
-  readonly name: string;
-  readonly ref: string;
-  attribute(name: string): string | undefined;
-}
-
-/** An unresolved resource. Properties can be resolved one at a time to compute its identity. */
-export interface Declared {
-  readonly id: string;
-  readonly type: string;
-  property(name: string): unknown;
-}
-
-/** A resource with its properties resolved. */
-export interface Resource {
-  readonly id: string;
-  readonly type: string;
-  readonly kind: ResourceKind;
-  readonly identity: Identity;
-  readonly properties: Readonly<Record<string, unknown>>;
-  readonly metadata: Readonly<Record<string, unknown>>;
-}
+import type { Resource, ResourceType } from '../template/resource.ts';
 
 /** The emulator components that resources are created in. */
 export interface Parts {
@@ -55,9 +31,8 @@ export interface Parts {
 }
 
 /** Emulates a CloudFormation resource type. Register it in `kinds.ts`. */
-export interface ResourceKind {
+export interface ResourceKind extends ResourceType {
   readonly types: readonly string[];
-  identity(declared: Declared, place: Endpoints): Identity;
   /** Omit if the emulator has nothing to create. */
   create?(resource: Resource, parts: Parts): Promise<void> | void;
 }

@@ -1,5 +1,6 @@
+import type { Resource } from '../template/resource.ts';
 import { unsupported } from '../template/unsupported.ts';
-import type { Parts, Resource } from './kind.ts';
+import type { Parts } from './kind.ts';
 
 /** Logical id of the function that `reference` (name, ARN or Ref) stands for. */
 export function targetFunctionId(resource: Resource, reference: string, parts: Pick<Parts, 'find'>): string {

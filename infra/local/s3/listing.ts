@@ -1,6 +1,6 @@
 import { isoTime } from '../../../shared/time/timestamps.ts';
+import { document, tag } from '../wire/xml.ts';
 import type { ObjectStore, ObjectVersion } from './object-store.ts';
-import { document, tag } from './xml.ts';
 
 const pageSize = 1000;
 

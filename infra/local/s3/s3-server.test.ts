@@ -14,8 +14,8 @@ import {
   S3Client,
 } from '@aws-sdk/client-s3';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { createRequestCounter } from '../data-plane/request-counts.ts';
-import { type Listening, listenOnLoopback } from '../http/loopback.ts';
+import { type Listening, listenOnLoopback } from '../../../shared/platform/loopback.ts';
+import { createRequestCounter } from '../wire/request-counts.ts';
 import { folderJournal } from './journal.ts';
 import { openObjectStore } from './object-store.ts';
 import { s3Server } from './s3-server.ts';

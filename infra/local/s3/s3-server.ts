@@ -1,11 +1,11 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { RequestCounter } from '../data-plane/request-counts.ts';
-import { readAll } from '../http/read-all.ts';
+import { buffer } from 'node:stream/consumers';
+import type { RequestCounter } from '../wire/request-counts.ts';
+import { document, tag } from '../wire/xml.ts';
 import { listObjects, listVersions } from './listing.ts';
 import type { ObjectStore, ObjectVersion } from './object-store.ts';
 import { S3Error } from './s3-error.ts';
 import { uploadOf } from './upload.ts';
-import { document, tag } from './xml.ts';
 
 interface S3Response {
   readonly status: number;
@@ -108,7 +108,7 @@ async function answer(store: ObjectStore, counter: RequestCounter, request: Inco
 }
 
 async function putObject(store: ObjectStore, { bucket, key, request }: ObjectRequest): Promise<S3Response> {
-  const { body, headers } = uploadOf(await readAll(request), request.headers);
+  const { body, headers } = uploadOf(await buffer(request), request.headers);
   const ifMatch = request.headers['if-match'];
   const stored = store.put(bucket, key, body, headers, {
     ifAbsent: request.headers['if-none-match'] === '*',

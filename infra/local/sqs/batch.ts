@@ -1,7 +1,7 @@
 import type { Message, MessageAttributeValue } from '@aws-sdk/client-sqs';
 import { z } from 'zod';
 import { region } from '../template/endpoints.ts';
-import { traceAttribute } from './trace-header.ts';
+import { traceAttribute } from '../wire/trace-header.ts';
 
 /** The records of an SQS event, as Lambda hands them to a function. */
 export function recordsOf(messages: readonly Message[], queueArn: string): unknown[] {

@@ -1,6 +1,6 @@
 import type { SQSEvent } from 'aws-lambda';
 import { afterEach, expect, test } from 'vitest';
-import { advanceClock } from '../clock.ts';
+import { advanceClock } from '../process/clock.ts';
 import { sendTo } from '../sample-clients.ts';
 import { functionNamed, jobsFor, type QueueParts, templateOf } from '../sample-template.ts';
 import { type LocalStack, startLocalStack } from '../stack.ts';

@@ -1,11 +1,11 @@
 import { type Message, SQSClient } from '@aws-sdk/client-sqs';
-import { pollerAgent } from '../data-plane/request-counts.ts';
 import { FunctionTimedOut } from '../lambda/context.ts';
 import type { FunctionHost } from '../lambda/function-host.ts';
-import type { LocalLog } from '../log.ts';
+import { TooManyRequestsException } from '../lambda/limits.ts';
+import type { LocalLog } from '../process/log.ts';
 import { region } from '../template/endpoints.ts';
+import { pollerAgent } from '../wire/request-counts.ts';
 import { failedMessageIds, recordsOf } from './batch.ts';
-import { TooManyRequestsException } from './lambda-limits.ts';
 import { createReceiver, type Receiver } from './receiver.ts';
 
 export interface Mapping {

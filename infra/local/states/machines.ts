@@ -1,4 +1,4 @@
-import type { LocalLog } from '../log.ts';
+import type { LocalLog } from '../process/log.ts';
 import type { Definition } from './definition.ts';
 import { type Execution, type RunningExecution, startExecution } from './execution.ts';
 import type { Message } from './integrations.ts';

@@ -1,6 +1,6 @@
-import type { Identity, Resource, ResourceKind } from '../resources/kind.ts';
 import { account, arn, type Endpoints, region, stackName } from './endpoints.ts';
 import { type Lookup, noValue, resolve } from './intrinsics.ts';
+import type { Identity, Resource, ResourceType } from './resource.ts';
 import type { Declaration, Template } from './template.ts';
 import { unsupported } from './unsupported.ts';
 
@@ -21,7 +21,7 @@ export interface StackModel {
  */
 export function modelOf(
   template: Template,
-  kinds: ReadonlyMap<string, ResourceKind>,
+  kinds: ReadonlyMap<string, ResourceType>,
   place: Endpoints,
   parameters: Readonly<Record<string, string>>,
 ): StackModel {
@@ -63,7 +63,7 @@ export function modelOf(
   };
 }
 
-function kindOf(id: string, declaration: Declaration, kinds: ReadonlyMap<string, ResourceKind>): ResourceKind {
+function kindOf(id: string, declaration: Declaration, kinds: ReadonlyMap<string, ResourceType>): ResourceType {
   const kind = kinds.get(declaration.Type);
   if (!kind) throw unsupported(id, `the local emulator does not support the resource type ${declaration.Type}`);
   return kind;
@@ -72,13 +72,12 @@ function kindOf(id: string, declaration: Declaration, kinds: ReadonlyMap<string,
 function resourceOf(
   id: string,
   declaration: Declaration,
-  kind: ResourceKind,
+  kind: ResourceType,
   identity: Identity,
   lookup: Lookup,
 ): Resource {
   return {
     id,
-    kind,
     identity,
     type: declaration.Type,
     metadata: declaration.Metadata ?? {},

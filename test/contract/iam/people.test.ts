@@ -11,11 +11,11 @@ import {
 } from '../../../functions/cli/backends/remote/installation.ts';
 import { awaitRetirement, sendRetirement } from '../../../functions/cli/backends/remote/retire.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
-import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
 import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
 import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
-import type { View } from '../../../functions/cli/commands/view.ts';
+import { diffPlans, showPlan } from '../../../functions/cli/queries/plans.ts';
+import type { View } from '../../../functions/cli/queries/view.ts';
 import { pollRun } from '../../../functions/cli/runs/poll-run.ts';
 import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
 import { createRoutes } from '../../../functions/cli/ui/routes.ts';

@@ -1,10 +1,10 @@
 /** What the action needs besides the local emulator: GitHub's OIDC endpoint, web identities in STS, and the stack's outputs. */
 import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { sessionTokenOf } from '../../../infra/local/aws/session-token.ts';
-import { type Listening, listenOnLoopback } from '../../../infra/local/http/loopback.ts';
-import { tag } from '../../../infra/local/s3/xml.ts';
 import { account } from '../../../infra/local/template/endpoints.ts';
+import { sessionTokenOf } from '../../../infra/local/wire/session-token.ts';
+import { tag } from '../../../infra/local/wire/xml.ts';
+import { type Listening, listenOnLoopback } from '../../../shared/platform/loopback.ts';
 
 export const subject = 'repo:acme@1/storefront@2:pull_request';
 

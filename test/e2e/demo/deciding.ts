@@ -1,7 +1,7 @@
 /** The three ways in which people approve. Each is a signed request to the installation's HTTP API. */
 import { type Installation, installationFromOutputs } from '../../../functions/cli/backends/remote/installation.ts';
-import { sessionTokenOf } from '../../../infra/local/aws/session-token.ts';
 import { account } from '../../../infra/local/template/endpoints.ts';
+import { sessionTokenOf } from '../../../infra/local/wire/session-token.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { press } from '../harness/slack.ts';
 import { digestOf } from './approvals.ts';

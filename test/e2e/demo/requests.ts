@@ -1,4 +1,4 @@
-import type { RequestCounts } from '../../../infra/local/data-plane/request-counts.ts';
+import type { RequestCounts } from '../../../infra/local/wire/request-counts.ts';
 import { type Kind, prices } from './prices.ts';
 
 /** AWS request counts by `<service>.<operation>` and by price category. */

@@ -5,7 +5,7 @@ import {
   type ListObjectVersionsCommandOutput,
   S3Client,
 } from '@aws-sdk/client-s3';
-import { pollerAgent } from '../../../infra/local/data-plane/request-counts.ts';
+import { pollerAgent } from '../../../infra/local/wire/request-counts.ts';
 import type { DemoContext } from './context.ts';
 
 /** Reads the stored data directly, bypassing Lockkeeper's code. */

@@ -1,5 +1,5 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
-import { listenOnLoopback } from '../../../infra/local/http/loopback.ts';
+import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 
 export interface ProxyResponse {
   readonly status: number;

@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import { GetQueueAttributesCommand } from '@aws-sdk/client-sqs';
 import type { SQSEvent } from 'aws-lambda';
 import { localTiming } from '../../../infra/constructs/timing.ts';
-import { advanceClock } from '../../../infra/local/clock.ts';
+import { advanceClock } from '../../../infra/local/process/clock.ts';
 import { deliver } from '../../../infra/simulator/github/deliver.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { startSim } from '../../../infra/simulator/sim.ts';

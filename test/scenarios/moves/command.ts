@@ -35,15 +35,12 @@ import { decisionResult, recordOrFindDecision } from '../../../functions/cli/com
 import { freezeResult, parseFreezeChange } from '../../../functions/cli/commands/freeze.ts';
 import { initialize } from '../../../functions/cli/commands/init.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
-import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
 import { receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
 import { retireAction, retireResult } from '../../../functions/cli/commands/retire.ts';
 import { cancelResult } from '../../../functions/cli/commands/run-action.ts';
 import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
-import { toolOutput } from '../../../functions/cli/commands/tool-output.ts';
 import { validate } from '../../../functions/cli/commands/validate.ts';
-import type { View } from '../../../functions/cli/commands/view.ts';
 import { withdrawalResult } from '../../../functions/cli/commands/withdraw.ts';
 import {
   buildLineCommand,
@@ -57,6 +54,9 @@ import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import type { Store } from '../../../functions/cli/model/session.ts';
 import { printDiagnostics } from '../../../functions/cli/output/print-result.ts';
 import { runResult } from '../../../functions/cli/output/run-result.ts';
+import { diffPlans, showPlan } from '../../../functions/cli/queries/plans.ts';
+import { toolOutput } from '../../../functions/cli/queries/tool-output.ts';
+import type { View } from '../../../functions/cli/queries/view.ts';
 import { planFacts } from '../../../functions/cli/runs/outcome.ts';
 import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
 import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';

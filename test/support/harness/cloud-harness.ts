@@ -1,7 +1,7 @@
 /** The in-memory harness configured with the real handlers, adapters and GitHub client, which call the provider simulator over HTTP. */
 
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
-import { allowList } from '../../../functions/github-webhook/allow-list.ts';
+import { allowList } from '../../../functions/runtime/allow-list.ts';
 import { apiUrls } from '../../../infra/simulator/api-urls.ts';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
 import type { Webhook } from '../../../infra/simulator/github/webhook.ts';

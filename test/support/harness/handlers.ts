@@ -8,10 +8,10 @@ import type {
   SQSRecord,
 } from 'aws-lambda';
 import { deadLetterJob } from '../../../functions/dead-letter/job.ts';
-import { allowList } from '../../../functions/github-webhook/allow-list.ts';
 import { webhook } from '../../../functions/github-webhook/webhook.ts';
 import { lineJob } from '../../../functions/line-worker/job.ts';
 import { controlJob } from '../../../functions/run-controller/job.ts';
+import { allowList } from '../../../functions/runtime/allow-list.ts';
 import type { Requeue } from '../../../functions/runtime/queue-job.ts';
 import { requestNightlyCleanup } from '../../../functions/schedule/nightly.ts';
 import { runPeriodicTasks } from '../../../functions/schedule/periodic.ts';

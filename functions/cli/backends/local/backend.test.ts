@@ -4,7 +4,6 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readLock } from '../../../../infra/local/lock/lock-record.ts';
 import { openVault } from '../../../../infra/local/secrets/vault.ts';
 import { startSim } from '../../../../infra/simulator/sim.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
@@ -14,7 +13,8 @@ import { defaultPlanName } from '../../checkout/plan-name.ts';
 import type { Context } from '../../model/context.ts';
 import { receiptsView } from '../../ui/queries/receipts.ts';
 import { createLocalBackend } from './backend.ts';
-import { createLocalLog } from './store.ts';
+import { readLock } from './lock/lock-record.ts';
+import { createLocalLog } from './state/store.ts';
 import { storedSecretSource } from './workers/stored-secrets.ts';
 
 const plan = 'release.plan.yaml';

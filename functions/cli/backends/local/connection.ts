@@ -1,9 +1,9 @@
 import { openDatabase } from '../../../../shared/platform/sqlite/database.ts';
 import { count } from '../../../../shared/render/text/labels.ts';
 import type { Context } from '../../model/context.ts';
-import { handshake, lockFolder, releaseOnFailure, unlockFolder } from './folder-lock.ts';
 import { databaseFile } from './migration/migrate.ts';
-import { createLocalStore, type LocalStore } from './store.ts';
+import { handshake, lockFolder, releaseOnFailure, unlockFolder } from './state/folder-lock.ts';
+import { createLocalStore, type LocalStore } from './state/store.ts';
 import { startWorkers, type WorkerOptions, type Workers } from './workers/workers.ts';
 
 /** This process's use of a state folder for writing. Every process writes to the database, but only the lock holder runs workers. */

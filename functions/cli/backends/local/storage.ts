@@ -3,10 +3,10 @@ import type { Context } from '../../model/context.ts';
 import type { Target } from '../../model/input.ts';
 import type { RecoverableSession, Session, Store } from '../../model/session.ts';
 import type { Connection } from './connection.ts';
-import { lockFolder, unlockFolder } from './folder-lock.ts';
 import { databaseFile, hasState, isMigrated } from './migration/migrate.ts';
-import { createStateFolder, findStateFolder } from './state-folder.ts';
-import { createLocalStore } from './store.ts';
+import { lockFolder, unlockFolder } from './state/folder-lock.ts';
+import { createStateFolder, findStateFolder } from './state/state-folder.ts';
+import { createLocalStore } from './state/store.ts';
 
 export interface StorageOptions extends Target {
   /** The command's name, shown to other processes that find the state folder in use. */

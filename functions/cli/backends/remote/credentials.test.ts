@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { testSession } from '../../setup/session.fixture.ts';
+import { testSession } from '../../setup/session/session.fixture.ts';
 import { withAwsErrors } from './aws-problem.ts';
 import { currentCommand } from './current-command.ts';
 import { openInstallation } from './installation.ts';

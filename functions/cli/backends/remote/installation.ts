@@ -4,7 +4,6 @@ import { type Environment, withCredentials } from '../../../../shared/platform/a
 import type { Repository } from '../../../../shared/ports/code-host.ts';
 import { knownRepository } from '../../../../shared/store/repositories/known-repository.ts';
 import type { Remote } from '../../checkout/remote.ts';
-import { remediesFor } from '../../doctor/remedies.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import type { RecoverableSession, Store } from '../../model/session.ts';
 import type { PollOptions } from '../../runs/poll-run.ts';
@@ -13,6 +12,7 @@ import { createStore } from '../store.ts';
 import { createInstallationApi, type InstallationApi } from './api.ts';
 import { callerCredentials } from './credentials.ts';
 import { outputsOf, variableOfOutput } from './outputs.ts';
+import { remediesFor } from './remedies.ts';
 import { signedPost } from './signed-post.ts';
 
 /** A deployed Lockkeeper, accessed with the caller's credentials: `store` for reads, `api` for every write. */

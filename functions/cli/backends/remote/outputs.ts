@@ -70,3 +70,14 @@ export function requireOutputs(
     hint: 'Check --stack. To update an older installation, see docs/guides/upgrade.md.',
   });
 }
+
+export interface StackDescription {
+  /** For example `UPDATE_COMPLETE`. */
+  readonly status: string;
+  readonly description?: string;
+  readonly outputs: Readonly<Record<string, string>>;
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+/** The name prefix shared by all of the installation's secrets. */
+export const prefixOf = (webhookSecret: string): string => webhookSecret.replace(/\/[^/]*$/, '');

@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { placeholders, type SetupPackage, setupDescription } from '../../../../infra/settings.ts';
-import type { StackDescription } from '../../doctor/probes.ts';
-import { testSession } from '../session.fixture.ts';
-import type { SetupInput } from '../session.ts';
-import type { Account } from './account.ts';
+import { placeholders, type SetupPackage, setupDescription } from '../../../../infra/constructs/settings.ts';
+import type { StackDescription } from '../../backends/remote/outputs.ts';
+import type { Account } from '../account/account.ts';
+import { testSession } from '../session/session.fixture.ts';
+import type { SetupInput } from '../session/session.ts';
 import { deploy } from './deploy.ts';
 import { renderTemplate } from './package.ts';
 

@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { SetupPackage } from '../../../../infra/settings.ts';
+import type { SetupPackage } from '../../../../infra/constructs/settings.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { githubSiteUrl } from '../../../../shared/platform/github/urls.ts';
+import type { StackDescription } from '../../backends/remote/outputs.ts';
 import { requireOutputs } from '../../backends/remote/outputs.ts';
-import type { StackDescription } from '../../doctor/probes.ts';
-import { isDeployedBySetup, remediesFor } from '../../doctor/remedies.ts';
+import { isDeployedBySetup, remediesFor } from '../../backends/remote/remedies.ts';
 import { confirm } from '../../output/prompt.ts';
-import { type SetupSession, setupFailed, stopIfInterrupted } from '../session.ts';
-import type { Account } from './account.ts';
+import type { Account } from '../account/account.ts';
+import { failureReason, waitUntilStable } from '../account/stack-operation.ts';
+import { type SetupSession, setupFailed, stopIfInterrupted } from '../session/session.ts';
 import { type RenderedTemplate, renderTemplate, zipFunction } from './package.ts';
 import { initialSettings, type Settings, settingsOf, updatedSettings, warnAboutConcurrency } from './settings.ts';
-import { failureReason, waitUntilStable } from './stack-operation.ts';
 import { type Summary, summarize, summaryText } from './summary.ts';
 
 export interface Deployment {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zipSync } from 'fflate';
-import { defaultStack, placeholders, type SetupPackage } from '../../../../infra/settings.ts';
+import { defaultStack, placeholders, type SetupPackage } from '../../../../infra/constructs/settings.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 
 /** The bundled CLI is in dist/cli. The second path is for running from source. */

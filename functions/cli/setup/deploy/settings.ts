@@ -3,18 +3,19 @@ import {
   checkSetting,
   defaultSecretsPrefix,
   setupDescription,
-} from '../../../../infra/settings.ts';
+} from '../../../../infra/constructs/settings.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
 import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts';
 import { githubApiUrl } from '../../../../shared/platform/github/urls.ts';
+import type { StackDescription } from '../../backends/remote/outputs.ts';
+import { prefixOf } from '../../backends/remote/outputs.ts';
+import { remediesFor } from '../../backends/remote/remedies.ts';
 import { findRemote } from '../../checkout/remote.ts';
 import { buildQuotaFinding } from '../../doctor/build-quota.ts';
 import { concurrencyFinding, fitConcurrency } from '../../doctor/concurrency.ts';
-import type { Probes, StackDescription } from '../../doctor/probes.ts';
-import { remediesFor } from '../../doctor/remedies.ts';
-import { prefixOf } from '../../doctor/secrets.ts';
-import { ask, type SetupSession } from '../session.ts';
+import type { Probes } from '../../doctor/probes.ts';
+import { ask, type SetupSession } from '../session/session.ts';
 
 export interface Settings {
   readonly secretsPrefix: string;

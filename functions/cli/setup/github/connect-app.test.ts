@@ -7,8 +7,8 @@ import { appEvents, appPermissions } from '../../../../shared/platform/github/ap
 import { githubSend } from '../../../../shared/platform/github/send.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import { runSetup } from '../run-setup.ts';
-import { memoryStore, testSession } from '../session.fixture.ts';
-import type { SetupInput, SetupSession } from '../session.ts';
+import { memoryStore, testSession } from '../session/session.fixture.ts';
+import type { SetupInput, SetupSession } from '../session/session.ts';
 import { connectGithubApp, type GithubTarget } from './connect-app.ts';
 
 const sim = await startSim();

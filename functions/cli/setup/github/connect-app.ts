@@ -1,4 +1,4 @@
-import { checkSetting } from '../../../../infra/settings.ts';
+import { checkSetting } from '../../../../infra/constructs/settings.ts';
 import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
 import { githubApp } from '../../../../shared/platform/github/app.ts';
 import type { AppKey } from '../../../../shared/platform/github/as-app.ts';
@@ -12,8 +12,8 @@ import type { GithubSend } from '../../../../shared/platform/github/send.ts';
 import { entriesOf } from '../../doctor/cloudformation.ts';
 import { parseAppKey } from '../../doctor/secrets.ts';
 import type { SecretStore } from '../../secrets/secret-store.ts';
-import { ask, browserSeconds, type SetupSession, setupFailed, waitFor } from '../session.ts';
-import { githubKeyInput } from '../supplied-secrets.ts';
+import { ask, browserSeconds, type SetupSession, setupFailed, waitFor } from '../session/session.ts';
+import { githubKeyInput } from '../session/supplied-secrets.ts';
 import { runManifestFlow } from './manifest-server.ts';
 
 export interface GithubTarget {

@@ -1,6 +1,6 @@
 import { get } from 'node:http';
 import { expect, it, vi } from 'vitest';
-import { testSession } from '../session.fixture.ts';
+import { testSession } from '../session/session.fixture.ts';
 import { runManifestFlow } from './manifest-server.ts';
 
 const site = 'https://github.example.test';

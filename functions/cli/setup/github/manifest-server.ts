@@ -4,7 +4,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { finished } from 'node:stream/promises';
 import { type AppRegistration, appManifest } from '../../../../shared/platform/github/registration.ts';
-import { browserSeconds, type SetupSession, setupFailed, waitFor } from '../session.ts';
+import { browserSeconds, type SetupSession, setupFailed, waitFor } from '../session/session.ts';
 
 export interface ManifestFlow extends AppRegistration {
   readonly site: string;

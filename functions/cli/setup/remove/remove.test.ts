@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { setupDescription } from '../../../../infra/settings.ts';
+import { setupDescription } from '../../../../infra/constructs/settings.ts';
 import { memoryTable } from '../../../../test/support/ports/memory-table.ts';
-import type { Account } from '../deploy/account.ts';
-import { testSession } from '../session.fixture.ts';
-import type { SetupInput } from '../session.ts';
-import type { DataResource } from './find-installation.ts';
+import type { Account } from '../account/account.ts';
+import type { DataResource } from '../account/find-installation.ts';
+import { testSession } from '../session/session.fixture.ts';
+import type { SetupInput } from '../session/session.ts';
 import { removeInstallation } from './remove.ts';
 
 const key = 'arn:aws:secretsmanager:us-east-1:111111111111:secret:lockkeeper/sealing-key-AbCdEf';

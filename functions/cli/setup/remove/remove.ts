@@ -1,11 +1,11 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { shellQuote } from '../../../../shared/model/run/suggested-commands.ts';
-import { cdkCommand, isDeployedBySetup } from '../../doctor/remedies.ts';
+import { cdkCommand, isDeployedBySetup } from '../../backends/remote/remedies.ts';
 import type { CommandResult } from '../../model/result.ts';
 import { confirm } from '../../output/prompt.ts';
-import type { Account } from '../deploy/account.ts';
-import { failureReason, waitUntilStable } from '../deploy/stack-operation.ts';
-import { type SetupSession, setupFailed, stopIfInterrupted } from '../session.ts';
+import type { Account } from '../account/account.ts';
+import { failureReason, waitUntilStable } from '../account/stack-operation.ts';
+import { type SetupSession, setupFailed, stopIfInterrupted } from '../session/session.ts';
 import { codeUsers, type Survey, surveyInstallation } from './survey.ts';
 import { dataLabel, section, surveyText } from './survey-text.ts';
 

@@ -1,6 +1,6 @@
 import { plain } from '../../../../shared/render/text/escape.ts';
 import { count } from '../../../../shared/render/text/labels.ts';
-import type { DataResource } from './find-installation.ts';
+import type { DataResource } from '../account/find-installation.ts';
 import { type LiveScope, type Survey, secretName } from './survey.ts';
 
 const LISTED_RESOURCES = 5;

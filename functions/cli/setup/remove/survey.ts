@@ -1,13 +1,13 @@
-import { setupDescription } from '../../../../infra/settings.ts';
+import { setupDescription } from '../../../../infra/constructs/settings.ts';
 import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
 import type { Table } from '../../../../shared/ports/table.ts';
 import { everyRepository } from '../../../../shared/store/repositories/known-repository.ts';
 import { occupiedScopes } from '../../../../shared/store/repositories/repository-scopes.ts';
-import type { StackDescription } from '../../doctor/probes.ts';
-import { prefixOf } from '../../doctor/secrets.ts';
-import type { Account } from '../deploy/account.ts';
-import type { SetupSession } from '../session.ts';
-import type { DataResource, FoundStack } from './find-installation.ts';
+import type { StackDescription } from '../../backends/remote/outputs.ts';
+import { prefixOf } from '../../backends/remote/outputs.ts';
+import type { Account } from '../account/account.ts';
+import type { DataResource, FoundStack } from '../account/find-installation.ts';
+import type { SetupSession } from '../session/session.ts';
 
 /** A scope that still has resources at the providers, such as the preview of an open pull request. */
 export interface LiveScope {

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { testSession } from '../session.fixture.ts';
+import { testSession } from '../session/session.fixture.ts';
 import { withMinistack } from './ministack.ts';
 
 it('starts MiniStack on loopback only, without the caller’s credential variables [SEC-217]', async () => {

@@ -7,7 +7,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { isLoopback } from '../../../../shared/platform/github/urls.ts';
 import type { Context } from '../../model/context.ts';
-import { setupFailed, waitFor } from '../session.ts';
+import { setupFailed, waitFor } from '../session/session.ts';
 
 const START_SECONDS = 120;
 

@@ -5,7 +5,7 @@ import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { installationFromOutputs } from '../../backends/remote/installation.ts';
 import { webhookAddress } from '../../backends/remote/webhook-address.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
-import { type SetupSession, setupFailed, waitFor } from '../session.ts';
+import { type SetupSession, setupFailed, waitFor } from '../session/session.ts';
 
 const RUN_SECONDS = 240;
 

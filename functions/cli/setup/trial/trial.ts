@@ -11,7 +11,7 @@ import type { Context } from '../../model/context.ts';
 import type { CommandResult } from '../../model/result.ts';
 import { secretsOfPlan } from '../../secrets/needed-secrets.ts';
 import { runSetup } from '../run-setup.ts';
-import { type SetupInput, type SetupSession, setupFailed } from '../session.ts';
+import { type SetupInput, type SetupSession, setupFailed } from '../session/session.ts';
 import { withMinistack } from './ministack.ts';
 import { releasePullRequest } from './pull-request.ts';
 

@@ -21,12 +21,12 @@ import { findPlan, type PlanWithRequests } from '../../../../shared/store/approv
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { isoTime } from '../../../../shared/time/timestamps.ts';
-import { diffPlans, showPlan } from '../../commands/plans.ts';
-import type { View } from '../../commands/view.ts';
 import { runKindOf } from '../../output/approval-list.ts';
 import { withFlags } from '../../output/next-command.ts';
+import { diffPlans, showPlan } from '../../queries/plans.ts';
+import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
-import type { ApprovalView, ChangeView, FieldView, Pair } from '../views.ts';
+import type { ApprovalView, ChangeView, FieldView, Pair } from '../model/views.ts';
 import { changeTone, fieldView, pairsOf, placeOf, plainScreen, runBadge } from './display.ts';
 
 /** @throws LockkeeperError as {@link findPlan} does. */

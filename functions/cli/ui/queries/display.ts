@@ -12,7 +12,7 @@ import { type ChangeType, isDestructive } from '../../../../shared/render/text/p
 import { sideText } from '../../../../shared/render/text/side.ts';
 import type { Screen } from '../../model/result.ts';
 import { runKindOf } from '../../output/approval-list.ts';
-import type { Badge, FieldView, Pair, Place, ProblemView, RunSummary, Tone } from '../views.ts';
+import type { Badge, FieldView, Pair, Place, ProblemView, RunSummary, Tone } from '../model/views.ts';
 
 export const plainScreen: Screen = { paint: painter(false), colour: false, width: 100 };
 

@@ -7,7 +7,7 @@ import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { capturedOutput } from '../../drift/captured-output.ts';
-import type { DriftView } from '../views.ts';
+import type { DriftView } from '../model/views.ts';
 import { blocksOf } from './drift.ts';
 
 interface Contents {

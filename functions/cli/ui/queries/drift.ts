@@ -12,7 +12,7 @@ import { latestScans } from '../../../../shared/store/runs/latest-runs.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import { inBatches } from '../../../../shared/table/in-batches.ts';
 import type { State } from '../../backends/backend.ts';
-import type { Badge, DriftBlockView, DriftRecordView, DriftView, FieldView, ScanSummary } from '../views.ts';
+import type { Badge, DriftBlockView, DriftRecordView, DriftView, FieldView, ScanSummary } from '../model/views.ts';
 import { placeOf } from './display.ts';
 import type { SummaryCache } from './summary-cache.ts';
 

@@ -6,7 +6,7 @@ import type { State } from '../../backends/backend.ts';
 import { remoteAddress } from '../../checkout/repository.ts';
 import { toListedApproval } from '../../output/approval-list.ts';
 import { listFreezes } from '../../output/freeze-list.ts';
-import type { OverviewView } from '../views.ts';
+import type { OverviewView } from '../model/views.ts';
 import { runSummary } from './display.ts';
 import { listScans } from './drift.ts';
 import { listLiveScopes } from './scopes.ts';

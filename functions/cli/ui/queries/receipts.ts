@@ -10,7 +10,7 @@ import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../../../shared/table/in-batches.ts';
 import { scopeKey, scopePath } from '../../../../shared/table/keys.ts';
 import type { State } from '../../backends/backend.ts';
-import type { Place, ReceiptsView, ReceiptView } from '../views.ts';
+import type { Place, ReceiptsView, ReceiptView } from '../model/views.ts';
 import { placeOf } from './display.ts';
 import { resourceHistories } from './resource-history.ts';
 

@@ -4,7 +4,7 @@ import { type Entry, isIntent } from '../../../../shared/model/ledger/entry.ts';
 import type { LineReport } from '../../../../shared/model/run/report.ts';
 import { changeTypeOf } from '../../../../shared/render/text/planned-changes.ts';
 import type { Receipt } from '../../../../shared/store/receipts/receipt.ts';
-import type { Badge, ChangeView, ResourceEvent, ResourceHistory } from '../views.ts';
+import type { Badge, ChangeView, ResourceEvent, ResourceHistory } from '../model/views.ts';
 import { changeTone, fieldView } from './display.ts';
 
 type Change = readonly [id: string, change: ChangeView & Pick<ResourceEvent, 'earlierPlans'>];

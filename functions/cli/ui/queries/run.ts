@@ -12,11 +12,11 @@ import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts';
 import { readLinesOfRound } from '../../../../shared/store/runs/run-store.ts';
-import type { View } from '../../commands/view.ts';
 import { Interrupted, interruptedProblem } from '../../model/interrupted.ts';
 import { reportWithFlags, withFlags } from '../../output/next-command.ts';
+import type { View } from '../../queries/view.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
-import type { Badge, LineView, RunView } from '../views.ts';
+import type { Badge, LineView, RunView } from '../model/views.ts';
 import { changeTone, fieldView, isRunning, pairsOf, problemView, runSummary } from './display.ts';
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT */

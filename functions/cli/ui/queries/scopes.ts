@@ -8,7 +8,7 @@ import { latestKey, parseReceipt, tryParseReceipt } from '../../../../shared/sto
 import { inBatches } from '../../../../shared/table/in-batches.ts';
 import { type ScopeAddress, scopePath } from '../../../../shared/table/keys.ts';
 import type { State } from '../../backends/backend.ts';
-import type { Queries, ScopeSummary } from '../views.ts';
+import type { Queries, ScopeSummary } from '../model/views.ts';
 import { placeOf, statusBadge } from './display.ts';
 import type { SummaryCache } from './summary-cache.ts';
 

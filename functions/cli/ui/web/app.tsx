@@ -1,18 +1,18 @@
 import { render, type VNode } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { Badge } from '../views.ts';
-import { storeToken, useQuery } from './api.ts';
+import type { Badge } from '../model/views.ts';
 import { Empty, Loaded, Problem } from './components/feedback.tsx';
 import { PageHeader } from './components/layout.tsx';
 import { Prose } from './components/text.tsx';
 import { TopBar } from './components/top-bar.tsx';
+import { storeToken, useQuery } from './lib/api.ts';
+import { type Route, useRoute } from './lib/router.ts';
+import { Announce, Session } from './lib/session.ts';
 import { ApprovalPage } from './pages/approval.tsx';
 import { DriftPage } from './pages/drift.tsx';
 import { ApprovalsPage, OverviewPage, RunsPage } from './pages/overview.tsx';
 import { ReceiptsPage } from './pages/receipts.tsx';
 import { RunPage } from './pages/run.tsx';
-import { type Route, useRoute } from './router.ts';
-import { Announce, Session } from './session.ts';
 
 function Page({ page, id }: Route): VNode {
   const [error] = useErrorBoundary();

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createServer, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { listenOnLoopback } from '../../../../infra/local/http/loopback.ts';
+import { listenOnLoopback } from '../../../../shared/platform/loopback.ts';
 
 export const latencyMs = 100;
 

@@ -1,8 +1,8 @@
 /** Malformed webhooks and Slack clicks, with valid and invalid signatures. */
 import { readdirSync, readFileSync } from 'node:fs';
 import type { APIGatewayProxyEventV2, Context } from 'aws-lambda';
-import { allowList } from '../../../../functions/github-webhook/allow-list.ts';
 import { webhook } from '../../../../functions/github-webhook/webhook.ts';
+import { allowList } from '../../../../functions/runtime/allow-list.ts';
 import { handleInteraction } from '../../../../functions/slack-interaction/interaction.ts';
 import { deliveryHeaders } from '../../../../infra/simulator/github/deliver.ts';
 import { signed } from '../../../../infra/simulator/slack/press.ts';

@@ -5,7 +5,7 @@
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fakeVariables } from '../../../../functions/cli/backends/local/fake-cloud.ts';
+import { fakeVariables } from '../../../../functions/cli/backends/local/workers/fake-cloud.ts';
 import { parseCommandLine } from '../../../../functions/cli/command-line.ts';
 import type { CommandName } from '../../../../functions/cli/command-table.ts';
 import { execute } from '../../../../functions/cli/execute.ts';

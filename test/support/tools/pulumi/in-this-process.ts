@@ -1,4 +1,4 @@
-import type { RunTool } from '../../../../functions/tool-job/run-tool.ts';
+import type { RunTool } from '../../../../functions/tool-job/process/run-tool.ts';
 import { fakePulumi } from './fake.ts';
 
 interface Surroundings {

@@ -7,9 +7,9 @@
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { renameDurably, replaceDurably } from '../../../../../infra/local/durable-file.ts';
 import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
 import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { renameDurably, replaceDurably } from '../../../../../shared/platform/durable-file.ts';
 import { createDatabase } from '../../../../../shared/platform/sqlite/database.ts';
 
 /** Short enough that `JSON.parse` quotes all of it. */

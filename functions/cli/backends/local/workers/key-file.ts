@@ -7,7 +7,7 @@ import { openDatabase } from '../../../../../shared/platform/sqlite/database.ts'
 import type { Table } from '../../../../../shared/ports/table.ts';
 import { type Keys, type KeyUse, keysOf, keyUses, reloadableKeys } from '../../../../../shared/secrets/key-ring.ts';
 import { readKeyRecord } from '../../../../../shared/store/keys/key-use.ts';
-import { formatKeySecret, newKey } from '../../../keys/key-store.ts';
+import { formatKeySecret, newKey } from '../../key-secret.ts';
 import { databaseFile } from '../migration/migrate.ts';
 
 export const keyName = (use: KeyUse): string => `lockkeeper/${use}-key`;

@@ -10,7 +10,7 @@ import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import { createOpBinder } from '../../../../runtime/settings.ts';
 import { inCi } from '../../../checkout/ci-variables.ts';
 import type { Context } from '../../../model/context.ts';
-import { createLocalLog, type LocalStore } from '../store.ts';
+import { createLocalLog, type LocalStore } from '../state/store.ts';
 import { loadKeys, openSecretsFile } from './key-file.ts';
 import { localChat, localSecretSource } from './secrets.ts';
 import { localStateMachine } from './state-machine.ts';
@@ -88,7 +88,7 @@ export async function openJobPorts(
 }
 
 async function startSimulation(folder: string): Promise<{ variables: Record<string, string>; stop(): Promise<void> }> {
-  const { fakeVariables, startFakeCloud } = await import('../fake-cloud.ts');
+  const { fakeVariables, startFakeCloud } = await import('./fake-cloud.ts');
   const cloud = await startFakeCloud(folder);
   return { variables: fakeVariables(cloud), stop: () => cloud.stop() };
 }

@@ -1,6 +1,6 @@
 import type { ControlMessage } from '../../../../../events/control-message.ts';
 import { approvalStates } from '../../../../../infra/constructs/approval-states.ts';
-import type { LocalLog } from '../../../../../infra/local/log.ts';
+import type { LocalLog } from '../../../../../infra/local/process/log.ts';
 import type { Definition } from '../../../../../infra/local/states/definition.ts';
 import { createMachines } from '../../../../../infra/local/states/machines.ts';
 import type { Queues } from '../../../../../shared/ports/queue.ts';

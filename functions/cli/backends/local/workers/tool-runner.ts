@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { controlFormat } from '../../../../../events/control-format.ts';
 import { type BuildProgram, buildProgram } from '../../../../../infra/local/builds/build-process.ts';
 import { type BuildStatus, createBuilds } from '../../../../../infra/local/builds/builds.ts';
-import { siblingScript } from '../../../../../infra/local/program.ts';
+import { siblingScript } from '../../../../../infra/local/process/program.ts';
 import {
   bucketVariable,
   cacheFolderVariable,
@@ -17,7 +17,7 @@ import { type Mailbox, mailboxKey } from '../../../../../shared/iac/jobs/mailbox
 import type { ToolJobDetails, ToolJobState, ToolRunner } from '../../../../../shared/ports/tool-runner.ts';
 import type { Context } from '../../../model/context.ts';
 import { databaseFile } from '../migration/migrate.ts';
-import type { LocalStore } from '../store.ts';
+import type { LocalStore } from '../state/store.ts';
 
 const states: Readonly<Record<BuildStatus, ToolJobState>> = {
   IN_PROGRESS: 'running',

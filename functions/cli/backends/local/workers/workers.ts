@@ -4,7 +4,7 @@ import { lineJob } from '../../../../line-worker/job.ts';
 import { controlJob } from '../../../../run-controller/job.ts';
 import { runPeriodicTasks } from '../../../../schedule/periodic.ts';
 import type { Context } from '../../../model/context.ts';
-import type { LocalStore } from '../store.ts';
+import type { LocalStore } from '../state/store.ts';
 import { type Consumer, type ConsumerOptions, consume } from './consumer.ts';
 import { openJobPorts, type PortOptions } from './ports.ts';
 import { withTimeLimit } from './time-limit.ts';

@@ -1,9 +1,9 @@
 import { Graph, layout } from '@dagrejs/dagre';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { directEdges, nearestLines } from '../../graph.ts';
-import type { LineView } from '../../views.ts';
-import { withParam } from '../router.ts';
+import { directEdges, nearestLines } from '../../model/graph.ts';
+import type { LineView } from '../../model/views.ts';
+import { withParam } from '../lib/router.ts';
 import { Panel } from './layout.tsx';
 import { count, Status } from './text.tsx';
 

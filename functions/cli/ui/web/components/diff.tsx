@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import type { ChangeView, FieldView } from '../../views.ts';
+import type { ChangeView, FieldView } from '../../model/views.ts';
 import { Paged } from './lists.tsx';
 import { Status } from './text.tsx';
 

@@ -1,8 +1,8 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { ProblemView } from '../../views.ts';
-import { type Result, reloadQueries } from '../api.ts';
-import { Session } from '../session.ts';
+import type { ProblemView } from '../../model/views.ts';
+import { type Result, reloadQueries } from '../lib/api.ts';
+import { Session } from '../lib/session.ts';
 import { PageHeader } from './layout.tsx';
 import { Paged } from './lists.tsx';
 import { Prose } from './text.tsx';

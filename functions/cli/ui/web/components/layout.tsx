@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
-import type { Badge } from '../../views.ts';
+import type { Badge } from '../../model/views.ts';
 import { Status } from './text.tsx';
 
 interface SectionProps {

@@ -1,7 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Badge } from '../../views.ts';
-import { useParam } from '../router.ts';
+import type { Badge } from '../../model/views.ts';
+import { useParam } from '../lib/router.ts';
 
 interface ListProps<T> {
   readonly items: readonly T[];

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { groupByDepth } from '../../graph.ts';
-import type { LineView } from '../../views.ts';
-import { withParam } from '../router.ts';
+import { groupByDepth } from '../../model/graph.ts';
+import type { LineView } from '../../model/views.ts';
+import { withParam } from '../lib/router.ts';
 import { Panel } from './layout.tsx';
 import { count, Status } from './text.tsx';
 

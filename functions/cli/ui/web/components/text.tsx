@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { Badge, Place } from '../../views.ts';
-import { Session } from '../session.ts';
+import type { Badge, Place } from '../../model/views.ts';
+import { Session } from '../lib/session.ts';
 
 export const short = (id: string): string => id.slice(0, 12);
 export const count = (n: number, noun: string): string => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`;

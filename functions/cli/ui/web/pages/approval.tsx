@@ -1,13 +1,13 @@
 import type { VNode } from 'preact';
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { ApprovalView } from '../../views.ts';
-import { post, reloadQueries, useQuery } from '../api.ts';
+import type { ApprovalView } from '../../model/views.ts';
 import { Changes, ToolText } from '../components/diff.tsx';
 import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { Age, Commit, capitalize, count, PlanLink, placeText, RunLink, short } from '../components/text.tsx';
-import { Announce } from '../session.ts';
+import { post, reloadQueries, useQuery } from '../lib/api.ts';
+import { Announce } from '../lib/session.ts';
 
 type Verdict = 'approve' | 'reject';
 

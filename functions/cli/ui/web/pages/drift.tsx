@@ -1,14 +1,14 @@
 import type { VNode } from 'preact';
 import { useContext, useState } from 'preact/hooks';
-import type { DriftBlockView, DriftRecordView, DriftView, ScanSummary } from '../../views.ts';
-import { post, type Result, useQuery } from '../api.ts';
+import type { DriftBlockView, DriftRecordView, DriftView, ScanSummary } from '../../model/views.ts';
 import { Fields } from '../components/diff.tsx';
 import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { Age, count, placeText, Status } from '../components/text.tsx';
-import { useParam } from '../router.ts';
-import { Session } from '../session.ts';
+import { post, type Result, useQuery } from '../lib/api.ts';
+import { useParam } from '../lib/router.ts';
+import { Session } from '../lib/session.ts';
 
 /** `id` is a scan's run, `file` for the file named on the command line, or empty for that file or else the newest scan. */
 export function DriftPage({ id }: { id: string }): VNode {

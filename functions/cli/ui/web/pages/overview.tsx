@@ -1,11 +1,11 @@
 import type { VNode } from 'preact';
-import type { OverviewView, RunSummary, ScopeSummary, Tone } from '../../views.ts';
-import { type Result, useQuery } from '../api.ts';
+import type { OverviewView, RunSummary, ScopeSummary, Tone } from '../../model/views.ts';
 import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Panel, Table } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { Age, Commit, capitalize, count, PlanLink, placeText, RunLink, Status, short } from '../components/text.tsx';
-import { receiptsLink } from '../router.ts';
+import { type Result, useQuery } from '../lib/api.ts';
+import { receiptsLink } from '../lib/router.ts';
 
 const useOverview = (): Result<OverviewView> => useQuery('overview', {}, () => 10_000);
 

@@ -1,14 +1,14 @@
 import type { VNode } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { Place, ReceiptsView, ReceiptView, ResourceEvent } from '../../views.ts';
-import { useQuery } from '../api.ts';
+import type { Place, ReceiptsView, ReceiptView, ResourceEvent } from '../../model/views.ts';
 import { Fields } from '../components/diff.tsx';
 import { Empty, Loaded, Problem } from '../components/feedback.tsx';
 import { PageHeader, Panel, Table } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { Commit, count, PlanLink, placeText, RunLink, Status, short, Timestamp } from '../components/text.tsx';
-import { receiptsLink, useParam, useRoute } from '../router.ts';
-import { Session } from '../session.ts';
+import { useQuery } from '../lib/api.ts';
+import { receiptsLink, useParam, useRoute } from '../lib/router.ts';
+import { Session } from '../lib/session.ts';
 
 export function ReceiptsPage(): VNode {
   const scopes = useQuery('scopes');

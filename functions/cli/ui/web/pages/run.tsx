@@ -1,6 +1,5 @@
 import type { VNode } from 'preact';
-import type { LineView, RunView } from '../../views.ts';
-import { useQuery } from '../api.ts';
+import type { LineView, RunView } from '../../model/views.ts';
 import { DependencyGraph } from '../components/dependency-graph.tsx';
 import { Changes, ToolText } from '../components/diff.tsx';
 import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
@@ -8,7 +7,8 @@ import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { RunMap } from '../components/run-map.tsx';
 import { Age, Commit, capitalize, placeText, Status, short } from '../components/text.tsx';
-import { useParam, withParam } from '../router.ts';
+import { useQuery } from '../lib/api.ts';
+import { useParam, withParam } from '../lib/router.ts';
 
 /** Each refresh reads every line, so large runs refresh less often. */
 const refreshMs = ({ activity, lines }: RunView): number | undefined =>

@@ -1,0 +1,61 @@
+import { setTimeout } from 'node:timers/promises';
+import { diskFault } from '../../../../../shared/errors/disk-fault.ts';
+import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import type { Context } from '../../../model/context.ts';
+import { throwIfInterrupted } from '../../../model/interrupted.ts';
+import { type Attached, acquireOrAttach, type Held } from '../lock/lock-file.ts';
+import { migrate } from '../migration/migrate.ts';
+import { stateFolderError } from './state-folder.ts';
+
+/** What a holder tells attached commands once its workers run. An older CLI sends its emulator's endpoints instead. */
+export const handshake = { LOCKKEEPER_STORAGE: 'sqlite' } as const;
+
+const olderCliTimeoutMs = 30_000;
+
+/**
+ * Locks the state folder or attaches to its holder, after waiting for any older CLI to exit. Either way the database then exists.
+ * @throws LockkeeperError STATE_FOLDER; Interrupted
+ */
+export async function lockFolder(
+  folder: string,
+  command: string,
+  { reporter, signal }: Pick<Context, 'reporter' | 'signal'>,
+): Promise<Held | Attached> {
+  const end = Date.now() + olderCliTimeoutMs;
+  for (;;) {
+    const lock = await acquireOrAttach(folder, { command: `lockkeeper ${command}` }).catch((error: unknown) => {
+      throw error instanceof LockkeeperError ? error : stateFolderError(folder, error);
+    });
+    if (lock.held) {
+      await releaseOnFailure(lock, () => migrate(folder, reporter.note));
+      return lock;
+    }
+    if (lock.environment['LOCKKEEPER_STORAGE'] === handshake.LOCKKEEPER_STORAGE) return lock;
+    lock.detach();
+    const holder = `${lock.holder.command} (process ${lock.holder.pid}) of another Lockkeeper version`;
+    if (Date.now() > end)
+      throw new LockkeeperError({
+        code: 'STATE_FOLDER',
+        message: `${folder} is in use by ${holder}.`,
+        hint: 'Try again when it has finished.',
+      });
+    reporter.progress.show(`Waiting for ${holder}`);
+    throwIfInterrupted(signal);
+    await setTimeout(200);
+  }
+}
+
+/** A lock that the disk does not let go ends with this process. That must not hide the command's result. */
+export async function unlockFolder(lock: Held | Attached): Promise<void> {
+  if (!lock.held) return lock.detach();
+  await lock.release().catch((error: unknown) => (diskFault(error) ? undefined : Promise.reject(error)));
+}
+
+export async function releaseOnFailure<T>(lock: Held | Attached, work: () => T | Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    await unlockFolder(lock);
+    throw error;
+  }
+}

@@ -1,0 +1,52 @@
+import { localTiming } from '../../../../../infra/constructs/timing.ts';
+import { systemClock } from '../../../../../shared/platform/clock.ts';
+import { ulids } from '../../../../../shared/platform/ids.ts';
+import { type Database, writeTimeoutMs } from '../../../../../shared/platform/sqlite/database.ts';
+import { sqliteObjects } from '../../../../../shared/platform/sqlite/objects.ts';
+import { type SqliteQueues, sqliteQueues } from '../../../../../shared/platform/sqlite/queues.ts';
+import { sqliteTable } from '../../../../../shared/platform/sqlite/table.ts';
+import type { Log } from '../../../../../shared/ports/log.ts';
+import type { Redactor } from '../../../../../shared/redact/redactor.ts';
+import { timingOf } from '../../../../runtime/settings.ts';
+import type { Context } from '../../../model/context.ts';
+import type { Store } from '../../../model/session.ts';
+
+export type LocalStore = Store & { readonly queues: SqliteQueues };
+
+const timing = timingOf({
+  LEASE_TTL_SECONDS: String(localTiming.leaseTtlSeconds),
+  CLOCK_SKEW_SECONDS: String(localTiming.skewSeconds),
+  FUNCTION_TIMEOUT_SECONDS: String(localTiming.lineTimeoutSeconds),
+  LINE_TIMEOUT_SECONDS: String(localTiming.lineTimeoutSeconds),
+});
+
+export function createLocalStore(database: Database, context: Context): LocalStore {
+  return {
+    table: sqliteTable(database),
+    objects: sqliteObjects(database, systemClock),
+    queues: sqliteQueues(database, systemClock),
+    clock: systemClock,
+    ids: ulids(),
+    timing: { ...timing, storeTimeout: writeTimeoutMs },
+    log: createLocalLog(context, context.redactor),
+  };
+}
+
+/** Sends every entry to the debug log, and a summary of each error to the user. */
+export function createLocalLog({ log, reporter }: Context, redactor: Redactor): Log {
+  const at =
+    (level: keyof Log) =>
+    (message: string, fields: Record<string, unknown> = {}): void => {
+      const plain: unknown = JSON.parse(
+        JSON.stringify({ ...fields, level, message }, (_, value) => (value instanceof Error ? value.stack : value)),
+      );
+      log(JSON.stringify(redactor.maskJson(plain)));
+      if (level === 'error')
+        reporter.note(
+          redactor.mask(
+            `${message}${fields['code'] ? ` (${fields['code']})` : ''}. Set LOCKKEEPER_DEBUG=1 for details.`,
+          ),
+        );
+    };
+  return { info: at('info'), warn: at('warn'), error: at('error') };
+}

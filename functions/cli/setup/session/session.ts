@@ -1,0 +1,87 @@
+import { setTimeout } from 'node:timers/promises';
+import { checkSetting, settingForms } from '../../../../infra/constructs/settings.ts';
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import type { Context } from '../../model/context.ts';
+import type { Input } from '../../model/input.ts';
+import { Interrupted } from '../../model/interrupted.ts';
+import type { SetupFlags } from '../../model/setup-flags.ts';
+import type { Prompt } from '../../output/prompt.ts';
+import type { NeededSecrets } from '../../secrets/needed-secrets.ts';
+
+export type SetupInput = Input<never, keyof SetupFlags | 'yes' | 'dryRun' | 'waitTimeout'>;
+
+/** What every step of `setup` receives. Progress is not recorded anywhere: each step reads from AWS or GitHub whether it is done. */
+export interface SetupSession extends Context {
+  readonly input: SetupInput;
+  readonly stack: string;
+  readonly needed: NeededSecrets;
+  /** Secret values from `--secret-from`, by name. */
+  readonly supplied: ReadonlyMap<string, string>;
+  /** Undefined without a terminal. */
+  readonly prompt: Prompt | undefined;
+  /** Sends the user to a web page. */
+  readonly open: (purpose: string, url: string) => void;
+  /** Extra environment variables for the functions. `--sim` uses them to reach the simulated providers. */
+  readonly functionVariables?: Readonly<Record<string, string>>;
+}
+
+export const resumeHint = 'Run the same command again to continue. Finished steps are skipped.';
+
+export const setupFailed = (message: string, hint = resumeHint): LockkeeperError =>
+  new LockkeeperError({ code: 'STACK_INCOMPLETE', message, hint });
+
+export function stopIfInterrupted({ signal }: Pick<Context, 'signal'>): void {
+  if (signal.aborted) throw new Interrupted(undefined, resumeHint);
+}
+
+const questions = {
+  repositories: { question: 'Repositories that may use Lockkeeper, comma-separated', flag: '--repositories' },
+  githubOwner: { question: 'GitHub account that will own the App', flag: '--github-owner' },
+};
+
+/**
+ * Returns a setting from its flag, or asks until the input is valid. With `--yes` or without a terminal, takes the default.
+ * @throws LockkeeperError USAGE if there is none.
+ */
+export async function ask(
+  { prompt, input, reporter }: SetupSession,
+  name: keyof typeof questions,
+  byDefault: string | undefined,
+): Promise<string> {
+  const { question, flag } = questions[name];
+  const given = input[name] ?? (input.yes || !prompt ? byDefault : undefined);
+  if (given !== undefined) return checkSetting(name, given, flag);
+  if (!prompt)
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: `${question}: no value was given.`,
+      hint: `Pass it with ${flag}.`,
+    });
+  for (;;) {
+    const value = (await prompt(`${question}${byDefault ? ` [${byDefault}]` : ''}: `)) || (byDefault ?? '');
+    if (settingForms[name].pattern.test(value)) return value;
+    reporter.note(`Enter ${settingForms[name].form}.`);
+  }
+}
+
+const MAX_POLL_MS = 3_000;
+
+/** Calls `read` at growing intervals until it returns a value. @throws Interrupted; LockkeeperError STACK_INCOMPLETE after `seconds`. */
+export async function waitFor<T>(
+  context: Pick<Context, 'signal'>,
+  what: string,
+  seconds: number,
+  read: () => Promise<T | undefined>,
+): Promise<T> {
+  const deadline = Date.now() + seconds * 1000;
+  for (let pause = 25; ; pause = Math.min(pause * 1.3, MAX_POLL_MS)) {
+    const value = await read();
+    if (value !== undefined) return value;
+    stopIfInterrupted(context);
+    if (Date.now() >= deadline) throw setupFailed(`Timed out after ${seconds} s waiting for ${what}.`);
+    await setTimeout(pause, undefined, { signal: context.signal }).catch(() => undefined);
+  }
+}
+
+/** How long the user may take for a step in the browser. */
+export const browserSeconds = ({ input }: SetupSession): number => input.waitTimeout ?? 900;

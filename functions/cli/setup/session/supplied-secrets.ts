@@ -1,0 +1,32 @@
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import type { Context } from '../../model/context.ts';
+import type { SetupFlags } from '../../model/setup-flags.ts';
+import { isPlanSecret } from '../../secrets/needed-secrets.ts';
+
+export const slackInputs = ['slack-bot-token', 'slack-signing-secret'] as const;
+export const githubKeyInput = 'github-private-key';
+
+const usage = (message: string): LockkeeperError =>
+  new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper setup --help` for an example.' });
+
+/** Reads the variables that `--secret-from` names. Errors never quote the variable, because the user may have passed its value. */
+export function readSuppliedSecrets(
+  flags: SetupFlags,
+  { environment, redactor }: Pick<Context, 'environment' | 'redactor'>,
+): Map<string, string> {
+  const own: readonly string[] = [githubKeyInput, ...slackInputs];
+  const supplied = new Map<string, string>();
+  for (const pair of flags.secretFrom ?? []) {
+    const [, name = '', variable = ''] = /^([^=]+)=(.+)$/s.exec(pair) ?? [];
+    if (!isPlanSecret(name) && !own.includes(name))
+      throw usage(`--secret-from takes name=VARIABLE, where name is <environment>/<NAME>, ${own.join(', ')}.`);
+    const value = environment[variable];
+    if (typeof value !== 'string' || !value.trim())
+      throw usage(`The environment variable for ${name} is empty or not set. Pass its name, not its value.`);
+    redactor.register(value, name);
+    supplied.set(name, value);
+  }
+  if (supplied.has(githubKeyInput) !== (flags.githubAppId !== undefined))
+    throw usage(`An existing GitHub App needs both --github-app-id and --secret-from ${githubKeyInput}=VARIABLE.`);
+  return supplied;
+}

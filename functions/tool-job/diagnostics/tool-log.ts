@@ -1,0 +1,61 @@
+import { createMasking } from '../../../shared/drift/format/masking.ts';
+import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
+
+/** Collects a job's tool output, which is stored encrypted for authorized users to read. */
+export interface ToolLog {
+  /** Appends one or more lines. Over the size limit, the middle is dropped, because errors come last. */
+  append(text: string): void;
+  /** Masks this value everywhere, including in text appended earlier. */
+  addSecret(value: unknown): void;
+  /** Returns the collected output with secrets masked. */
+  text(): string;
+  /** Masks the known secrets in any text. */
+  mask(text: string): string;
+}
+
+const maxCharacters = 256 * 1024;
+
+/** Creates a log that masks the job's secret variables and `work.mask`, which includes environment secrets. */
+export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secretVariables'>): ToolLog {
+  const masking = createMasking();
+  for (const text of work.mask) masking.mark(text);
+  for (const name of work.secretVariables) masking.mark(work.variables[name]);
+  const [head, tail]: [string[], string[]] = [[], []];
+  let [headSize, tailSize, omitted] = [0, 0, 0];
+
+  function append(text: string): void {
+    const size = text.length + 1;
+    if (tail.length === 0 && headSize + size <= maxCharacters / 2) {
+      head.push(text);
+      headSize += size;
+      return;
+    }
+    tail.push(text.slice(-maxCharacters / 2));
+    tailSize += Math.min(size, maxCharacters / 2);
+    if (tailSize > maxCharacters) shorten();
+  }
+
+  /** Trims to half the limit, so that trimming is rare. */
+  function shorten(): void {
+    let count = 0;
+    for (; tailSize > maxCharacters / 2; count += 1) tailSize -= (tail[count] ?? '').length + 1;
+    tail.splice(0, count);
+    omitted += count;
+  }
+
+  const maskedText = (): string =>
+    masking.maskText([...head, ...(omitted === 0 ? [] : [`… ${omitted} more …`]), ...tail].join('\n'));
+
+  return {
+    append,
+    addSecret: (value) => masking.mark(value),
+    text: maskedText,
+    mask: (text) => masking.maskText(text),
+  };
+}
+
+/** Tests a text for the secrets that the job was given. Unlike those that it learns from a plan, they are the same before and after an apply. */
+export function holdsInputSecret(work: Parameters<typeof createToolLog>[0]): (text: string) => boolean {
+  const { mask } = createToolLog(work);
+  return (text) => mask(text) !== text;
+}

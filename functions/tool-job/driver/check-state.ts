@@ -1,0 +1,65 @@
+import { unownedDeletions } from '../../../shared/iac/values/compare-changes.ts';
+import { isEmptyState, type StateFacts, stateId } from '../../../shared/model/iac/state-facts.ts';
+import type { StackPlan, ToolWork } from '../../../shared/model/iac/tool-work.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import { createToolLog } from '../diagnostics/tool-log.ts';
+import type { ToolDriver } from './driver.ts';
+
+/** Sets the state that the job's outcome reports. */
+export type SeeState = (facts: StateFacts | undefined) => void;
+
+/**
+ * Stops a job before it writes to a state that the engine has not accepted. Only the engine knows the other stacks, so it decides and then
+ * starts another job.
+ * @throws ToolFailed `state-unexpected`, `state-moved`, `plan-failed`
+ */
+export async function checkState(
+  { expects, do: command, root, approved }: ToolWork,
+  driver: ToolDriver,
+  see: SeeState,
+): Promise<void> {
+  if (expects === undefined) return;
+  try {
+    const found = await driver.readState();
+    see(found);
+    if (command === 'plan' || (found && stateId(found) === expects)) return;
+    if (
+      command === 'apply' &&
+      found?.serial !== undefined &&
+      !isEmptyState(found) &&
+      found.lineage !== approved?.state?.lineage
+    )
+      throw new ToolFailed({
+        cause: 'state-moved',
+        message: 'The state was replaced after the plan was created. Nothing was applied.',
+      });
+    if (found)
+      throw new ToolFailed({
+        cause: 'state-unexpected',
+        message: `The state of ${root.path} keeps changing. Nothing was applied.`,
+      });
+    // The tool's own error says why, such as a missing stack.
+    await driver.plan('');
+    throw new ToolFailed({
+      cause: 'plan-failed',
+      message: `The state of ${root.path} cannot be read. Nothing was applied.`,
+    });
+  } catch (error) {
+    await driver.discard?.();
+    throw error;
+  }
+}
+
+/** @throws ToolFailed `deletes-existing` */
+export function rejectExistingDeletions(work: ToolWork, plan: StackPlan): void {
+  if (
+    work.deletable === undefined ||
+    unownedDeletions(work.deletable, plan.changes, createToolLog(work).mask).length === 0
+  )
+    return;
+  throw new ToolFailed({
+    cause: 'deletes-existing',
+    message: 'The plan deletes resources that were in the state before.',
+    planned: plan,
+  });
+}

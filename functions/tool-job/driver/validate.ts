@@ -1,0 +1,26 @@
+import { findOutputError, type OutputNames } from '../../../shared/iac/values/output-check.ts';
+import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
+import { ToolFailed } from '../diagnostics/tool-failed.ts';
+import type { DriverContext } from './driver.ts';
+
+/** @param names undefined if the plan does not list them. @throws ToolFailed `output-missing` */
+export function rejectMissingOutputs({ work, log }: DriverContext, names: OutputNames | undefined): void {
+  const message = names && findOutputError(work, names);
+  if (message !== undefined) throw new ToolFailed({ cause: 'output-missing', message: log.mask(message) });
+}
+
+/** @throws ToolFailed `tool-too-old`, `wrong-version` */
+export function validateVersion({ work: { tool, version: pinned } }: DriverContext, found: string | undefined): string {
+  const fault = versionFault(tool, found, pinned);
+  if (fault === 'wrong')
+    throw new ToolFailed({
+      cause: 'wrong-version',
+      message: `The line requires ${tool} ${pinned}, but ${found} is installed.`,
+    });
+  if (fault === undefined) return found ?? '';
+  const installed = fault === 'unknown' ? 'an unknown version' : found;
+  throw new ToolFailed({
+    cause: 'tool-too-old',
+    message: `${tool} ${minimumVersions[tool]} or newer is required, but ${installed} is installed.`,
+  });
+}

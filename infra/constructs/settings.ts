@@ -1,0 +1,64 @@
+/** What the CDK app and `lockkeeper setup` must agree on. This file does not import the CDK. */
+import { LockkeeperError } from '../../shared/errors/error.ts';
+
+const repository = '([\\w.-]+/([\\w.-]+|\\*)|\\d+|\\*)';
+export const repositoriesPattern = `^${repository}(\\s*,\\s*${repository})*$`;
+
+export const defaultStack = 'Lockkeeper';
+export const defaultSecretsPrefix = 'lockkeeper';
+
+export const settingForms = {
+  stack: {
+    pattern: /^[A-Za-z][A-Za-z0-9-]{0,63}$/,
+    form: 'up to 64 letters, digits and hyphens, starting with a letter',
+  },
+  secretsPrefix: { pattern: /^[A-Za-z0-9_-]{1,64}$/, form: 'up to 64 letters, digits, hyphens and underscores' },
+  githubOwner: { pattern: /^[\w.-]+$/, form: 'the name of one GitHub organization or user' },
+  repositories: { pattern: new RegExp(repositoriesPattern), form: 'a list of owner/name, owner/*, numeric ids or *' },
+};
+
+/** @param label how the user named the setting. @throws LockkeeperError USAGE for a value that AWS or the allow-list would reject. */
+export function checkSetting(name: keyof typeof settingForms, value: unknown, label: string = name): string {
+  const { pattern, form } = settingForms[name];
+  if (typeof value === 'string' && pattern.test(value)) return value;
+  throw new LockkeeperError({ code: 'USAGE', message: `Invalid option ${label}=${String(value)}: use ${form}.` });
+}
+
+/**
+ * The most characters of allow-list that can fit into Lambda's 4 KB of environment variables. The controller's other variables contain the
+ * stack name up to six times and the secrets prefix five times. A longer region name leaves a little less.
+ */
+export const allowListRoom = (stack: string, secretsPrefix: string): number =>
+  2_890 - 6 * Math.min(stack.length, 25) - 5 * secretsPrefix.length;
+
+/** @throws LockkeeperError USAGE for a list that would fail the deployment. */
+export function checkAllowListFits(list: string, stack: string, secretsPrefix: string): void {
+  const room = allowListRoom(stack, secretsPrefix);
+  if (list.length <= room) return;
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: `The list of repositories has ${list.length} characters, but Lambda’s environment variables have room for ${room}. Use owner/* or numeric ids.`,
+    hint: 'With owner/*, only the repositories where the GitHub App is installed can use Lockkeeper.',
+  });
+}
+
+/** The template and file list in `dist/setup.json`, with which `lockkeeper setup` deploys without the CDK. */
+export interface SetupPackage {
+  readonly template: {
+    readonly Resources: Readonly<
+      Record<string, { readonly Type: string; readonly Properties?: Readonly<Record<string, unknown>> }>
+    >;
+  };
+  /** Folders of `dist/functions`, by the S3 key of their zip file. */
+  readonly assets: Readonly<Record<string, string>>;
+}
+
+/** Values in the packaged template that `lockkeeper setup` replaces. */
+export const placeholders = {
+  secretsPrefix: '__SECRETS_PREFIX__',
+  githubApiUrl: '__GITHUB_API_URL__',
+  codeBucket: 'lockkeeper-code-bucket-placeholder',
+};
+
+/** Lets `lockkeeper setup` recognize its own stack after a failed creation. */
+export const setupDescription = 'Lockkeeper: release control plane, deployed by lockkeeper setup';
