@@ -107,8 +107,14 @@ const boundaryRules = [
   {
     name: 'no-infra-in-handlers',
     comment: 'A Lambda handler is configured through environment variables only.',
-    from: { path: '^functions/', pathNot: ['^functions/cli/', tests] },
+    from: { path: '^functions/', pathNot: ['^functions/(cli|demo)/', tests] },
     to: { path: '^infra/' },
+  },
+  {
+    name: 'no-demo-in-product',
+    comment: 'The demo is never bundled or published.',
+    from: { path: '^(functions|infra|shared|events)/', pathNot: ['^functions/demo/', tests] },
+    to: { path: '^functions/demo/' },
   },
   {
     name: 'no-tests-in-product',

@@ -1,9 +1,11 @@
 import { sendCommand } from '../../functions/cli/backends/remote/command.ts';
 import { installationFromOutputs } from '../../functions/cli/backends/remote/installation.ts';
+import { roleOf } from '../../functions/demo/actions/plans.ts';
+import { until } from '../../functions/demo/harness/until.ts';
 import { openRequestOf } from '../../shared/store/approvals/find-request.ts';
-import { deliverPull, openPull, planOf, until } from '../e2e/harness/actions.ts';
+import { deliverPull, openPull, planOf } from '../e2e/harness/actions.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';
-import { roleOf, signedIn } from './signed-in.ts';
+import { signedIn } from './signed-in.ts';
 
 /** An approval, its withdrawal and a command, sent as `--stack` sends them. */
 export async function throughCliApi(harness: EmulatorHarness): Promise<void> {

@@ -1,7 +1,8 @@
+import { newestCard, press } from '../../functions/demo/harness/slack.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { deliverPull, openPull, planOf } from '../e2e/harness/actions.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';
-import { askInSlack, newestCard, press } from '../e2e/harness/slack.ts';
+import { askInSlack } from '../e2e/harness/slack.ts';
 
 /** Requests approval in Slack and rejects it there, then restores the policy. */
 export async function inSlack(harness: EmulatorHarness): Promise<void> {

@@ -1,11 +1,19 @@
+import { until } from '../../functions/demo/harness/until.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import { equal } from '../../shared/ports/condition.ts';
 import { queueStep } from '../../shared/store/runs/phase.ts';
 import { leaseKey, scopeKey } from '../../shared/table/keys.ts';
-import { deliverPull, deliverPush, type Pull, queuesOf, until } from '../e2e/harness/actions.ts';
+import { deliverPull, deliverPush, type Pull, queuesOf } from '../e2e/harness/actions.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';
-import { allowStacks, approve, cancel, created, openStackPull, pushStack } from '../e2e/harness/stack-lines.ts';
-import { advanceUntilStopped } from '../e2e/harness/until.ts';
+import {
+  advanceUntilStopped,
+  allowStacks,
+  approve,
+  cancel,
+  created,
+  openStackPull,
+  pushStack,
+} from '../e2e/harness/stack-lines.ts';
 import type { Play, recordedTool } from '../support/tools/terraform/play.ts';
 
 const hangs = { hangs: true, deaf: true } as const;

@@ -1,6 +1,8 @@
+import { scheduleOf } from '../../functions/demo/harness/queries.ts';
+import { until } from '../../functions/demo/harness/until.ts';
 import type { WebhookInput, WebhookKind } from '../../infra/simulator/github/webhook.ts';
 import type { Run } from '../../shared/model/run/run.ts';
-import { openPull, planOf, scheduleOf, until } from '../e2e/harness/actions.ts';
+import { openPull, planOf } from '../e2e/harness/actions.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 
 type Decide = (harness: EmulatorHarness, run: Run, verdict: 'approve' | 'reject') => Promise<void>;

@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { SendMessageCommand } from '@aws-sdk/client-sqs';
+import { nightlyScheduleOf, scheduleOf } from '../../functions/demo/harness/queries.ts';
+import { until } from '../../functions/demo/harness/until.ts';
 import { parseEvent } from '../../functions/github-webhook/parse-event.ts';
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
 import { demo } from '../../infra/simulator/seed.ts';
@@ -20,15 +22,12 @@ import {
   deliverPull,
   deliverPush,
   linesOf,
-  nightlyScheduleOf,
   openAndRun,
   openPull,
   type Pull,
   planOf,
   pushAndRun,
   pushTo,
-  scheduleOf,
-  until,
   untilRunsIdle,
 } from '../e2e/harness/actions.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';

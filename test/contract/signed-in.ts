@@ -1,9 +1,7 @@
 import { AssumeRoleCommand } from '@aws-sdk/client-sts';
-import { account } from '../../infra/local/template/endpoints.ts';
+import { roleOf } from '../../functions/demo/actions/plans.ts';
 import { sts } from '../../shared/platform/aws/aws-clients.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';
-
-export const roleOf = (login: string): string => `arn:aws:iam::${account}:role/${login}`;
 
 /** The emulator's variables, with the credentials of a session of this person's own role. */
 export async function signedIn(

@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { isPausedOrDone } from '../../functions/demo/harness/harness.ts';
 import type { Template } from '../../infra/template.ts';
 import {
   callback,
@@ -16,7 +17,7 @@ import {
   standing,
   untilLeaseReleased,
 } from './harness/actions.ts';
-import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectChain, expectIdleInvariants, expectNoSecretAnywhere } from './harness/invariants.ts';
 import { withProperties } from './harness/template.ts';
 

@@ -1,5 +1,8 @@
 import { PurgeQueueCommand } from '@aws-sdk/client-sqs';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { isPausedOrDone } from '../../functions/demo/harness/harness.ts';
+import { reportOf, scheduleOf } from '../../functions/demo/harness/queries.ts';
+import { until } from '../../functions/demo/harness/until.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import type { Template } from '../../infra/template.ts';
 import { sqs } from '../../shared/platform/aws/aws-clients.ts';
@@ -21,13 +24,10 @@ import {
   openPull,
   planOf,
   pushAndRun,
-  reportOf,
-  scheduleOf,
   standing,
-  until,
   untilRunsIdle,
 } from './harness/actions.ts';
-import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectChain, expectCleanState } from './harness/invariants.ts';
 import { logged } from './harness/logs.ts';
 import { withProperties } from './harness/template.ts';

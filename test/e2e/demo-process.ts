@@ -4,10 +4,10 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { GetObjectCommand, ListObjectVersionsCommand, S3Client } from '@aws-sdk/client-s3';
 import { GetQueueAttributesCommand, ListQueuesCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { DynamoDBDocumentClient, ScanCommand, type ScanCommandOutput } from '@aws-sdk/lib-dynamodb';
+import type { Kept } from '../../functions/demo/keep.ts';
+import type { DemoResult } from '../../functions/demo/output/result.ts';
 import type { SimState } from '../../infra/simulator/state/world.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
-import type { Kept } from './demo/keep.ts';
-import type { DemoResult } from './demo/result.ts';
 
 /** Runs `npm start -- --json --keep` as a child process and reads its state through its endpoints. */
 export interface DemoProcess {
@@ -25,7 +25,7 @@ export interface StoredVersion {
   readonly body: string;
 }
 
-const program = new URL('start.ts', import.meta.url).pathname;
+const program = new URL('../../functions/demo/start.ts', import.meta.url).pathname;
 
 export async function startDemo(...flags: string[]): Promise<DemoProcess> {
   const child = spawn(process.execPath, [program, '--json', '--keep', ...flags], { stdio: ['ignore', 'pipe', 'pipe'] });

@@ -5,12 +5,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { canaries } from '../../functions/demo/harness/harness.ts';
+import { prices } from '../../functions/demo/output/prices.ts';
+import type { ChapterResult } from '../../functions/demo/output/result.ts';
 import { latestChecks } from '../../infra/simulator/github/checks.ts';
 import type { SimState } from '../../infra/simulator/state/world.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
 import { uiClient } from '../support/ui/client.ts';
-import { prices } from './demo/prices.ts';
-import type { ChapterResult } from './demo/result.ts';
 import {
   bucketOf,
   cloudOf,
@@ -23,9 +24,8 @@ import {
   type TableItem,
   tableOf,
 } from './demo-process.ts';
-import { canaries } from './harness/harness.ts';
 
-const program = new URL('start.ts', import.meta.url).pathname;
+const program = new URL('../../functions/demo/start.ts', import.meta.url).pathname;
 
 let demo: DemoProcess;
 let items: TableItem[];

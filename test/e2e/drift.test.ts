@@ -1,4 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { isPausedOrDone } from '../../functions/demo/harness/harness.ts';
+import { providerWrites, reportOf } from '../../functions/demo/harness/queries.ts';
+import { advanceUntil } from '../../functions/demo/harness/until.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
@@ -15,15 +18,12 @@ import {
   openAndRun,
   openPull,
   planOf,
-  providerWrites,
   pushAndRun,
   queuesOf,
-  reportOf,
   standing,
 } from './harness/actions.ts';
-import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectChain, expectCleanState, expectIdleInvariants, expectNoSecretAnywhere } from './harness/invariants.ts';
-import { advanceUntil } from './harness/until.ts';
 
 let harness: EmulatorHarness;
 beforeAll(async () => {

@@ -1,4 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { isPausedOrDone } from '../../functions/demo/harness/harness.ts';
+import { reportOf } from '../../functions/demo/harness/queries.ts';
+import { advanceUntil } from '../../functions/demo/harness/until.ts';
 import type { Template } from '../../infra/template.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import {
@@ -16,15 +19,13 @@ import {
   planOf,
   pushAndRun,
   pushTo,
-  reportOf,
   standing,
   whole,
 } from './harness/actions.ts';
 import { type Frozen, freezable, freezeNext, restore } from './harness/freeze.ts';
-import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectChain, expectCleanState } from './harness/invariants.ts';
 import { withVariables } from './harness/template.ts';
-import { advanceUntil } from './harness/until.ts';
 
 let harness: EmulatorHarness;
 afterEach(() => expectCleanState(harness));

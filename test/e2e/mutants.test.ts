@@ -17,7 +17,7 @@ describe('mutants', () => {
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
     await bundleFunctions(root, folder, 'error', [replaceSources(mutate(edits))]);
 
-    const args = [join(root, 'test/e2e/start.ts'), '--json', '--chapter', chapter, '--bundles', folder];
+    const args = [join(root, 'functions/demo/start.ts'), '--json', '--chapter', chapter, '--bundles', folder];
     const demo = promisify(execFile)(process.execPath, args, { env: { ...process.env, TMPDIR: folder } });
 
     await expect(demo).rejects.toMatchObject({ code: 1, stderr: expect.stringContaining(code) });

@@ -1,4 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { isPausedOrDone } from '../../functions/demo/harness/harness.ts';
+import { isAfterMerge, providerWrites, scheduleOf } from '../../functions/demo/harness/queries.ts';
+import { advanceUntil } from '../../functions/demo/harness/until.ts';
 import { latestChecks } from '../../infra/simulator/github/checks.ts';
 import type { CheckRun } from '../../infra/simulator/github/state.ts';
 import type { WebhookInput, WebhookKind } from '../../infra/simulator/github/webhook.ts';
@@ -6,21 +9,9 @@ import { submitDecision } from '../../shared/approvals/submit-decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import {
-  chain,
-  isAfterMerge,
-  openAndRun,
-  openPull,
-  planOf,
-  providerWrites,
-  queuesOf,
-  scheduleOf,
-  standing,
-  untilRunsIdle,
-} from './harness/actions.ts';
-import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
+import { chain, openAndRun, openPull, planOf, queuesOf, standing, untilRunsIdle } from './harness/actions.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectCleanState } from './harness/invariants.ts';
-import { advanceUntil } from './harness/until.ts';
 
 /** Runs started by pushes, "Re-run" and comments. */
 let harness: EmulatorHarness;

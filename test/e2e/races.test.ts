@@ -1,4 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { isPausedOrDone } from '../../functions/demo/harness/harness.ts';
+import { providerWrites } from '../../functions/demo/harness/queries.ts';
+import { until } from '../../functions/demo/harness/until.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import {
@@ -11,16 +14,14 @@ import {
   linesOf,
   openPull,
   planOf,
-  providerWrites,
   pushTo,
   queuesOf,
   standing,
-  until,
   untilRunsIdle,
   whole,
 } from './harness/actions.ts';
 import { freezable, freezeNext, restore } from './harness/freeze.ts';
-import { type EmulatorHarness, isPausedOrDone, openEmulatorHarness } from './harness/harness.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectChain, expectCleanState } from './harness/invariants.ts';
 
 let harness: EmulatorHarness;

@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { advanceUntil } from '../../functions/demo/harness/until.ts';
 import type { Webhook } from '../../infra/simulator/github/webhook.ts';
 import type { Person } from '../../shared/model/approval/decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
@@ -17,7 +18,6 @@ import {
 } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectNoSecretAnywhere } from './harness/invariants.ts';
-import { advanceUntil } from './harness/until.ts';
 
 /** Tests the guarantees in SECURITY.md. */
 let harness: EmulatorHarness;

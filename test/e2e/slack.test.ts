@@ -1,12 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { canaries } from '../../functions/demo/harness/harness.ts';
+import { cardsIn, deliverTo, newestCard, press } from '../../functions/demo/harness/slack.ts';
+import { everyItem, everyVersion } from '../../functions/demo/harness/stored.ts';
+import { advanceUntil } from '../../functions/demo/harness/until.ts';
 import { textOf } from '../../infra/simulator/slack/block-kit.ts';
 import { buttonsOf } from '../../infra/simulator/slack/press.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { planOf } from './harness/actions.ts';
-import { canaries, type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
-import { askInSlack, cardsIn, deliverTo, newestCard, press } from './harness/slack.ts';
-import { everyItem, everyVersion } from './harness/stored.ts';
-import { advanceUntil } from './harness/until.ts';
+import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
+import { askInSlack } from './harness/slack.ts';
 
 /** Slack approvals through the real HTTP handler. */
 let harness: EmulatorHarness;

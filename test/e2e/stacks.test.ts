@@ -8,12 +8,20 @@ import { parseCommandLine } from '../../functions/cli/command-line.ts';
 import { execute } from '../../functions/cli/execute.ts';
 import type { Context, Reporter } from '../../functions/cli/model/context.ts';
 import type { Invocation } from '../../functions/cli/model/input.ts';
+import { everyItem, everyVersion } from '../../functions/demo/harness/stored.ts';
+import { until } from '../../functions/demo/harness/until.ts';
 import { recordedTool } from '../support/tools/terraform/play.ts';
-import { deliverPull, linesOf, until } from './harness/actions.ts';
+import { deliverPull, linesOf } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
-import { allowStacks, approve, cancel, created, openStackPull, roleOf } from './harness/stack-lines.ts';
-import { everyItem, everyVersion } from './harness/stored.ts';
-import { advanceUntilStopped } from './harness/until.ts';
+import {
+  advanceUntilStopped,
+  allowStacks,
+  approve,
+  cancel,
+  created,
+  openStackPull,
+  roleOf,
+} from './harness/stack-lines.ts';
 
 let folder: string;
 let harness: EmulatorHarness;

@@ -1,5 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { providerWrites, scheduleOf } from '../../functions/demo/harness/queries.ts';
+import { everyItem, everyVersion } from '../../functions/demo/harness/stored.ts';
+import { advanceUntil } from '../../functions/demo/harness/until.ts';
 import { MAX_BODY_BYTES } from '../../functions/github-webhook/admission.ts';
 import { type ParsedEvent, parseEvent } from '../../functions/github-webhook/parse-event.ts';
 import { recordAndQueue } from '../../functions/github-webhook/record.ts';
@@ -11,18 +14,14 @@ import {
   deliverPull,
   openAndRun,
   openPull,
-  providerWrites,
   pushAndRun,
   pushTo,
   queuesOf,
-  scheduleOf,
   standing,
   untilRunsIdle,
 } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectChain, expectCleanState } from './harness/invariants.ts';
-import { everyItem, everyVersion } from './harness/stored.ts';
-import { advanceUntil } from './harness/until.ts';
 
 let harness: EmulatorHarness;
 beforeAll(async () => {

@@ -1,12 +1,13 @@
 /** The demo chapters that work on a deployment, plus deployment-only chapters. */
-import type { Chapter } from '../e2e/demo/chapter.ts';
-import { again } from '../e2e/demo/steps/again.ts';
-import { closing } from '../e2e/demo/steps/closing.ts';
-import { consoleEdit } from '../e2e/demo/steps/console.ts';
-import { neighbour } from '../e2e/demo/steps/neighbour.ts';
-import { opening } from '../e2e/demo/steps/opening.ts';
-import { refusal } from '../e2e/demo/steps/refusal.ts';
-import { unchanged } from '../e2e/demo/steps/unchanged.ts';
+
+import { again } from '../../functions/demo/chapters/again.ts';
+import { closing } from '../../functions/demo/chapters/closing.ts';
+import { consoleEdit } from '../../functions/demo/chapters/console.ts';
+import { neighbour } from '../../functions/demo/chapters/neighbour.ts';
+import { opening } from '../../functions/demo/chapters/opening.ts';
+import { refusal } from '../../functions/demo/chapters/refusal.ts';
+import { unchanged } from '../../functions/demo/chapters/unchanged.ts';
+import type { Chapter } from '../../functions/demo/context/chapter.ts';
 import { deployment } from './chapters/deployment.ts';
 import { signatures } from './chapters/signatures.ts';
 import { sweep } from './chapters/sweep.ts';

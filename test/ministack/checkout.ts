@@ -1,7 +1,7 @@
 import { type Clone, cloned } from '../../functions/cli/checkout/clone.fixture.ts';
+import { check } from '../../functions/demo/context/chapter.ts';
+import { canaries } from '../../functions/demo/harness/harness.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
-import { check } from '../e2e/demo/chapter.ts';
-import { canaries } from '../e2e/harness/harness.ts';
 import type { Agent } from '../e2e/mcp-agent.ts';
 import type { UiClient } from '../support/ui/client.ts';
 import { stackName } from './cdk.ts';

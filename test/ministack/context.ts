@@ -1,6 +1,6 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DemoContext } from '../e2e/demo/context.ts';
+import type { DemoContext } from '../../functions/demo/context/context.ts';
 import { type DeployedParts, deployedHarness } from './harness.ts';
 import { queueOutputs } from './queues.ts';
 

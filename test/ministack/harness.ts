@@ -1,9 +1,9 @@
 /** Attaches the e2e harness to a deployment on a LocalStack-compatible endpoint. */
 import { setTimeout } from 'node:timers/promises';
 import { webhookAddress } from '../../functions/cli/backends/remote/webhook-address.ts';
+import { attachHarness, type InstallationHarness } from '../../functions/demo/harness/harness.ts';
 import type { LocalStack } from '../../infra/local/stack.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
-import { attachHarness, type EmulatorHarness } from '../e2e/harness/harness.ts';
 import type { Deployed } from './cdk.ts';
 import type { Clients } from './clients.ts';
 import { type Endpoint, variablesOf } from './endpoint.ts';
@@ -18,7 +18,7 @@ export interface DeployedParts {
   readonly sim: Sim;
 }
 
-export function deployedHarness(parts: DeployedParts): EmulatorHarness {
+export function deployedHarness(parts: DeployedParts): InstallationHarness {
   const harness = attachHarness(
     { stack: stackOf(parts), sim: parts.sim, template: parts.deployed.template },
     parts.clients,

@@ -1,4 +1,4 @@
-import type { DemoResult } from '../e2e/demo/result.ts';
+import type { DemoResult } from '../../functions/demo/output/result.ts';
 
 /** A timed step, such as the deployment. */
 export interface TimedStep {

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { textPrinter } from '../../functions/demo/output/printer.ts';
+import type { DemoResult } from '../../functions/demo/output/result.ts';
+import { play } from '../../functions/demo/run-demo.ts';
 import { startSim } from '../../infra/simulator/sim.ts';
-import { textPrinter } from '../e2e/demo/output/printer.ts';
-import type { DemoResult } from '../e2e/demo/result.ts';
-import { play } from '../e2e/demo/run-demo.ts';
 import { bootstrap, type CdkOptions, type Deployed, deploy, destroy, stackName } from './cdk.ts';
 import { doctor } from './chapters/doctor.ts';
 import { logs } from './chapters/logs.ts';

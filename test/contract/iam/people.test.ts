@@ -19,6 +19,8 @@ import type { View } from '../../../functions/cli/queries/view.ts';
 import { pollRun } from '../../../functions/cli/runs/poll-run.ts';
 import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
 import { createRoutes } from '../../../functions/cli/ui/routes.ts';
+import { roleOf } from '../../../functions/demo/actions/plans.ts';
+import { until } from '../../../functions/demo/harness/until.ts';
 import { type AwsCall, apiId, callsOf } from '../../../infra/local/iam/call.ts';
 import { judge, missingStatement } from '../../../infra/local/iam/evaluate.ts';
 import type { Grant } from '../../../infra/local/iam/grant.ts';
@@ -29,9 +31,9 @@ import { openRequestOf } from '../../../shared/store/approvals/find-request.ts';
 import { knownRepository } from '../../../shared/store/repositories/known-repository.ts';
 import { readLog } from '../../../shared/store/runs/run-log.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
-import { chain, deliverPull, openAndRun, openPull, planOf, until } from '../../e2e/harness/actions.ts';
+import { chain, deliverPull, openAndRun, openPull, planOf } from '../../e2e/harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from '../../e2e/harness/harness.ts';
-import { roleOf, signedIn } from '../signed-in.ts';
+import { signedIn } from '../signed-in.ts';
 import { openRecorder, type Recorder } from './recorder.ts';
 
 /**

@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { installationFromOutputs } from '../../../functions/cli/backends/remote/installation.ts';
 import { cloned } from '../../../functions/cli/checkout/clone.fixture.ts';
+import { roleOf } from '../../../functions/demo/actions/plans.ts';
+import { canaries } from '../../../functions/demo/harness/harness.ts';
 import { approvalRequestOf } from '../../../shared/model/run/run.ts';
 import type { Listening } from '../../../shared/platform/loopback.ts';
-import { roleOf, signedIn } from '../../contract/signed-in.ts';
+import { signedIn } from '../../contract/signed-in.ts';
 import { db, planOf } from '../harness/actions.ts';
-import { canaries, type EmulatorHarness, openEmulatorHarness } from '../harness/harness.ts';
+import { type EmulatorHarness, openEmulatorHarness } from '../harness/harness.ts';
 import { identityCanaries, startIdentityServices, subject } from './identity-services.ts';
 import { checkOut, downloadAction, type Job, manifest, runAction, type StepResult } from './runner.ts';
 

@@ -1,3 +1,7 @@
+import { isAlive } from '../../../functions/demo/context/journal.ts';
+import { isPausedOrDone } from '../../../functions/demo/harness/harness.ts';
+import { isAfterMerge, leasePorts, scopeOf } from '../../../functions/demo/harness/queries.ts';
+import { advanceUntil, untilWaiting } from '../../../functions/demo/harness/until.ts';
 import { latestChecks } from '../../../infra/simulator/github/checks.ts';
 import type { Delivery } from '../../../infra/simulator/github/deliver.ts';
 import type { CheckRun, Comment } from '../../../infra/simulator/github/state.ts';
@@ -5,26 +9,18 @@ import { demo } from '../../../infra/simulator/seed.ts';
 import type { RuleInput } from '../../../infra/simulator/wire/rule.ts';
 import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
-import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import { sqs } from '../../../shared/platform/aws/aws-clients.ts';
 import { sqsQueues } from '../../../shared/platform/aws/sqs-queues.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
-import { ulids } from '../../../shared/platform/ids.ts';
 import type { Lease } from '../../../shared/store/lease/lease.ts';
 import { readLease } from '../../../shared/store/lease/lease.ts';
 import type { Head } from '../../../shared/store/ledger/head.ts';
 import { readHead } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { readRunLines } from '../../../shared/store/runs/run-store.ts';
-import { scopeKey } from '../../../shared/table/keys.ts';
-import { ofType } from '../../support/template/reading.ts';
 import type { EmulatorHarness } from './harness.ts';
-import { isPausedOrDone } from './harness.ts';
-import { advanceUntil, until, untilWaiting } from './until.ts';
-
-export { until };
 
 /** A pull request in the demo repository. Its resources are named after its branch, so that tests can share a harness. */
 export interface Pull {
@@ -139,9 +135,6 @@ export function untilLeaseReleased(harness: EmulatorHarness, pull: Pull, run: Ru
   return advanceUntil(harness.stack, `the release by run ${run.id}`, find);
 }
 
-export const scopeOf = (pull: Pull): string =>
-  scopeKey({ repository: String(demo.repositoryId), plan: 'main', environment: 'preview', scope: `pr-${pull.number}` });
-
 /** A pull request's recorded and live state. */
 export interface PullState {
   readonly lease: Lease | undefined;
@@ -179,9 +172,6 @@ export async function standing(harness: EmulatorHarness, pull: Pull): Promise<Pu
   };
 }
 
-/** Whether a check is the merge preview. */
-export const isAfterMerge = ({ name }: Pick<CheckRun, 'name'>): boolean => name.endsWith(' after merge');
-
 /** The expected state after the `chain` plan is applied. */
 export const whole = (name: string) => ({
   branches: [name],
@@ -190,35 +180,10 @@ export const whole = (name: string) => ({
   lease: { released: true, waiters: [] },
 });
 
-export const leasePorts = (harness: EmulatorHarness) => ({
-  table: harness.table,
-  ids: ulids(),
-  clock: systemClock,
-  timing: { leaseTtl: 900_000, skew: 0 },
-});
-
-/** Write requests to Neon, Vercel and Clerk after the given request number. */
-export const providerWrites = (harness: EmulatorHarness, since = 0) =>
-  harness.sim.writes({ since }).filter((write) => write.provider !== 'github' && write.provider !== 'slack');
-
 export function queuesOf(harness: EmulatorHarness) {
   const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } =
     harness.stack.functionEnvironment('run-controller');
   return sqsQueues({ client: sqs(harness.stack.environment), control, lines, clock: systemClock });
-}
-
-/** Logical id of the sweep schedule, for `fire`. */
-export const scheduleOf = (harness: EmulatorHarness): string =>
-  ofType(harness.template, 'AWS::Scheduler::Schedule')[0]?.[0] ?? '';
-
-/** Logical id of the nightly schedule. */
-export const nightlyScheduleOf = (harness: EmulatorHarness): string =>
-  ofType(harness.template, 'AWS::Scheduler::Schedule')[1]?.[0] ?? '';
-
-export async function reportOf(harness: EmulatorHarness, run: Run): Promise<RunReport> {
-  const object = run.report === undefined ? undefined : await harness.objects.get(run.report);
-  if (!object) throw new Error(`run ${run.id} names no stored report: ${run.report}`);
-  return JSON.parse(object.body) as RunReport;
 }
 
 /** Leaves out the resources that the fake cloud is seeded with, which a run reports as unmanaged. */
@@ -240,16 +205,7 @@ export async function killedAt(
   const pid = harness.stack.pid('line-worker') as number;
   harness.sim.control.rule({ ...at, kill: pid });
   await start();
-  await advanceUntil(harness.stack, `the death of the worker at ${at.on}`, () => isGone(pid) || undefined);
-}
-
-function isGone(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return false;
-  } catch {
-    return true;
-  }
+  await advanceUntil(harness.stack, `the death of the worker at ${at.on}`, () => !isAlive(pid) || undefined);
 }
 
 /** Waits until a pull request has at least `count` runs, all paused or finished. */

@@ -1,4 +1,6 @@
 import { expect } from 'vitest';
+import { canaries, isPausedOrDone } from '../../../functions/demo/harness/harness.ts';
+import { everyItem, everyVersion } from '../../../functions/demo/harness/stored.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../../shared/model/ledger/identity.ts';
@@ -6,8 +8,7 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { LatestReceipt } from '../../../shared/store/receipts/receipt.ts';
 import { withoutUses } from '../../support/invariants/uses.ts';
-import { canaries, type EmulatorHarness, isPausedOrDone } from './harness.ts';
-import { everyItem, everyVersion } from './stored.ts';
+import type { EmulatorHarness } from './harness.ts';
 
 const passwords = new Set<string>();
 

@@ -1,3 +1,6 @@
+import { until } from '../../../functions/demo/harness/until.ts';
+import { skipTo } from '../../../infra/local/idle.ts';
+import type { LocalStack } from '../../../infra/local/stack.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { sqs } from '../../../shared/platform/aws/aws-clients.ts';
@@ -78,4 +81,14 @@ function watcher({ stack, table }: EmulatorHarness): BasePorts {
   const log = { info: () => undefined, warn: () => undefined, error: () => undefined };
   const timing = { leaseTtl: 900_000, skew: 0, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
   return { table, queues, clock: systemClock, ids: ulids(), log, timing };
+}
+
+/** Advances the clock until the hanging build with this process id is stopped. */
+export async function advanceUntilStopped(stack: LocalStack, build: number | undefined): Promise<void> {
+  await until('the hanging build to be stopped', async () => {
+    const due = await stack.nextDue(1);
+    if (!stack.buildPids().some((pid) => pid === build)) return true;
+    skipTo(due);
+    return undefined;
+  });
 }

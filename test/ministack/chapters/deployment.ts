@@ -1,3 +1,4 @@
+import { checkoutPlan } from '../../../functions/demo/actions/plans.ts';
 import {
   checksOf,
   mark,
@@ -8,11 +9,10 @@ import {
   short,
   statuses,
   writesSince,
-} from '../../e2e/demo/actions.ts';
-import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/chapter.ts';
-import { untilIdle } from '../../e2e/demo/context.ts';
-import { checkoutPlan } from '../../e2e/demo/plans.ts';
+} from '../../../functions/demo/actions/pull-requests.ts';
+import type { Chapter } from '../../../functions/demo/context/chapter.ts';
+import { check } from '../../../functions/demo/context/chapter.ts';
+import { untilIdle } from '../../../functions/demo/context/context.ts';
 
 export const deployment: Chapter = {
   name: 'deployment',

@@ -1,6 +1,6 @@
-import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/chapter.ts';
-import { canaries } from '../../e2e/harness/harness.ts';
+import type { Chapter } from '../../../functions/demo/context/chapter.ts';
+import { check } from '../../../functions/demo/context/chapter.ts';
+import { canaries } from '../../../functions/demo/harness/harness.ts';
 import { stackName } from '../cdk.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { lockkeeper } from '../lockkeeper.ts';

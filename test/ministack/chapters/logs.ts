@@ -1,8 +1,8 @@
+import { leaksIn } from '../../../functions/demo/actions/leaks.ts';
+import type { Chapter } from '../../../functions/demo/context/chapter.ts';
+import { check } from '../../../functions/demo/context/chapter.ts';
+import { canaries } from '../../../functions/demo/harness/harness.ts';
 import { runEndedLine, sweptLine } from '../../../infra/constructs/alarms.ts';
-import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/chapter.ts';
-import { leaksIn } from '../../e2e/demo/leaks.ts';
-import { canaries } from '../../e2e/harness/harness.ts';
 
 /** Checks the functions' logs and passes them to the final secret search. */
 export const logs = (read: () => Promise<readonly string[]>): Chapter => ({

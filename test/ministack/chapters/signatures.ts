@@ -1,7 +1,7 @@
+import { mark } from '../../../functions/demo/actions/pull-requests.ts';
+import type { Chapter } from '../../../functions/demo/context/chapter.ts';
+import { check } from '../../../functions/demo/context/chapter.ts';
 import { deliver } from '../../../infra/simulator/github/deliver.ts';
-import { mark } from '../../e2e/demo/actions.ts';
-import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/chapter.ts';
 
 export const signatures: Chapter = {
   name: 'door',

@@ -1,7 +1,7 @@
-import { mark, writesSince } from '../../e2e/demo/actions.ts';
-import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/chapter.ts';
-import { untilIdle } from '../../e2e/demo/context.ts';
+import { mark, writesSince } from '../../../functions/demo/actions/pull-requests.ts';
+import type { Chapter } from '../../../functions/demo/context/chapter.ts';
+import { check } from '../../../functions/demo/context/chapter.ts';
+import { untilIdle } from '../../../functions/demo/context/context.ts';
 
 export const sweep: Chapter = {
   name: 'tick',

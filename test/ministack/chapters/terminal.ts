@@ -1,9 +1,9 @@
+import { mark, short, writesSince } from '../../../functions/demo/actions/pull-requests.ts';
+import type { Chapter } from '../../../functions/demo/context/chapter.ts';
+import { check } from '../../../functions/demo/context/chapter.ts';
+import { untilIdle } from '../../../functions/demo/context/context.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { mark, short, writesSince } from '../../e2e/demo/actions.ts';
-import type { Chapter } from '../../e2e/demo/chapter.ts';
-import { check } from '../../e2e/demo/chapter.ts';
-import { untilIdle } from '../../e2e/demo/context.ts';
 import { stackName } from '../cdk.ts';
 import type { Checkout } from '../checkout.ts';
 import type { Person } from '../person.ts';

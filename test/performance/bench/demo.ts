@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import type { DemoResult } from '../../e2e/demo/result.ts';
+import type { DemoResult } from '../../../functions/demo/output/result.ts';
 import { type Row, withoutBudget } from './row.ts';
 
 /** Counts the demo's AWS requests by operation. */
@@ -23,7 +23,7 @@ const operations = (byOperation: Readonly<Record<string, number>>): string =>
     .join(', ');
 
 async function storyAsJson(): Promise<DemoResult> {
-  const child = spawn(process.execPath, [join(import.meta.dirname, '../../e2e/start.ts'), '--json'], {
+  const child = spawn(process.execPath, [join(import.meta.dirname, '../../../functions/demo/start.ts'), '--json'], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let said = '';

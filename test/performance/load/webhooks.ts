@@ -2,6 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { GetQueueAttributesCommand } from '@aws-sdk/client-sqs';
 import type { SQSEvent } from 'aws-lambda';
+import { isPausedOrDone } from '../../../functions/demo/harness/harness.ts';
 import { localTiming } from '../../../infra/constructs/timing.ts';
 import { advanceClock } from '../../../infra/local/process/clock.ts';
 import { deliver } from '../../../infra/simulator/github/deliver.ts';
@@ -9,7 +10,7 @@ import { demo } from '../../../infra/simulator/seed.ts';
 import { startSim } from '../../../infra/simulator/sim.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { sqs } from '../../../shared/platform/aws/aws-clients.ts';
-import { type EmulatorHarness, handlers, isPausedOrDone, openEmulatorHarness } from '../../e2e/harness/harness.ts';
+import { type EmulatorHarness, handlers, openEmulatorHarness } from '../../e2e/harness/harness.ts';
 import { functionOf, mappingsOf } from '../../support/template/reading.ts';
 import { median } from '../bench/median.ts';
 import { atLeast, atMost, type Row, withoutBudget } from '../bench/row.ts';

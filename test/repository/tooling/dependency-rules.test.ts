@@ -94,6 +94,7 @@ describe('the dependency rules', () => {
       ['no-adapters-in-simulator', 'infra/simulator/neon/routes.ts', 'shared/adapters/neon/paths.ts'],
       ['emulators-only-in-cli', 'infra/app.ts', 'infra/local/ports.ts'],
       ['no-infra-in-handlers', 'functions/line-worker/handler.ts', 'infra/constructs/timing.ts'],
+      ['no-demo-in-product', 'functions/cli/demo.ts', 'functions/demo/start.ts'],
       ['no-tests-in-product', 'infra/stack.ts', 'test/support/ports/clock.ts'],
       [
         'small-webhooks',
@@ -130,7 +131,7 @@ describe('the dependency rules', () => {
       'functions/cli/stack.ts': 'infra/local/stack.ts',
       'functions/line-worker/handler.ts': 'shared/adapters/registry.ts',
       'functions/github-webhook/handler.ts': 'shared/platform/table.ts',
-      'test/e2e/start.ts': 'infra/local/start.ts',
+      'test/e2e/production.ts': 'infra/local/start.ts',
     });
     expect(verdict).toEqual({ modules: expect.any(Number), violations: [] });
     expect(verdict.modules).toBeGreaterThan(15);

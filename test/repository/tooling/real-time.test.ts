@@ -40,7 +40,11 @@ test('no test measures elapsed time, sleeps or sets a short time-out', () => {
 });
 
 test('no harness sets a short time-out', () => {
-  const files = filesMatching(['test/**/!(*.test).ts', '{functions,infra,shared}/**/*.fixture.ts']);
+  const files = filesMatching([
+    'test/**/!(*.test).ts',
+    'functions/demo/**/*.ts',
+    '{functions,infra,shared}/**/*.fixture.ts',
+  ]);
   // Harnesses may poll, and benchmarks may measure.
   expect(problemsOf(files).filter((problem) => problem.includes('short time-out'))).toEqual([]);
 });

@@ -1,0 +1,55 @@
+import { demo } from '../../../infra/simulator/seed.ts';
+import { branchNames, commentOf, ledgerOf, redirects, reportOf, runOf, variablesOf } from '../actions/pull-requests.ts';
+import type { Chapter, Page } from '../context/chapter.ts';
+import { check } from '../context/chapter.ts';
+import type { DemoContext, Pull } from '../context/context.ts';
+
+export const closing: Chapter = {
+  name: 'closing',
+  title: 'The pull requests close',
+  after: ['opening'],
+  async run(context, page) {
+    for (const pull of [...context.pulls.values()].reverse()) await close(context, page, pull);
+    check(branchNames(context).join() === 'main', 'only the main Neon branch remains', branchNames(context));
+    check(
+      redirects(context).join() === demo.clerkRedirect,
+      'only the pre-existing Clerk redirect remains (I5)',
+      redirects(context),
+    );
+  },
+};
+
+async function close(context: DemoContext, page: Page, pull: Pull): Promise<void> {
+  const { sim, webhookUrl, webhookSecret } = context.harness;
+  const managed = (await ledgerOf(context, pull)).flatMap((line) => line.entries);
+  sim.control.edit('github.close', { number: pull.number, merged: true });
+  await sim.control.deliver(
+    webhookUrl,
+    sim.control.webhook('pull_request.closed', { number: pull.number }),
+    webhookSecret,
+  );
+  const run = await runOf(context, pull.sha, (one) => one.kind === 'destroy' && one.phase === 'done');
+  page.run(run);
+  const report = await reportOf(context, run);
+  const adopted = managed.filter((entry) => entry.createdBy === 'adopted').map((entry) => entry.label);
+  check(run.outcome === 'complete', `the resources of #${pull.number} are destroyed`, report.lines);
+  check(report.managed === 0, 'nothing is managed any more', report.managed);
+  const left = adopted.map((label) => `${label} (existed before Lockkeeper managed it)`);
+  check(report.kept.join() === left.join(), 'the report lists adopted resources as kept (I5)', report.kept);
+  check(
+    Object.keys(variablesOf(context, pull.branch)).length === 0,
+    'its variables are gone',
+    variablesOf(context, pull.branch),
+  );
+  const named = (label: string) => commentOf(context, pull).includes(label.replace(/^.*:\/\//, ''));
+  check(adopted.every(named), 'the comment lists the kept resources', commentOf(context, pull));
+  page.step(
+    `#${pull.number} is merged and closed`,
+    `Lockkeeper destroys its ${managed.length - adopted.length} resources, newest first`,
+  );
+  for (const label of adopted)
+    page.step(
+      `${label} existed before the pull request`,
+      'Lockkeeper adopted it instead of creating it, so it is kept',
+    );
+}

@@ -1,0 +1,93 @@
+import { SendMessageCommand } from '@aws-sdk/client-sqs';
+import type { LineMessage } from '../../../events/line-message.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { checkoutPlan } from '../actions/plans.ts';
+import {
+  checksOf,
+  mark,
+  push,
+  redirects,
+  reportOf,
+  runOf,
+  short,
+  statuses,
+  untilHeld,
+  writesSince,
+} from '../actions/pull-requests.ts';
+import type { Chapter } from '../context/chapter.ts';
+import { check } from '../context/chapter.ts';
+import { type DemoContext, untilIdle } from '../context/context.ts';
+import type { Invocation } from '../context/journal.ts';
+import { until } from '../harness/until.ts';
+
+export const deployment: Chapter = {
+  name: 'deployment',
+  title: 'The plan file is updated and the deployment finishes',
+  after: ['console'],
+  async run(context, page) {
+    const { sim, webhookUrl, webhookSecret } = context.harness;
+    const before = mark(context);
+    const { pull } = await push(context, 'checkout', 'Checkout in debug mode', {
+      'release.plan.yaml': checkoutPlan('debug'),
+    });
+    const waiting = await runOf(context, pull.sha);
+    check(waiting.outcome === 'partial', 'the live value matches the plan', waiting.outcome);
+    check(writesSince(context, before).length === 0, 'nothing is written', writesSince(context, before));
+    page.step(
+      `kim sets “debug” in the plan file and pushes ${short(pull.sha)}`,
+      'The plan matches Vercel, so no write is needed; the redirect still waits for the deployment',
+    );
+
+    const { url } = sim.control.edit('vercel.finish', { sha: pull.sha });
+    const hook = sim.control.webhook('deployment_status', { sha: pull.sha, url: `https://${url}` });
+    sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', hold: true });
+    await sim.control.deliver(webhookUrl, hook, webhookSecret);
+    await sim.control.deliver(webhookUrl, hook, webhookSecret);
+    await untilHeld(context, 'the request for the redirect');
+    const twin = await deliverTwice(context, waiting);
+    check(twin.handedBack, 'the second worker returns the claimed job to the queue');
+    sim.control.release();
+
+    const run = await runOf(context, pull.sha, (one) => one.round === 2 && one.phase === 'done');
+    await untilIdle(context);
+    page.run(run);
+    const creates = writesSince(context, before).filter((write) => write.provider === 'clerk');
+    check(run.outcome === 'complete', 'the run that waited is complete', run.outcome);
+    check(statuses(await reportOf(context, run))['login'] === 'applied', 'the line that waited is applied');
+    check(
+      redirects(context).filter((one) => one.startsWith(`https://${url}`)).length === 1,
+      'the redirect is on Clerk’s list',
+      redirects(context),
+    );
+    check(creates.length === 1, 'Clerk receives exactly one write', creates.length);
+    const [shown] = checksOf(context, pull.sha);
+    check(shown?.conclusion === 'success', 'the check run turns green', shown?.conclusion);
+    page.step(
+      'Vercel finishes the deployment, and deployment_status is delivered twice',
+      'The run resumes once and creates the redirect; the check passes',
+    );
+    page.step(
+      'Clerk responds slowly, and SQS delivers the same job again',
+      'The second worker sees that the job is claimed, so only one redirect is created',
+    );
+  },
+};
+
+/** Sends the running job's message again and returns the resulting invocation. */
+async function deliverTwice(context: DemoContext, run: Run): Promise<Invocation> {
+  const isJob = (one: Invocation) => one.bodies.some((body) => isLogin(body, run.id));
+  const first = context.journal.invocations().find((one) => isJob(one) && !one.over);
+  check(first !== undefined, 'a worker is creating the redirect');
+  const earlier = new Set(context.journal.invocations().map(({ id }) => id));
+  await context.linesQueue.client.send(
+    new SendMessageCommand({ QueueUrl: context.linesQueue.url, MessageBody: String(first.bodies[0]) }),
+  );
+  return until('the second delivery', () =>
+    context.journal.invocations().find((one) => isJob(one) && !earlier.has(one.id) && one.over),
+  );
+}
+
+function isLogin(body: string, run: string): boolean {
+  const message = JSON.parse(body) as LineMessage;
+  return message.run === run && message.line === 'login' && message.round === 2;
+}

@@ -1,0 +1,60 @@
+import { dashboardOf, scheduledScan, selectCheckbox } from '../actions/dashboard.ts';
+import { driftPolicy } from '../actions/plans.ts';
+import { productionVariables, pushToMain } from '../actions/production.ts';
+import { mark, reportOf, runOf, short, writesSince } from '../actions/pull-requests.ts';
+import type { Chapter } from '../context/chapter.ts';
+import { check } from '../context/chapter.ts';
+
+export const drift: Chapter = {
+  name: 'drift',
+  title: 'Production drifts and is repaired from the dashboard',
+  after: ['production'],
+  async run(context, page) {
+    const { control } = context.harness.sim;
+    control.edit('github.role', { login: 'robin', role: 'maintain' });
+    const sha = await pushToMain(context, 'Scan production every 15 minutes', { 'lockkeeper.yaml': driftPolicy });
+    page.run(await runOf(context, sha, (run) => run.phase === 'done'), 'nothing to change');
+    const made = await dashboardOf(context, '1 in sync');
+    page.step(
+      `kim enables drift scans in lockkeeper.yaml and pushes ${short(sha)}`,
+      `Lockkeeper opens dashboard issue #${made.number}, which shows production in sync`,
+    );
+
+    const released = productionVariables(context)['CHECKOUT_MODE'];
+    control.edit('vercel.set', { key: 'CHECKOUT_MODE', target: 'production', value: 'debug' });
+    const before = mark(context);
+    const scan = await scheduledScan(context);
+    page.run(scan);
+    const drifted = await dashboardOf(context, '1 drifted');
+    check(drifted.body.includes('**Repair** 1 drifted resource'), 'the row has a Repair checkbox', drifted.body);
+    check(writesSince(context, before).length === 0, 'a scan writes nothing', writesSince(context, before));
+    page.step(
+      'A user sets CHECKOUT_MODE to “debug” in production, and the scheduled scan runs',
+      `#${drifted.number} shows 1 drifted resource; the scan changes nothing`,
+    );
+
+    const repair = await selectCheckbox(context, drifted.number, 'repair', 'robin');
+    page.run(repair, 'ticked');
+    const { decisions, ticked } = await reportOf(context, repair);
+    check(repair.outcome === 'complete', 'the repair run is complete', repair.problem ?? repair.outcome);
+    check(
+      decisions?.map(({ person, through }) => `${person} by ${through}`).join() === 'robin by tick',
+      'selecting the checkbox counts as approval',
+      decisions,
+    );
+    check(ticked?.box === 'repair', 'the receipt records the checkbox', ticked);
+    check(productionVariables(context)['CHECKOUT_MODE'] === released, 'production has the released value again');
+    const writes = writesSince(context, before).map(({ method, path }) => `${method} ${path.split('/')[2]}`);
+    check(
+      writes.join() === 'PATCH projects,POST deployments',
+      'the only writes restore the variable and redeploy the site',
+      writes,
+    );
+    const after = await dashboardOf(context, '1 in sync');
+    check(!after.body.includes('[x]'), 'the checkbox is cleared', after.body);
+    page.step(
+      'robin selects the “Repair” checkbox',
+      'Lockkeeper restores the variable and redeploys the site; the receipt records robin’s approval',
+    );
+  },
+};

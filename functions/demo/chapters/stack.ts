@@ -1,0 +1,67 @@
+import { approveInSlack } from '../actions/approvals.ts';
+import { dashboardOf, rescan, selectCheckbox } from '../actions/dashboard.ts';
+import { stackPlan, stackPolicy } from '../actions/plans.ts';
+import { digestOf, productionVariables, pushToMain, untilApprovalRequested } from '../actions/production.ts';
+import { mark, reportOf, runOf, short, statuses, writesSince } from '../actions/pull-requests.ts';
+import { applyByHand, installedTool, shopRoot } from '../actions/stack-tool.ts';
+import type { Chapter } from '../context/chapter.ts';
+import { check } from '../context/chapter.ts';
+
+export const stack: Chapter = {
+  name: 'stack',
+  title: 'Terraform changes use the same approval flow',
+  after: ['production', 'drift'],
+  async needs() {
+    return (await installedTool()) ? undefined : 'neither `terraform` nor `tofu` is installed';
+  },
+  async run(context, page) {
+    const tool = (await installedTool()) ?? 'terraform';
+    const root = shopRoot(context);
+    const before = mark(context);
+    const first = await pushToMain(context, 'A queue for the shop', {
+      'infra/main.tf': root,
+      'lockkeeper.yaml': stackPolicy,
+      'release.plan.yaml': stackPlan(tool, 2),
+    });
+    const asked = await untilApprovalRequested(context, first);
+    check(writesSince(context, before).length === 0, 'nothing is written before approval');
+    page.step(
+      `kim adds a ${tool} root module and a line for it, and pushes ${short(first)}`,
+      `A tool job saves the plan file, and Lockkeeper requests approval of ${digestOf(asked).slice(0, 12)}`,
+    );
+    await approveInSlack(context, 'alex');
+    const run = await runOf(context, first, (one) => one.phase === 'done');
+    page.run(run, 'approved');
+    check(run.outcome === 'complete', 'the approved run is complete', statuses(await reportOf(context, run)));
+    check(
+      productionVariables(context)['ORDERS_QUEUE'] === 'shop-orders',
+      'the output of the stack is a variable of the site',
+      productionVariables(context),
+    );
+    page.step(
+      'alex approves the plan in Slack',
+      'Lockkeeper applies the saved plan and copies its output to the Vercel variable ORDERS_QUEUE',
+    );
+
+    await applyByHand(context, tool, root, 3);
+    const { number } = await dashboardOf(context, '0 pending');
+    page.run(await rescan(context, number, 'robin'));
+    await dashboardOf(context, '1 pending');
+    page.step(
+      'lou applies the module manually with a different size, and robin selects “Rescan all”',
+      `#${number} shows the stack with pending changes`,
+    );
+    const tick = await selectCheckbox(context, number, 'apply', 'robin', 'shop');
+    page.run(tick, 'ticked');
+    check(
+      tick.outcome === 'complete',
+      'the run requested from the dashboard is complete',
+      statuses(await reportOf(context, tick)),
+    );
+    await dashboardOf(context, '0 pending');
+    page.step(
+      'robin selects the stack’s checkbox',
+      'Lockkeeper plans again, confirms that the changes match the dashboard, and applies them',
+    );
+  },
+};

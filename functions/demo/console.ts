@@ -1,0 +1,39 @@
+import { join } from 'node:path';
+import { bundleUi } from '../../infra/bundle-ui.ts';
+import { demo } from '../../infra/simulator/seed.ts';
+import { createRedactor } from '../../shared/redact/redactor.ts';
+import { findRun } from '../../shared/store/runs/find-run.ts';
+import { decideThroughApi } from '../cli/backends/remote/decisions.ts';
+import { findRepository } from '../cli/backends/remote/installation.ts';
+import { recordOrFindDecision } from '../cli/commands/decide.ts';
+import { loadRunReport } from '../cli/runs/run-report.ts';
+import { createRoutes } from '../cli/ui/routes.ts';
+import { startUiServer, type UiServer } from '../cli/ui/server.ts';
+import { installationFor } from './actions/approvals.ts';
+import { type DemoContext, untilIdle } from './context/context.ts';
+
+/** Serves the web console for the demo's emulator, signed in as robin. */
+export async function openConsole(context: DemoContext): Promise<UiServer> {
+  const installation = installationFor(context, 'robin');
+  const { store, name } = installation;
+  const repository = await findRepository(store, { owner: demo.owner, name: demo.repository });
+  const routes = createRoutes({
+    read: (use) => use({ store, repository }),
+    async decide(verdict, digest) {
+      const { run } = await recordOrFindDecision(
+        store,
+        repository.id,
+        digest,
+        { verdict, person: { name: 'robin', through: 'aws' } },
+        context.log.note,
+        decideThroughApi(installation),
+      );
+      await untilIdle(context);
+      return loadRunReport(store, await findRun(store, repository.id, run.id));
+    },
+    flags: { stack: name, sim: false, local: false, stateDir: '.lockkeeper' },
+  });
+  const assets = join(context.folder, 'ui');
+  await bundleUi(assets);
+  return startUiServer({ routes, assets, redactor: createRedactor() });
+}

@@ -1,0 +1,182 @@
+/** Runs Lockkeeper's real handlers on the local emulator against simulated providers. Tests build on it too. */
+
+import { generateKeyPairSync } from 'node:crypto';
+import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
+import { S3Client } from '@aws-sdk/client-s3';
+import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
+import { awsTiming, type Timing } from '../../../infra/constructs/timing.ts';
+import { assertNoneDenied } from '../../../infra/local/iam/roles.ts';
+import { type LocalStack, type LocalStackOptions, startLocalStack } from '../../../infra/local/stack.ts';
+import { pollerAgent } from '../../../infra/local/wire/request-counts.ts';
+import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
+import { synthesizeTemplate, type Template } from '../../../infra/template.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { dynamoTable } from '../../../shared/platform/aws/dynamo-table.ts';
+import { s3Objects } from '../../../shared/platform/aws/s3-objects.ts';
+import { systemClock } from '../../../shared/platform/clock.ts';
+import type { Objects } from '../../../shared/ports/objects.ts';
+import type { Table } from '../../../shared/ports/table.ts';
+import { type RunsOf, readRuns } from './read-runs.ts';
+import { advanceUntil } from './until.ts';
+
+/** Planted credentials that must never appear in any output. */
+export const canaries = {
+  NEON_API_KEY: 'canary-neon-7f3b9a1c5d',
+  VERCEL_TOKEN: 'canary-vercel-2e8d4f6a0b',
+  CLERK_SECRET_KEY: 'canary-clerk-9c1e7b3d5f',
+  STRIPE_KEY: 'canary-stripe-4a6c8e0b2d',
+  WEBHOOK: 'canary-webhook-secret-1b3d5f7a9c',
+  SLACK_TOKEN: 'xoxb-canary-slack-token-5c7e9a1b3d',
+  SLACK_SIGNING: 'canary-slack-signing-8d0f2b4c6e',
+} as const;
+
+export interface InstallationHarness {
+  readonly stack: LocalStack;
+  readonly sim: Sim;
+  readonly table: Table;
+  readonly objects: Objects;
+  readonly webhookUrl: string;
+  readonly webhookSecret: string;
+  readonly template: Template;
+  /** Read the table and the bucket without Lockkeeper's code. */
+  readonly clients: { readonly dynamo: DynamoDBDocumentClient; readonly s3: S3Client };
+  runs(of?: RunsOf): Promise<Run[]>;
+  /** Waits until a commit's newest run satisfies `when`; by default, until it is paused or finished. */
+  runOf(commit: string, when?: (run: Run) => boolean, withinMs?: number): Promise<Run>;
+  /** @throws Error if a role denied any call. */
+  stop(): Promise<void>;
+}
+
+export interface HarnessOptions {
+  /** Runs in real time with these timeouts. By default the deployed timeouts apply, and `runOf` and `idle` advance the clock over waits. */
+  readonly timing?: Timing;
+  /** The repository allowlist. Defaults to the demo repository. */
+  readonly allows?: string;
+  readonly template?: (template: Template) => Template;
+  /** Runs the line worker from this module, in a process of its own. */
+  readonly workerModule?: string;
+  readonly handlers: LocalStackOptions['handlers'];
+  /** Extra environment variables for every function. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** The tool job's entry point. */
+  readonly toolProgram: string;
+  /** The `PATH` of tool jobs. */
+  readonly toolPath?: string;
+  readonly log?: LocalStackOptions['log'];
+  readonly accountConcurrency?: number;
+  readonly folder?: string;
+  readonly sim?: Sim;
+}
+
+/** Whether the run is finished or waiting for an external event. */
+export const isPausedOrDone = (run: Run): boolean => run.phase === 'done' || run.phase === 'waiting';
+
+export async function startHarness(options: HarnessOptions): Promise<InstallationHarness> {
+  const sim = options.sim ?? (await startSim());
+  const { privateKey } = generateKeyPairSync('rsa', {
+    modulusLength: 2048,
+    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+    publicKeyEncoding: { type: 'spki', format: 'pem' },
+  });
+  const synthesized = synthesizeTemplate({ timing: options.timing ?? awsTiming });
+  const template = options.template?.(synthesized) ?? synthesized;
+  const stack = await startLocalStack({
+    template: template as unknown as LocalStackOptions['template'],
+    handlers: options.handlers,
+    programs: { 'tool-job': { file: options.toolProgram } },
+    ...(options.toolPath === undefined ? {} : { buildPath: options.toolPath }),
+    parameters: { Repositories: options.allows ?? 'acme/storefront' },
+    environment: { ...providerUrls(sim), ...options.environment },
+    secrets: secretsOf(privateKey),
+    schedules: false,
+    ...(options.accountConcurrency === undefined ? {} : { accountConcurrency: options.accountConcurrency }),
+    skipWaits: options.timing === undefined,
+    ...(options.folder === undefined ? {} : { folder: options.folder }),
+    ...(options.log ? { log: options.log } : {}),
+    ...(options.workerModule ? { isolated: [{ entry: 'line-worker', module: options.workerModule }] } : {}),
+  });
+  // Loading a module blocks this process, so it must not happen while another function's request is timed.
+  for (const entry of Object.keys(options.handlers)) await stack.initialize(entry);
+  const clients = observerClients(stack.environment);
+  async function stop(): Promise<void> {
+    clients.dynamo.destroy();
+    clients.s3.destroy();
+    await stack.stop();
+    if (!options.sim) await sim.stop();
+    assertNoneDenied(stack.judged());
+  }
+  return { ...attachHarness({ stack, sim, template }, clients), stop };
+}
+
+/** Builds a harness for an installation that is already running. The caller stops the installation. */
+export function attachHarness(
+  parts: Pick<InstallationHarness, 'stack' | 'sim' | 'template'>,
+  { dynamo, s3 }: InstallationHarness['clients'],
+): InstallationHarness {
+  const { stack } = parts;
+  const names = stack.functionEnvironment('run-controller');
+  const table = dynamoTable({
+    name: String(names['TABLE_NAME']),
+    writes: dynamo,
+    reads: dynamo,
+    writeTimeout: 120_000,
+  });
+  return {
+    ...parts,
+    table,
+    objects: s3Objects({ bucket: String(names['BUCKET_NAME']), writes: s3, reads: s3, clock: systemClock }),
+    clients: { dynamo, s3 },
+    webhookUrl: String(stack.outputs['WebhookUrl']),
+    webhookSecret: canaries.WEBHOOK,
+    runs: (of) => readRuns(table, of),
+    runOf(commit, when = isPausedOrDone, withinMs) {
+      let run: Run | undefined;
+      const find = async (working: boolean): Promise<Run | undefined> => {
+        [run] = await readRuns(table, { commit });
+        // A run is marked finished before it publishes its report and releases its lease.
+        return run && when(run) && !(working && isPausedOrDone(run)) ? run : undefined;
+      };
+      return advanceUntil(
+        stack,
+        () => `the run of ${commit.slice(0, 7)}: ${JSON.stringify(run ?? 'no run')}`,
+        find,
+        withinMs,
+      );
+    },
+    stop: async () => undefined,
+  };
+}
+
+const providerUrls = (sim: Sim): Record<string, string> => ({
+  NEON_API_URL: sim.urls.neon,
+  VERCEL_API_URL: sim.urls.vercel,
+  CLERK_API_URL: sim.urls.clerk,
+  GITHUB_API_URL: sim.urls.github,
+  SLACK_API_URL: sim.urls.slack,
+});
+
+/** The harness's own clients use the pollers' user agent, so that their requests do not count as function cost. */
+function observerClients(environment: Readonly<Record<string, string>>): InstallationHarness['clients'] {
+  const credentials = { accessKeyId: 'local', secretAccessKey: 'local' };
+  const common = { region: String(environment['AWS_REGION']), credentials, customUserAgent: pollerAgent };
+  const dynamo = new DynamoDBClient({ ...common, endpoint: String(environment['AWS_ENDPOINT_URL_DYNAMODB']) });
+  return {
+    dynamo: DynamoDBDocumentClient.from(dynamo, { marshallOptions: { removeUndefinedValues: true } }),
+    s3: new S3Client({ ...common, endpoint: String(environment['AWS_ENDPOINT_URL_S3']), forcePathStyle: true }),
+  };
+}
+
+function secretsOf(privateKey: string): Record<string, string> {
+  const { WEBHOOK, SLACK_TOKEN, SLACK_SIGNING, ...plans } = canaries;
+  const named = Object.entries(plans).flatMap(([name, value]) => [
+    [`lockkeeper/preview/${name}`, value],
+    [`lockkeeper/production/${name}`, `${value}-production`],
+  ]);
+  const slack = JSON.stringify({ botToken: SLACK_TOKEN, signingSecret: SLACK_SIGNING });
+  return {
+    ...Object.fromEntries(named),
+    'lockkeeper/slack': slack,
+    'lockkeeper/github-webhook': WEBHOOK,
+    'lockkeeper/github-app': JSON.stringify({ appId: '1204512', privateKey }),
+  };
+}
