@@ -1,4 +1,4 @@
-import { type Provider, providers } from './wire/rule.ts';
+import type { Provider } from './registry/providers.ts';
 
 const notAdapters: readonly string[] = ['github', 'slack', 'rest'];
 
@@ -9,6 +9,3 @@ export const apiUrls = (urls: Readonly<Record<Provider, string>>): Record<string
       notAdapters.includes(name) ? [] : [[`${name.toUpperCase()}_API_URL`, url]],
     ),
   );
-
-export const byProvider = <T>(create: (provider: Provider) => T): Record<Provider, T> =>
-  Object.fromEntries(providers.map((provider) => [provider, create(provider)])) as Record<Provider, T>;

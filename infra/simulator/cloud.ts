@@ -1,13 +1,12 @@
-import { byProvider } from './api-urls.ts';
-import { providerDefinitions } from './provider-table.ts';
-import { demoSeed } from './seed.ts';
-import { load, save } from './state/file.ts';
-import { type SimContext, type SimState, scene } from './state/world.ts';
+import type { SimContext } from './kit/context.ts';
+import { nextMoment } from './kit/ids.ts';
+import type { SimRequest, SimResponse } from './kit/message.ts';
+import { route } from './kit/router.ts';
+import { byProvider, moduleOf, type Provider, providers } from './registry/providers.ts';
+import { demoSeed, type SimState } from './registry/state.ts';
+import { load, save } from './state-file.ts';
 import type { Exchange } from './wire/exchange.ts';
 import type { LoggedRequest } from './wire/log.ts';
-import type { SimRequest, SimResponse } from './wire/message.ts';
-import { route } from './wire/router.ts';
-import type { Provider } from './wire/rule.ts';
 import { emptyRulebook, matchRules } from './wire/rulebook.ts';
 import type { Backend } from './wire/server.ts';
 
@@ -35,23 +34,34 @@ export class Cloud {
   held: HeldRequest[] = [];
   /** Called whenever a request is held. */
   watchers: (() => void)[] = [];
-  world: SimState;
+  state: SimState;
   readonly #options: CloudOptions;
   #open = true;
   #arrivals = 0;
 
   constructor(options: CloudOptions) {
     this.#options = options;
-    this.world =
+    this.state =
       (options.file === undefined ? undefined : load(options.file)) ?? structuredClone(options.state) ?? demoSeed();
   }
 
-  scene(): SimContext {
-    return scene(this.world, (this.#options.now ?? Date.now)(), this.urls);
+  /** What the provider's routes and edits work with. */
+  context<Name extends Provider>(provider: Name, now = (this.#options.now ?? Date.now)()): SimContext<SimState[Name]> {
+    const { source, [provider]: state } = this.state;
+    return {
+      state,
+      source,
+      now,
+      url: this.urls[provider],
+      moment: () => nextMoment(source, now),
+      announce: (push) => {
+        for (const other of providers) moduleOf(other).onPush?.(push, this.context(other, now));
+      },
+    };
   }
 
   keep(): void {
-    if (this.#options.file !== undefined) save(this.#options.file, this.world);
+    if (this.#options.file !== undefined) save(this.#options.file, this.state);
   }
 
   /** Stops processing and drops held or delayed requests. */
@@ -77,13 +87,13 @@ export class Cloud {
   }
 
   backend(provider: Provider): Backend {
-    const face = providerDefinitions[provider];
+    const simulated = moduleOf(provider);
     return {
       provider,
-      prefix: face.prefix,
-      error: face.error,
-      refuse: (request) => face.refuse(request, this.scene()),
-      meet: (request) => matchRules(this.book, provider, request.method, request.path, face.readsOf?.(request)),
+      prefix: simulated.prefix,
+      error: simulated.error,
+      refuse: (request) => simulated.refuse(request, this.context(provider)),
+      meet: (request) => matchRules(this.book, provider, request.method, request.path, simulated.readsOf?.(request)),
       arrive: (method, path, query, body) => this.#arrive(provider, method, path, query, body),
       hangs: ({ method, path }) => this.#options.hung?.(method, path),
       show: (exchange) => this.#options.watch?.(exchange),
@@ -117,13 +127,13 @@ export class Cloud {
   }
 
   #perform(provider: Provider, request: SimRequest): SimResponse {
-    const { routes, error } = providerDefinitions[provider];
+    const { routes, error } = moduleOf(provider);
     const found = route(routes, request.method, request.path);
     if (found === undefined) return error(404, `there is no ${request.method} ${request.path}`, 'not_found');
-    const before = this.world.source.counter;
-    const answer = found.handler({ ...request, params: found.params }, this.scene());
+    const before = this.state.source.counter;
+    const answer = found.handler({ ...request, params: found.params }, this.context(provider));
     // A read can change state too: the first query about a commit starts its build.
-    const changed = request.method !== 'GET' || this.world.source.counter !== before;
+    const changed = request.method !== 'GET' || this.state.source.counter !== before;
     if (answer.status < 400 && changed) this.keep();
     return answer;
   }

@@ -1,13 +1,13 @@
 /**
- * Simulates Neon, Vercel, Clerk, GitHub, Slack and generic JSON APIs on 127.0.0.1. It shares no code with the clients, so a misreading of an
- * API is not copied into both. Each provider's `routes.ts` lists its assumptions.
+ * Simulates the providers in `registry/providers.ts` on 127.0.0.1. It shares no code with the clients, so a misreading
+ * of an API is not copied into both. Each provider's `routes.ts` lists its assumptions.
  */
 import { Cloud, type CloudOptions } from './cloud.ts';
-import { type Control, controlOf } from './control/control.ts';
-import { controlServer } from './control/endpoint.ts';
-import type { SimState } from './state/world.ts';
+import { type Control, controlOf } from './control.ts';
+import { controlServer } from './control-endpoint.ts';
+import { type Provider, providers } from './registry/providers.ts';
+import type { SimState } from './registry/state.ts';
 import { type LoggedRequest, type LoggedWrite, type LogQuery, select, writesOf } from './wire/log.ts';
-import { type Provider, providers } from './wire/rule.ts';
 import { listen, serve } from './wire/server.ts';
 
 export interface SimOptions extends CloudOptions {
@@ -40,7 +40,7 @@ export async function startSim(options: SimOptions = {}): Promise<Sim> {
   const sim = {
     urls: cloud.urls,
     control,
-    state: () => structuredClone(cloud.world),
+    state: () => structuredClone(cloud.state),
     writes: (query: LogQuery = {}) => writesOf(cloud.log, query),
     requests: (query: LogQuery = {}) => select(cloud.log, query).map((entry) => ({ ...entry })),
   };

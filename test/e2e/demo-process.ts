@@ -6,7 +6,7 @@ import { GetQueueAttributesCommand, ListQueuesCommand, SQSClient } from '@aws-sd
 import { DynamoDBDocumentClient, ScanCommand, type ScanCommandOutput } from '@aws-sdk/lib-dynamodb';
 import type { Kept } from '../../functions/demo/keep.ts';
 import type { DemoResult } from '../../functions/demo/output/result.ts';
-import type { SimState } from '../../infra/simulator/state/world.ts';
+import type { SimState } from '../../infra/simulator/registry/state.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
 
 /** Runs `npm start -- --json --keep` as a child process and reads its state through its endpoints. */

@@ -9,7 +9,7 @@ import { canaries } from '../../functions/demo/harness/harness.ts';
 import { prices } from '../../functions/demo/output/prices.ts';
 import type { ChapterResult } from '../../functions/demo/output/result.ts';
 import { latestChecks } from '../../infra/simulator/github/checks.ts';
-import type { SimState } from '../../infra/simulator/state/world.ts';
+import type { SimState } from '../../infra/simulator/registry/state.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
 import { uiClient } from '../support/ui/client.ts';
 import {

@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { CreateSecretCommand, PutSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { canaries } from '../../functions/demo/harness/harness.ts';
-import { demoSeed } from '../../infra/simulator/seed.ts';
+import { demoSeed } from '../../infra/simulator/registry/state.ts';
 
 /** Sets the installation's secrets, and those that plans reference as `env://NAME`. */
 export async function putSecrets(

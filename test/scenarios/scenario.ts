@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { settingsSchema } from '../../infra/simulator/control/settings.ts';
+import { settingsSchema } from '../../infra/simulator/registry/settings.ts';
 import { ruleSchema } from '../../infra/simulator/wire/rule.ts';
 import { editNames } from './edit-names.ts';
 import { expectation } from './expectation.ts';

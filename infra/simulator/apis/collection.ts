@@ -1,11 +1,11 @@
 /** Building blocks for the fakes in this folder. They keep their objects in the generic API's state. */
+
+import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import type { Handler, Routes } from '../kit/router.ts';
 import { formBody } from '../rest/form.ts';
 import { objectAt, objectsIn, put } from '../rest/objects.ts';
 import { restError } from '../rest/routes.ts';
-import type { RestObject } from '../rest/state.ts';
-import type { SimContext } from '../state/world.ts';
-import { type Json, objectOf, type SimRequest, type SimResponse } from '../wire/message.ts';
-import type { Handler, Routes } from '../wire/router.ts';
+import type { Context, RestObject } from '../rest/state.ts';
 
 export interface FakeApi {
   readonly host: RegExp;
@@ -14,7 +14,7 @@ export interface FakeApi {
   /** The response below a deleted parent. Default: the generic API's status for a deleted object. */
   readonly parentGone?: SimResponse;
   /** Patterns omit the host. */
-  readonly routes: Routes<SimContext>;
+  readonly routes: Routes<Context>;
 }
 
 export const ok = (body: unknown): SimResponse => ({ status: 200, body });
@@ -27,7 +27,7 @@ export const bodyOf = ({ headers, text, body }: SimRequest): Json =>
   headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? formBody(text) : (objectOf(body) ?? {});
 
 /** A number that no object has had. */
-export const nextSerial = (context: SimContext): number => context.world.rest.objects.length + 1;
+export const nextSerial = (ctx: Context): number => ctx.state.objects.length + 1;
 
 export interface Collection {
   /** The field that names an object in its URL. Default: `id`. */
@@ -49,19 +49,19 @@ export interface Collection {
 }
 
 /** Routes for a collection at `pattern` and the objects below it. */
-export function collection(pattern: string, spec: Collection): Routes<SimContext> {
+export function collection(pattern: string, spec: Collection): Routes<Context> {
   const { key = 'id', show = (object) => object, list } = spec;
   const pathOf = (request: SimRequest): string => request.path.replace(/\/$/, '');
-  const create: Handler<SimContext> = (request, context) => {
-    const object = spec.build?.(bodyOf(request), nextSerial(context)) ?? {};
+  const create: Handler<Context> = (request, ctx) => {
+    const object = spec.build?.(bodyOf(request), nextSerial(ctx)) ?? {};
     if (object[key] === undefined) return restError(400, `${key} is required`);
     const path = `${pathOf(request)}/${encodeURIComponent(String(object[key]))}`;
-    if (objectAt(context, path)) return restError(409, 'already exists', 'conflict');
-    put(context, path, object);
+    if (objectAt(ctx, path)) return restError(409, 'already exists', 'conflict');
+    put(ctx, path, object);
     return spec.created?.(object) ?? ok(show(object));
   };
-  const onObject: Handler<SimContext> = (request, context) => {
-    const found = objectAt(context, pathOf(request));
+  const onObject: Handler<Context> = (request, ctx) => {
+    const found = objectAt(ctx, pathOf(request));
     if (!found) return notFound();
     if (request.method === 'DELETE') {
       found.deleted = true;
@@ -75,18 +75,17 @@ export function collection(pattern: string, spec: Collection): Routes<SimContext
   return {
     ...(spec.build && { [`POST ${pattern}`]: create }),
     ...(list && {
-      [`GET ${pattern}`]: (request: SimRequest, context: SimContext) =>
-        list(bodiesIn(context, pathOf(request)), request),
+      [`GET ${pattern}`]: (request: SimRequest, ctx: Context) => list(bodiesIn(ctx, pathOf(request)), request),
     }),
     ...Object.fromEntries(spec.methods.map((method) => [`${method} ${objectPattern}`, onObject])),
   };
 }
 
-export const bodiesIn = (context: SimContext, path: string): Json[] => objectsIn(context, path).map(({ body }) => body);
+export const bodiesIn = (ctx: Context, path: string): Json[] => objectsIn(ctx, path).map(({ body }) => body);
 
 /** An object that plans edit but do not create, such as an application. It appears when first requested. */
-export const existing = (context: SimContext, path: string, initial: Json): RestObject =>
-  objectAt(context, path) ?? put(context, path, initial);
+export const existing = (ctx: Context, path: string, initial: Json): RestObject =>
+  objectAt(ctx, path) ?? put(ctx, path, initial);
 
 /** Pages are tiny, so that three objects exercise paging. */
 export const pageSize = 2;

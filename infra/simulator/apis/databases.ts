@@ -1,4 +1,4 @@
-import type { Json } from '../wire/message.ts';
+import type { Json } from '../kit/message.ts';
 import { bodiesIn, type Collection, collection, type FakeApi, ok, omit, pageAfter } from './collection.ts';
 
 export const turso: FakeApi = {
@@ -39,7 +39,7 @@ export const upstash: FakeApi = {
       created: (database) => ok(withoutCredentials(database)),
       deleted: () => ok('OK'),
     }),
-    'GET /v2/redis/databases': ({ path }, context) => ok(bodiesIn(context, path.slice(0, -1)).map(withoutCredentials)),
+    'GET /v2/redis/databases': ({ path }, ctx) => ok(bodiesIn(ctx, path.slice(0, -1)).map(withoutCredentials)),
   },
 };
 

@@ -1,12 +1,12 @@
+import type { SimRequest, SimResponse } from '../kit/message.ts';
 import { objectAt, put } from '../rest/objects.ts';
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
+import type { Context } from '../rest/state.ts';
 import { bodiesIn, bodyOf, collection, existing, type FakeApi, nextSerial, notFound, ok } from './collection.ts';
 
 /** An update replaces `filters` whole, including the payloads. */
-function posthogFlag(request: SimRequest, context: SimContext): SimResponse {
+function posthogFlag(request: SimRequest, ctx: Context): SimResponse {
   const filters = { groups: [{ properties: [], rollout_percentage: 5 }], payloads: { true: '"blue"' } };
-  const flag = existing(context, request.path, {
+  const flag = existing(ctx, request.path, {
     id: Number(request.params['id']),
     key: 'wishlist',
     active: true,
@@ -27,8 +27,8 @@ export const posthog: FakeApi = {
 function unleashRoutes(prefix: string): FakeApi['routes'] {
   const environment = `${prefix}/api/admin/projects/:project/features/:feature/environments/:name`;
   return {
-    [`GET ${environment}`]: ({ path, params }, context) =>
-      ok({ name: params['name'], enabled: true, strategies: bodiesIn(context, `${path}/strategies`) }),
+    [`GET ${environment}`]: ({ path, params }, ctx) =>
+      ok({ name: params['name'], enabled: true, strategies: bodiesIn(ctx, `${path}/strategies`) }),
     ...collection(`${environment}/strategies`, {
       methods: ['GET', 'PUT', 'DELETE'],
       build: (body, serial) => ({ ...body, id: `strategy-${serial}`, variants: [] }),
@@ -45,20 +45,20 @@ export const unleash: FakeApi = {
 };
 
 /** Every rule request returns the whole gate. */
-function statsigGate(request: SimRequest, context: SimContext): SimResponse {
+function statsigGate(request: SimRequest, ctx: Context): SimResponse {
   const { method, path, params } = request;
   const gatePath = path.split('/').slice(0, 6).join('/');
-  const id = params['rule'] ?? `rule${nextSerial(context)}`;
-  if (method === 'POST') put(context, `${gatePath}/rules/${id}`, { id, environments: null, ...bodyOf(request) });
+  const id = params['rule'] ?? `rule${nextSerial(ctx)}`;
+  if (method === 'POST') put(ctx, `${gatePath}/rules/${id}`, { id, environments: null, ...bodyOf(request) });
   else if (method !== 'GET') {
-    const rule = objectAt(context, path);
+    const rule = objectAt(ctx, path);
     if (!rule) return notFound();
     Object.assign(rule.body, bodyOf(request));
     rule.deleted = method === 'DELETE';
   }
   return ok({
     message: 'Done.',
-    data: { id: params['gate'], isEnabled: true, rules: bodiesIn(context, `${gatePath}/rules`) },
+    data: { id: params['gate'], isEnabled: true, rules: bodiesIn(ctx, `${gatePath}/rules`) },
   });
 }
 

@@ -1,7 +1,7 @@
 import { sha256 } from '../../../shared/json/sha256.ts';
+import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { mergePatch, objectAt, put } from '../rest/objects.ts';
-import type { SimContext } from '../state/world.ts';
-import { type Json, objectOf, type SimRequest, type SimResponse } from '../wire/message.ts';
+import type { Context } from '../rest/state.ts';
 import { bodyOf, collection, created, existing, type FakeApi, notFound, ok } from './collection.ts';
 
 const envelope = (result: unknown): Json => ({ success: true, errors: [], messages: [], result });
@@ -32,13 +32,13 @@ export const render: FakeApi = {
   host: /^api\.render\.com$/,
   routes: {
     ...collection('/v1/services/:service/env-vars', { methods: ['GET', 'DELETE'] }),
-    'PUT /v1/services/:service/env-vars/:key': (request, context) =>
-      ok(put(context, request.path, { key: request.params['key'], value: bodyOf(request)['value'] }).body),
+    'PUT /v1/services/:service/env-vars/:key': (request, ctx) =>
+      ok(put(ctx, request.path, { key: request.params['key'], value: bodyOf(request)['value'] }).body),
   },
 };
 
-function configVars(request: SimRequest, context: SimContext): SimResponse {
-  const vars = existing(context, request.path, { LANG: 'en_US.UTF-8' });
+function configVars(request: SimRequest, ctx: Context): SimResponse {
+  const vars = existing(ctx, request.path, { LANG: 'en_US.UTF-8' });
   vars.body = mergePatch(vars.body, bodyOf(request)) as Json;
   return ok(vars.body);
 }
@@ -50,8 +50,8 @@ export const heroku: FakeApi = {
 };
 
 /** The first read of a new app finds nothing. Reading an app of another organization is refused. */
-function flyApp({ path }: SimRequest, context: SimContext): SimResponse {
-  const app = objectAt(context, path);
+function flyApp({ path }: SimRequest, ctx: Context): SimResponse {
+  const app = objectAt(ctx, path);
   if (!app) return notFound();
   if (app.body['foreign']) return { status: 403, body: { error: 'unauthorized' } };
   const { unseen, ...body } = app.body;
@@ -78,13 +78,13 @@ export const fly: FakeApi = {
     }),
     'GET /v1/apps/:name': flyApp,
     ...collection('/v1/apps/:app/secrets', { methods: ['GET', 'DELETE'], deleted: () => ok({ version: 1 }) }),
-    'POST /v1/apps/:app/secrets/:name': ({ path, params, text }, context) =>
-      created(put(context, path, { name: params['name'], digest: sha256(text).slice(0, 16) }).body),
+    'POST /v1/apps/:app/secrets/:name': ({ path, params, text }, ctx) =>
+      created(put(ctx, path, { name: params['name'], digest: sha256(text).slice(0, 16) }).body),
   },
 };
 
 /** Recognizes the three variable operations by name, and expects their arguments as variables of the same names. */
-function railwayGraphql(request: SimRequest, context: SimContext): SimResponse {
+function railwayGraphql(request: SimRequest, ctx: Context): SimResponse {
   const { query, variables } = bodyOf(request);
   const field = /\{\s*(variables|variableUpsert|variableDelete)\b/.exec(String(query))?.[1];
   const {
@@ -96,7 +96,7 @@ function railwayGraphql(request: SimRequest, context: SimContext): SimResponse {
   } = objectOf(objectOf(variables)?.['input'] ?? variables) ?? {};
   if (field === undefined || !projectId || !environmentId)
     return ok({ data: null, errors: [{ message: 'Problem processing request' }] });
-  const stored = existing(context, `${request.path}/${projectId}/${environmentId}/${serviceId}`, { PORT: '8080' });
+  const stored = existing(ctx, `${request.path}/${projectId}/${environmentId}/${serviceId}`, { PORT: '8080' });
   if (field === 'variables') return ok({ data: { variables: stored.body } });
   // A sealed variable is listed as null, and stays sealed when it is written.
   if (field === 'variableDelete' || stored.body[String(name)] !== null)

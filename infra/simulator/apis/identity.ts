@@ -1,9 +1,9 @@
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import type { Context } from '../rest/state.ts';
 import { bodyOf, collection, created, existing, type FakeApi, nextLink, ok, pageAfter } from './collection.ts';
 
-function auth0Client(request: SimRequest, context: SimContext): SimResponse {
-  const client = existing(context, request.path, {
+function auth0Client(request: SimRequest, ctx: Context): SimResponse {
+  const client = existing(ctx, request.path, {
     client_id: request.params['id'],
     callbacks: ['https://www.example.com/callback'],
   });
@@ -17,11 +17,11 @@ export const auth0: FakeApi = {
   routes: { 'GET /api/v2/clients/:id': auth0Client, 'PATCH /api/v2/clients/:id': auth0Client },
 };
 
-function oktaApp(request: SimRequest, context: SimContext): SimResponse {
+function oktaApp(request: SimRequest, ctx: Context): SimResponse {
   const settings = {
     oauthClient: { grant_types: ['authorization_code'], redirect_uris: ['https://www.example.com/callback'] },
   };
-  const app = existing(context, request.path, {
+  const app = existing(ctx, request.path, {
     name: 'oidc_client',
     label: 'Shop',
     signOnMode: 'OPENID_CONNECT',

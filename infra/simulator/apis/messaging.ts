@@ -1,5 +1,5 @@
+import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { restError } from '../rest/routes.ts';
-import { type Json, objectOf, type SimRequest, type SimResponse } from '../wire/message.ts';
 import { collection, created, type FakeApi, nextLink, ok, omit, pageAfter, pageSize } from './collection.ts';
 
 function maskHook(hook: Json): Json {

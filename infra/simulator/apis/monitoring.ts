@@ -55,14 +55,14 @@ export const datadog: FakeApi = {
       build: (body, serial) => ({ tags: [], ...body, public_id: `abc-def-${serial}` }),
       merge: ({ public_id }, body) => ({ tags: [], ...body, public_id }),
     }),
-    'GET /api/v1/synthetics/tests': ({ path, query }, context) => {
+    'GET /api/v1/synthetics/tests': ({ path, query }, ctx) => {
       const start = Number(query.get('page_number')) * pageSize;
-      return ok({ tests: bodiesIn(context, `${path}/api`).slice(start, start + pageSize) });
+      return ok({ tests: bodiesIn(ctx, `${path}/api`).slice(start, start + pageSize) });
     },
-    'POST /api/v1/synthetics/tests/delete': (request, context) => {
+    'POST /api/v1/synthetics/tests/delete': (request, ctx) => {
       const tests = [bodyOf(request)['public_ids']]
         .flat()
-        .flatMap((id) => objectAt(context, request.path.replace(/delete$/, `api/${id}`)) ?? []);
+        .flatMap((id) => objectAt(ctx, request.path.replace(/delete$/, `api/${id}`)) ?? []);
       for (const test of tests) test.deleted = true;
       return tests.length === 0
         ? notFound()

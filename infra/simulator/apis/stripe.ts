@@ -1,8 +1,8 @@
+import type { Json } from '../kit/message.ts';
+import type { Handler } from '../kit/router.ts';
 import { objectsIn } from '../rest/objects.ts';
 import { restError } from '../rest/routes.ts';
-import type { SimContext } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
-import type { Handler } from '../wire/router.ts';
+import type { Context } from '../rest/state.ts';
 import { bodyOf, type Collection, collection, type FakeApi, ok, omit, pageAfter } from './collection.ts';
 
 const typedFields = ['active', 'unit_amount', 'amount_off', 'percent_off', 'duration_in_months'];
@@ -38,16 +38,16 @@ const objects = (object: string, defaults: (serial: number) => Json): Collection
 
 /** One price has a lookup key at a time. `transfer_lookup_key` takes it from that price; without it the write is refused. */
 const withUniqueKey =
-  (handler: Handler<SimContext>): Handler<SimContext> =>
-  (request, context) => {
+  (handler: Handler<Context>): Handler<Context> =>
+  (request, ctx) => {
     const { lookup_key: key, transfer_lookup_key: transfers } = bodyOf(request);
-    const holder = objectsIn(context, '/api.stripe.com/v1/prices').find(
+    const holder = objectsIn(ctx, '/api.stripe.com/v1/prices').find(
       ({ path, body }) => key && body['lookup_key'] === key && path !== request.path,
     );
     if (holder && transfers !== 'true')
       return restError(400, `A price (${holder.body['id']}) already uses that lookup key.`);
     if (holder) holder.body['lookup_key'] = null;
-    return handler(request, context);
+    return handler(request, ctx);
   };
 
 const prices = collection('/v1/prices', {

@@ -1,5 +1,5 @@
 import { sha256 } from '../../../shared/json/sha256.ts';
-import type { SimResponse } from '../wire/message.ts';
+import type { SimResponse } from '../kit/message.ts';
 
 /** Clerk's error shape. */
 export function clerkError(status: number, code: string, message: string): SimResponse {

@@ -12,31 +12,29 @@
  * - C7 The list applies to sign-in from native apps. Verified.
  */
 
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import { numberOf, stringOf } from '../wire/message.ts';
-import type { Routes } from '../wire/router.ts';
+import { numberOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import type { Routes } from '../kit/router.ts';
 import { clerkError } from './errors.ts';
 import { addRedirect } from './redirects.ts';
-import type { ClerkRedirect } from './state.ts';
+import type { ClerkRedirect, Context } from './state.ts';
 
-export const clerkRoutes: Routes<SimContext> = {
+export const clerkRoutes: Routes<Context> = {
   'GET /redirect_urls': list,
   'POST /redirect_urls': create,
-  'GET /redirect_urls/:id': (request, scene) =>
-    onRedirect(request, scene, (redirect) => ({ status: 200, body: redirectShape(redirect) })),
-  'DELETE /redirect_urls/:id': (request, scene) =>
-    onRedirect(request, scene, (redirect) => {
-      const { redirects } = scene.world.clerk;
+  'GET /redirect_urls/:id': (request, ctx) =>
+    onRedirect(request, ctx, (redirect) => ({ status: 200, body: redirectShape(redirect) })),
+  'DELETE /redirect_urls/:id': (request, ctx) =>
+    onRedirect(request, ctx, (redirect) => {
+      const { redirects } = ctx.state;
       redirects.splice(redirects.indexOf(redirect), 1);
       return { status: 200, body: { object: 'redirect_url', id: redirect.id, deleted: true } };
     }),
-  'GET /instance': (_request, scene) => ({
+  'GET /instance': (_request, ctx) => ({
     status: 200,
     body: {
       object: 'instance',
-      id: scene.world.clerk.instance.id,
-      environment_type: scene.world.clerk.instance.environment,
+      id: ctx.state.instance.id,
+      environment_type: ctx.state.instance.environment,
       allowed_origins: null,
       workspace_id: null,
     },
@@ -53,31 +51,25 @@ function redirectShape(redirect: ClerkRedirect): unknown {
   };
 }
 
-function list(request: SimRequest, scene: SimContext): SimResponse {
+function list(request: SimRequest, ctx: Context): SimResponse {
   const limit = numberOf(request.query, 'limit', 10, 1, 500);
   const offset = numberOf(request.query, 'offset', 0, 0, Number.MAX_SAFE_INTEGER);
-  const newestFirst = scene.world.clerk.redirects.toReversed();
-  const page = newestFirst
-    .slice(offset, offset + Math.min(limit, scene.world.clerk.settings.pageSize))
-    .map(redirectShape);
-  const wrapped = scene.world.clerk.settings.envelope && request.query.get('paginated') === 'true';
+  const newestFirst = ctx.state.redirects.toReversed();
+  const page = newestFirst.slice(offset, offset + Math.min(limit, ctx.state.settings.pageSize)).map(redirectShape);
+  const wrapped = ctx.state.settings.envelope && request.query.get('paginated') === 'true';
   return { status: 200, body: wrapped ? { data: page, total_count: newestFirst.length } : page };
 }
 
-function create(request: SimRequest, scene: SimContext): SimResponse {
+function create(request: SimRequest, ctx: Context): SimResponse {
   const url = stringOf(request.body, 'url');
   if (url === undefined || url === '') return clerkError(422, 'form_param_missing', 'url must be included.');
   if (!URL.canParse(url)) return clerkError(422, 'form_param_format_invalid', 'url must be a valid url.');
-  if (scene.world.clerk.redirects.some((each) => each.url === url))
+  if (ctx.state.redirects.some((each) => each.url === url))
     return clerkError(422, 'duplicate_record', 'That redirect url is on the list already.');
-  return { status: 200, body: redirectShape(addRedirect(scene, url)) };
+  return { status: 200, body: redirectShape(addRedirect(ctx, url)) };
 }
 
-function onRedirect(
-  request: SimRequest,
-  scene: SimContext,
-  then: (redirect: ClerkRedirect) => SimResponse,
-): SimResponse {
-  const found = scene.world.clerk.redirects.find((each) => each.id === request.params['id']);
+function onRedirect(request: SimRequest, ctx: Context, then: (redirect: ClerkRedirect) => SimResponse): SimResponse {
+  const found = ctx.state.redirects.find((each) => each.id === request.params['id']);
   return found === undefined ? clerkError(404, 'resource_not_found', 'Resource not found.') : then(found);
 }

@@ -10,10 +10,9 @@
  */
 import { z } from 'zod';
 import { secondsUntil } from '../../../shared/time/timestamps.ts';
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import { rateLimited } from '../wire/rate-limit.ts';
-import { newProject, type PagesConfig, type PagesProject } from './state.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { rateLimited } from '../kit/rate-limit.ts';
+import { type Context, newProject, type PagesConfig, type PagesProject } from './state.ts';
 
 export const cloudflareError = (status: number, message: string, code = 8_000_000): SimResponse => ({
   status,
@@ -29,7 +28,7 @@ const projectPatch = z.object({
   deployment_configs: z.strictObject({ preview: configPatch.optional(), production: configPatch.optional() }),
 });
 
-export const cloudflareRoutes = rateLimited<SimContext>(
+export const cloudflareRoutes = rateLimited<Context>(
   {
     'GET /accounts/:account/pages/projects/:name': onProject(show),
     'PATCH /accounts/:account/pages/projects/:name': onProject(patch),
@@ -45,10 +44,10 @@ export const cloudflareRoutes = rateLimited<SimContext>(
 );
 
 function onProject(handle: (project: PagesProject, request: SimRequest) => SimResponse) {
-  return (request: SimRequest, { world: { cloudflare } }: SimContext): SimResponse => {
+  return (request: SimRequest, { state }: Context): SimResponse => {
     const { account = '', name = '' } = request.params;
-    const find = () => cloudflare.projects.find((one) => one.account === account && one.name === name);
-    if (!find() && cloudflare.settings.unknownProjects === 'make') cloudflare.projects.push(newProject(account, name));
+    const find = () => state.projects.find((one) => one.account === account && one.name === name);
+    if (!find() && state.settings.unknownProjects === 'make') state.projects.push(newProject(account, name));
     const project = find();
     return project ? handle(project, request) : cloudflareError(404, 'Project not found.', 8_000_007);
   };

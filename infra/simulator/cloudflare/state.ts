@@ -1,3 +1,7 @@
+import { z } from 'zod';
+import type { SimContext } from '../kit/context.ts';
+import { unknownProjects } from '../kit/settings.ts';
+
 export interface PagesConfig {
   env_vars: Record<string, { readonly type: 'plain_text' | 'secret_text'; readonly value: string }>;
   wrangler_config_hash?: string | undefined;
@@ -9,10 +13,14 @@ export interface PagesProject {
   readonly configs: Record<'preview' | 'production', PagesConfig>;
 }
 
+export const settings = z.strictObject({ unknownProjects });
+
 export interface CloudflareState {
-  readonly settings: { unknownProjects: 'refuse' | 'make' };
+  readonly settings: z.output<typeof settings>;
   readonly projects: PagesProject[];
 }
+
+export type Context = SimContext<CloudflareState>;
 
 export const demoPages = { account: '5f1d0c9e8b7a46352413f0e9d8c7b6a5', project: 'storefront' } as const;
 export const newProject = (account: string, name: string): PagesProject => ({

@@ -1,5 +1,5 @@
 import { sha256Bytes } from '../../../shared/json/sha256.ts';
-import type { Json } from '../wire/message.ts';
+import type { Json } from '../kit/message.ts';
 
 /** Derives a stable account id from the login. */
 export function accountId(login: string): number {

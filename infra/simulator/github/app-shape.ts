@@ -1,8 +1,7 @@
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import type { Json } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
-import type { Repository } from './state.ts';
+import type { Context, Repository } from './state.ts';
 
 export const permissions = {
   checks: 'write',
@@ -29,22 +28,22 @@ export const events = [
 const founded = Date.UTC(2026, 0, 5, 9);
 
 /** The account under which the app writes. */
-export function botOf(scene: SimContext): string {
-  return `${scene.world.github.app.slug}[bot]`;
+export function botOf(ctx: Context): string {
+  return `${ctx.state.app.slug}[bot]`;
 }
 
-export function appShape(scene: SimContext): Json {
-  const { app } = scene.world.github;
+export function appShape(ctx: Context): Json {
+  const { app } = ctx.state;
   return {
     id: app.id,
     slug: app.slug,
     node_id: nodeId('A', app.id),
     client_id: `Iv23li${app.id}`,
-    owner: accountShape(scene.urls.github, 'acme', true),
+    owner: accountShape(ctx.url, 'acme', true),
     name: app.slug,
     description: null,
     external_url: 'https://acme.example',
-    html_url: `${scene.urls.github}/apps/${app.slug}`,
+    html_url: `${ctx.url}/apps/${app.slug}`,
     created_at: iso(founded),
     updated_at: iso(founded),
     permissions,
@@ -52,9 +51,9 @@ export function appShape(scene: SimContext): Json {
   };
 }
 
-export function installationShape(scene: SimContext, repository: Repository): Json {
-  const { app } = scene.world.github;
-  const api = scene.urls.github;
+export function installationShape(ctx: Context, repository: Repository): Json {
+  const { app } = ctx.state;
+  const api = ctx.url;
   const account = accountShape(api, repository.owner, true);
   return {
     id: app.installationId,

@@ -1,16 +1,16 @@
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import { route } from '../wire/router.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { route } from '../kit/router.ts';
 import { lifetime } from './app.ts';
 import { githubError } from './errors.ts';
 import { registrationRoutes } from './registration.ts';
+import type { Context } from './state.ts';
 import { codeloadPath } from './tarball.ts';
 
 /** GitHub allows ten minutes, plus one for clock drift. */
 const maxJwtSeconds = 660;
 
 /** Returns an authentication error, if any. App routes require a JWT. Others accept any token except an expired installation token. */
-export function refuseGitHub(request: SimRequest, scene: SimContext): SimResponse | undefined {
+export function refuseGitHub(request: SimRequest, ctx: Context): SimResponse | undefined {
   if (request.path.startsWith(codeloadPath) || route(registrationRoutes, request.method, request.path))
     return undefined;
   const [, token] = /^(?:bearer|token) (\S+)$/i.exec(request.headers['authorization'] ?? '') ?? [];
@@ -23,11 +23,11 @@ export function refuseGitHub(request: SimRequest, scene: SimContext): SimRespons
   if (forApp)
     return claims === undefined
       ? githubError(401, 'A JSON web token could not be decoded')
-      : outOfDate(claims, scene.now / 1000);
-  const expires = scene.world.github.tokens[token];
-  const { tokenLagMs } = scene.world.github.settings;
-  const isLagging = expires !== undefined && tokenLagMs !== undefined && scene.now < expires - lifetime + tokenLagMs;
-  if (claims !== undefined || isLagging || (expires !== undefined && expires <= scene.now))
+      : outOfDate(claims, ctx.now / 1000);
+  const expires = ctx.state.tokens[token];
+  const { tokenLagMs } = ctx.state.settings;
+  const isLagging = expires !== undefined && tokenLagMs !== undefined && ctx.now < expires - lifetime + tokenLagMs;
+  if (claims !== undefined || isLagging || (expires !== undefined && expires <= ctx.now))
     return githubError(401, 'Bad credentials');
   return undefined;
 }

@@ -1,15 +1,13 @@
-import { numeric } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
-import { objectOf, stringOf } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import { numeric } from '../kit/ids.ts';
+import { type Json, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { nodeId } from './accounts.ts';
 import { appShape } from './app-shape.ts';
 import { resolve } from './commits.ts';
 import { githubError, invalid, notFound } from './errors.ts';
 import { pageOf } from './pages.ts';
 import { pullsWith } from './pulls.ts';
-import type { CheckAction, CheckRun, Repository } from './state.ts';
+import type { CheckAction, CheckRun, Context, Repository } from './state.ts';
 
 /** The longest summary and text, in UTF-8 bytes. */
 const maxOutputBytes = 65_535;
@@ -19,7 +17,7 @@ const maxLengths = { label: 20, description: 40, identifier: 20 } as const;
 const conclusions = ['action_required', 'cancelled', 'failure', 'neutral', 'success', 'skipped', 'stale', 'timed_out'];
 const statuses = ['queued', 'in_progress', 'completed', 'waiting', 'requested', 'pending'];
 
-export function createCheck(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function createCheck(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const name = stringOf(request.body, 'name');
   const sha = stringOf(request.body, 'head_sha');
   if (name === undefined || name === '') return invalid('CheckRun', 'name', 'missing_field');
@@ -28,40 +26,40 @@ export function createCheck(request: SimRequest, scene: SimContext, repository: 
   const wrong = validate(request.body, true);
   if (wrong !== undefined) return wrong;
   const check: CheckRun = {
-    id: numeric(scene.world.source, 31_000_000_000),
+    id: numeric(ctx.source, 31_000_000_000),
     sha,
     name,
     externalId: '',
     detailsUrl: null,
     status: 'queued',
     conclusion: null,
-    startedAt: iso(scene.now),
+    startedAt: iso(ctx.now),
     completedAt: null,
     title: null,
     summary: null,
     text: null,
   };
   repository.checks.push(check);
-  write(scene, check, request.body);
-  return { status: 201, body: checkShape(scene, repository, check) };
+  write(ctx, check, request.body);
+  return { status: 201, body: checkShape(ctx, repository, check) };
 }
 
-export function updateCheck(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function updateCheck(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const check = checkOf(request, repository);
   if (check === undefined) return notFound();
   const wrong = validate(request.body, false);
   if (wrong !== undefined) return wrong;
-  write(scene, check, request.body);
-  return { status: 200, body: checkShape(scene, repository, check) };
+  write(ctx, check, request.body);
+  return { status: 200, body: checkShape(ctx, repository, check) };
 }
 
-export function getCheck(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function getCheck(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const check = checkOf(request, repository);
-  return check === undefined ? notFound() : { status: 200, body: checkShape(scene, repository, check) };
+  return check === undefined ? notFound() : { status: 200, body: checkShape(ctx, repository, check) };
 }
 
 /** Lists a commit's check runs, newest first. The default `filter=latest` keeps one per name. */
-export function listChecks(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function listChecks(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const { query } = request;
   const commit = resolve(repository, request.params['ref'] ?? '');
   if (commit === undefined) return githubError(422, `No commit found for SHA: ${request.params['ref']}`);
@@ -72,17 +70,17 @@ export function listChecks(request: SimRequest, scene: SimContext, repository: R
     .filter(
       (each) => each.sha === commit.sha && each.name === (name ?? each.name) && each.status === (status ?? each.status),
     )
-    .filter(() => app === null || Number(app) === scene.world.github.app.id)
+    .filter(() => app === null || Number(app) === ctx.state.app.id)
     .toReversed();
   const kept =
     query.get('filter') === 'all'
       ? found
       : found.filter((each, index) => found.findIndex((other) => other.name === each.name) === index);
-  const { items, headers } = pageOf(request, scene, kept);
+  const { items, headers } = pageOf(request, ctx, kept);
   return {
     status: 200,
     headers,
-    body: { total_count: kept.length, check_runs: items.map((check) => checkShape(scene, repository, check)) },
+    body: { total_count: kept.length, check_runs: items.map((check) => checkShape(ctx, repository, check)) },
   };
 }
 
@@ -126,7 +124,7 @@ function validateActions(actions: unknown): SimResponse | undefined {
   return undefined;
 }
 
-function write(scene: SimContext, check: CheckRun, body: unknown): void {
+function write(ctx: Context, check: CheckRun, body: unknown): void {
   const conclusion = stringOf(body, 'conclusion');
   const output = objectOf(objectOf(body)?.['output']);
   check.name = stringOf(body, 'name') ?? check.name;
@@ -137,7 +135,7 @@ function write(scene: SimContext, check: CheckRun, body: unknown): void {
   check.status =
     conclusion === undefined && check.status !== 'completed' ? (stringOf(body, 'status') ?? check.status) : 'completed';
   check.conclusion = check.status === 'completed' ? (conclusion ?? check.conclusion) : null;
-  check.completedAt = check.status === 'completed' ? (stringOf(body, 'completed_at') ?? iso(scene.now)) : null;
+  check.completedAt = check.status === 'completed' ? (stringOf(body, 'completed_at') ?? iso(ctx.now)) : null;
   check.title = stringOf(output, 'title') ?? check.title;
   check.summary = stringOf(output, 'summary') ?? check.summary;
   check.text = stringOf(output, 'text') ?? check.text;
@@ -149,8 +147,8 @@ function checkOf(request: SimRequest, repository: Repository): CheckRun | undefi
   return repository.checks.find((each) => each.id === Number(request.params['check']));
 }
 
-export function checkShape(scene: SimContext, repository: Repository, check: CheckRun): Json {
-  const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
+export function checkShape(ctx: Context, repository: Repository, check: CheckRun): Json {
+  const api = `${ctx.url}/repos/${repository.owner}/${repository.name}`;
   const html = `https://github.com/${repository.owner}/${repository.name}/runs/${check.id}`;
   return {
     id: check.id,
@@ -173,15 +171,15 @@ export function checkShape(scene: SimContext, repository: Repository, check: Che
       annotations_url: `${api}/check-runs/${check.id}/annotations`,
     },
     check_suite: { id: 40_000_000_000 + (check.id % 1_000_000) },
-    app: appShape(scene),
+    app: appShape(ctx),
     pull_requests: pullsWith(repository, check.sha)
       .filter((pull) => pull.open && pull.head === check.sha && pull.fork === undefined)
-      .map((pull) => minimalPull(scene, repository, pull.id, pull.number, pull.branch, pull.head, pull.base)),
+      .map((pull) => minimalPull(ctx, repository, pull.id, pull.number, pull.branch, pull.head, pull.base)),
   };
 }
 
 function minimalPull(
-  scene: SimContext,
+  ctx: Context,
   repository: Repository,
   id: number,
   number: number,
@@ -191,7 +189,7 @@ function minimalPull(
 ): Json {
   const repo = {
     id: repository.id,
-    url: `${scene.urls.github}/repos/${repository.owner}/${repository.name}`,
+    url: `${ctx.url}/repos/${repository.owner}/${repository.name}`,
     name: repository.name,
   };
   return {

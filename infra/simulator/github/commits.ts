@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import type { Json } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
-import type { Commit, Repository } from './state.ts';
+import type { Commit, Context, Repository } from './state.ts';
 
 /** The commit a branch, `heads/<branch>`, or full SHA names. */
 export function resolve(repository: Repository, ref: string): Commit | undefined {
@@ -13,13 +12,13 @@ export function resolve(repository: Repository, ref: string): Commit | undefined
 
 /** Creates a commit by applying `changes` to its parent's files. Null deletes a file. */
 export function makeCommit(
-  scene: SimContext,
+  ctx: Context,
   parent: Commit | undefined,
   changes: Record<string, string | null>,
   message: string,
   sha?: string,
 ): Commit {
-  const at = scene.moment();
+  const at = ctx.moment();
   const files: Record<string, string> = { ...parent?.files };
   for (const [path, text] of Object.entries(changes)) {
     if (text === null) delete files[path];
@@ -30,7 +29,7 @@ export function makeCommit(
     sha:
       sha ??
       createHash('sha1')
-        .update(JSON.stringify([parents, message, files, at, scene.world.source.salt]))
+        .update(JSON.stringify([parents, message, files, at, ctx.source.salt]))
         .digest('hex'),
     message,
     at,

@@ -1,23 +1,22 @@
-import type { SimContext } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
+import type { Json } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { inWebhook, repositoryShape } from './repository-shape.ts';
-import type { Repository } from './state.ts';
+import type { Context, Repository } from './state.ts';
 
 /** Fields included in every App webhook. */
-export function commonPayload(scene: SimContext, repository: Repository, sender: string): Json {
-  const { installationId } = scene.world.github.app;
+export function commonPayload(ctx: Context, repository: Repository, sender: string): Json {
+  const { installationId } = ctx.state.app;
   return {
-    repository: inWebhook(repositoryShape(scene.urls.github, repository)),
-    organization: organizationShape(scene, repository.owner),
-    sender: accountShape(scene.urls.github, sender),
+    repository: inWebhook(repositoryShape(ctx.url, repository)),
+    organization: organizationShape(ctx, repository.owner),
+    sender: accountShape(ctx.url, sender),
     installation: { id: installationId, node_id: nodeId('MDIzOkludGVncmF0aW9uSW5zdGFsbGF0aW9u', installationId) },
   };
 }
 
-function organizationShape(scene: SimContext, login: string): Json {
-  const { id } = accountShape(scene.urls.github, login, true);
-  const url = `${scene.urls.github}/orgs/${login}`;
+function organizationShape(ctx: Context, login: string): Json {
+  const { id } = accountShape(ctx.url, login, true);
+  const url = `${ctx.url}/orgs/${login}`;
   return {
     login,
     id,

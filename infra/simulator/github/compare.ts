@@ -1,11 +1,10 @@
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
 import { ancestry, commitShape, resolve } from './commits.ts';
 import { notFound } from './errors.ts';
 import { pageOf } from './pages.ts';
-import type { Commit, Repository } from './state.ts';
+import type { Commit, Context, Repository } from './state.ts';
 
-export function compare(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function compare(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const [from, to] = (request.params['basehead'] ?? '').split('...');
   const base = resolve(repository, from ?? '');
   const head = resolve(repository, to ?? '');
@@ -17,13 +16,13 @@ export function compare(request: SimRequest, scene: SimContext, repository: Repo
   const shared = [...ofHead].filter((sha) => ofBase.has(sha)).flatMap((sha) => repository.commits[sha] ?? []);
   const [merge] = shared.toSorted((a, b) => b.at - a.at);
   if (merge === undefined) return notFound();
-  const api = scene.urls.github;
+  const api = ctx.url;
   const url = `${api}/repos/${repository.owner}/${repository.name}/compare/${from}...${to}`;
   const html = `https://github.com/${repository.owner}/${repository.name}/compare/${from}...${to}`;
   // Commits made in the same instant keep the order of their ancestry.
   const { items, headers } = pageOf(
     request,
-    scene,
+    ctx,
     ahead.toReversed().toSorted((a, b) => a.at - b.at),
   );
   return {
@@ -48,7 +47,7 @@ export function compare(request: SimRequest, scene: SimContext, repository: Repo
 }
 
 /** A commit's history, newest first. With `path`, only the commits that differ from every parent in that file or folder. */
-export function listCommits(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function listCommits(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const head = resolve(repository, request.query.get('sha') ?? repository.defaultBranch);
   if (head === undefined) return notFound();
   const path = request.query.get('path');
@@ -63,8 +62,8 @@ export function listCommits(request: SimRequest, scene: SimContext, repository: 
   const all = [...ancestry(repository, head.sha)]
     .flatMap((sha) => repository.commits[sha] ?? [])
     .toSorted((a, b) => b.at - a.at);
-  const { items, headers } = pageOf(request, scene, path === null ? all : all.filter(changes));
-  return { status: 200, headers, body: items.map((commit) => commitShape(scene.urls.github, repository, commit)) };
+  const { items, headers } = pageOf(request, ctx, path === null ? all : all.filter(changes));
+  return { status: 200, headers, body: items.map((commit) => commitShape(ctx.url, repository, commit)) };
 }
 
 function statusOf(ahead: number, behind: number): 'identical' | 'ahead' | 'behind' | 'diverged' {

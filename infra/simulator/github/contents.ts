@@ -1,14 +1,13 @@
 import { createHash } from 'node:crypto';
-import type { SimContext } from '../state/world.ts';
-import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import type { Json, SimRequest, SimResponse } from '../kit/message.ts';
 import { resolve } from './commits.ts';
 import { githubError, notFound } from './errors.ts';
-import type { Repository } from './state.ts';
+import type { Context, Repository } from './state.ts';
 
 /** Above this size GitHub leaves the content of a file out of the JSON. */
 const inlineLimit = 1_048_576;
 
-export function getContents(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function getContents(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const path = (request.params['path'] ?? '').replace(/\/+$/, '');
   const ref = request.query.get('ref') ?? repository.defaultBranch;
   const commit = resolve(repository, ref);
@@ -16,14 +15,14 @@ export function getContents(request: SimRequest, scene: SimContext, repository: 
   const text = commit.files[path];
   if (text !== undefined) {
     if (wantsRaw(request)) return { status: 200, raw: text, type: 'application/vnd.github.raw+json; charset=utf-8' };
-    return { status: 200, body: fileShape(scene, repository, ref, path, text, true) };
+    return { status: 200, body: fileShape(ctx, repository, ref, path, text, true) };
   }
   const inside = Object.entries(commit.files).filter(([file]) => file.startsWith(`${path}/`));
   if (inside.length === 0) return notFound();
   const direct = inside.filter(([file]) => !file.slice(path.length + 1).includes('/'));
   return {
     status: 200,
-    body: direct.map(([file, content]) => fileShape(scene, repository, ref, file, content, false)),
+    body: direct.map(([file, content]) => fileShape(ctx, repository, ref, file, content, false)),
   };
 }
 
@@ -32,7 +31,7 @@ function wantsRaw(request: SimRequest): boolean {
 }
 
 function fileShape(
-  scene: SimContext,
+  ctx: Context,
   repository: Repository,
   ref: string,
   path: string,
@@ -41,7 +40,7 @@ function fileShape(
 ): Json {
   const bytes = Buffer.from(text);
   const sha = createHash('sha1').update(`blob ${bytes.length}\0`).update(bytes).digest('hex');
-  const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
+  const api = `${ctx.url}/repos/${repository.owner}/${repository.name}`;
   const html = `https://github.com/${repository.owner}/${repository.name}/blob/${ref}/${path}`;
   const self = `${api}/contents/${path}?ref=${encodeURIComponent(ref)}`;
   const small = bytes.length <= inlineLimit;

@@ -1,15 +1,14 @@
 import { z } from 'zod';
-import { edit } from '../control/edit.ts';
-import { findOrThrow, repositoryOf } from '../control/lookup.ts';
-import { numeric } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import { buildPush } from '../vercel/builds.ts';
+import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { numeric } from '../kit/ids.ts';
 import { addComment } from './comments.ts';
 import { makeCommit, resolve } from './commits.ts';
+import { repositoryOf } from './find-repository.ts';
 import { editBody, issuesOf } from './issues.ts';
 import { mergeQueueEdits } from './merge-queue.ts';
-import type { Issue, PullRequest, Repository } from './state.ts';
+import type { Context, Issue, PullRequest, Repository } from './state.ts';
 
+const edit = editsOf<Context>();
 const repository = z.string().optional();
 const fork = z.strictObject({ owner: z.string(), name: z.string() });
 
@@ -36,11 +35,11 @@ export const githubEdits = {
         .regex(/^[0-9a-f]{40}$/)
         .optional(),
     }),
-    (input, scene) => {
-      const place = repositoryOf(scene, input.repository);
+    (input, ctx) => {
+      const place = repositoryOf(ctx, input.repository);
       const before = place.branches[input.branch];
       const ground = input.force || before === undefined ? (input.from ?? place.defaultBranch) : before;
-      const made = makeCommit(scene, resolve(place, ground), input.files, input.message, input.sha);
+      const made = makeCommit(ctx, resolve(place, ground), input.files, input.message, input.sha);
       const by = {
         ...(input.author !== undefined && { author: input.author }),
         ...(input.committer !== undefined && { committer: input.committer }),
@@ -48,8 +47,8 @@ export const githubEdits = {
       const commit = { ...made, ...by };
       place.commits[commit.sha] = commit;
       place.branches[input.branch] = commit.sha;
-      moveHeads(scene, place, input.branch, commit.sha, (pull) => pull.fork === undefined);
-      buildPush(scene, place.id, input.branch, commit.sha);
+      moveHeads(ctx, place, input.branch, commit.sha, (pull) => pull.fork === undefined);
+      ctx.announce({ repositoryId: place.id, branch: input.branch, sha: commit.sha });
       return { sha: commit.sha, before };
     },
   ),
@@ -62,24 +61,24 @@ export const githubEdits = {
       files: z.record(z.string(), z.string().nullable()).default({}),
       message: z.string().default('Propose a change'),
     }),
-    (input, scene) => {
-      const place = repositoryOf(scene, input.repository);
+    (input, ctx) => {
+      const place = repositoryOf(ctx, input.repository);
       const mine = (pull: PullRequest): boolean => pull.fork?.owner === input.fork.owner;
       const former = place.pulls.find((pull) => pull.open && pull.branch === input.branch && mine(pull))?.head;
-      const commit = makeCommit(scene, resolve(place, former ?? place.defaultBranch), input.files, input.message);
+      const commit = makeCommit(ctx, resolve(place, former ?? place.defaultBranch), input.files, input.message);
       place.commits[commit.sha] = commit;
-      moveHeads(scene, place, input.branch, commit.sha, mine);
+      moveHeads(ctx, place, input.branch, commit.sha, mine);
       return { sha: commit.sha, before: former };
     },
   ),
-  'github.deleteBranch': edit(z.strictObject({ repository, branch: z.string() }), (input, scene) => {
-    delete repositoryOf(scene, input.repository).branches[input.branch];
+  'github.deleteBranch': edit(z.strictObject({ repository, branch: z.string() }), (input, ctx) => {
+    delete repositoryOf(ctx, input.repository).branches[input.branch];
     return {};
   }),
   'github.rename': edit(
     z.strictObject({ repository, owner: z.string().optional(), name: z.string().optional() }),
-    (input, scene) => {
-      const place = repositoryOf(scene, input.repository);
+    (input, ctx) => {
+      const place = repositoryOf(ctx, input.repository);
       place.formerNames = [...(place.formerNames ?? []), `${place.owner}/${place.name}`];
       place.owner = input.owner ?? place.owner;
       place.name = input.name ?? place.name;
@@ -89,8 +88,8 @@ export const githubEdits = {
   /** Makes a branch the default, creating it at the former default's tip if needed. With `rename`, the former one is gone. */
   'github.defaultBranch': edit(
     z.strictObject({ repository, branch: z.string(), rename: z.boolean().default(false) }),
-    (input, scene) => {
-      const place = repositoryOf(scene, input.repository);
+    (input, ctx) => {
+      const place = repositoryOf(ctx, input.repository);
       place.branches[input.branch] ??= place.branches[place.defaultBranch] as string;
       if (input.rename) delete place.branches[place.defaultBranch];
       place.defaultBranch = input.branch;
@@ -108,16 +107,16 @@ export const githubEdits = {
       fork: fork.optional(),
       sha: z.string().optional(),
     }),
-    (input, scene) => {
-      const place = repositoryOf(scene, input.repository);
+    (input, ctx) => {
+      const place = repositoryOf(ctx, input.repository);
       const head = findOrThrow(
         `commit ${input.sha ?? input.branch}`,
         Object.values(place.commits),
         (each) => each.sha === (input.sha ?? place.branches[input.branch]),
       ).sha;
-      const at = scene.moment();
+      const at = ctx.moment();
       const pull: PullRequest = {
-        id: numeric(scene.world.source, 2_100_000_000),
+        id: numeric(ctx.source, 2_100_000_000),
         number:
           Math.max(0, ...place.pulls.map((each) => each.number), ...(place.issues ?? []).map((each) => each.number)) +
           1,
@@ -128,7 +127,7 @@ export const githubEdits = {
         open: true,
         merged: false,
         author: input.author,
-        fork: input.fork === undefined ? undefined : { id: numeric(scene.world.source, 810_000_000), ...input.fork },
+        fork: input.fork === undefined ? undefined : { id: numeric(ctx.source, 810_000_000), ...input.fork },
         createdAt: at,
         updatedAt: at,
         closedAt: undefined,
@@ -140,11 +139,11 @@ export const githubEdits = {
   /** Backdates a pull request or a delivery's attempts. */
   'github.age': edit(
     z.strictObject({ repository, minutes: z.number(), pull: z.int().optional(), delivery: z.string().optional() }),
-    (input, scene) => {
-      const at = scene.now - input.minutes * 60_000;
-      if (input.pull !== undefined) pullIn(repositoryOf(scene, input.repository), input.pull).updatedAt = at;
-      const { github } = scene.world;
-      github.deliveries = (github.deliveries ?? []).map((each) =>
+    (input, ctx) => {
+      const at = ctx.now - input.minutes * 60_000;
+      if (input.pull !== undefined) pullIn(repositoryOf(ctx, input.repository), input.pull).updatedAt = at;
+      const { state } = ctx;
+      state.deliveries = (state.deliveries ?? []).map((each) =>
         each.guid === input.delivery ? { ...each, at } : each,
       );
       return {};
@@ -152,58 +151,55 @@ export const githubEdits = {
   ),
   'github.close': edit(
     z.strictObject({ repository, number: z.int(), merged: z.boolean().default(false) }),
-    (input, scene) => {
-      const pull = pullIn(repositoryOf(scene, input.repository), input.number);
+    (input, ctx) => {
+      const pull = pullIn(repositoryOf(ctx, input.repository), input.number);
       pull.open = false;
       pull.merged = input.merged;
-      pull.closedAt = scene.moment();
+      pull.closedAt = ctx.moment();
       pull.updatedAt = pull.closedAt;
       return { sha: pull.head };
     },
   ),
   /** Squashes a pull request into its base as one commit, and closes it. */
-  'github.merge': edit(
-    z.strictObject({ repository, number: z.int(), author: z.string().optional() }),
-    (input, scene) => {
-      const place = repositoryOf(scene, input.repository);
-      const pull = pullIn(place, input.number);
-      const before = resolve(place, pull.base);
-      const changes = {
-        ...Object.fromEntries(Object.keys(before?.files ?? {}).map((path) => [path, null])),
-        ...place.commits[pull.head]?.files,
-      };
-      const made = makeCommit(scene, before, changes, `${pull.title} (#${pull.number})`);
-      const commit = { ...made, ...(input.author === undefined ? {} : { author: input.author }) };
-      place.commits[commit.sha] = commit;
-      place.branches[pull.base] = commit.sha;
-      const at = scene.moment();
-      Object.assign(pull, {
-        open: false,
-        merged: true,
-        closedAt: at,
-        updatedAt: at,
-        mergedAs: { commit: commit.sha, base: before?.sha ?? '' },
-      });
-      buildPush(scene, place.id, pull.base, commit.sha);
-      return { sha: commit.sha, before: before?.sha };
-    },
-  ),
-  'github.reopen': edit(z.strictObject({ repository, number: z.int() }), (input, scene) => {
-    const pull = pullIn(repositoryOf(scene, input.repository), input.number);
+  'github.merge': edit(z.strictObject({ repository, number: z.int(), author: z.string().optional() }), (input, ctx) => {
+    const place = repositoryOf(ctx, input.repository);
+    const pull = pullIn(place, input.number);
+    const before = resolve(place, pull.base);
+    const changes = {
+      ...Object.fromEntries(Object.keys(before?.files ?? {}).map((path) => [path, null])),
+      ...place.commits[pull.head]?.files,
+    };
+    const made = makeCommit(ctx, before, changes, `${pull.title} (#${pull.number})`);
+    const commit = { ...made, ...(input.author === undefined ? {} : { author: input.author }) };
+    place.commits[commit.sha] = commit;
+    place.branches[pull.base] = commit.sha;
+    const at = ctx.moment();
+    Object.assign(pull, {
+      open: false,
+      merged: true,
+      closedAt: at,
+      updatedAt: at,
+      mergedAs: { commit: commit.sha, base: before?.sha ?? '' },
+    });
+    ctx.announce({ repositoryId: place.id, branch: pull.base, sha: commit.sha });
+    return { sha: commit.sha, before: before?.sha };
+  }),
+  'github.reopen': edit(z.strictObject({ repository, number: z.int() }), (input, ctx) => {
+    const pull = pullIn(repositoryOf(ctx, input.repository), input.number);
     pull.open = true;
     pull.closedAt = undefined;
-    pull.updatedAt = scene.moment();
+    pull.updatedAt = ctx.moment();
     return { sha: pull.head };
   }),
   'github.comment': edit(
     z.strictObject({ repository, number: z.int(), body: z.string(), author: z.string().default('kim') }),
-    (input, scene) => {
-      const place = repositoryOf(scene, input.repository);
-      return { id: addComment(scene, place, pullIn(place, input.number).number, input.body, input.author).id };
+    (input, ctx) => {
+      const place = repositoryOf(ctx, input.repository);
+      return { id: addComment(ctx, place, pullIn(place, input.number).number, input.body, input.author).id };
     },
   ),
-  'github.deleteComment': edit(z.strictObject({ repository, id: z.int() }), (input, scene) => {
-    const place = repositoryOf(scene, input.repository);
+  'github.deleteComment': edit(z.strictObject({ repository, id: z.int() }), (input, ctx) => {
+    const place = repositoryOf(ctx, input.repository);
     place.comments.splice(
       place.comments.indexOf(findOrThrow(`comment ${input.id}`, place.comments, (each) => each.id === input.id)),
       1,
@@ -220,8 +216,8 @@ export const githubEdits = {
       tick: z.string().optional(),
       untick: z.string().optional(),
     }),
-    ({ number, author, body, tick, untick, ...input }, scene) => {
-      const issue = issueIn(repositoryOf(scene, input.repository), number);
+    ({ number, author, body, tick, untick, ...input }, ctx) => {
+      const issue = issueIn(repositoryOf(ctx, input.repository), number);
       const from = issue.body;
       const lines = from.replaceAll('\r\n', '\n').split('\n');
       const ticked =
@@ -236,39 +232,36 @@ export const githubEdits = {
         if (at === ticked) return line.replace('- [ ]', '- [x]');
         return untick !== undefined && line.includes(untick) ? line.replace('- [x]', '- [ ]') : line;
       });
-      editBody(scene, issue, body ?? edited.join('\r\n'), author);
+      editBody(ctx, issue, body ?? edited.join('\r\n'), author);
       return { from };
     },
   ),
-  'github.closeIssue': edit(z.strictObject({ repository, number: z.int() }), (input, scene) => {
-    Object.assign(issueIn(repositoryOf(scene, input.repository), input.number), {
+  'github.closeIssue': edit(z.strictObject({ repository, number: z.int() }), (input, ctx) => {
+    Object.assign(issueIn(repositoryOf(ctx, input.repository), input.number), {
       open: false,
-      updatedAt: scene.moment(),
+      updatedAt: ctx.moment(),
     });
     return {};
   }),
   /** Deletes an issue, or moves it to another repository. */
-  'github.removeIssue': edit(z.strictObject({ repository, number: z.int() }), (input, scene) => {
-    issueIn(repositoryOf(scene, input.repository), input.number).gone = true;
+  'github.removeIssue': edit(z.strictObject({ repository, number: z.int() }), (input, ctx) => {
+    issueIn(repositoryOf(ctx, input.repository), input.number).gone = true;
     return {};
   }),
   /** Turns issues off, or on. */
-  'github.issues': edit(z.strictObject({ repository, on: z.boolean() }), (input, scene) => {
-    const place = repositoryOf(scene, input.repository);
+  'github.issues': edit(z.strictObject({ repository, on: z.boolean() }), (input, ctx) => {
+    const place = repositoryOf(ctx, input.repository);
     if (input.on) delete place.issuesOff;
     else place.issuesOff = true;
     return {};
   }),
   /** Sets a user's repository role. Null removes access. */
-  'github.role': edit(
-    z.strictObject({ repository, login: z.string(), role: z.string().nullable() }),
-    (input, scene) => {
-      const place = repositoryOf(scene, input.repository);
-      const { [input.login.toLowerCase()]: _former, ...others } = place.people ?? {};
-      place.people = input.role === null ? others : { ...others, [input.login.toLowerCase()]: input.role };
-      return {};
-    },
-  ),
+  'github.role': edit(z.strictObject({ repository, login: z.string(), role: z.string().nullable() }), (input, ctx) => {
+    const place = repositoryOf(ctx, input.repository);
+    const { [input.login.toLowerCase()]: _former, ...others } = place.people ?? {};
+    place.people = input.role === null ? others : { ...others, [input.login.toLowerCase()]: input.role };
+    return {};
+  }),
   /** Sets team membership, creating the team if needed. Null removes the member. */
   'github.team': edit(
     z.strictObject({
@@ -278,10 +271,10 @@ export const githubEdits = {
       login: z.string(),
       state: z.enum(['active', 'pending']).nullable(),
     }),
-    ({ team: slug, parent, login, state, ...input }, scene) => {
-      const organization = input.organization ?? repositoryOf(scene, undefined).owner;
-      scene.world.github.teams ??= [];
-      const { teams } = scene.world.github;
+    ({ team: slug, parent, login, state, ...input }, ctx) => {
+      const organization = input.organization ?? repositoryOf(ctx, undefined).owner;
+      ctx.state.teams ??= [];
+      const { teams } = ctx.state;
       const known = teams.find((team) => team.organization === organization && team.slug === slug);
       const team = known ?? { organization, slug, ...(parent !== undefined && { parent }), members: {} };
       if (known === undefined) teams.push(team);
@@ -291,18 +284,18 @@ export const githubEdits = {
     },
   ),
   /** Sets the App's webhook URL. */
-  'github.hook': edit(z.strictObject({ url: z.string() }), (input, scene) => {
-    scene.world.github.hook = input;
+  'github.hook': edit(z.strictObject({ url: z.string() }), (input, ctx) => {
+    ctx.state.hook = input;
     return {};
   }),
-  'github.install': edit(z.strictObject({ repository, installed: z.boolean() }), (input, scene) => {
-    repositoryOf(scene, input.repository).installed = input.installed;
+  'github.install': edit(z.strictObject({ repository, installed: z.boolean() }), (input, ctx) => {
+    repositoryOf(ctx, input.repository).installed = input.installed;
     return {};
   }),
 } as const;
 
 function moveHeads(
-  scene: SimContext,
+  ctx: Context,
   place: Repository,
   branch: string,
   sha: string,
@@ -311,7 +304,7 @@ function moveHeads(
   for (const pull of place.pulls) {
     if (!pull.open || pull.branch !== branch || !mine(pull)) continue;
     pull.head = sha;
-    pull.updatedAt = scene.moment();
+    pull.updatedAt = ctx.moment();
   }
 }
 

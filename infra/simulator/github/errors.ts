@@ -1,4 +1,4 @@
-import type { SimResponse } from '../wire/message.ts';
+import type { SimResponse } from '../kit/message.ts';
 
 /** GitHub's error shape. */
 export function githubError(status: number, message: string, more: Record<string, unknown> = {}): SimResponse {

@@ -1,24 +1,24 @@
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
 import { githubError } from './errors.ts';
 import { repositoryStates } from './inventory.ts';
 import { issuesOf } from './issues.ts';
 import { prefetch, prefetchQueryOf } from './prefetch-query.ts';
+import type { Context } from './state.ts';
 
 /** Serves the state of repositories, or an issue's edit history, newest first. */
-export function graphql(request: SimRequest, scene: SimContext): SimResponse {
+export function graphql(request: SimRequest, ctx: Context): SimResponse {
   const prefetchQuery = prefetchQueryOf(request);
-  if (prefetchQuery) return prefetch(prefetchQuery, scene);
+  if (prefetchQuery) return prefetch(prefetchQuery, ctx);
   const { query, variables } = request.body as {
     query?: string;
     variables?: { owner: string; name: string; number: number; after?: string | null };
   };
-  if (query?.startsWith('query RepositoryStates')) return repositoryStates(request, scene);
+  if (query?.startsWith('query RepositoryStates')) return repositoryStates(request, ctx);
   const first = Number(/userContentEdits\(first: (\d+)/.exec(query ?? '')?.[1]);
   if (variables === undefined || !(first > 0))
     return githubError(400, 'A query attribute must be specified and must be a string.');
-  const repository = scene.world.github.repositories.find(
+  const repository = ctx.state.repositories.find(
     ({ owner, name }) => owner === variables.owner && name === variables.name,
   );
   const issue = repository && issuesOf(repository).find((each) => each.number === variables.number && !each.gone);

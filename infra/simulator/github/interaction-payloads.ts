@@ -1,55 +1,54 @@
-import { findOrThrow } from '../control/lookup.ts';
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import { findOrThrow } from '../kit/edit.ts';
+import type { Json } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { appShape } from './app-shape.ts';
 import { checkShape } from './checks.ts';
 import { addComment, commentShape } from './comments.ts';
 import { commonPayload } from './common-payload.ts';
-import type { Repository } from './state.ts';
+import type { Context, Repository } from './state.ts';
 
 /** `check_run.rerequested`: a user clicked "Re-run". The check run stays completed. */
-export function checkRunPayload(scene: SimContext, repository: Repository, id: number, sender: string): Json {
+export function checkRunPayload(ctx: Context, repository: Repository, id: number, sender: string): Json {
   const check = findOrThrow(`check run ${id}`, repository.checks, (each) => each.id === id);
-  const check_suite = { ...suite(scene, repository, check.sha), app: appShape(scene) };
+  const check_suite = { ...suite(ctx, repository, check.sha), app: appShape(ctx) };
   return {
     action: 'rerequested',
-    check_run: { ...checkShape(scene, repository, check), check_suite },
-    ...commonPayload(scene, repository, sender),
+    check_run: { ...checkShape(ctx, repository, check), check_suite },
+    ...commonPayload(ctx, repository, sender),
   };
 }
 
 /** `check_run.requested_action`: a user clicked a button, possibly on an outdated page. */
 export function requestedActionPayload(
-  scene: SimContext,
+  ctx: Context,
   repository: Repository,
   id: number,
   identifier: string,
   sender: string,
 ): Json {
   const check = findOrThrow(`check run ${id}`, repository.checks, (each) => each.id === id);
-  const check_suite = { ...suite(scene, repository, check.sha), app: appShape(scene) };
-  const check_run = { ...checkShape(scene, repository, check), check_suite };
+  const check_suite = { ...suite(ctx, repository, check.sha), app: appShape(ctx) };
+  const check_run = { ...checkShape(ctx, repository, check), check_suite };
   return {
     action: 'requested_action',
     check_run,
     requested_action: { identifier },
-    ...commonPayload(scene, repository, sender),
+    ...commonPayload(ctx, repository, sender),
   };
 }
 
 /** `check_suite` `rerequested`: "Re-run all checks" of a commit. */
-export function checkSuitePayload(scene: SimContext, repository: Repository, sha: string, sender: string): Json {
+export function checkSuitePayload(ctx: Context, repository: Repository, sha: string, sender: string): Json {
   const commit = findOrThrow(`commit ${sha}`, Object.values(repository.commits), (each) => each.sha === sha);
   const checks = repository.checks.filter((each) => each.sha === sha);
   const person = { name: 'Kim', email: 'kim@acme.example' };
-  const shown = suite(scene, repository, sha);
+  const shown = suite(ctx, repository, sha);
   return {
     action: 'rerequested',
     check_suite: {
       ...shown,
-      app: appShape(scene),
+      app: appShape(ctx),
       latest_check_runs_count: checks.length,
       check_runs_url: `${shown['url']}/check-runs`,
       head_commit: {
@@ -61,15 +60,15 @@ export function checkSuitePayload(scene: SimContext, repository: Repository, sha
         committer: person,
       },
     },
-    ...commonPayload(scene, repository, sender),
+    ...commonPayload(ctx, repository, sender),
   };
 }
 
-function suite(scene: SimContext, repository: Repository, sha: string): Json {
+function suite(ctx: Context, repository: Repository, sha: string): Json {
   const id = 40_000_000_000 + (Number.parseInt(sha.slice(0, 6), 16) % 1_000_000);
   const branch = Object.entries(repository.branches).find(([, tip]) => tip === sha)?.[0] ?? null;
-  const url = `${scene.urls.github}/repos/${repository.owner}/${repository.name}/check-suites/${id}`;
-  const times = { created_at: iso(scene.now), updated_at: iso(scene.now) };
+  const url = `${ctx.url}/repos/${repository.owner}/${repository.name}/check-suites/${id}`;
+  const times = { created_at: iso(ctx.now), updated_at: iso(ctx.now) };
   return {
     id,
     node_id: nodeId('CS', id),
@@ -87,15 +86,15 @@ function suite(scene: SimContext, repository: Repository, sha: string): Json {
 
 /** Creates a comment and returns its `issue_comment.created` payload. */
 export function commentPayload(
-  scene: SimContext,
+  ctx: Context,
   repository: Repository,
   number: number,
   body: string,
   author: string,
 ): Json {
   const pull = findOrThrow(`pull request ${number}`, repository.pulls, (each) => each.number === number);
-  const comment = commentShape(scene, repository, addComment(scene, repository, number, body, author));
-  const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
+  const comment = commentShape(ctx, repository, addComment(ctx, repository, number, body, author));
+  const api = `${ctx.url}/repos/${repository.owner}/${repository.name}`;
   const html = `https://github.com/${repository.owner}/${repository.name}/pull/${number}`;
   const url = `${api}/issues/${number}`;
   const issue = {
@@ -109,7 +108,7 @@ export function commentPayload(
     node_id: nodeId('PR', pull.id),
     number,
     title: pull.title,
-    user: accountShape(scene.urls.github, 'kim'),
+    user: accountShape(ctx.url, 'kim'),
     labels: [],
     state: pull.open ? 'open' : 'closed',
     locked: false,
@@ -130,5 +129,5 @@ export function commentPayload(
       merged_at: pull.merged ? iso(pull.updatedAt) : null,
     },
   };
-  return { action: 'created', issue, comment, ...commonPayload(scene, repository, author) };
+  return { action: 'created', issue, comment, ...commonPayload(ctx, repository, author) };
 }

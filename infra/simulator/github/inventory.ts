@@ -1,16 +1,15 @@
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import type { Json, SimRequest, SimResponse } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { pageOf } from './pages.ts';
 import { repositoryShape } from './repository-shape.ts';
-import type { PullRequest, Repository } from './state.ts';
+import type { Context, PullRequest, Repository } from './state.ts';
 
 /** `GET /installation/repositories`. */
-export function listInstalledRepositories(request: SimRequest, scene: SimContext): SimResponse {
-  const installed = scene.world.github.repositories.filter((each) => each.installed);
-  const { items, headers } = pageOf(request, scene, installed);
-  const repositories = items.map((each) => repositoryShape(scene.urls.github, each));
+export function listInstalledRepositories(request: SimRequest, ctx: Context): SimResponse {
+  const installed = ctx.state.repositories.filter((each) => each.installed);
+  const { items, headers } = pageOf(request, ctx, installed);
+  const repositories = items.map((each) => repositoryShape(ctx.url, each));
   return {
     status: 200,
     headers,
@@ -19,12 +18,12 @@ export function listInstalledRepositories(request: SimRequest, scene: SimContext
 }
 
 /** `GET /activity`, with only a branch's last push. The pusher is whoever merged or committed the tip. */
-export function listActivity(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function listActivity(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const ref = request.query.get('ref') ?? '';
   const tip = repository.commits[repository.branches[ref.replace(/^refs\/heads\//, '')] ?? ''];
   if (!tip) return { status: 200, body: [] };
   const merged = repository.pulls.find(({ mergedAs }) => mergedAs?.commit === tip.sha);
-  const actor = accountShape(scene.urls.github, merged?.mergedBy ?? tip.committer ?? tip.author ?? 'kim');
+  const actor = accountShape(ctx.url, merged?.mergedBy ?? tip.committer ?? tip.author ?? 'kim');
   const push = {
     ref,
     before: tip.parents[0] ?? '0'.repeat(40),
@@ -36,11 +35,11 @@ export function listActivity(request: SimRequest, scene: SimContext, repository:
 }
 
 /** The GraphQL query `RepositoryStates`. An unknown or inaccessible id gives null and an error, beside the other results. */
-export function repositoryStates(request: SimRequest, { world: { github } }: SimContext): SimResponse {
+export function repositoryStates(request: SimRequest, { state }: Context): SimResponse {
   const { query, variables } = request.body as { query: string; variables: { ids: string[]; after?: string | null } };
-  const size = Math.min(Number(/first: (\d+)/.exec(query)?.[1]), github.settings.pageSize);
+  const size = Math.min(Number(/first: (\d+)/.exec(query)?.[1]), state.settings.pageSize);
   const found = variables.ids.map((id) =>
-    github.repositories.find((each) => each.installed && nodeId('R', each.id) === id),
+    state.repositories.find((each) => each.installed && nodeId('R', each.id) === id),
   );
   const errors = variables.ids.flatMap((id, at) =>
     found[at]

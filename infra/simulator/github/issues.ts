@@ -1,20 +1,18 @@
-import { numeric } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
-import { stringOf } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import { numeric } from '../kit/ids.ts';
+import { type Json, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { appShape, botOf } from './app-shape.ts';
 import { githubError, invalid, notFound } from './errors.ts';
 import { pageOf } from './pages.ts';
-import type { Issue, Repository } from './state.ts';
+import type { Context, Issue, Repository } from './state.ts';
 
 const maxBodyLength = 65_536;
 
 /** Pull requests share issue numbers but are stored separately. */
 export const issuesOf = (repository: Repository): Issue[] => (repository.issues ??= []);
 
-export function listIssues(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function listIssues(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   if (repository.issuesOff) return off(repository);
   const state = request.query.get('state') ?? 'open';
   const labels = (request.query.get('labels') ?? '').split(',').filter((label) => label !== '');
@@ -22,18 +20,18 @@ export function listIssues(request: SimRequest, scene: SimContext, repository: R
     .filter((issue) => !issue.gone && (state === 'all' || issue.open === (state === 'open')))
     .filter((issue) => labels.every((label) => issue.labels.includes(label)));
   if (request.query.get('direction') !== 'asc') found.reverse();
-  const { items, headers } = pageOf(request, scene, found);
-  return { status: 200, headers, body: items.map((issue) => issueShape(scene, repository, issue)) };
+  const { items, headers } = pageOf(request, ctx, found);
+  return { status: 200, headers, body: items.map((issue) => issueShape(ctx, repository, issue)) };
 }
 
-export function getIssue(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function getIssue(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const issue = issuesOf(repository).find((each) => each.number === Number(request.params['number']));
   if (issue?.gone) return githubError(410, 'This issue was deleted');
   if (repository.issuesOff) return off(repository);
-  return issue === undefined ? notFound() : { status: 200, body: issueShape(scene, repository, issue) };
+  return issue === undefined ? notFound() : { status: 200, body: issueShape(ctx, repository, issue) };
 }
 
-export function createIssue(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function createIssue(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   if (repository.issuesOff) return off(repository);
   const [title, body = ''] = [stringOf(request.body, 'title'), stringOf(request.body, 'body')];
   const wrong = complaint(title, body);
@@ -41,11 +39,11 @@ export function createIssue(request: SimRequest, scene: SimContext, repository: 
   const labels = (request.body as { labels?: string[] }).labels ?? [];
   return {
     status: 201,
-    body: issueShape(scene, repository, openIssue(scene, repository, { title, body, labels, author: botOf(scene) })),
+    body: issueShape(ctx, repository, openIssue(ctx, repository, { title, body, labels, author: botOf(ctx) })),
   };
 }
 
-export function updateIssue(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function updateIssue(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const issue = issuesOf(repository).find((each) => each.number === Number(request.params['number']) && !each.gone);
   if (repository.issuesOff) return off(repository);
   if (issue === undefined) return notFound();
@@ -57,22 +55,22 @@ export function updateIssue(request: SimRequest, scene: SimContext, repository: 
   const wrong = complaint(title, body);
   if (wrong !== undefined) return wrong;
   issue.title = title;
-  editBody(scene, issue, body, botOf(scene));
+  editBody(ctx, issue, body, botOf(ctx));
   if (state !== undefined) issue.open = state === 'open';
-  issue.updatedAt = scene.moment();
-  return { status: 200, body: issueShape(scene, repository, issue) };
+  issue.updatedAt = ctx.moment();
+  return { status: 200, body: issueShape(ctx, repository, issue) };
 }
 
 export function openIssue(
-  scene: SimContext,
+  ctx: Context,
   repository: Repository,
   { title, body, labels, author }: Pick<Issue, 'title' | 'body' | 'author'> & { labels: readonly string[] },
 ): Issue {
-  const at = scene.moment();
+  const at = ctx.moment();
   const number =
     Math.max(0, ...repository.pulls.map((each) => each.number), ...issuesOf(repository).map((each) => each.number)) + 1;
   const issue = {
-    id: numeric(scene.world.source, 2_700_000_000),
+    id: numeric(ctx.source, 2_700_000_000),
     number,
     title,
     body,
@@ -88,9 +86,9 @@ export function openIssue(
 }
 
 /** Updates the body and edit history. The first edit also records the original body. */
-export function editBody(scene: SimContext, issue: Issue, body: string, editor: string): void {
+export function editBody(ctx: Context, issue: Issue, body: string, editor: string): void {
   if (body === issue.body) return;
-  const at = scene.moment();
+  const at = ctx.moment();
   if (issue.edits.length === 0) issue.edits.push({ at: issue.createdAt, editor: issue.author, body: issue.body });
   issue.edits.push({ at, editor, body });
   issue.body = body;
@@ -106,8 +104,8 @@ function complaint(title: string | undefined, body: string): SimResponse | undef
   return undefined;
 }
 
-export function issueShape(scene: SimContext, repository: Repository, issue: Issue): Json {
-  const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
+export function issueShape(ctx: Context, repository: Repository, issue: Issue): Json {
+  const api = `${ctx.url}/repos/${repository.owner}/${repository.name}`;
   const url = `${api}/issues/${issue.number}`;
   const bot = issue.author.endsWith('[bot]');
   return {
@@ -121,7 +119,7 @@ export function issueShape(scene: SimContext, repository: Repository, issue: Iss
     node_id: nodeId('I', issue.id),
     number: issue.number,
     title: issue.title,
-    user: accountShape(scene.urls.github, issue.author),
+    user: accountShape(ctx.url, issue.author),
     labels: issue.labels.map((name) => ({ name, color: 'ededed', default: false })),
     state: issue.open ? 'open' : 'closed',
     locked: false,
@@ -134,6 +132,6 @@ export function issueShape(scene: SimContext, repository: Repository, issue: Iss
     closed_at: issue.open ? null : iso(issue.updatedAt),
     author_association: bot ? 'NONE' : 'MEMBER',
     body: issue.body,
-    performed_via_github_app: bot ? appShape(scene) : null,
+    performed_via_github_app: bot ? appShape(ctx) : null,
   };
 }

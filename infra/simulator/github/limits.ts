@@ -4,10 +4,10 @@
  * https://docs.github.com/en/graphql/overview/rate-limits-and-query-limits-for-the-graphql-api
  */
 import { createHash } from 'node:crypto';
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import type { Handler, Routes } from '../wire/router.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import type { Handler, Routes } from '../kit/router.ts';
 import { githubError } from './errors.ts';
+import type { Context } from './state.ts';
 
 const [MINUTE, HOUR] = [60_000, 3_600_000];
 
@@ -31,9 +31,9 @@ interface Window {
 
 const windows = new WeakMap<object, Partial<Record<LimitName, Window>>>();
 
-function windowOf({ world, now }: SimContext, name: LimitName): Window {
-  const all = windows.get(world) ?? {};
-  windows.set(world, all);
+function windowOf({ state, now }: Context, name: LimitName): Window {
+  const all = windows.get(state) ?? {};
+  windows.set(state, all);
   const last = all[name];
   const current =
     last && now < last.resetAt ? last : { resetAt: Math.ceil((now + limits[name].ms) / 1000) * 1000, used: 0 };
@@ -42,21 +42,21 @@ function windowOf({ world, now }: SimContext, name: LimitName): Window {
 }
 
 /** Applies the limits to every route that an installation token calls. */
-export function withLimits(routes: Routes<SimContext>): Routes<SimContext> {
+export function withLimits(routes: Routes<Context>): Routes<Context> {
   const isExempt = (route: string): boolean => /^\w+ \/(app|codeload)|\/installation$/.test(route);
   return Object.fromEntries(
     Object.entries(routes).map(([route, handler]) => [route, isExempt(route) ? handler : limited(handler)]),
   );
 }
 
-function limited(handler: Handler<SimContext>): Handler<SimContext> {
-  return (request, scene) => {
-    if (scene.world.github.settings.unlimited) return conditional(request, handler(request, scene));
+function limited(handler: Handler<Context>): Handler<Context> {
+  return (request, ctx) => {
+    if (ctx.state.settings.unlimited) return conditional(request, handler(request, ctx));
     const resource = request.path.endsWith('/graphql') ? 'graphql' : 'core';
     const { max } = limits[resource];
-    const hourly = windowOf(scene, resource);
-    const refusal = hourly.used >= max ? exhausted(resource, scene) : secondaryRefusal(request, scene, resource);
-    const answer = refusal ?? conditional(request, handler(request, scene));
+    const hourly = windowOf(ctx, resource);
+    const refusal = hourly.used >= max ? exhausted(resource, ctx) : secondaryRefusal(request, ctx, resource);
+    const answer = refusal ?? conditional(request, handler(request, ctx));
     if (!refusal && answer.status !== 304) hourly.used += 1;
     const state = {
       limit: max,
@@ -73,8 +73,8 @@ function limited(handler: Handler<SimContext>): Handler<SimContext> {
 }
 
 /** GraphQL reports its primary limit with status 200. */
-function exhausted(resource: 'core' | 'graphql', { world }: SimContext): SimResponse {
-  const message = `API rate limit exceeded for installation ID ${world.github.app.installationId}.`;
+function exhausted(resource: 'core' | 'graphql', { state }: Context): SimResponse {
+  const message = `API rate limit exceeded for installation ID ${state.app.installationId}.`;
   return resource === 'core'
     ? githubError(403, message)
     : { status: 200, body: { errors: [{ type: 'RATE_LIMITED', message }] } };
@@ -83,7 +83,7 @@ function exhausted(resource: 'core' | 'graphql', { world }: SimContext): SimResp
 /** GitHub does not say which requests generate content. Here it is every REST `POST`: a comment, an issue or a check run. */
 function secondaryRefusal(
   { method, concurrent = 1 }: SimRequest,
-  scene: SimContext,
+  ctx: Context,
   resource: 'core' | 'graphql',
 ): SimResponse | undefined {
   const refusal = githubError(
@@ -93,13 +93,13 @@ function secondaryRefusal(
   if (concurrent > maxConcurrent) return refusal;
   const costs: [LimitName, number][] = [[`${resource}Points`, resource === 'core' && method !== 'GET' ? 5 : 1]];
   if (resource === 'core' && method === 'POST') costs.push(['createdInHour', 1], ['createdInMinute', 1]);
-  const [full] = costs.find(([name, cost]) => windowOf(scene, name).used + cost > limits[name].max) ?? [];
+  const [full] = costs.find(([name, cost]) => windowOf(ctx, name).used + cost > limits[name].max) ?? [];
   if (full)
     return {
       ...refusal,
-      headers: { 'retry-after': String(Math.ceil((windowOf(scene, full).resetAt - scene.now) / 1000)) },
+      headers: { 'retry-after': String(Math.ceil((windowOf(ctx, full).resetAt - ctx.now) / 1000)) },
     };
-  for (const [name, cost] of costs) windowOf(scene, name).used += cost;
+  for (const [name, cost] of costs) windowOf(ctx, name).used += cost;
   return undefined;
 }
 

@@ -1,15 +1,16 @@
 import { z } from 'zod';
-import { edit } from '../control/edit.ts';
-import { findOrThrow, repositoryOf } from '../control/lookup.ts';
-import { iso, type SimContext } from '../state/world.ts';
-import { buildPush } from '../vercel/builds.ts';
-import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import { editsOf, findOrThrow } from '../kit/edit.ts';
+import type { Json, SimRequest, SimResponse } from '../kit/message.ts';
 import { accountShape } from './accounts.ts';
 import { makeCommit, resolve } from './commits.ts';
 import { commonPayload } from './common-payload.ts';
 import { notFound } from './errors.ts';
+import { repositoryOf } from './find-repository.ts';
 import { pageOf } from './pages.ts';
-import type { PullRequest, Repository } from './state.ts';
+import type { Context, PullRequest, Repository } from './state.ts';
+
+const edit = editsOf<Context>();
 
 export const queueBot = 'github-merge-queue[bot]';
 
@@ -26,13 +27,13 @@ export const mergeQueueEdits = {
       by: z.string().default('kim'),
       files: z.record(z.string(), z.string().nullable()).default({}),
     }),
-    ({ number, by, files }, scene) => {
-      const place = repositoryOf(scene, undefined);
+    ({ number, by, files }, ctx) => {
+      const place = repositoryOf(ctx, undefined);
       const pull = findOrThrow(`pull request ${number}`, place.pulls, (each) => each.number === number);
       delete pull.queued;
       const base = resolve(place, queueOf(place).at(-1)?.queued.sha ?? pull.base);
       const commit = makeCommit(
-        scene,
+        ctx,
         base,
         { ...place.commits[pull.head]?.files, ...files },
         `Merge pull request #${number}`,
@@ -45,12 +46,12 @@ export const mergeQueueEdits = {
     },
   ),
   /** Merges every queued pull request in one push. */
-  'github.mergeQueue': edit(z.strictObject({ minutesAgo: z.number().default(0) }), ({ minutesAgo }, scene) => {
-    const place = repositoryOf(scene, undefined);
+  'github.mergeQueue': edit(z.strictObject({ minutesAgo: z.number().default(0) }), ({ minutesAgo }, ctx) => {
+    const place = repositoryOf(ctx, undefined);
     const before = place.branches[place.defaultBranch] ?? '';
     let sha = before;
     for (const pull of queueOf(place)) {
-      const at = scene.moment();
+      const at = ctx.moment();
       Object.assign(pull, {
         open: false,
         merged: true,
@@ -63,12 +64,12 @@ export const mergeQueueEdits = {
       sha = pull.queued.sha;
     }
     place.branches[place.defaultBranch] = sha;
-    buildPush(scene, place.id, place.defaultBranch, sha);
+    ctx.announce({ repositoryId: place.id, branch: place.defaultBranch, sha });
     return { sha, before };
   }),
 } as const;
 
-export function mergeGroupPayload(scene: SimContext, repository: Repository, branch: string, sha: string): Json {
+export function mergeGroupPayload(ctx: Context, repository: Repository, branch: string, sha: string): Json {
   const person = { name: 'Kim', email: 'kim@acme.example' };
   const merge_group = {
     head_sha: sha,
@@ -79,21 +80,19 @@ export function mergeGroupPayload(scene: SimContext, repository: Repository, bra
       id: sha,
       tree_id: sha,
       message: 'Merge pull request',
-      timestamp: iso(scene.now),
+      timestamp: iso(ctx.now),
       author: person,
       committer: person,
     },
   };
-  return { action: 'checks_requested', merge_group, ...commonPayload(scene, repository, queueBot) };
+  return { action: 'checks_requested', merge_group, ...commonPayload(ctx, repository, queueBot) };
 }
 
 /** A pull request's timeline. A `committed` event has no actor. */
-export function getTimeline(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function getTimeline(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const pull = repository.pulls.find(({ number }) => number === Number(request.params['number']));
   if (!pull) return notFound();
-  const queued = pull.queued
-    ? [{ event: 'added_to_merge_queue', actor: accountShape(scene.urls.github, pull.queued.by) }]
-    : [];
-  const { items, headers } = pageOf(request, scene, [{ event: 'committed', sha: pull.head }, ...queued]);
+  const queued = pull.queued ? [{ event: 'added_to_merge_queue', actor: accountShape(ctx.url, pull.queued.by) }] : [];
+  const { items, headers } = pageOf(request, ctx, [{ event: 'committed', sha: pull.head }, ...queued]);
   return { status: 200, headers, body: items };
 }

@@ -1,6 +1,5 @@
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest } from '../wire/message.ts';
-import { numberOf } from '../wire/message.ts';
+import { numberOf, type SimRequest } from '../kit/message.ts';
+import type { Context } from './state.ts';
 
 /** One page of a list and the Link header that leads to the others. */
 export interface Page<T> {
@@ -9,14 +8,14 @@ export interface Page<T> {
 }
 
 /** Paginates by `page` and `per_page` (default 30, maximum 100). */
-export function pageOf<T>(request: SimRequest, scene: SimContext, all: readonly T[]): Page<T> {
-  const size = Math.min(numberOf(request.query, 'per_page', 30, 1, 100), scene.world.github.settings.pageSize);
+export function pageOf<T>(request: SimRequest, ctx: Context, all: readonly T[]): Page<T> {
+  const size = Math.min(numberOf(request.query, 'per_page', 30, 1, 100), ctx.state.settings.pageSize);
   const last = Math.max(1, Math.ceil(all.length / size));
   const page = numberOf(request.query, 'page', 1, 1, Number.MAX_SAFE_INTEGER);
   const to = (number: number, rel: string): string => {
     const query = new URLSearchParams(request.query);
     query.set('page', String(number));
-    return `<${scene.urls.github}${request.path}?${query}>; rel="${rel}"`;
+    return `<${ctx.url}${request.path}?${query}>; rel="${rel}"`;
   };
   const links = [
     ...(page > 1 ? [to(Math.min(page - 1, last), 'prev')] : []),

@@ -1,8 +1,7 @@
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
 import { accountShape } from './accounts.ts';
 import { notFound } from './errors.ts';
-import type { Repository } from './state.ts';
+import type { Context, Repository } from './state.ts';
 
 const legacy: Readonly<Record<string, string>> = {
   admin: 'admin',
@@ -16,7 +15,7 @@ const legacy: Readonly<Record<string, string>> = {
 const unknownLogin = /^nobody(-|$)/;
 
 /** `GET /collaborators/{username}/permission`. Custom roles count as `write`. */
-export function getPermission(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function getPermission(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const login = request.params['login'] ?? '';
   if (unknownLogin.test(login)) return notFound();
   const role = repository.people?.[login.toLowerCase()] ?? (repository.private ? 'none' : 'read');
@@ -29,7 +28,7 @@ export function getPermission(request: SimRequest, scene: SimContext, repository
     body: {
       permission,
       role_name: role,
-      user: { ...accountShape(scene.urls.github, login), permissions, role_name: role },
+      user: { ...accountShape(ctx.url, login), permissions, role_name: role },
     },
   };
 }

@@ -1,8 +1,7 @@
 /** The GraphQL query for a repository with its default branch, one pull request and files. It is recognized by its operation name. */
-import type { SimContext } from '../state/world.ts';
-import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
-import { objectOf } from '../wire/message.ts';
-import type { Commit, PullRequest, Repository } from './state.ts';
+
+import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import type { Commit, Context, PullRequest, Repository } from './state.ts';
 import { idOf } from './trees.ts';
 
 interface PrefetchQuery {
@@ -30,7 +29,7 @@ export function restPathsOf(request: SimRequest): string[] {
 }
 
 /** Whatever is missing is null, with a NOT_FOUND error beside the data. */
-export function prefetch({ query, variables }: PrefetchQuery, scene: SimContext): SimResponse {
+export function prefetch({ query, variables }: PrefetchQuery, ctx: Context): SimResponse {
   const errors: Json[] = [];
   const missing = (what: string): null => {
     errors.push({ type: 'NOT_FOUND', message: `Could not resolve ${what}.` });
@@ -67,7 +66,7 @@ export function prefetch({ query, variables }: PrefetchQuery, scene: SimContext)
     };
   };
   const wanted = `${variables.owner}/${variables.name}`.toLowerCase();
-  const visible = scene.world.github.repositories.filter(({ installed }) => installed);
+  const visible = ctx.state.repositories.filter(({ installed }) => installed);
   const found =
     visible.find(({ owner, name }) => `${owner}/${name}`.toLowerCase() === wanted) ??
     visible.find(({ formerNames }) => formerNames?.some((name) => name.toLowerCase() === wanted));

@@ -1,5 +1,5 @@
-import { iso } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import type { Json } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { ancestry } from './commits.ts';
 import { forkShape, repositoryShape } from './repository-shape.ts';

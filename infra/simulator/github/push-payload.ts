@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
 import { epochSeconds } from '../../../shared/time/timestamps.ts';
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import type { Json } from '../kit/message.ts';
 import { commonPayload } from './common-payload.ts';
-import type { Commit, Repository } from './state.ts';
+import type { Commit, Context, Repository } from './state.ts';
 
 const zeroSha = '0'.repeat(40);
 
@@ -19,14 +18,14 @@ export interface PushDetails {
 
 /** Builds a `push` payload, which uses epoch seconds and has two fields for the default branch. */
 export function pushPayload(
-  scene: SimContext,
+  ctx: Context,
   repository: Repository,
   { ref, before = zeroSha, after = zeroSha, sender }: PushDetails,
 ): Json {
   const html = `https://github.com/${repository.owner}/${repository.name}`;
   const commit = repository.commits[after];
   const told = commit === undefined ? null : commitInPush(html, commit);
-  const { repository: place, ...others } = commonPayload(scene, repository, sender) as {
+  const { repository: place, ...others } = commonPayload(ctx, repository, sender) as {
     repository: Json & { owner: Json };
   };
   const seconds = epochSeconds(repository.createdAt);

@@ -1,13 +1,13 @@
 /** The App manifest flow. The simulated user confirms each page at once. */
 import { generateKeyPairSync } from 'node:crypto';
 import { z } from 'zod';
-import { alphanumeric } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import type { Routes } from '../wire/router.ts';
+import { alphanumeric } from '../kit/ids.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import type { Routes } from '../kit/router.ts';
 import { getHookConfig } from './app.ts';
 import { appShape } from './app-shape.ts';
 import { githubError, notFound } from './errors.ts';
+import type { Context } from './state.ts';
 
 const CODE_LIFETIME_MS = 3_600_000;
 
@@ -19,20 +19,20 @@ const manifestSchema = z.object({
 });
 
 /** Browser pages and the code exchange, none of which takes a token. */
-export const registrationRoutes: Routes<SimContext> = {
+export const registrationRoutes: Routes<Context> = {
   'POST /settings/apps/new': submitManifest,
   'POST /organizations/:org/settings/apps/new': submitManifest,
   'POST /app-manifests/:code/conversions': convert,
   'GET /apps/:slug/installations/new': install,
 };
 
-function submitManifest(request: SimRequest, { world, now }: SimContext): SimResponse {
+function submitManifest(request: SimRequest, { state, source, now }: Context): SimResponse {
   const { data: manifest } = manifestSchema.safeParse(
     JSON.parse(new URLSearchParams(request.text).get('manifest') ?? '{}'),
   );
   if (!manifest) return githubError(422, 'Invalid GitHub App configuration');
-  const code = alphanumeric(world.source, 40);
-  world.github.registration = { code, webhookUrl: manifest.hook_attributes.url, expires: now + CODE_LIFETIME_MS };
+  const code = alphanumeric(source, 40);
+  state.registration = { code, webhookUrl: manifest.hook_attributes.url, expires: now + CODE_LIFETIME_MS };
   const location = new URL(manifest.redirect_url);
   location.search = String(
     new URLSearchParams([['code', code], ...[...request.query].filter(([name]) => name === 'state')]),
@@ -41,31 +41,31 @@ function submitManifest(request: SimRequest, { world, now }: SimContext): SimRes
 }
 
 /** A code works once, and the new App is installed nowhere. */
-function convert(request: SimRequest, scene: SimContext): SimResponse {
-  const { github, source } = scene.world;
-  const { registration } = github;
-  if (!registration || registration.code !== request.params['code'] || registration.expires <= scene.now)
+function convert(request: SimRequest, ctx: Context): SimResponse {
+  const { state, source } = ctx;
+  const { registration } = state;
+  if (!registration || registration.code !== request.params['code'] || registration.expires <= ctx.now)
     return notFound();
-  delete github.registration;
-  github.hook = { url: registration.webhookUrl };
-  github.webhookSecret = alphanumeric(source, 40);
-  for (const repository of github.repositories) repository.installed = false;
+  delete state.registration;
+  state.hook = { url: registration.webhookUrl };
+  state.webhookSecret = alphanumeric(source, 40);
+  for (const repository of state.repositories) repository.installed = false;
   const pem = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });
   return {
     status: 201,
-    body: { ...appShape(scene), client_secret: alphanumeric(source, 40), webhook_secret: github.webhookSecret, pem },
+    body: { ...appShape(ctx), client_secret: alphanumeric(source, 40), webhook_secret: state.webhookSecret, pem },
   };
 }
 
-function install(_request: SimRequest, { world }: SimContext): SimResponse {
-  for (const repository of world.github.repositories) repository.installed = true;
+function install(_request: SimRequest, { state }: Context): SimResponse {
+  for (const repository of state.repositories) repository.installed = true;
   return { status: 200, type: 'text/plain', raw: 'The App is installed.' };
 }
 
-export function updateHookConfig(request: SimRequest, scene: SimContext): SimResponse {
+export function updateHookConfig(request: SimRequest, ctx: Context): SimResponse {
   const { data } = z.object({ url: z.url(), secret: z.string() }).safeParse(request.body);
   if (!data) return githubError(422, 'Validation Failed');
-  scene.world.github.hook = { url: data.url };
-  scene.world.github.webhookSecret = data.secret;
-  return getHookConfig(request, scene);
+  ctx.state.hook = { url: data.url };
+  ctx.state.webhookSecret = data.secret;
+  return getHookConfig(request, ctx);
 }

@@ -1,5 +1,5 @@
-import { iso } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import type { Json } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import type { Fork, Repository } from './state.ts';
 

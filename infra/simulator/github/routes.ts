@@ -40,9 +40,8 @@
  *   commits that change it. Not verified against the spec.
  */
 
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import type { Handler, Routes } from '../wire/router.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import type { Handler, Routes } from '../kit/router.ts';
 import { nodeId } from './accounts.ts';
 import { createToken, getApp, getHookConfig, getInstallation, listInstallations } from './app.ts';
 import { createCheck, getCheck, listChecks, updateCheck } from './checks.ts';
@@ -61,16 +60,16 @@ import { getPermission } from './permission.ts';
 import { pullShape, pullsWith, simplePullShape } from './pulls.ts';
 import { registrationRoutes, updateHookConfig } from './registration.ts';
 import { fullRepositoryShape } from './repository-shape.ts';
-import type { Repository } from './state.ts';
+import type { Context, Repository } from './state.ts';
 import { download, getTarball } from './tarball.ts';
 import { getMembership } from './teams.ts';
 import { testMerge } from './test-merge.ts';
 import { getTree } from './trees.ts';
 
-type InRepository = (request: SimRequest, scene: SimContext, repository: Repository) => SimResponse;
+type InRepository = (request: SimRequest, ctx: Context, repository: Repository) => SimResponse;
 
 const inRepository: Record<string, InRepository> = {
-  'GET ': (_request, scene, repository) => ({ status: 200, body: fullRepositoryShape(scene.urls.github, repository) }),
+  'GET ': (_request, ctx, repository) => ({ status: 200, body: fullRepositoryShape(ctx.url, repository) }),
   'GET /installation': getInstallation,
   'GET /activity': listActivity,
   'GET /contents/:path+': getContents,
@@ -101,7 +100,7 @@ const inRepository: Record<string, InRepository> = {
   'PATCH /check-runs/:check': updateCheck,
 };
 
-export const githubRoutes: Routes<SimContext> = {
+export const githubRoutes: Routes<Context> = {
   ...registrationRoutes,
   'POST /graphql': graphql,
   // Enterprise Server's path.
@@ -116,28 +115,28 @@ export const githubRoutes: Routes<SimContext> = {
   'POST /app/hook/deliveries/:delivery/attempts': requestRedelivery,
   'POST /app/installations/:installation/access_tokens': createToken,
   'GET /orgs/:org/teams/:team/memberships/:login': getMembership,
-  ...under('/repos/:owner/:repo', (request, scene) =>
-    scene.world.github.repositories.find(
+  ...under('/repos/:owner/:repo', (request, ctx) =>
+    ctx.state.repositories.find(
       (each) =>
         each.owner.toLowerCase() === request.params['owner']?.toLowerCase() &&
         each.name.toLowerCase() === request.params['repo']?.toLowerCase(),
     ),
   ),
-  ...under('/repositories/:id', (request, scene) =>
-    scene.world.github.repositories.find((each) => each.id === Number(request.params['id'])),
+  ...under('/repositories/:id', (request, ctx) =>
+    ctx.state.repositories.find((each) => each.id === Number(request.params['id'])),
   ),
 };
 
 /** Redirects a former repository name to its id: 301 for reads, 307 for writes. */
-function moved(request: SimRequest, scene: SimContext): SimResponse {
+function moved(request: SimRequest, ctx: Context): SimResponse {
   const former = `${request.params['owner']}/${request.params['repo']}`.toLowerCase();
-  const repository = scene.world.github.repositories.find((each) =>
+  const repository = ctx.state.repositories.find((each) =>
     each.formerNames?.some((name) => name.toLowerCase() === former),
   );
   if (repository === undefined) return notFound();
   const rest = request.path.split('/').slice(4).join('/');
   const query = request.query.size === 0 ? '' : `?${request.query}`;
-  const location = `${scene.urls.github}/repositories/${repository.id}${rest === '' ? '' : `/${rest}`}${query}`;
+  const location = `${ctx.url}/repositories/${repository.id}${rest === '' ? '' : `/${rest}`}${query}`;
   return {
     status: request.method === 'GET' ? 301 : 307,
     headers: { location },
@@ -146,24 +145,21 @@ function moved(request: SimRequest, scene: SimContext): SimResponse {
 }
 
 /** Mounts the repository routes under a base path. */
-function under(
-  base: string,
-  find: (request: SimRequest, scene: SimContext) => Repository | undefined,
-): Routes<SimContext> {
-  const handlers = Object.entries(inRepository).map(([key, handle]): [string, Handler<SimContext>] => {
+function under(base: string, find: (request: SimRequest, ctx: Context) => Repository | undefined): Routes<Context> {
+  const handlers = Object.entries(inRepository).map(([key, handle]): [string, Handler<Context>] => {
     const [method, rest] = key.split(' ');
     return [
       `${method} ${base}${rest}`,
-      (request, scene) => {
-        const repository = find(request, scene);
-        return repository === undefined ? moved(request, scene) : handle(request, scene, repository);
+      (request, ctx) => {
+        const repository = find(request, ctx);
+        return repository === undefined ? moved(request, ctx) : handle(request, ctx, repository);
       },
     ];
   });
   return Object.fromEntries(handlers);
 }
 
-function listPulls(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+function listPulls(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const state = request.query.get('state') ?? 'open';
   const head = request.query.get('head');
   const base = request.query.get('base');
@@ -174,51 +170,51 @@ function listPulls(request: SimRequest, scene: SimContext, repository: Repositor
     .toReversed();
   if (request.query.get('sort') === 'updated')
     found.sort((a, b) => (request.query.get('direction') === 'asc' ? 1 : -1) * (a.updatedAt - b.updatedAt));
-  const { items, headers } = pageOf(request, scene, found);
-  return { status: 200, headers, body: items.map((pull) => simplePullShape(scene.urls.github, repository, pull)) };
+  const { items, headers } = pageOf(request, ctx, found);
+  return { status: 200, headers, body: items.map((pull) => simplePullShape(ctx.url, repository, pull)) };
 }
 
-function getPull(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+function getPull(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const pull = repository.pulls.find((each) => each.number === Number(request.params['number']));
   return pull === undefined
     ? notFound()
     : {
         status: 200,
-        body: { ...pullShape(scene.urls.github, repository, pull), ...testMerge(scene, repository, pull) },
+        body: { ...pullShape(ctx.url, repository, pull), ...testMerge(ctx, repository, pull) },
       };
 }
 
-function pullsOfCommit(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+function pullsOfCommit(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const sha = request.params['sha'] ?? '';
   if (repository.commits[sha] === undefined) return githubError(422, `No commit found for SHA: ${sha}`);
-  const { items, headers } = pageOf(request, scene, pullsWith(repository, sha));
-  return { status: 200, headers, body: items.map((pull) => simplePullShape(scene.urls.github, repository, pull)) };
+  const { items, headers } = pageOf(request, ctx, pullsWith(repository, sha));
+  return { status: 200, headers, body: items.map((pull) => simplePullShape(ctx.url, repository, pull)) };
 }
 
-function getCommit(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+function getCommit(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const ref = request.params['ref'] ?? '';
   const commit = resolve(repository, ref);
   if (commit === undefined) return githubError(422, `No commit found for SHA: ${ref}`);
   return {
     status: 200,
     body: {
-      ...commitShape(scene.urls.github, repository, commit),
+      ...commitShape(ctx.url, repository, commit),
       stats: { additions: 0, deletions: 0, total: 0 },
       files: [],
     },
   };
 }
 
-function getBranch(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+function getBranch(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const name = request.params['branch'] ?? '';
   const commit = repository.commits[repository.branches[name] ?? ''];
   if (commit === undefined) return githubError(404, 'Branch not found');
-  const self = `${scene.urls.github}/repos/${repository.owner}/${repository.name}/branches/${name}`;
+  const self = `${ctx.url}/repos/${repository.owner}/${repository.name}/branches/${name}`;
   return {
     status: 200,
     body: {
       name,
-      commit: commitShape(scene.urls.github, repository, commit),
+      commit: commitShape(ctx.url, repository, commit),
       _links: { self, html: `https://github.com/${repository.owner}/${repository.name}/tree/${name}` },
       protected: false,
       protection: { enabled: false, required_status_checks: { enforcement_level: 'off', contexts: [], checks: [] } },
@@ -227,11 +223,11 @@ function getBranch(request: SimRequest, scene: SimContext, repository: Repositor
   };
 }
 
-function getRef(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+function getRef(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const ref = request.params['ref'] ?? '';
   const sha = ref.startsWith('heads/') ? repository.branches[ref.slice('heads/'.length)] : undefined;
   if (sha === undefined) return notFound();
-  const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
+  const api = `${ctx.url}/repos/${repository.owner}/${repository.name}`;
   return {
     status: 200,
     body: {

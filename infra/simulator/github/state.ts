@@ -1,3 +1,15 @@
+import { z } from 'zod';
+import type { SimContext } from '../kit/context.ts';
+import { milliseconds, pageSize } from '../kit/settings.ts';
+
+export const settings = z.strictObject({
+  pageSize,
+  /** Turns the rate limits off, as on Enterprise Server. */
+  unlimited: z.boolean().optional(),
+  /** How long a new installation token is refused, as when GitHub has not replicated it yet. */
+  tokenLagMs: milliseconds.optional(),
+});
+
 /** Simulated GitHub state. Times are in epoch ms. */
 export interface GitHubState {
   readonly app: { readonly id: number; readonly slug: string; readonly installationId: number };
@@ -13,15 +25,10 @@ export interface GitHubState {
   askedAgain?: number[];
   /** Expiry times by installation token. */
   readonly tokens: Record<string, number>;
-  readonly settings: {
-    /** Caps the requested page size. */
-    pageSize: number;
-    /** Turns the rate limits off, as on Enterprise Server. */
-    unlimited?: boolean;
-    /** How long a new installation token is refused, as when GitHub has not replicated it yet. */
-    tokenLagMs?: number;
-  };
+  readonly settings: z.output<typeof settings>;
 }
+
+export type Context = SimContext<GitHubState>;
 
 export interface Team {
   readonly organization: string;

@@ -1,18 +1,17 @@
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
 import { notFound } from './errors.ts';
-import type { Team } from './state.ts';
+import type { Context, Team } from './state.ts';
 
 /** `GET /orgs/{org}/teams/{team_slug}/memberships/{username}`: whether an account is in a team or one below it. */
-export function getMembership(request: SimRequest, scene: SimContext): SimResponse {
+export function getMembership(request: SimRequest, ctx: Context): SimResponse {
   const [organization = '', slug = '', login = ''] = ['org', 'team', 'login'].map((name) =>
     request.params[name]?.toLowerCase(),
   );
-  const teams = (scene.world.github.teams ?? []).filter((team) => team.organization.toLowerCase() === organization);
+  const teams = (ctx.state.teams ?? []).filter((team) => team.organization.toLowerCase() === organization);
   const team = teams.find((one) => one.slug === slug);
   const states = team === undefined ? [] : withThoseBelow(team, teams).flatMap(({ members }) => members[login] ?? []);
   if (team === undefined || states.length === 0) return notFound();
-  const url = `${scene.urls.github}/orgs/${team.organization}/teams/${team.slug}/memberships/${login}`;
+  const url = `${ctx.url}/orgs/${team.organization}/teams/${team.slug}/memberships/${login}`;
   return { status: 200, body: { url, role: 'member', state: states.includes('active') ? 'active' : 'pending' } };
 }
 

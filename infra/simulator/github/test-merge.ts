@@ -1,13 +1,12 @@
-import type { SimContext } from '../state/world.ts';
 import { ancestry, makeCommit, resolve } from './commits.ts';
-import type { Commit, PullRequest, Repository } from './state.ts';
+import type { Commit, Context, PullRequest, Repository } from './state.ts';
 
 /**
  * The test merge of an open pull request that is behind its base. As on GitHub, the first read after either side moved only starts the
  * computation: it has no verdict, and the earlier merge commit. Files merge whole, so two edits of one file conflict.
  */
 export function testMerge(
-  scene: SimContext,
+  ctx: Context,
   repository: Repository,
   pull: PullRequest,
 ): { mergeable?: boolean | null; merge_commit_sha?: string | null } {
@@ -16,18 +15,18 @@ export function testMerge(
   const known = pull.testMerge;
   if (known?.base === base.sha && known.head === head.sha)
     return { mergeable: known.commit !== null, merge_commit_sha: known.commit };
-  pull.testMerge = { base: base.sha, head: head.sha, commit: merge(scene, repository, base, head) };
+  pull.testMerge = { base: base.sha, head: head.sha, commit: merge(ctx, repository, base, head) };
   return { mergeable: null, merge_commit_sha: known?.commit ?? null };
 }
 
-function merge(scene: SimContext, repository: Repository, base: Commit, head: Commit): string | null {
+function merge(ctx: Context, repository: Repository, base: Commit, head: Commit): string | null {
   const ofBase = ancestry(repository, base.sha);
   const parted =
     repository.commits[[...ancestry(repository, head.sha)].find((sha) => ofBase.has(sha)) ?? '']?.files ?? {};
   const changed = Object.keys({ ...parted, ...head.files }).filter((path) => head.files[path] !== parted[path]);
   if (changed.some((path) => base.files[path] !== parted[path] && base.files[path] !== head.files[path])) return null;
   const made = makeCommit(
-    scene,
+    ctx,
     base,
     Object.fromEntries(changed.map((path) => [path, head.files[path] ?? null])),
     `Merge ${head.sha} into ${base.sha}`,

@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
 import { resolve } from './commits.ts';
 import { notFound } from './errors.ts';
-import type { Repository } from './state.ts';
+import type { Context, Repository } from './state.ts';
 
 export const idOf = (type: string, text: string): string =>
   createHash('sha1')
@@ -11,7 +10,7 @@ export const idOf = (type: string, text: string): string =>
     .digest('hex');
 
 /** A commit's files and folders; without `recursive`, only those at the top. */
-export function getTree(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
+export function getTree(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const commit = resolve(repository, request.params['sha'] ?? '');
   if (commit === undefined) return notFound();
   const blobs = Object.entries(commit.files).map(([path, text]) => ({
@@ -31,6 +30,6 @@ export function getTree(request: SimRequest, scene: SimContext, repository: Repo
     sha: idOf('tree', commit.sha + path),
   }));
   const tree = [...trees, ...blobs].filter(({ path }) => request.query.has('recursive') || !path.includes('/'));
-  const url = `${scene.urls.github}/repos/${repository.owner}/${repository.name}/git/trees/${commit.sha}`;
+  const url = `${ctx.url}/repos/${repository.owner}/${repository.name}/git/trees/${commit.sha}`;
   return { status: 200, body: { sha: commit.sha, url, tree, truncated: false } };
 }

@@ -1,17 +1,18 @@
-import { findOrThrow, repositoryOf } from '../control/lookup.ts';
-import { numeric } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import { findOrThrow } from '../kit/edit.ts';
+import { numeric } from '../kit/ids.ts';
+import type { Json } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { appShape } from './app-shape.ts';
 import { commonPayload } from './common-payload.ts';
+import { repositoryOf } from './find-repository.ts';
 import { checkRunPayload, checkSuitePayload, commentPayload, requestedActionPayload } from './interaction-payloads.ts';
 import { issueShape, issuesOf } from './issues.ts';
 import { mergeGroupPayload } from './merge-queue.ts';
 import { pullShape } from './pulls.ts';
 import { pushPayload } from './push-payload.ts';
 import { inWebhook, repositoryShape } from './repository-shape.ts';
+import type { Context } from './state.ts';
 
 /** What GitHub would send: the event's name (`X-GitHub-Event`) and the body. */
 export interface Webhook {
@@ -76,71 +77,71 @@ export interface WebhookInput {
 
 export type WebhookKind = keyof WebhookInput;
 
-const builders: { [Kind in WebhookKind]: (input: WebhookInput[Kind], scene: SimContext) => Webhook } = {
-  'pull_request.opened': (input, scene) => pullEvent(scene, 'opened', input, {}),
-  'pull_request.reopened': (input, scene) => pullEvent(scene, 'reopened', input, {}),
-  'pull_request.closed': (input, scene) => pullEvent(scene, 'closed', input, {}),
-  'pull_request.synchronize': (input, scene) => pullEvent(scene, 'synchronize', input, { before: input.before }),
+const builders: { [Kind in WebhookKind]: (input: WebhookInput[Kind], ctx: Context) => Webhook } = {
+  'pull_request.opened': (input, ctx) => pullEvent(ctx, 'opened', input, {}),
+  'pull_request.reopened': (input, ctx) => pullEvent(ctx, 'reopened', input, {}),
+  'pull_request.closed': (input, ctx) => pullEvent(ctx, 'closed', input, {}),
+  'pull_request.synchronize': (input, ctx) => pullEvent(ctx, 'synchronize', input, { before: input.before }),
   deployment_status: deploymentEvent,
   push: pushEvent,
-  'check_run.rerequested': ({ id, sender = 'kim', repository }, scene) => ({
+  'check_run.rerequested': ({ id, sender = 'kim', repository }, ctx) => ({
     event: 'check_run',
-    payload: checkRunPayload(scene, repositoryOf(scene, repository), id, sender),
+    payload: checkRunPayload(ctx, repositoryOf(ctx, repository), id, sender),
   }),
-  'check_run.requested_action': ({ id, identifier, sender = 'kim', repository }, scene) => ({
+  'check_run.requested_action': ({ id, identifier, sender = 'kim', repository }, ctx) => ({
     event: 'check_run',
-    payload: requestedActionPayload(scene, repositoryOf(scene, repository), id, identifier, sender),
+    payload: requestedActionPayload(ctx, repositoryOf(ctx, repository), id, identifier, sender),
   }),
-  'check_suite.rerequested': ({ sha, sender = 'kim', repository }, scene) => ({
+  'check_suite.rerequested': ({ sha, sender = 'kim', repository }, ctx) => ({
     event: 'check_suite',
-    payload: checkSuitePayload(scene, repositoryOf(scene, repository), sha, sender),
+    payload: checkSuitePayload(ctx, repositoryOf(ctx, repository), sha, sender),
   }),
-  'issue_comment.created': ({ number, body, sender = 'kim', repository }, scene) => ({
+  'issue_comment.created': ({ number, body, sender = 'kim', repository }, ctx) => ({
     event: 'issue_comment',
-    payload: commentPayload(scene, repositoryOf(scene, repository), number, body, sender),
+    payload: commentPayload(ctx, repositoryOf(ctx, repository), number, body, sender),
   }),
-  'issues.edited': ({ from, ...input }, scene) =>
-    issueEvent(scene, 'edited', input, from === undefined ? {} : { changes: { body: { from } } }),
-  'issues.closed': (input, scene) => issueEvent(scene, 'closed', input, {}),
-  'issues.deleted': (input, scene) => issueEvent(scene, 'deleted', input, {}),
-  'merge_group.checks_requested': ({ branch, sha, repository }, scene) => ({
+  'issues.edited': ({ from, ...input }, ctx) =>
+    issueEvent(ctx, 'edited', input, from === undefined ? {} : { changes: { body: { from } } }),
+  'issues.closed': (input, ctx) => issueEvent(ctx, 'closed', input, {}),
+  'issues.deleted': (input, ctx) => issueEvent(ctx, 'deleted', input, {}),
+  'merge_group.checks_requested': ({ branch, sha, repository }, ctx) => ({
     event: 'merge_group',
-    payload: mergeGroupPayload(scene, repositoryOf(scene, repository), branch, sha),
+    payload: mergeGroupPayload(ctx, repositoryOf(ctx, repository), branch, sha),
   }),
   ping: pingEvent,
 };
 
 /** Builds a webhook from the current state. @throws NotFoundError */
-export function webhookOf<Kind extends WebhookKind>(scene: SimContext, kind: Kind, input: WebhookInput[Kind]): Webhook {
-  return builders[kind](input, scene);
+export function webhookOf<Kind extends WebhookKind>(ctx: Context, kind: Kind, input: WebhookInput[Kind]): Webhook {
+  return builders[kind](input, ctx);
 }
 
-function pullEvent(scene: SimContext, action: string, input: OfPull, more: Json): Webhook {
-  const repository = repositoryOf(scene, input.repository);
+function pullEvent(ctx: Context, action: string, input: OfPull, more: Json): Webhook {
+  const repository = repositoryOf(ctx, input.repository);
   const pull = findOrThrow(
     `pull request ${input.number} in ${repository.owner}/${repository.name}`,
     repository.pulls,
     (each) => each.number === input.number,
   );
   const change = 'before' in more ? { ...more, after: pull.head } : more;
-  const shown = pullInWebhook(pullShape(scene.urls.github, repository, pull));
+  const shown = pullInWebhook(pullShape(ctx.url, repository, pull));
   const payload = {
     action,
     number: pull.number,
     pull_request: shown,
     ...change,
-    ...commonPayload(scene, repository, input.sender ?? 'kim'),
+    ...commonPayload(ctx, repository, input.sender ?? 'kim'),
   };
   return { event: 'pull_request', payload };
 }
 
 function issueEvent(
-  scene: SimContext,
+  ctx: Context,
   action: string,
   { number, repository: named, sender = 'kim' }: OfPull,
   more: Json,
 ): Webhook {
-  const repository = repositoryOf(scene, named);
+  const repository = repositoryOf(ctx, named);
   const issue = findOrThrow(
     `issue ${number} in ${repository.owner}/${repository.name}`,
     issuesOf(repository),
@@ -150,9 +151,9 @@ function issueEvent(
     event: 'issues',
     payload: {
       action,
-      issue: issueShape(scene, repository, issue),
+      issue: issueShape(ctx, repository, issue),
       ...more,
-      ...commonPayload(scene, repository, sender),
+      ...commonPayload(ctx, repository, sender),
     },
   };
 }
@@ -165,8 +166,8 @@ function pullInWebhook({ head, base, ...pull }: Json): Json {
   return { ...pull, head: side(head), base: side(base) };
 }
 
-function pushEvent(input: WebhookInput['push'], scene: SimContext): Webhook {
-  const repository = repositoryOf(scene, input.repository);
+function pushEvent(input: WebhookInput['push'], ctx: Context): Webhook {
+  const repository = repositoryOf(ctx, input.repository);
   const branch = input.branch ?? repository.defaultBranch;
   const after = input.deleted ? undefined : (input.after ?? repository.branches[branch]);
   const told = { ref: input.ref ?? `refs/heads/${branch}`, sender: input.sender ?? 'kim' };
@@ -174,18 +175,18 @@ function pushEvent(input: WebhookInput['push'], scene: SimContext): Webhook {
     ...(input.before === undefined ? {} : { before: input.before }),
     ...(after === undefined ? {} : { after }),
   };
-  return { event: 'push', payload: pushPayload(scene, repository, { ...told, ...moved }) };
+  return { event: 'push', payload: pushPayload(ctx, repository, { ...told, ...moved }) };
 }
 
-function deploymentEvent(input: WebhookInput['deployment_status'], scene: SimContext): Webhook {
-  const repository = repositoryOf(scene, input.repository);
-  const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
-  const creator = accountShape(scene.urls.github, 'vercel[bot]');
+function deploymentEvent(input: WebhookInput['deployment_status'], ctx: Context): Webhook {
+  const repository = repositoryOf(ctx, input.repository);
+  const api = `${ctx.url}/repos/${repository.owner}/${repository.name}`;
+  const creator = accountShape(ctx.url, 'vercel[bot]');
   const environment = input.environment ?? 'Preview';
-  const id = numeric(scene.world.source, 2_900_000_000);
-  const statusId = numeric(scene.world.source, 7_300_000_000);
+  const id = numeric(ctx.source, 2_900_000_000);
+  const statusId = numeric(ctx.source, 7_300_000_000);
   const url = `${api}/deployments/${id}`;
-  const times = { created_at: iso(scene.now), updated_at: iso(scene.now) };
+  const times = { created_at: iso(ctx.now), updated_at: iso(ctx.now) };
   const target = input.url ?? '';
   return {
     event: 'deployment_status',
@@ -229,15 +230,15 @@ function deploymentEvent(input: WebhookInput['deployment_status'], scene: SimCon
       check_run: null,
       workflow: null,
       workflow_run: null,
-      ...commonPayload(scene, repository, 'vercel[bot]'),
+      ...commonPayload(ctx, repository, 'vercel[bot]'),
     },
   };
 }
 
-function pingEvent(input: WebhookInput['ping'], scene: SimContext): Webhook {
-  const repository = repositoryOf(scene, input.repository);
+function pingEvent(input: WebhookInput['ping'], ctx: Context): Webhook {
+  const repository = repositoryOf(ctx, input.repository);
   const id = 512_340_987;
-  const hooks = `${scene.urls.github}/repos/${repository.owner}/${repository.name}/hooks/${id}`;
+  const hooks = `${ctx.url}/repos/${repository.owner}/${repository.name}/hooks/${id}`;
   return {
     event: 'ping',
     payload: {
@@ -248,23 +249,23 @@ function pingEvent(input: WebhookInput['ping'], scene: SimContext): Webhook {
         id,
         name: 'web',
         active: true,
-        events: appShape(scene)['events'],
+        events: appShape(ctx)['events'],
         config: {
           content_type: 'json',
           url: 'https://lockkeeper.acme.example/github',
           insecure_ssl: '0',
           secret: '********',
         },
-        updated_at: iso(scene.now),
-        created_at: iso(scene.now),
+        updated_at: iso(ctx.now),
+        created_at: iso(ctx.now),
         url: hooks,
         test_url: `${hooks}/test`,
         ping_url: `${hooks}/pings`,
         deliveries_url: `${hooks}/deliveries`,
         last_response: { code: null, status: 'unused', message: null },
       },
-      repository: inWebhook(repositoryShape(scene.urls.github, repository)),
-      sender: accountShape(scene.urls.github, 'kim'),
+      repository: inWebhook(repositoryShape(ctx.url, repository)),
+      sender: accountShape(ctx.url, 'kim'),
     },
   };
 }

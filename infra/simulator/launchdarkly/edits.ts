@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { edit } from '../control/edit.ts';
-import { findOrThrow } from '../control/lookup.ts';
-import { demoFlags, newFlag } from './state.ts';
+import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { type Context, demoFlags, newFlag } from './state.ts';
 
+const edit = editsOf<Context>();
 const where = z.strictObject({
   project: z.string().default(demoFlags.project),
   flag: z.string().default('new-checkout'),
@@ -18,16 +18,16 @@ const target = where.extend({
 export const launchDarklyEdits = {
   'launchdarkly.flag': edit(
     where.extend({ variations: z.array(z.strictObject({ name: z.string().optional(), value: z.unknown() })) }),
-    (input, { world }) => {
-      world.launchdarkly.flags.push(newFlag(input.project, input.flag, input.variations));
+    (input, { state }) => {
+      state.flags.push(newFlag(input.project, input.flag, input.variations));
       return {};
     },
   ),
   /** Deletes the flag, or only this environment of its project. A deleted project looks like a deleted flag. */
   'launchdarkly.delete': edit(
     where.extend({ environment: z.string().optional() }),
-    ({ project, flag, environment }, { world }) => {
-      const { flags } = world.launchdarkly;
+    ({ project, flag, environment }, { state }) => {
+      const { flags } = state;
       const found = findOrThrow(`flag ${flag}`, flags, (one) => one.project === project && one.key === flag);
       if (environment === undefined) flags.splice(flags.indexOf(found), 1);
       else for (const one of flags) if (one.project === project) delete one.environments[environment];
@@ -35,10 +35,10 @@ export const launchDarklyEdits = {
     },
   ),
   /** `variation` is an index. Null removes the target. */
-  'launchdarkly.target': edit(target, ({ project, flag, environment, kind, key, variation }, { world }) => {
+  'launchdarkly.target': edit(target, ({ project, flag, environment, kind, key, variation }, { state }) => {
     const { environments } = findOrThrow(
       `flag ${flag}`,
-      world.launchdarkly.flags,
+      state.flags,
       (one) => one.project === project && one.key === flag,
     );
     const [, config] = findOrThrow(

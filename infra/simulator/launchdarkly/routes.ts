@@ -9,11 +9,10 @@
  * - L6 An unknown `env` is left out of the response, and a deleted flag or project returns 404, as its Terraform provider expects. Verified.
  */
 import { z } from 'zod';
-import { numeric } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import { rateLimited } from '../wire/rate-limit.ts';
-import { type FeatureFlag, type FlagTarget, newFlag } from './state.ts';
+import { numeric } from '../kit/ids.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { rateLimited } from '../kit/rate-limit.ts';
+import { type Context, type FeatureFlag, type FlagTarget, newFlag } from './state.ts';
 
 export const launchDarklyError = (status: number, message: string, code = 'invalid_request'): SimResponse => ({
   status,
@@ -38,13 +37,13 @@ const semanticPatch = z.strictObject({
   instructions: z.array(instruction).min(1),
 });
 
-export const launchDarklyRoutes = rateLimited<SimContext>(
+export const launchDarklyRoutes = rateLimited<Context>(
   {
     'GET /flags/:project/:flag': get,
     'PATCH /flags/:project/:flag': patch,
-    'GET /projects/:project/environments/:key': ({ params: { key = '' } }, { world }) => ({
+    'GET /projects/:project/environments/:key': ({ params: { key = '' } }, { state }) => ({
       status: 200,
-      body: { key, critical: world.launchdarkly.settings.critical.includes(key) },
+      body: { key, critical: state.settings.critical.includes(key) },
     }),
   },
   {
@@ -59,20 +58,20 @@ export const launchDarklyRoutes = rateLimited<SimContext>(
 
 const notFound = launchDarklyError(404, 'Unknown resource', 'not_found');
 
-const findFlag = ({ params }: SimRequest, { world }: SimContext): FeatureFlag | undefined =>
-  world.launchdarkly.flags.find(({ project, key }) => project === params['project'] && key === params['flag']);
+const findFlag = ({ params }: SimRequest, { state }: Context): FeatureFlag | undefined =>
+  state.flags.find(({ project, key }) => project === params['project'] && key === params['flag']);
 
-function get(request: SimRequest, scene: SimContext): SimResponse {
-  if (scene.world.launchdarkly.settings.unknownProjects === 'make') invent(request, scene);
-  const flag = findFlag(request, scene);
+function get(request: SimRequest, ctx: Context): SimResponse {
+  if (ctx.state.settings.unknownProjects === 'make') invent(request, ctx);
+  const flag = findFlag(request, ctx);
   return flag ? show(flag, request.query.get('env')) : notFound;
 }
 
 /** Creates the flag, environment and variation that a simulated plan expects. */
-function invent(request: SimRequest, scene: SimContext): void {
-  const { launchdarkly, source } = scene.world;
-  const flag = findFlag(request, scene) ?? newFlag(request.params['project'] ?? '', request.params['flag'] ?? '');
-  if (!launchdarkly.flags.includes(flag)) launchdarkly.flags.push(flag);
+function invent(request: SimRequest, ctx: Context): void {
+  const { state, source } = ctx;
+  const flag = findFlag(request, ctx) ?? newFlag(request.params['project'] ?? '', request.params['flag'] ?? '');
+  if (!state.flags.includes(flag)) state.flags.push(flag);
   flag.environments[request.query.get('env') ?? 'test'] ??= { on: true, targets: [] };
   const wanted = decodeURIComponent(request.headers['x-simulated-variation'] ?? 'true');
   if (flag.variations.some(({ name, value }) => [name, value, JSON.stringify(value)].includes(wanted))) return;
@@ -99,14 +98,14 @@ function targetShapes(targets: readonly FlagTarget[]): object {
   };
 }
 
-function patch(request: SimRequest, scene: SimContext): SimResponse {
+function patch(request: SimRequest, ctx: Context): SimResponse {
   const { data } = semanticPatch.safeParse(request.body);
   if (!data || !request.headers['content-type']?.includes('domain-model=launchdarkly.semanticpatch'))
     return launchDarklyError(400, 'Invalid patch');
-  const flag = findFlag(request, scene);
+  const flag = findFlag(request, ctx);
   const config = flag?.environments[data.environmentKey];
   if (!flag || !config) return notFound;
-  if (scene.world.launchdarkly.settings.requireApproval.includes(data.environmentKey))
+  if (ctx.state.settings.requireApproval.includes(data.environmentKey))
     return launchDarklyError(405, 'Approval is required', 'method_not_allowed');
   let { targets } = config;
   for (const { kind, contextKind, values, variationId } of data.instructions) {

@@ -1,3 +1,7 @@
+import { z } from 'zod';
+import type { SimContext } from '../kit/context.ts';
+import { unknownProjects } from '../kit/settings.ts';
+
 export interface FlagTarget {
   readonly kind: string;
   readonly key: string;
@@ -12,11 +16,19 @@ export interface FeatureFlag {
   readonly environments: Record<string, { on: boolean; targets: FlagTarget[] }>;
 }
 
+export const settings = z.strictObject({
+  unknownProjects,
+  /** This and `requireApproval` list environment keys. */
+  critical: z.array(z.string()),
+  requireApproval: z.array(z.string()),
+});
+
 export interface LaunchDarklyState {
-  /** `critical` and `requireApproval` list environment keys. */
-  readonly settings: { unknownProjects: 'refuse' | 'make'; critical: string[]; requireApproval: string[] };
+  readonly settings: z.output<typeof settings>;
   readonly flags: FeatureFlag[];
 }
+
+export type Context = SimContext<LaunchDarklyState>;
 
 export const demoFlags = { project: 'storefront', environment: 'test' } as const;
 

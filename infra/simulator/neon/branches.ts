@@ -1,6 +1,5 @@
-import { alphanumeric, numeric, uuid, wordy } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import type { NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
+import { alphanumeric, numeric, type Source, uuid } from '../kit/ids.ts';
+import type { Context, NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
 
 export interface BranchInput {
   readonly name: string | undefined;
@@ -12,12 +11,12 @@ export interface BranchInput {
 
 /** Creates a branch and starts its operations. It inherits databases, roles and, unless the parent is protected, passwords. */
 export function createBranch(
-  scene: SimContext,
+  ctx: Context,
   project: NeonProject,
   input: BranchInput,
 ): { branch: NeonBranch; operations: NeonOperation[] } {
-  const { source, neon } = scene.world;
-  const at = scene.now;
+  const { source, state } = ctx;
+  const at = ctx.now;
   const id = `br-${wordy(source)}`;
   const branch: NeonBranch = {
     id,
@@ -27,72 +26,77 @@ export function createBranch(
     protected: input.protected,
     createdAt: at,
     updatedAt: at,
-    readyAt: at + neon.settings.operationMs,
+    readyAt: at + state.settings.operationMs,
     annotation: input.annotation,
     endpoints: input.endpoints.map((type) => ({ id: `ep-${wordy(source)}`, type, createdAt: at })),
     roles: input.parent.roles.map((role) => {
-      const fresh = password(scene);
+      const fresh = password(ctx);
       return { name: role.name, password: input.parent.protected ? fresh : role.password, createdAt: at };
     }),
     databases: input.parent.databases.map((database) => ({ ...database, id: numeric(source, 900_000), createdAt: at })),
   };
   project.branches.push(branch);
   const operations = [
-    begin(scene, project, branch.id, 'create_branch'),
-    ...branch.endpoints.map((endpoint) => begin(scene, project, branch.id, 'start_compute', endpoint.id)),
+    begin(ctx, project, branch.id, 'create_branch'),
+    ...branch.endpoints.map((endpoint) => begin(ctx, project, branch.id, 'start_compute', endpoint.id)),
   ];
   return { branch, operations };
 }
 
-export function password(scene: SimContext): string {
-  return `npg_${alphanumeric(scene.world.source, 16)}`;
+export function password(ctx: Context): string {
+  return `npg_${alphanumeric(ctx.source, 16)}`;
 }
 
 /** Gives a role a new password. It has its own source of ids, so a repeated reset does not change the ids of later resources. */
-export function resetPassword(
-  scene: SimContext,
-  project: NeonProject,
-  branch: NeonBranch,
-  role: NeonRole,
-): NeonOperation[] {
+export function resetPassword(ctx: Context, project: NeonProject, branch: NeonBranch, role: NeonRole): NeonOperation[] {
   const own = {
-    ...scene,
-    world: { ...scene.world, source: { salt: branch.id + role.password, counter: 0, moment: 0 } },
+    ...ctx,
+    source: { salt: branch.id + role.password, counter: 0, moment: 0 },
   };
   role.password = password(own);
   return [begin(own, project, branch.id, 'apply_config', branch.endpoints[0]?.id)];
 }
 
 /** Deletes a branch and stops its endpoints. */
-export function dropBranch(scene: SimContext, project: NeonProject, branch: NeonBranch): NeonOperation[] {
+export function dropBranch(ctx: Context, project: NeonProject, branch: NeonBranch): NeonOperation[] {
   project.branches.splice(project.branches.indexOf(branch), 1);
   return [
-    ...branch.endpoints.map((endpoint) => begin(scene, project, branch.id, 'suspend_compute', endpoint.id)),
-    begin(scene, project, branch.id, 'delete_timeline'),
+    ...branch.endpoints.map((endpoint) => begin(ctx, project, branch.id, 'suspend_compute', endpoint.id)),
+    begin(ctx, project, branch.id, 'delete_timeline'),
   ];
 }
 
 function begin(
-  scene: SimContext,
+  ctx: Context,
   project: NeonProject,
   branchId: string,
   action: NeonOperation['action'],
   endpointId?: string,
 ): NeonOperation {
-  const at = scene.now;
+  const at = ctx.now;
   const operation = {
-    id: uuid(scene.world.source),
+    id: uuid(ctx.source),
     branchId,
     endpointId,
     action,
     createdAt: at,
-    doneAt: at + scene.world.neon.settings.operationMs,
+    doneAt: at + ctx.state.settings.operationMs,
   };
   project.operations.push(operation);
   return operation;
 }
 
 /** Whether running operations block further writes to the project. */
-export function busy(scene: SimContext, project: NeonProject): boolean {
-  return project.operations.some((operation) => operation.doneAt > scene.now);
+export function busy(ctx: Context, project: NeonProject): boolean {
+  return project.operations.some((operation) => operation.doneAt > ctx.now);
+}
+
+const adjectives = ['calm', 'broad', 'still', 'quiet', 'wispy', 'round', 'young', 'royal'] as const;
+const nouns = ['sun', 'river', 'dew', 'meadow', 'paper', 'cloud', 'bird', 'lake'] as const;
+
+/** Two words and eight characters, as Neon names branches and endpoints: `calm-river-a1b2c3d4`. */
+export function wordy(source: Source): string {
+  const tail = alphanumeric(source, 8);
+  const pick = source.counter;
+  return `${adjectives[pick % adjectives.length]}-${nouns[Math.floor(pick / adjectives.length) % nouns.length]}-${tail}`;
 }

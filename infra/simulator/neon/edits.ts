@@ -1,11 +1,10 @@
 import { z } from 'zod';
-import { edit } from '../control/edit.ts';
-import { findOrThrow, neonProject } from '../control/lookup.ts';
-import { numeric } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
+import { editsOf, findOrThrow, pick } from '../kit/edit.ts';
+import { numeric } from '../kit/ids.ts';
 import { createBranch, dropBranch, password } from './branches.ts';
-import type { NeonBranch, NeonProject } from './state.ts';
+import type { Context, NeonBranch, NeonProject } from './state.ts';
 
+const edit = editsOf<Context>();
 const project = z.string().optional();
 /** A branch by name or id. */
 const branch = z.string();
@@ -14,60 +13,60 @@ const branch = z.string();
 export const neonEdits = {
   'neon.create': edit(
     z.strictObject({ project, name: z.string(), parent: branch.optional(), endpoint: z.boolean().default(true) }),
-    (input, scene) => {
-      const owner = neonProject(scene, input.project);
-      return { id: grow(scene, owner, input.name, input.parent, input.endpoint).id };
+    (input, ctx) => {
+      const owner = neonProject(ctx, input.project);
+      return { id: grow(ctx, owner, input.name, input.parent, input.endpoint).id };
     },
   ),
-  'neon.rename': edit(z.strictObject({ project, branch, to: z.string() }), (input, scene) => {
-    const found = branchIn(neonProject(scene, input.project), input.branch);
+  'neon.rename': edit(z.strictObject({ project, branch, to: z.string() }), (input, ctx) => {
+    const found = branchIn(neonProject(ctx, input.project), input.branch);
     found.name = input.to;
-    found.updatedAt = scene.now;
+    found.updatedAt = ctx.now;
     return { id: found.id };
   }),
-  'neon.deleteProject': edit(z.strictObject({ project }), (input, scene) => {
-    const { projects } = scene.world.neon;
-    projects.splice(projects.indexOf(neonProject(scene, input.project)), 1);
+  'neon.deleteProject': edit(z.strictObject({ project }), (input, ctx) => {
+    const { projects } = ctx.state;
+    projects.splice(projects.indexOf(neonProject(ctx, input.project)), 1);
     return {};
   }),
-  'neon.delete': edit(z.strictObject({ project, branch }), (input, scene) => {
-    const owner = neonProject(scene, input.project);
+  'neon.delete': edit(z.strictObject({ project, branch }), (input, ctx) => {
+    const owner = neonProject(ctx, input.project);
     const found = branchIn(owner, input.branch);
-    dropBranch(scene, owner, found);
+    dropBranch(ctx, owner, found);
     return { id: found.id };
   }),
   /** Deletes and recreates the branch, giving it a new id and host. */
-  'neon.recreate': edit(z.strictObject({ project, branch }), (input, scene) => {
-    const owner = neonProject(scene, input.project);
+  'neon.recreate': edit(z.strictObject({ project, branch }), (input, ctx) => {
+    const owner = neonProject(ctx, input.project);
     const found = branchIn(owner, input.branch);
-    dropBranch(scene, owner, found);
-    return { id: grow(scene, owner, found.name, found.parentId, found.endpoints.length > 0).id };
+    dropBranch(ctx, owner, found);
+    return { id: grow(ctx, owner, found.name, found.parentId, found.endpoints.length > 0).id };
   }),
-  'neon.rotate': edit(z.strictObject({ project, branch }), (input, scene) => {
-    const found = branchIn(neonProject(scene, input.project), input.branch);
-    for (const role of found.roles) role.password = password(scene);
+  'neon.rotate': edit(z.strictObject({ project, branch }), (input, ctx) => {
+    const found = branchIn(neonProject(ctx, input.project), input.branch);
+    for (const role of found.roles) role.password = password(ctx);
     return { id: found.id };
   }),
   /** Adds a database, and its owner if there is no such role. */
   'neon.database': edit(
     z.strictObject({ project, branch, name: z.string(), owner: z.string() }),
-    ({ name, owner, ...input }, scene) => {
-      const found = branchIn(neonProject(scene, input.project), input.branch);
+    ({ name, owner, ...input }, ctx) => {
+      const found = branchIn(neonProject(ctx, input.project), input.branch);
       if (!found.roles.some((role) => role.name === owner))
-        found.roles.push({ name: owner, password: password(scene), createdAt: scene.now });
-      found.databases.push({ id: numeric(scene.world.source, 900_000), name, owner, createdAt: scene.now });
+        found.roles.push({ name: owner, password: password(ctx), createdAt: ctx.now });
+      found.databases.push({ id: numeric(ctx.source, 900_000), name, owner, createdAt: ctx.now });
       return { id: found.id };
     },
   ),
-  'neon.protect': edit(z.strictObject({ project, branch }), (input, scene) => {
-    const found = branchIn(neonProject(scene, input.project), input.branch);
+  'neon.protect': edit(z.strictObject({ project, branch }), (input, ctx) => {
+    const found = branchIn(neonProject(ctx, input.project), input.branch);
     found.protected = true;
     return { id: found.id };
   }),
 } as const;
 
 function grow(
-  scene: SimContext,
+  ctx: Context,
   owner: NeonProject,
   name: string,
   parent: string | undefined,
@@ -77,7 +76,7 @@ function grow(
     parent === undefined
       ? findOrThrow('default branch', owner.branches, (each) => each.isDefault)
       : branchIn(owner, parent);
-  return createBranch(scene, owner, {
+  return createBranch(ctx, owner, {
     name,
     parent: from,
     endpoints: endpoint ? ['read_write'] : [],
@@ -93,3 +92,6 @@ function branchIn(owner: NeonProject, wanted: string): NeonBranch {
     (each) => each.name === wanted || each.id === wanted,
   );
 }
+
+const neonProject = ({ state }: Context, wanted: string | undefined): NeonProject =>
+  pick('Neon project', state.projects, wanted, (each) => [each.name, each.id]);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { SimResponse } from '../wire/message.ts';
+import type { SimResponse } from '../kit/message.ts';
 
 /** Neon's error shape. */
 export function neonError(status: number, code: string, message: string): SimResponse {

@@ -22,82 +22,78 @@
  * - N14 A deleted project returns 404. So does a key that is scoped to another project, with its own message. Reported by users, not verified.
  */
 
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import { numberOf, objectOf, stringOf } from '../wire/message.ts';
-import type { Routes } from '../wire/router.ts';
+import { numberOf, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import type { Routes } from '../kit/router.ts';
 import { busy, createBranch, dropBranch, resetPassword } from './branches.ts';
 import { locked, missing, neonError } from './errors.ts';
 import { findProject } from './projects.ts';
 import * as shape from './shapes.ts';
-import type { NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
+import type { Context, NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
 
-export const neonRoutes: Routes<SimContext> = {
-  'GET /projects/:project': (request, scene) =>
-    inProject(request, scene, (project) => ok({ project: shape.projectShape(project) })),
-  'GET /projects/:project/branches': (request, scene) =>
-    inProject(request, scene, (project) => list(request, scene, project)),
-  'POST /projects/:project/branches': (request, scene) =>
-    inProject(request, scene, (project) => create(request, scene, project)),
-  'GET /projects/:project/branches/:branch': (request, scene) =>
-    onBranch(request, scene, (project, branch) =>
+export const neonRoutes: Routes<Context> = {
+  'GET /projects/:project': (request, ctx) =>
+    inProject(request, ctx, (project) => ok({ project: shape.projectShape(project) })),
+  'GET /projects/:project/branches': (request, ctx) =>
+    inProject(request, ctx, (project) => list(request, ctx, project)),
+  'POST /projects/:project/branches': (request, ctx) =>
+    inProject(request, ctx, (project) => create(request, ctx, project)),
+  'GET /projects/:project/branches/:branch': (request, ctx) =>
+    onBranch(request, ctx, (project, branch) =>
       ok({
-        branch: shape.branchShape(scene, project, branch),
+        branch: shape.branchShape(ctx, project, branch),
         annotation: { object: { type: 'console/branch', id: branch.id }, value: branch.annotation },
       }),
     ),
-  'PATCH /projects/:project/branches/:branch': (request, scene) =>
-    onBranch(request, scene, (project, branch) => update(request, scene, project, branch)),
-  'DELETE /projects/:project/branches/:branch': (request, scene) =>
-    onBranch(request, scene, (project, branch) => remove(scene, project, branch)),
-  'GET /projects/:project/branches/:branch/endpoints': (request, scene) =>
-    onBranch(request, scene, (project, branch) =>
-      ok({ endpoints: branch.endpoints.map((each) => shape.endpointShape(scene, project, branch, each)) }),
+  'PATCH /projects/:project/branches/:branch': (request, ctx) =>
+    onBranch(request, ctx, (project, branch) => update(request, ctx, project, branch)),
+  'DELETE /projects/:project/branches/:branch': (request, ctx) =>
+    onBranch(request, ctx, (project, branch) => remove(ctx, project, branch)),
+  'GET /projects/:project/branches/:branch/endpoints': (request, ctx) =>
+    onBranch(request, ctx, (project, branch) =>
+      ok({ endpoints: branch.endpoints.map((each) => shape.endpointShape(ctx, project, branch, each)) }),
     ),
-  'GET /projects/:project/branches/:branch/databases': (request, scene) =>
-    onBranch(request, scene, (_project, branch) =>
+  'GET /projects/:project/branches/:branch/databases': (request, ctx) =>
+    onBranch(request, ctx, (_project, branch) =>
       ok({ databases: branch.databases.map((each) => shape.databaseShape(branch, each)) }),
     ),
-  'GET /projects/:project/branches/:branch/roles': (request, scene) =>
-    onBranch(request, scene, (_project, branch) =>
+  'GET /projects/:project/branches/:branch/roles': (request, ctx) =>
+    onBranch(request, ctx, (_project, branch) =>
       ok({ roles: branch.roles.map((each) => shape.roleShape(branch, each, false)) }),
     ),
-  'GET /projects/:project/branches/:branch/roles/:role/reveal_password': (request, scene) =>
-    onRole(request, scene, (_project, _branch, { password }) => ok({ password })),
-  'POST /projects/:project/branches/:branch/roles/:role/reset_password': (request, scene) =>
-    onRole(request, scene, (project, branch, role) => {
-      if (busy(scene, project) || project.operations.some((each) => each.branchId === branch.id && each.unpolled))
+  'GET /projects/:project/branches/:branch/roles/:role/reveal_password': (request, ctx) =>
+    onRole(request, ctx, (_project, _branch, { password }) => ok({ password })),
+  'POST /projects/:project/branches/:branch/roles/:role/reset_password': (request, ctx) =>
+    onRole(request, ctx, (project, branch, role) => {
+      if (busy(ctx, project) || project.operations.some((each) => each.branchId === branch.id && each.unpolled))
         return locked();
-      const begun = resetPassword(scene, project, branch, role);
-      return ok({ role: shape.roleShape(branch, role, true), operations: started(scene, project, begun) });
+      const begun = resetPassword(ctx, project, branch, role);
+      return ok({ role: shape.roleShape(branch, role, true), operations: started(ctx, project, begun) });
     }),
-  'GET /projects/:project/connection_uri': (request, scene) =>
-    inProject(request, scene, (project) => uri(request, project)),
-  'GET /projects/:project/operations': (request, scene) =>
-    inProject(request, scene, (project) => operations(request, scene, project)),
-  'GET /projects/:project/operations/:operation': (request, scene) =>
-    inProject(request, scene, (project) => {
+  'GET /projects/:project/connection_uri': (request, ctx) =>
+    inProject(request, ctx, (project) => uri(request, project)),
+  'GET /projects/:project/operations': (request, ctx) =>
+    inProject(request, ctx, (project) => operations(request, ctx, project)),
+  'GET /projects/:project/operations/:operation': (request, ctx) =>
+    inProject(request, ctx, (project) => {
       const found = project.operations.find((each) => each.id === request.params['operation']);
       delete found?.unpolled;
-      return found === undefined
-        ? missing('operation')
-        : ok({ operation: shape.operationShape(scene, project, found) });
+      return found === undefined ? missing('operation') : ok({ operation: shape.operationShape(ctx, project, found) });
     }),
 };
 
 const ok = (body: unknown, status = 200): SimResponse => ({ status, body });
 
-function inProject(request: SimRequest, scene: SimContext, then: (project: NeonProject) => SimResponse): SimResponse {
-  const project = findProject(scene, request.params['project'] ?? '');
+function inProject(request: SimRequest, ctx: Context, then: (project: NeonProject) => SimResponse): SimResponse {
+  const project = findProject(ctx, request.params['project'] ?? '');
   return project === undefined ? missing('project') : then(project);
 }
 
 function onBranch(
   request: SimRequest,
-  scene: SimContext,
+  ctx: Context,
   then: (project: NeonProject, branch: NeonBranch) => SimResponse,
 ): SimResponse {
-  return inProject(request, scene, (project) => {
+  return inProject(request, ctx, (project) => {
     const branch = project.branches.find((each) => each.id === request.params['branch']);
     return branch === undefined ? missing('branch') : then(project, branch);
   });
@@ -105,21 +101,21 @@ function onBranch(
 
 function onRole(
   request: SimRequest,
-  scene: SimContext,
+  ctx: Context,
   then: (project: NeonProject, branch: NeonBranch, role: NeonRole) => SimResponse,
 ): SimResponse {
-  return onBranch(request, scene, (project, branch) => {
+  return onBranch(request, ctx, (project, branch) => {
     const role = branch.roles.find((each) => each.name === request.params['role']);
     return role === undefined ? missing('role') : then(project, branch, role);
   });
 }
 
-function started(scene: SimContext, project: NeonProject, begun: readonly NeonOperation[]): unknown[] {
+function started(ctx: Context, project: NeonProject, begun: readonly NeonOperation[]): unknown[] {
   for (const each of begun) each.unpolled = true;
-  return begun.map((each) => shape.operationShape(scene, project, each));
+  return begun.map((each) => shape.operationShape(ctx, project, each));
 }
 
-function list(request: SimRequest, scene: SimContext, project: NeonProject): SimResponse {
+function list(request: SimRequest, ctx: Context, project: NeonProject): SimResponse {
   const search = request.query.get('search')?.toLowerCase();
   const by = request.query.get('sort_by') ?? 'updated_at';
   const direction = request.query.get('sort_order') ?? 'desc';
@@ -138,9 +134,9 @@ function list(request: SimRequest, scene: SimContext, project: NeonProject): Sim
   if (direction === 'desc') found.reverse();
   const limit = numberOf(request.query, 'limit', 10_000, 1, 10_000);
   const start = offsetOf(request.query.get('cursor'));
-  const end = start + Math.min(limit, scene.world.neon.settings.pageSize);
+  const end = start + Math.min(limit, ctx.state.settings.pageSize);
   return ok({
-    branches: found.slice(start, end).map((each) => shape.branchShape(scene, project, each)),
+    branches: found.slice(start, end).map((each) => shape.branchShape(ctx, project, each)),
     annotations: {},
     pagination: {
       ...(end < found.length ? { next: cursorOf(end) } : {}),
@@ -150,10 +146,10 @@ function list(request: SimRequest, scene: SimContext, project: NeonProject): Sim
   });
 }
 
-function create(request: SimRequest, scene: SimContext, project: NeonProject): SimResponse {
+function create(request: SimRequest, ctx: Context, project: NeonProject): SimResponse {
   if (request.text !== '' && objectOf(request.body) === undefined)
     return neonError(400, '', 'request body is not a JSON object');
-  if (busy(scene, project)) return locked();
+  if (busy(ctx, project)) return locked();
   const wanted = objectOf(request.body) ?? {};
   const name = stringOf(wanted['branch'], 'name');
   if (name !== undefined && (name === '' || name.length > 256))
@@ -166,7 +162,7 @@ function create(request: SimRequest, scene: SimContext, project: NeonProject): S
   const types = Array.isArray(wanted['endpoints']) ? wanted['endpoints'].map((each) => stringOf(each, 'type')) : [];
   if (types.some((type) => type !== 'read_write' && type !== 'read_only'))
     return neonError(400, '', 'endpoint type must be read_write or read_only');
-  const { branch, operations: begun } = createBranch(scene, project, {
+  const { branch, operations: begun } = createBranch(ctx, project, {
     name,
     parent,
     endpoints: types.map((type) => (type === 'read_only' ? 'read_only' : 'read_write')),
@@ -176,9 +172,9 @@ function create(request: SimRequest, scene: SimContext, project: NeonProject): S
   const writer = branch.endpoints.find((each) => each.type === 'read_write');
   return ok(
     {
-      branch: shape.branchShape(scene, project, branch),
-      endpoints: branch.endpoints.map((each) => shape.endpointShape(scene, project, branch, each)),
-      operations: started(scene, project, begun),
+      branch: shape.branchShape(ctx, project, branch),
+      endpoints: branch.endpoints.map((each) => shape.endpointShape(ctx, project, branch, each)),
+      operations: started(ctx, project, begun),
       roles: branch.roles.map((each) => shape.roleShape(branch, each, true)),
       databases: branch.databases.map((each) => shape.databaseShape(branch, each)),
       ...(writer === undefined ? {} : { connection_uris: shape.connectionDetails(project, branch, writer) }),
@@ -187,8 +183,8 @@ function create(request: SimRequest, scene: SimContext, project: NeonProject): S
   );
 }
 
-function update(request: SimRequest, scene: SimContext, project: NeonProject, branch: NeonBranch): SimResponse {
-  if (busy(scene, project)) return locked();
+function update(request: SimRequest, ctx: Context, project: NeonProject, branch: NeonBranch): SimResponse {
+  if (busy(ctx, project)) return locked();
   const wanted = objectOf(objectOf(request.body)?.['branch']);
   if (wanted === undefined) return neonError(400, '', 'branch is required');
   const name = stringOf(wanted, 'name');
@@ -196,19 +192,19 @@ function update(request: SimRequest, scene: SimContext, project: NeonProject, br
     return neonError(409, 'BRANCH_ALREADY_EXISTS', `branch with name "${name}" already exists`);
   branch.name = name ?? branch.name;
   if (typeof wanted['protected'] === 'boolean') branch.protected = wanted['protected'];
-  branch.updatedAt = scene.now;
-  return ok({ branch: shape.branchShape(scene, project, branch), operations: [] });
+  branch.updatedAt = ctx.now;
+  return ok({ branch: shape.branchShape(ctx, project, branch), operations: [] });
 }
 
-function remove(scene: SimContext, project: NeonProject, branch: NeonBranch): SimResponse {
-  if (busy(scene, project)) return locked();
+function remove(ctx: Context, project: NeonProject, branch: NeonBranch): SimResponse {
+  if (busy(ctx, project)) return locked();
   if (branch.isDefault) return neonError(422, '', 'cannot delete the default branch');
   if (project.branches.some((each) => each.parentId === branch.id))
     return neonError(422, '', 'cannot delete a branch that has children');
-  const begun = dropBranch(scene, project, branch);
+  const begun = dropBranch(ctx, project, branch);
   return ok({
-    branch: shape.branchShape(scene, project, branch),
-    operations: begun.map((each) => shape.operationShape(scene, project, each)),
+    branch: shape.branchShape(ctx, project, branch),
+    operations: begun.map((each) => shape.operationShape(ctx, project, each)),
   });
 }
 
@@ -229,15 +225,15 @@ function uri(request: SimRequest, project: NeonProject): SimResponse {
   return ok({ uri: shape.connectionUri(project, endpoint, role, database.name, query.get('pooled') === 'true') });
 }
 
-function operations(request: SimRequest, scene: SimContext, project: NeonProject): SimResponse {
+function operations(request: SimRequest, ctx: Context, project: NeonProject): SimResponse {
   for (const each of project.operations) delete each.unpolled;
   const newestFirst = project.operations.toReversed();
-  const limit = Math.min(numberOf(request.query, 'limit', 1000, 1, 1000), scene.world.neon.settings.pageSize);
+  const limit = Math.min(numberOf(request.query, 'limit', 1000, 1, 1000), ctx.state.settings.pageSize);
   const start = offsetOf(request.query.get('cursor'));
   const page = newestFirst.slice(start, start + limit);
   const more = start + limit < newestFirst.length;
   return ok({
-    operations: page.map((each) => shape.operationShape(scene, project, each)),
+    operations: page.map((each) => shape.operationShape(ctx, project, each)),
     ...(more ? { pagination: { cursor: cursorOf(start + limit) } } : {}),
   });
 }

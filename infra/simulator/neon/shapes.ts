@@ -1,10 +1,9 @@
-import type { SimContext } from '../state/world.ts';
-import { iso } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
-import type { NeonBranch, NeonDatabase, NeonEndpoint, NeonOperation, NeonProject, NeonRole } from './state.ts';
+import { iso } from '../kit/context.ts';
+import type { Json } from '../kit/message.ts';
+import type { Context, NeonBranch, NeonDatabase, NeonEndpoint, NeonOperation, NeonProject, NeonRole } from './state.ts';
 
-export function branchShape(scene: SimContext, project: NeonProject, branch: NeonBranch): Json {
-  const ready = branch.readyAt <= scene.now;
+export function branchShape(ctx: Context, project: NeonProject, branch: NeonBranch): Json {
+  const ready = branch.readyAt <= ctx.now;
   return {
     id: branch.id,
     project_id: project.id,
@@ -31,13 +30,8 @@ export function branchShape(scene: SimContext, project: NeonProject, branch: Neo
   };
 }
 
-export function endpointShape(
-  scene: SimContext,
-  project: NeonProject,
-  branch: NeonBranch,
-  endpoint: NeonEndpoint,
-): Json {
-  const ready = branch.readyAt <= scene.now;
+export function endpointShape(ctx: Context, project: NeonProject, branch: NeonBranch, endpoint: NeonEndpoint): Json {
+  const ready = branch.readyAt <= ctx.now;
   return {
     host: hostOf(project, endpoint),
     id: endpoint.id,
@@ -86,8 +80,8 @@ export function roleShape(branch: NeonBranch, role: NeonRole, withPassword: bool
   };
 }
 
-export function operationShape(scene: SimContext, project: NeonProject, operation: NeonOperation): Json {
-  const done = operation.doneAt <= scene.now && !operation.unpolled;
+export function operationShape(ctx: Context, project: NeonProject, operation: NeonOperation): Json {
+  const done = operation.doneAt <= ctx.now && !operation.unpolled;
   return {
     id: operation.id,
     project_id: project.id,

@@ -1,17 +1,22 @@
+import { z } from 'zod';
+import type { SimContext } from '../kit/context.ts';
+import { seededAt } from '../kit/demo.ts';
+import { milliseconds, pageSize, unknownProjects } from '../kit/settings.ts';
+
+export const settings = z.strictObject({
+  pageSize,
+  /** Duration of operations, during which writes return 423. */
+  operationMs: milliseconds,
+  unknownProjects,
+});
+
 /** Simulated Neon state. Times are in epoch ms. */
 export interface NeonState {
   readonly projects: NeonProject[];
-  readonly settings: NeonSettings;
+  readonly settings: z.output<typeof settings>;
 }
 
-export interface NeonSettings {
-  /** Caps the requested page size. */
-  pageSize: number;
-  /** Duration of operations, during which writes return 423. */
-  operationMs: number;
-  /** Whether an unknown project returns 404 or is created on demand. */
-  unknownProjects: 'refuse' | 'make';
-}
+export type Context = SimContext<NeonState>;
 
 export interface NeonProject {
   readonly id: string;
@@ -66,3 +71,52 @@ export interface NeonOperation {
   /** Started through the API and not polled yet: it counts as running even if it takes no time. */
   unpolled?: boolean;
 }
+
+export const neonIds = {
+  neonProject: 'calm-river-12345678',
+  neonRootBranch: 'br-broad-sun-a1b2c3d4',
+  neonDatabase: 'neondb',
+  neonRole: 'neondb_owner',
+} as const;
+
+/** A project with Neon's defaults: a `main` branch, an endpoint, a role and a database. */
+export const newProject = (
+  id: string,
+  name: string,
+  createdAt: number,
+  main: { id: string; endpoint: string; password: string; database: number },
+): NeonProject => ({
+  id,
+  name,
+  region: 'aws-eu-central-1',
+  createdAt,
+  operations: [],
+  branches: [
+    {
+      id: main.id,
+      name: 'main',
+      parentId: undefined,
+      isDefault: true,
+      protected: false,
+      createdAt,
+      updatedAt: createdAt,
+      readyAt: createdAt,
+      annotation: {},
+      endpoints: [{ id: main.endpoint, type: 'read_write', createdAt }],
+      roles: [{ name: neonIds.neonRole, password: main.password, createdAt }],
+      databases: [{ id: main.database, name: neonIds.neonDatabase, owner: neonIds.neonRole, createdAt }],
+    },
+  ],
+});
+
+export const demoNeon = (): NeonState => ({
+  settings: { pageSize: 10_000, operationMs: 0, unknownProjects: 'refuse' },
+  projects: [
+    newProject(neonIds.neonProject, 'storefront', seededAt, {
+      id: neonIds.neonRootBranch,
+      endpoint: 'ep-still-lake-e5f6g7h8',
+      password: 'npg_m41nBr4nchP4ssw0',
+      database: 900_000,
+    }),
+  ],
+});

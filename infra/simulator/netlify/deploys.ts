@@ -1,20 +1,20 @@
-import { alphanumeric } from '../state/ids.ts';
-import { iso, type SimContext } from '../state/world.ts';
-import { numberOf, type SimRequest, type SimResponse } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import { alphanumeric } from '../kit/ids.ts';
+import { numberOf, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { netlifyError } from './errors.ts';
-import type { NetlifyDeploy, NetlifySite } from './state.ts';
+import type { Context, NetlifyDeploy, NetlifySite } from './state.ts';
 
 export function addDeploy(
-  scene: SimContext,
+  ctx: Context,
   site: NetlifySite,
   source: Pick<NetlifyDeploy, 'sha' | 'branch' | 'review' | 'title'>,
 ): NetlifyDeploy {
-  const { outcome, outcomeMs } = scene.world.netlify.settings;
+  const { outcome, outcomeMs } = ctx.state.settings;
   const deploy = {
     ...source,
-    id: alphanumeric(scene.world.source, 24),
-    createdAt: scene.moment(),
-    endsAt: scene.now + outcomeMs,
+    id: alphanumeric(ctx.source, 24),
+    createdAt: ctx.moment(),
+    endsAt: ctx.now + outcomeMs,
     outcome,
   };
   site.deploys.unshift(deploy);
@@ -44,30 +44,30 @@ function deployShape(site: NetlifySite, deploy: NetlifyDeploy, now: number): unk
 }
 
 /** The first query on behalf of a commit stands in for its push. */
-export function listDeploys(site: NetlifySite, { query, headers }: SimRequest, scene: SimContext): SimResponse {
+export function listDeploys(site: NetlifySite, { query, headers }: SimRequest, ctx: Context): SimResponse {
   const production = query.get('production') === 'true';
   const branch = production ? site.productionBranch : query.get('branch');
   const [sha, pull] = headers['x-simulated-push']?.split('#') ?? [];
   if (sha && branch && !site.deploys.some((one) => one.sha === sha && one.branch === branch))
-    addDeploy(scene, site, { sha, branch, review: pull && !production ? Number(pull) : null, title: 'Push' });
+    addDeploy(ctx, site, { sha, branch, review: pull && !production ? Number(pull) : null, title: 'Push' });
   const matching = site.deploys.filter(
     (one) => (branch === null || one.branch === branch) && (!production || one.review === null),
   );
   const size = numberOf(query, 'per_page', 100, 1, 100);
   const start = (numberOf(query, 'page', 1, 1, Number.MAX_SAFE_INTEGER) - 1) * size;
-  return { status: 200, body: matching.slice(start, start + size).map((one) => deployShape(site, one, scene.now)) };
+  return { status: 200, body: matching.slice(start, start + size).map((one) => deployShape(site, one, ctx.now)) };
 }
 
-export function startBuild(site: NetlifySite, { query }: SimRequest, scene: SimContext): SimResponse {
+export function startBuild(site: NetlifySite, { query }: SimRequest, ctx: Context): SimResponse {
   const branch = query.get('branch') ?? site.productionBranch;
   const sha = query.get('commit_sha') ?? site.deploys.find((one) => one.branch === branch)?.sha;
   if (sha === undefined) return netlifyError(422, 'The branch has no commit');
-  const deploy = addDeploy(scene, site, {
+  const deploy = addDeploy(ctx, site, {
     sha,
     branch,
     review: Number(query.get('review_id')) || null,
     title: query.get('title') ?? '',
   });
-  if (scene.world.netlify.settings.ignoreCommand) deploy.outcome = 'skipped';
-  return { status: 200, body: { id: alphanumeric(scene.world.source, 24), deploy_id: deploy.id, sha, done: false } };
+  if (ctx.state.settings.ignoreCommand) deploy.outcome = 'skipped';
+  return { status: 200, body: { id: alphanumeric(ctx.source, 24), deploy_id: deploy.id, sha, done: false } };
 }

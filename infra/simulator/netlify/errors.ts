@@ -1,4 +1,4 @@
-import type { SimResponse } from '../wire/message.ts';
+import type { SimResponse } from '../kit/message.ts';
 
 export const netlifyError = (status: number, message: string): SimResponse => ({
   status,

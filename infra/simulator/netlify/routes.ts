@@ -11,13 +11,13 @@
  * - T8 A deleted site returns 404, and an invalid token 401 (netlify/cli#6736). Reported by users, not verified.
  * - T9 The documented `git diff` ignore command cancels a rebuild of the same commit. Verified for the dashboard; not for the API.
  */
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import { type RateLimit, rateLimited } from '../wire/rate-limit.ts';
-import type { Handler } from '../wire/router.ts';
+
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { type RateLimit, rateLimited } from '../kit/rate-limit.ts';
+import type { Handler } from '../kit/router.ts';
 import { listDeploys, startBuild } from './deploys.ts';
 import { netlifyError, notFound } from './errors.ts';
-import { demoSite, type NetlifySite } from './state.ts';
+import { type Context, demoSite, type NetlifySite } from './state.ts';
 import { createVariables, deleteValue, deleteVariable, patchValue, variableShape } from './variables.ts';
 
 const accountId = '64b0f1c2a9d8e7001f3c5a7e';
@@ -31,7 +31,7 @@ const perMinute = (requests: number): RateLimit => ({
   }),
 });
 
-export const netlifyRoutes = rateLimited<SimContext>(
+export const netlifyRoutes = rateLimited<Context>(
   {
     'GET /sites/:site': onSite(({ id, name, productionBranch }) => ({
       status: 200,
@@ -54,11 +54,9 @@ export const netlifyRoutes = rateLimited<SimContext>(
   perMinute(500),
 );
 
-function onSite(
-  handle: (site: NetlifySite, request: SimRequest, scene: SimContext) => SimResponse,
-): Handler<SimContext> {
-  return (request, scene) => {
-    const { sites, settings } = scene.world.netlify;
+function onSite(handle: (site: NetlifySite, request: SimRequest, ctx: Context) => SimResponse): Handler<Context> {
+  return (request, ctx) => {
+    const { sites, settings } = ctx.state;
     const { site: id = request.query.get('site_id'), account = accountId } = request.params;
     const invents = settings.unknownProjects === 'make';
     const find = () => sites.find((one) => one.id === id || `${one.name}.netlify.app` === id);
@@ -67,7 +65,7 @@ function onSite(
       sites.push({ id, name: id.replace(/\..*/, ''), productionBranch: '~production', variables: [], deploys: [] });
     const site = find();
     return site && (invents || account === accountId || account === demoSite.account)
-      ? handle(site, request, scene)
+      ? handle(site, request, ctx)
       : notFound;
   };
 }

@@ -1,3 +1,7 @@
+import { z } from 'zod';
+import type { SimContext } from '../kit/context.ts';
+import { milliseconds, unknownProjects } from '../kit/settings.ts';
+
 export interface ContextValue {
   readonly context: string;
   readonly context_parameter?: string | undefined;
@@ -34,16 +38,21 @@ export interface NetlifySite {
   readonly deploys: NetlifyDeploy[];
 }
 
+export const settings = z.strictObject({
+  unknownProjects,
+  /** How a build ends, and after how long. */
+  outcome: z.enum(buildOutcomes),
+  outcomeMs: milliseconds,
+  /** Cancels every build of a commit that was built before. */
+  ignoreCommand: z.boolean().optional(),
+});
+
 export interface NetlifyState {
-  readonly settings: {
-    unknownProjects: 'refuse' | 'make';
-    /** How a build ends, and after how long. */
-    outcome: BuildOutcome;
-    outcomeMs: number /** Cancels every build of a commit that was built before. */;
-    ignoreCommand?: boolean;
-  };
+  readonly settings: z.output<typeof settings>;
   readonly sites: NetlifySite[];
 }
+
+export type Context = SimContext<NetlifyState>;
 
 export const demoSite = { site: '3970e0fe-8564-4903-9a55-c5f8de49fb8b', account: 'acme' } as const;
 

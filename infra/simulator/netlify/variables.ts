@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { uuid } from '../state/ids.ts';
-import { iso, type SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { iso } from '../kit/context.ts';
+import { uuid } from '../kit/ids.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
 import { netlifyError, notFound } from './errors.ts';
-import type { ContextValue, NetlifySite, NetlifyVariable } from './state.ts';
+import type { Context, ContextValue, NetlifySite, NetlifyVariable } from './state.ts';
 
 const contextValue = z
   .object({
@@ -33,7 +33,7 @@ export const variableShape = ({ key, secret, values, updatedAt }: NetlifyVariabl
 
 /** Sets values, creating the variable if necessary. */
 export function putValues(
-  scene: SimContext,
+  ctx: Context,
   site: NetlifySite,
   key: string,
   values: readonly ContextValue[],
@@ -43,12 +43,12 @@ export function putValues(
   const others = variable.values.filter(
     (old) => !values.some((one) => one.context === old.context && one.context_parameter === old.context_parameter),
   );
-  variable.values = [...others, ...values.map((one) => ({ ...one, id: uuid(scene.world.source) }))];
-  variable.updatedAt = scene.moment();
+  variable.values = [...others, ...values.map((one) => ({ ...one, id: uuid(ctx.source) }))];
+  variable.updatedAt = ctx.moment();
   return variable;
 }
 
-export function createVariables(site: NetlifySite, request: SimRequest, scene: SimContext): SimResponse {
+export function createVariables(site: NetlifySite, request: SimRequest, ctx: Context): SimResponse {
   const { data } = newVariables.safeParse(request.body);
   if (!data) return netlifyError(400, 'Invalid request structure');
   if (data.some(({ scopes }) => scopes))
@@ -57,18 +57,14 @@ export function createVariables(site: NetlifySite, request: SimRequest, scene: S
     return netlifyError(422, 'A secret cannot have the post-processing scope');
   if (data.some(({ key }) => site.variables.some((one) => one.key === key)))
     return netlifyError(422, 'A variable with this key already exists');
-  return { status: 201, body: data.map(({ key, values }) => variableShape(putValues(scene, site, key, values))) };
+  return { status: 201, body: data.map(({ key, values }) => variableShape(putValues(ctx, site, key, values))) };
 }
 
-export function patchValue(
-  site: NetlifySite,
-  { params: { key = '' }, body }: SimRequest,
-  scene: SimContext,
-): SimResponse {
+export function patchValue(site: NetlifySite, { params: { key = '' }, body }: SimRequest, ctx: Context): SimResponse {
   if (!site.variables.some((one) => one.key === key)) return notFound;
   const { data } = contextValue.safeParse(body);
   return data
-    ? { status: 201, body: variableShape(putValues(scene, site, key, [data])) }
+    ? { status: 201, body: variableShape(putValues(ctx, site, key, [data])) }
     : netlifyError(400, 'Invalid request structure');
 }
 
@@ -78,10 +74,10 @@ export function deleteVariable(site: NetlifySite, { params: { key } }: SimReques
   return { status: 204 };
 }
 
-export function deleteValue(site: NetlifySite, { params: { key, id } }: SimRequest, scene: SimContext): SimResponse {
+export function deleteValue(site: NetlifySite, { params: { key, id } }: SimRequest, ctx: Context): SimResponse {
   const variable = site.variables.find((one) => one.key === key);
   if (!variable?.values.some((one) => one.id === id)) return notFound;
   variable.values = variable.values.filter((one) => one.id !== id);
-  variable.updatedAt = scene.moment();
+  variable.updatedAt = ctx.moment();
   return { status: 204 };
 }

@@ -11,12 +11,18 @@
  */
 
 import { isoTime } from '../../../shared/time/timestamps.ts';
-import { alphanumeric, mixed } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import { type Json, numberOf, type SimRequest, type SimResponse, stringOf } from '../wire/message.ts';
-import { rateLimited } from '../wire/rate-limit.ts';
-import type { Handler, Routes } from '../wire/router.ts';
-import { addBranch, addPassword, mainBranch, type PlanetScaleBranch, type PlanetScalePassword } from './state.ts';
+import { alphanumeric, mixed } from '../kit/ids.ts';
+import { type Json, numberOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { rateLimited } from '../kit/rate-limit.ts';
+import type { Handler } from '../kit/router.ts';
+import {
+  addBranch,
+  addPassword,
+  type Context,
+  mainBranch,
+  type PlanetScaleBranch,
+  type PlanetScalePassword,
+} from './state.ts';
 
 export const planetScaleError = (status: number, message: string, code = 'internal'): SimResponse => ({
   status,
@@ -32,15 +38,15 @@ const notFound = planetScaleError(404, 'Not Found', 'not_found');
 const unprocessable = (message: string): SimResponse => planetScaleError(422, message, 'invalid_params');
 const base = '/organizations/:organization/databases/:database/branches';
 
-export const planetScaleRoutes: Routes<SimContext> = rateLimited<SimContext>(
+export const planetScaleRoutes = rateLimited<Context>(
   {
     'GET /organizations/:organization/databases': listDatabases,
     [`GET ${base}`]: listBranches,
     [`POST ${base}`]: createBranch,
-    [`GET ${base}/:branch`]: onBranch((branch, scene) => ({ status: 200, body: branchShape(branch, scene) })),
+    [`GET ${base}/:branch`]: onBranch((branch, ctx) => ({ status: 200, body: branchShape(branch, ctx) })),
     [`DELETE ${base}/:branch`]: onBranch(deleteBranch),
-    [`GET ${base}/:branch/passwords`]: onBranch((branch, scene, request) =>
-      pageOf(request, scene, branch.passwords.map(passwordShape)),
+    [`GET ${base}/:branch/passwords`]: onBranch((branch, ctx, request) =>
+      pageOf(request, ctx, branch.passwords.map(passwordShape)),
     ),
     [`POST ${base}/:branch/passwords`]: onBranch(createPassword),
     [`DELETE ${base}/:branch/passwords/:id`]: onBranch(deletePassword),
@@ -48,25 +54,25 @@ export const planetScaleRoutes: Routes<SimContext> = rateLimited<SimContext>(
   { requests: 600, windowMs: 60_000, refuse: () => planetScaleError(429, 'Too Many Requests', 'rate_limited') },
 );
 
-function branchesOf({ params }: SimRequest, { world }: SimContext): PlanetScaleBranch[] {
-  const { branches, settings } = world.planetscale;
+function branchesOf({ params }: SimRequest, { state, source }: Context): PlanetScaleBranch[] {
+  const { branches, settings } = state;
   const database = `${params['organization']}/${params['database']}`;
   if (settings.unknownProjects === 'make' && !branches.some((one) => one.database === database))
-    branches.push(mainBranch(alphanumeric(world.source, 12), database));
+    branches.push(mainBranch(alphanumeric(source, 12), database));
   return branches.filter((one) => one.database === database);
 }
 
 function onBranch(
-  handle: (branch: PlanetScaleBranch, scene: SimContext, request: SimRequest) => SimResponse,
-): Handler<SimContext> {
-  return (request, scene) => {
-    const branch = branchesOf(request, scene).find(({ name }) => name === request.params['branch']);
-    return branch ? handle(branch, scene, request) : notFound;
+  handle: (branch: PlanetScaleBranch, ctx: Context, request: SimRequest) => SimResponse,
+): Handler<Context> {
+  return (request, ctx) => {
+    const branch = branchesOf(request, ctx).find(({ name }) => name === request.params['branch']);
+    return branch ? handle(branch, ctx, request) : notFound;
   };
 }
 
-function pageOf({ query }: SimRequest, { world }: SimContext, items: readonly Json[]): SimResponse {
-  const size = Math.min(numberOf(query, 'per_page', 25, 1, 100), world.planetscale.settings.pageSize);
+function pageOf({ query }: SimRequest, { state }: Context, items: readonly Json[]): SimResponse {
+  const size = Math.min(numberOf(query, 'per_page', 25, 1, 100), state.settings.pageSize);
   const page = numberOf(query, 'page', 1, 1, Number.MAX_SAFE_INTEGER);
   const data = items.slice((page - 1) * size, page * size);
   return {
@@ -75,12 +81,12 @@ function pageOf({ query }: SimRequest, { world }: SimContext, items: readonly Js
   };
 }
 
-const isReady = ({ createdAt }: PlanetScaleBranch, { world, now }: SimContext): boolean =>
-  now >= createdAt + world.planetscale.settings.provisionMs;
+const isReady = ({ createdAt }: PlanetScaleBranch, { state, now }: Context): boolean =>
+  now >= createdAt + state.settings.provisionMs;
 
-function branchShape(branch: PlanetScaleBranch, scene: SimContext): Json {
+function branchShape(branch: PlanetScaleBranch, ctx: Context): Json {
   const { id, name, kind, production } = branch;
-  const ready = isReady(branch, scene);
+  const ready = isReady(branch, ctx);
   const state = { ready, state: ready ? 'ready' : 'pending', production, deletion_protected: branch.protected };
   return {
     id,
@@ -101,58 +107,56 @@ function passwordShape({ createdAt, ...password }: PlanetScalePassword): Json {
   };
 }
 
-function listDatabases(request: SimRequest, scene: SimContext): SimResponse {
+function listDatabases(request: SimRequest, ctx: Context): SimResponse {
   const prefix = `${request.params['organization']}/`;
   const names = new Set(
-    scene.world.planetscale.branches.flatMap(({ database }) =>
-      database.startsWith(prefix) ? database.slice(prefix.length) : [],
-    ),
+    ctx.state.branches.flatMap(({ database }) => (database.startsWith(prefix) ? database.slice(prefix.length) : [])),
   );
   return pageOf(
     request,
-    scene,
+    ctx,
     [...names].map((name) => ({ id: `db${name}`, name })),
   );
 }
 
-function listBranches(request: SimRequest, scene: SimContext): SimResponse {
-  const branches = branchesOf(request, scene).map((branch) => branchShape(branch, scene));
-  return branches.length > 0 ? pageOf(request, scene, branches) : notFound;
+function listBranches(request: SimRequest, ctx: Context): SimResponse {
+  const branches = branchesOf(request, ctx).map((branch) => branchShape(branch, ctx));
+  return branches.length > 0 ? pageOf(request, ctx, branches) : notFound;
 }
 
-function createBranch(request: SimRequest, scene: SimContext): SimResponse {
-  const branches = branchesOf(request, scene);
+function createBranch(request: SimRequest, ctx: Context): SimResponse {
+  const branches = branchesOf(request, ctx);
   const wanted = stringOf(request.body, 'parent_branch');
   const parent = branches.find((one) => (wanted === undefined ? one.parent === null : one.name === wanted));
   if (parent === undefined) return notFound;
   const name = stringOf(request.body, 'name') ?? '';
   if (!/^[\w-]+$/.test(name)) return unprocessable('Name is invalid');
   if (branches.some((one) => one.name === name)) return unprocessable('Name has already been taken');
-  return { status: 201, body: branchShape(addBranch(scene.world, parent, name, scene.now), scene) };
+  return { status: 201, body: branchShape(addBranch(ctx, parent, name, ctx.now), ctx) };
 }
 
-function deleteBranch(branch: PlanetScaleBranch, { world: { planetscale } }: SimContext): SimResponse {
+function deleteBranch(branch: PlanetScaleBranch, { state }: Context): SimResponse {
   if (branch.protected || branch.parent === null) return unprocessable('This branch cannot be deleted');
-  planetscale.branches = planetscale.branches.filter((one) => one !== branch);
+  state.branches = state.branches.filter((one) => one !== branch);
   return { status: 204 };
 }
 
-function createPassword(branch: PlanetScaleBranch, scene: SimContext, { body }: SimRequest): SimResponse {
-  if (!isReady(branch, scene)) return unprocessable('Branch is not ready');
+function createPassword(branch: PlanetScaleBranch, ctx: Context, { body }: SimRequest): SimResponse {
+  if (!isReady(branch, ctx)) return unprocessable('Branch is not ready');
   const role = stringOf(body, 'role') ?? 'admin';
   if (!['reader', 'writer', 'readwriter', 'admin'].includes(role)) return unprocessable('Role is invalid');
-  const password = addPassword(scene.world.source, branch, {
+  const password = addPassword(ctx.source, branch, {
     name: stringOf(body, 'name') ?? branch.name,
     role,
-    createdAt: scene.now,
+    createdAt: ctx.now,
   });
   return {
     status: 201,
-    body: { ...passwordShape(password), plain_text: `pscale_pw_${mixed(scene.world.source, 43)}` },
+    body: { ...passwordShape(password), plain_text: `pscale_pw_${mixed(ctx.source, 43)}` },
   };
 }
 
-function deletePassword(branch: PlanetScaleBranch, _scene: SimContext, { params }: SimRequest): SimResponse {
+function deletePassword(branch: PlanetScaleBranch, _ctx: Context, { params }: SimRequest): SimResponse {
   if (!branch.passwords.some(({ id }) => id === params['id'])) return notFound;
   branch.passwords = branch.passwords.filter(({ id }) => id !== params['id']);
   return { status: 204 };

@@ -1,9 +1,16 @@
-import { alphanumeric, type Source } from '../state/ids.ts';
+import { z } from 'zod';
+import type { SimContext } from '../kit/context.ts';
+import { alphanumeric, type Source } from '../kit/ids.ts';
+import { milliseconds, pageSize, unknownProjects } from '../kit/settings.ts';
+
+export const settings = z.strictObject({ unknownProjects, provisionMs: milliseconds, pageSize });
 
 export interface PlanetScaleState {
   branches: PlanetScaleBranch[];
-  readonly settings: { unknownProjects: 'refuse' | 'make'; provisionMs: number; pageSize: number };
+  readonly settings: z.output<typeof settings>;
 }
+
+export type Context = SimContext<PlanetScaleState>;
 
 export interface PlanetScaleBranch {
   readonly id: string;
@@ -47,14 +54,14 @@ export const demoPlanetScale = (): PlanetScaleState => ({
 });
 
 export function addBranch(
-  world: { planetscale: PlanetScaleState; source: Source },
+  { state, source }: Context,
   parent: PlanetScaleBranch,
   name: string,
   createdAt: number,
 ): PlanetScaleBranch {
   const branch = {
     ...parent,
-    id: alphanumeric(world.source, 12),
+    id: alphanumeric(source, 12),
     name,
     parent: parent.name,
     production: false,
@@ -62,7 +69,7 @@ export function addBranch(
     createdAt,
     passwords: [],
   };
-  world.planetscale.branches.push(branch);
+  state.branches.push(branch);
   return branch;
 }
 

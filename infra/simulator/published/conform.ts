@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Provider } from '../wire/rule.ts';
+import type { Provider } from '../registry/providers.ts';
 
 /** A schema of OpenAPI 3.0, as far as the published descriptions use it. */
 export interface Schema {

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { edit } from '../control/edit.ts';
-import { findOrThrow } from '../control/lookup.ts';
-import type { SimContext } from '../state/world.ts';
-import type { Json } from '../wire/message.ts';
+import { editsOf, findOrThrow } from '../kit/edit.ts';
+import type { Json } from '../kit/message.ts';
 import { add, mergePatch, put } from './objects.ts';
-import type { RestObject } from './state.ts';
+import type { Context, RestObject } from './state.ts';
+
+const edit = editsOf<Context>();
 
 /** Where an object is, host first: `/api.hooks.example/v1/webhooks/wh_1`. */
 const path = z.string().regex(/^\/[^/]+\/.+$/);
@@ -14,44 +14,44 @@ const which = { path: path.optional(), in: path.optional(), name: z.string().opt
 
 /** Simulated changes made outside Lockkeeper. */
 export const restEdits = {
-  'rest.put': edit(z.strictObject({ path, body }), (input, scene) => ({
-    path: put(scene, input.path, input.body).path,
+  'rest.put': edit(z.strictObject({ path, body }), (input, ctx) => ({
+    path: put(ctx, input.path, input.body).path,
   })),
-  'rest.add': edit(z.strictObject({ path, body }), (input, scene) => ({
-    path: add(scene, input.path, input.body).path,
+  'rest.add': edit(z.strictObject({ path, body }), (input, ctx) => ({
+    path: add(ctx, input.path, input.body).path,
   })),
-  'rest.set': edit(z.strictObject({ ...which, body }), (input, scene) => {
-    const found = objectOf(scene, input);
+  'rest.set': edit(z.strictObject({ ...which, body }), (input, ctx) => {
+    const found = objectOf(ctx, input);
     found.body = mergePatch(found.body, input.body) as Json;
-    scene.moment();
+    ctx.moment();
     return { path: found.path };
   }),
-  'rest.delete': edit(z.strictObject(which), (input, scene) => {
-    const found = objectOf(scene, input);
+  'rest.delete': edit(z.strictObject(which), (input, ctx) => {
+    const found = objectOf(ctx, input);
     found.deleted = true;
     return { path: found.path };
   }),
   /** Deletes a project, zone or other container, so that every request at or below its path fails. */
-  'rest.deleteParent': edit(z.strictObject({ path }), (input, { world: { rest } }) => {
-    for (const object of rest.objects) if (`${object.path}/`.startsWith(`${input.path}/`)) object.deleted = true;
-    rest.deletedParents = [...(rest.deletedParents ?? []), input.path];
+  'rest.deleteParent': edit(z.strictObject({ path }), (input, { state }) => {
+    for (const object of state.objects) if (`${object.path}/`.startsWith(`${input.path}/`)) object.deleted = true;
+    state.deletedParents = [...(state.deletedParents ?? []), input.path];
     return {};
   }),
   /** Deletes and recreates the object, giving it a new id. */
-  'rest.recreate': edit(z.strictObject(which), (input, scene) => {
-    const found = objectOf(scene, input);
+  'rest.recreate': edit(z.strictObject(which), (input, ctx) => {
+    const found = objectOf(ctx, input);
     found.deleted = true;
     const { id: _id, token: _token, ...held } = found.body;
-    return { path: add(scene, found.path.slice(0, found.path.lastIndexOf('/')), held).path };
+    return { path: add(ctx, found.path.slice(0, found.path.lastIndexOf('/')), held).path };
   }),
 } as const;
 
 function objectOf(
-  scene: SimContext,
+  ctx: Context,
   wanted: { path?: string | undefined; in?: string | undefined; name?: string | undefined },
 ): RestObject {
   const what = `object ${wanted.path ?? `${wanted.name} in ${wanted.in}`}`;
-  return findOrThrow(what, scene.world.rest.objects, (each) => {
+  return findOrThrow(what, ctx.state.objects, (each) => {
     if (each.deleted) return false;
     if (wanted.path !== undefined) return each.path === wanted.path;
     return wanted.in !== undefined && each.path.startsWith(`${wanted.in}/`) && each.body['name'] === wanted.name;

@@ -1,4 +1,4 @@
-import type { Json } from '../wire/message.ts';
+import type { Json } from '../kit/message.ts';
 
 /** A form in which `a[b][0]=c` is `{a: {b: ['c']}}`: maps whose names are 0, 1, 2… are lists. Every value is text. */
 export function formBody(text: string): Json {

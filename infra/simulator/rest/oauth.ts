@@ -1,4 +1,4 @@
-import type { SimRequest, SimResponse } from '../wire/message.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
 
 /** A client credentials grant (RFC 6749, 4.4). Any path serves as the token endpoint. */
 export const isTokenRequest = ({ method, text }: SimRequest): boolean =>

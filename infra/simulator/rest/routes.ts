@@ -10,13 +10,12 @@
  * - R7 Bodies are JSON or forms. Any `Authorization` or `X-…-Key` credential is accepted. Not verified.
  */
 
-import type { SimContext } from '../state/world.ts';
-import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
-import { numberOf, objectOf } from '../wire/message.ts';
-import type { Routes } from '../wire/router.ts';
+import { type Json, numberOf, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import type { Routes } from '../kit/router.ts';
 import { formBody } from './form.ts';
 import { issueToken, isTokenRequest } from './oauth.ts';
 import { add, mergePatch, objectAt, objectsIn, put, shape, wasThere } from './objects.ts';
+import type { Context } from './state.ts';
 
 export const restError = (status: number, message: string, code = 'error'): SimResponse => ({
   status,
@@ -32,7 +31,7 @@ export function refuseRest(request: SimRequest): SimResponse | undefined {
     : restError(401, 'no credential', 'unauthorized');
 }
 
-export const restRoutes: Routes<SimContext> = {
+export const restRoutes: Routes<Context> = {
   'GET /:path+': read,
   'POST /:path+': (request, context) => (isTokenRequest(request) ? issueToken(request) : create(request, context)),
   'PUT /:path+': replace,
@@ -46,68 +45,68 @@ const pathOf = ({ path }: SimRequest): string => path;
 const bodyOf = ({ headers, text, body }: SimRequest): Json | undefined =>
   headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? formBody(text) : objectOf(body);
 
-function read(request: SimRequest, scene: SimContext): SimResponse {
+function read(request: SimRequest, ctx: Context): SimResponse {
   const path = pathOf(request);
-  const found = objectAt(scene, path);
-  if (found) return { status: 200, body: shape(scene, found) };
-  if (!isList(path)) return absent(scene, path);
-  const { pageSize, envelope } = scene.world.rest.settings;
+  const found = objectAt(ctx, path);
+  if (found) return { status: 200, body: shape(ctx, found) };
+  if (!isList(path)) return absent(ctx, path);
+  const { pageSize, envelope } = ctx.state.settings;
   const start = numberOf(request.query, 'cursor', 0, 0, Number.MAX_SAFE_INTEGER);
-  const every = objectsIn(scene, path);
-  const items = every.slice(start, start + pageSize).map((each) => shape(scene, each));
+  const every = objectsIn(ctx, path);
+  const items = every.slice(start, start + pageSize).map((each) => shape(ctx, each));
   const next = start + pageSize < every.length ? String(start + pageSize) : null;
   return { status: 200, body: envelope ? { items, next } : items };
 }
 
-function create(request: SimRequest, scene: SimContext): SimResponse {
+function create(request: SimRequest, ctx: Context): SimResponse {
   const path = pathOf(request);
   const body = request.text === '' ? {} : bodyOf(request);
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
-  const { unique, existsStatus } = scene.world.rest.settings;
-  if (!isList(path)) return merge(request, scene);
+  const { unique, existsStatus } = ctx.state.settings;
+  if (!isList(path)) return merge(request, ctx);
   const key = request.headers['idempotency-key'];
-  const before = key === undefined ? undefined : objectAt(scene, scene.world.rest.performed[key] ?? '');
-  if (before) return { status: 201, body: shape(scene, before, true) };
+  const before = key === undefined ? undefined : objectAt(ctx, ctx.state.performed[key] ?? '');
+  if (before) return { status: 201, body: shape(ctx, before, true) };
   const taken = unique.find(
-    (field) => body[field] !== undefined && objectsIn(scene, path).some((each) => each.body[field] === body[field]),
+    (field) => body[field] !== undefined && objectsIn(ctx, path).some((each) => each.body[field] === body[field]),
   );
   if (taken !== undefined) return restError(existsStatus, `the ${taken} is taken`, 'taken');
-  const made = add(scene, path, body);
-  if (key !== undefined) scene.world.rest.performed[key] = made.path;
-  return { status: 201, body: shape(scene, made, true) };
+  const made = add(ctx, path, body);
+  if (key !== undefined) ctx.state.performed[key] = made.path;
+  return { status: 201, body: shape(ctx, made, true) };
 }
 
-function replace(request: SimRequest, scene: SimContext): SimResponse {
+function replace(request: SimRequest, ctx: Context): SimResponse {
   const body = bodyOf(request);
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
-  const before = objectAt(scene, pathOf(request));
+  const before = objectAt(ctx, pathOf(request));
   const own = before ? { id: before.body['id'], token: before.body['token'] } : {};
   return {
     status: before ? 200 : 201,
-    body: shape(scene, put(scene, pathOf(request), { ...body, ...defined(own) }), true),
+    body: shape(ctx, put(ctx, pathOf(request), { ...body, ...defined(own) }), true),
   };
 }
 
-function merge(request: SimRequest, scene: SimContext): SimResponse {
-  const found = objectAt(scene, pathOf(request));
+function merge(request: SimRequest, ctx: Context): SimResponse {
+  const found = objectAt(ctx, pathOf(request));
   const body = bodyOf(request);
-  if (!found) return absent(scene, pathOf(request));
+  if (!found) return absent(ctx, pathOf(request));
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
-  scene.moment();
+  ctx.moment();
   found.body = mergePatch(found.body, body) as Json;
-  return { status: 200, body: shape(scene, found) };
+  return { status: 200, body: shape(ctx, found) };
 }
 
-function remove(request: SimRequest, scene: SimContext): SimResponse {
-  const found = objectAt(scene, pathOf(request));
-  if (!found) return absent(scene, pathOf(request));
+function remove(request: SimRequest, ctx: Context): SimResponse {
+  const found = objectAt(ctx, pathOf(request));
+  if (!found) return absent(ctx, pathOf(request));
   found.deleted = true;
   return { status: 204 };
 }
 
-const absent = (scene: SimContext, path: string): SimResponse =>
-  wasThere(scene, path)
-    ? restError(scene.world.rest.settings.goneStatus, 'it is gone', 'gone')
+const absent = (ctx: Context, path: string): SimResponse =>
+  wasThere(ctx, path)
+    ? restError(ctx.state.settings.goneStatus, 'it is gone', 'gone')
     : restError(404, 'there is no such thing', 'not_found');
 
 const defined = (map: Json): Json => Object.fromEntries(Object.entries(map).filter(([, value]) => value !== undefined));

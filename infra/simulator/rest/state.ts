@@ -1,4 +1,27 @@
-import type { Json } from '../wire/message.ts';
+import { z } from 'zod';
+import type { SimContext } from '../kit/context.ts';
+import type { Json } from '../kit/message.ts';
+import { milliseconds, pageSize } from '../kit/settings.ts';
+
+export const settings = z.strictObject({
+  pageSize,
+  /** Whether lists are `{items, next}` instead of arrays. */
+  envelope: z.boolean(),
+  /** How long a new object is `provisioning`. */
+  readyMs: milliseconds,
+  /** Status after provisioning. */
+  outcome: z.enum(['ready', 'failed']),
+  /** Fields that must be unique within a collection. */
+  unique: z.array(z.string()),
+  /** Status code for a duplicate. */
+  existsStatus: z.int().min(400).max(599),
+  /** Status code for a deleted object. */
+  goneStatus: z.int().min(400).max(599),
+  /** Write-only fields. */
+  hidden: z.array(z.string()),
+  /** Fields returned only by the create. */
+  once: z.array(z.string()),
+});
 
 /** Simulated generic APIs. Object paths start with the host: `/api.hooks.example/v1/webhooks/wh_1`. */
 export interface RestState {
@@ -7,26 +30,10 @@ export interface RestState {
   deletedParents?: readonly string[];
   /** Created objects by idempotency key. */
   readonly performed: Record<string, string>;
-  readonly settings: {
-    pageSize: number;
-    /** Whether lists are `{items, next}` instead of arrays. */
-    envelope: boolean;
-    /** How long a new object is `provisioning`, ms. */
-    readyMs: number;
-    /** Status after provisioning. */
-    outcome: 'ready' | 'failed';
-    /** Fields that must be unique within a collection. */
-    unique: string[];
-    /** Status code for a duplicate. */
-    existsStatus: number;
-    /** Status code for a deleted object. */
-    goneStatus: number;
-    /** Write-only fields. */
-    hidden: string[];
-    /** Fields returned only by the create. */
-    once: string[];
-  };
+  readonly settings: z.output<typeof settings>;
 }
+
+export type Context = SimContext<RestState>;
 
 export interface RestObject {
   readonly path: string;

@@ -1,5 +1,5 @@
 /** Block Kit limits from docs.slack.dev/reference/block-kit. Unknown block types are rejected until their limits are added here. */
-import { type Json, objectOf } from '../wire/message.ts';
+import { type Json, objectOf } from '../kit/message.ts';
 
 export function validateBlocks(blocks: unknown): string[] {
   if (!Array.isArray(blocks)) return ['blocks must be a list'];

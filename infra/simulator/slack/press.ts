@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { epochSeconds } from '../../../shared/time/timestamps.ts';
-import { objectOf } from '../wire/message.ts';
+import { objectOf } from '../kit/message.ts';
 import type { SlackState } from './state.ts';
 
 export interface SlackRequest {

@@ -11,12 +11,10 @@
  */
 
 import { epochSeconds } from '../../../shared/time/timestamps.ts';
-import type { SimContext } from '../state/world.ts';
-import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
-import { objectOf } from '../wire/message.ts';
-import type { Routes } from '../wire/router.ts';
+import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import type { Routes } from '../kit/router.ts';
 import { validateBlocks } from './block-kit.ts';
-import type { Channel, Message } from './state.ts';
+import type { Channel, Context, Message } from './state.ts';
 
 export const slackRefusal = (error: string, more: Json = {}): SimResponse => ({
   status: 200,
@@ -27,27 +25,24 @@ export function refuseSlack({ headers }: SimRequest): SimResponse | undefined {
   return /^Bearer xoxb-\S+$/.test(headers['authorization'] ?? '') ? undefined : slackRefusal('not_authed');
 }
 
-export const slackRoutes: Routes<SimContext> = {
-  'POST /auth.test': (_request, { world }) => ({
+export const slackRoutes: Routes<Context> = {
+  'POST /auth.test': (_request, { state }) => ({
     status: 200,
-    body: { ok: true, team_id: world.slack.team, user_id: 'U0BOT', bot_id: 'B0BOT' },
+    body: { ok: true, team_id: state.team, user_id: 'U0BOT', bot_id: 'B0BOT' },
   }),
   'POST /chat.postMessage': postMessage,
   'POST /chat.update': updateMessage,
   'POST /chat.postEphemeral': postEphemeral,
-  'POST /conversations.history': (request, scene) => listed(request, scene, 'history'),
-  'POST /conversations.replies': (request, scene) => listed(request, scene, 'replies'),
+  'POST /conversations.history': (request, ctx) => listed(request, ctx, 'history'),
+  'POST /conversations.replies': (request, ctx) => listed(request, ctx, 'replies'),
 };
 
 /** Validates a JSON write request. Returns its body and channel, or an error response. */
-function written(
-  request: SimRequest,
-  scene: SimContext,
-): { readonly body: Json; readonly channel: Channel } | SimResponse {
+function written(request: SimRequest, ctx: Context): { readonly body: Json; readonly channel: Channel } | SimResponse {
   const body = objectOf(request.body);
   if (!body || !request.headers['content-type']?.startsWith('application/json'))
     return slackRefusal('invalid_form_data');
-  const channel = channelOf(scene, body['channel']);
+  const channel = channelOf(ctx, body['channel']);
   if (!channel) return slackRefusal('channel_not_found');
   if (channel.archived) return slackRefusal('is_archived');
   if (!channel.joined) return slackRefusal('not_in_channel');
@@ -59,18 +54,18 @@ function written(
     : { body, channel };
 }
 
-const channelOf = ({ world }: SimContext, id: unknown): Channel | undefined =>
-  world.slack.channels.find((each) => each.id === id);
+const channelOf = ({ state }: Context, id: unknown): Channel | undefined =>
+  state.channels.find((each) => each.id === id);
 
-function postMessage(request: SimRequest, scene: SimContext): SimResponse {
-  const sent = written(request, scene);
+function postMessage(request: SimRequest, ctx: Context): SimResponse {
+  const sent = written(request, ctx);
   if ('status' in sent) return sent;
   const { body, channel } = sent;
   const thread = body['thread_ts'];
   if (thread !== undefined && !channel.messages.some(({ ts }) => ts === thread))
     return slackRefusal('thread_not_found');
   const message: Message = {
-    ts: stamp(scene),
+    ts: stamp(ctx),
     ...(typeof thread === 'string' ? { thread } : {}),
     text: String(body['text'] ?? ''),
     blocks: blocksOf(body),
@@ -81,13 +76,13 @@ function postMessage(request: SimRequest, scene: SimContext): SimResponse {
 }
 
 /** Seconds with six decimals, always later than the one before. */
-function stamp(scene: SimContext): string {
-  const at = scene.moment();
+function stamp(ctx: Context): string {
+  const at = ctx.moment();
   return `${epochSeconds(at)}.${String((at % 1000) * 1000).padStart(6, '0')}`;
 }
 
-function updateMessage(request: SimRequest, scene: SimContext): SimResponse {
-  const sent = written(request, scene);
+function updateMessage(request: SimRequest, ctx: Context): SimResponse {
+  const sent = written(request, ctx);
   if ('status' in sent) return sent;
   const { body, channel } = sent;
   const message = channel.messages.find(({ ts }) => ts === body['ts']);
@@ -100,21 +95,21 @@ function updateMessage(request: SimRequest, scene: SimContext): SimResponse {
 
 const blocksOf = (body: Json): unknown[] => (Array.isArray(body['blocks']) ? body['blocks'] : []);
 
-function postEphemeral(request: SimRequest, scene: SimContext): SimResponse {
-  const sent = written(request, scene);
+function postEphemeral(request: SimRequest, ctx: Context): SimResponse {
+  const sent = written(request, ctx);
   if ('status' in sent) return sent;
   const { body, channel } = sent;
   const user = String(body['user'] ?? '');
   if (!channel.people.includes(user)) return slackRefusal('user_not_in_channel');
-  scene.world.slack.whispers.push({ channel: channel.id, user, text: String(body['text'] ?? '') });
-  return { status: 200, body: { ok: true, message_ts: stamp(scene) } };
+  ctx.state.whispers.push({ channel: channel.id, user, text: String(body['text'] ?? '') });
+  return { status: 200, body: { ok: true, message_ts: stamp(ctx) } };
 }
 
-function listed(request: SimRequest, scene: SimContext, what: 'history' | 'replies'): SimResponse {
+function listed(request: SimRequest, ctx: Context, what: 'history' | 'replies'): SimResponse {
   const form = new URLSearchParams(
     request.headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? request.text : '',
   );
-  const channel = channelOf(scene, form.get('channel'));
+  const channel = channelOf(ctx, form.get('channel'));
   if (!channel) return slackRefusal('channel_not_found');
   const [oldest, latest] = [Number(form.get('oldest') ?? 0), Number(form.get('latest') ?? Number.MAX_VALUE)];
   const thread = form.get('ts');

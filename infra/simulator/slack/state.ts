@@ -1,3 +1,5 @@
+import type { SimContext } from '../kit/context.ts';
+
 /** One workspace with one app. */
 export interface SlackState {
   readonly team: string;
@@ -5,6 +7,8 @@ export interface SlackState {
   /** Ephemeral messages. */
   readonly whispers: Whisper[];
 }
+
+export type Context = SimContext<SlackState>;
 
 export interface Channel {
   readonly id: string;

@@ -1,16 +1,15 @@
 import { z } from 'zod';
-import { edit } from '../control/edit.ts';
-import { findOrThrow } from '../control/lookup.ts';
-import type { SimContext } from '../state/world.ts';
-import { addBranch, demoSupabaseProject, removeBranch, type SupabaseBranch } from './state.ts';
+import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { addBranch, type Context, demoSupabaseProject, removeBranch, type SupabaseBranch } from './state.ts';
 
+const edit = editsOf<Context>();
 const branch = z.string();
 const project = z.string().default(demoSupabaseProject);
 
 /** Simulated user actions in Supabase's dashboard. */
 export const supabaseEdits = {
-  'supabase.create': edit(z.strictObject({ project, branch }), (input, { world }) => ({
-    ref: addBranch(world, input.project, input.branch, 0).ref,
+  'supabase.create': edit(z.strictObject({ project, branch }), (input, ctx) => ({
+    ref: addBranch(ctx, input.project, input.branch, 0).ref,
   })),
   'supabase.update': edit(
     z.strictObject({
@@ -19,22 +18,22 @@ export const supabaseEdits = {
       persistent: z.boolean().optional(),
       paused: z.boolean().optional(),
     }),
-    ({ branch: name, ...changes }, scene) => ({
-      ref: Object.assign(branchIn(scene, name), changes).ref,
+    ({ branch: name, ...changes }, ctx) => ({
+      ref: Object.assign(branchIn(ctx, name), changes).ref,
     }),
   ),
-  'supabase.delete': edit(z.strictObject({ branch }), (input, scene) => {
-    removeBranch(scene.world.supabase, branchIn(scene, input.branch));
+  'supabase.delete': edit(z.strictObject({ branch }), (input, ctx) => {
+    removeBranch(ctx.state, branchIn(ctx, input.branch));
     return {};
   }),
-  'supabase.deleteProject': edit(z.strictObject({ project }), (input, { world: { supabase } }) => {
-    for (const one of supabase.branches.filter(({ parent }) => parent === input.project)) removeBranch(supabase, one);
+  'supabase.deleteProject': edit(z.strictObject({ project }), (input, { state }) => {
+    for (const one of state.branches.filter(({ parent }) => parent === input.project)) removeBranch(state, one);
     return {};
   }),
-  'supabase.redirects': edit(z.strictObject({ project, list: z.string() }), (input, { world }) => {
+  'supabase.redirects': edit(z.strictObject({ project, list: z.string() }), (input, { state }) => {
     const [, found] = findOrThrow(
       `project ${input.project}`,
-      Object.entries(world.supabase.projects),
+      Object.entries(state.projects),
       ([ref]) => ref === input.project,
     );
     found.allowList = input.list;
@@ -42,5 +41,5 @@ export const supabaseEdits = {
   }),
 } as const;
 
-const branchIn = ({ world }: SimContext, name: string): SupabaseBranch =>
-  findOrThrow(`branch ${name}`, world.supabase.branches, (one) => one.name === name);
+const branchIn = ({ state }: Context, name: string): SupabaseBranch =>
+  findOrThrow(`branch ${name}`, state.branches, (one) => one.name === name);

@@ -16,18 +16,17 @@
  */
 
 import { isoTime } from '../../../shared/time/timestamps.ts';
-import { mixed } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import { type Json, objectOf, type SimRequest, type SimResponse, stringOf } from '../wire/message.ts';
-import { rateLimited } from '../wire/rate-limit.ts';
-import type { Handler, Routes } from '../wire/router.ts';
-import { addBranch, removeBranch, type SupabaseBranch, type SupabaseState } from './state.ts';
+import { mixed } from '../kit/ids.ts';
+import { type Json, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { rateLimited } from '../kit/rate-limit.ts';
+import type { Handler } from '../kit/router.ts';
+import { addBranch, type Context, removeBranch, type SupabaseBranch, type SupabaseState } from './state.ts';
 
 type Project = SupabaseState['projects'][string];
 
 export const supabaseError = (status: number, message: string): SimResponse => ({ status, body: { message } });
 
-export const supabaseRoutes: Routes<SimContext> = rateLimited<SimContext>(
+export const supabaseRoutes = rateLimited<Context>(
   {
     'GET /projects/:ref/branches': onProject(listBranches),
     'POST /projects/:ref/branches': onProject(createBranch),
@@ -42,7 +41,7 @@ export const supabaseRoutes: Routes<SimContext> = rateLimited<SimContext>(
   {
     requests: 120,
     windowMs: 60_000,
-    isOff: ({ world }) => world.supabase.settings.unlimited === true,
+    isOff: ({ state }) => state.settings.unlimited === true,
     refuse: () => supabaseError(429, 'Too Many Requests'),
   },
 );
@@ -52,30 +51,29 @@ interface ProjectRequest extends SimRequest {
   readonly project: Project;
 }
 
-function onProject(handle: (request: ProjectRequest, scene: SimContext) => SimResponse): Handler<SimContext> {
-  return (request, scene) => {
-    const { projects, settings, removed } = scene.world.supabase;
+function onProject(handle: (request: ProjectRequest, ctx: Context) => SimResponse): Handler<Context> {
+  return (request, ctx) => {
+    const { projects, settings, removed } = ctx.state;
     const { ref = '' } = request.params;
     if (removed?.includes(ref)) return supabaseError(400, 'Resource has been removed');
-    if (settings.unknownProjects === 'make')
-      projects[ref] ??= { allowList: null, secret: mixed(scene.world.source, 24) };
+    if (settings.unknownProjects === 'make') projects[ref] ??= { allowList: null, secret: mixed(ctx.source, 24) };
     const project = Object.hasOwn(projects, ref) ? projects[ref] : undefined;
-    return project ? handle({ ...request, ref, project }, scene) : supabaseError(404, 'Project not found');
+    return project ? handle({ ...request, ref, project }, ctx) : supabaseError(404, 'Project not found');
   };
 }
 
-function onBranch(handle: (branch: SupabaseBranch, scene: SimContext) => SimResponse): Handler<SimContext> {
-  return ({ params }, scene) => {
-    const branch = scene.world.supabase.branches.find(({ id, ref }) => params['ref'] === ref || params['ref'] === id);
-    return branch ? handle(branch, scene) : supabaseError(404, 'Branch not found');
+function onBranch(handle: (branch: SupabaseBranch, ctx: Context) => SimResponse): Handler<Context> {
+  return ({ params }, ctx) => {
+    const branch = ctx.state.branches.find(({ id, ref }) => params['ref'] === ref || params['ref'] === id);
+    return branch ? handle(branch, ctx) : supabaseError(404, 'Branch not found');
   };
 }
 
 function statusOf(
   { createdAt, paused }: SupabaseBranch,
-  { world, now }: SimContext,
+  { state, now }: Context,
 ): { branch: string; database: string } {
-  const { provisionMs, outcome } = world.supabase.settings;
+  const { provisionMs, outcome } = state.settings;
   if (now < createdAt + provisionMs / 2) return { branch: 'CREATING_PROJECT', database: 'COMING_UP' };
   if (outcome === 'INIT_FAILED') return { branch: 'CREATING_PROJECT', database: outcome };
   if (now < createdAt + provisionMs * 0.75) return { branch: 'CREATING_PROJECT', database: 'ACTIVE_HEALTHY' };
@@ -86,8 +84,8 @@ function statusOf(
   };
 }
 
-function showHealth({ createdAt }: SupabaseBranch, { world, now }: SimContext): SimResponse {
-  const isUp = now >= createdAt + world.supabase.settings.provisionMs * 1.25;
+function showHealth({ createdAt }: SupabaseBranch, { state, now }: Context): SimResponse {
+  const isUp = now >= createdAt + state.settings.provisionMs * 1.25;
   const service = (name: string, healthy: boolean): Json => ({
     name,
     healthy,
@@ -99,40 +97,38 @@ function showHealth({ createdAt }: SupabaseBranch, { world, now }: SimContext): 
   };
 }
 
-function branchShape(branch: SupabaseBranch, scene: SimContext): Json {
+function branchShape(branch: SupabaseBranch, ctx: Context): Json {
   const { id, name, ref, parent, persistent } = branch;
   const at = isoTime(branch.createdAt);
   const state = {
     persistent,
     with_data: false,
-    status: statusOf(branch, scene).branch,
+    status: statusOf(branch, ctx).branch,
     created_at: at,
     updated_at: at,
   };
   return { id, name, project_ref: ref, parent_project_ref: parent, is_default: ref === parent, ...state };
 }
 
-function listBranches({ ref }: ProjectRequest, scene: SimContext): SimResponse {
-  const body = scene.world.supabase.branches
-    .filter(({ parent }) => parent === ref)
-    .map((branch) => branchShape(branch, scene));
+function listBranches({ ref }: ProjectRequest, ctx: Context): SimResponse {
+  const body = ctx.state.branches.filter(({ parent }) => parent === ref).map((branch) => branchShape(branch, ctx));
   return body.length > 0
     ? { status: 200, body }
     : supabaseError(422, 'Preview branching is not enabled for this project.');
 }
 
-function createBranch({ ref, body }: ProjectRequest, scene: SimContext): SimResponse {
+function createBranch({ ref, body }: ProjectRequest, ctx: Context): SimResponse {
   const name = stringOf(body, 'branch_name');
   if (!name) return supabaseError(400, 'branch_name: Required');
-  if (scene.world.supabase.branches.some((one) => one.parent === ref && one.name === name))
+  if (ctx.state.branches.some((one) => one.parent === ref && one.name === name))
     return supabaseError(409, 'Failed to insert preview branch');
-  return { status: 201, body: branchShape(addBranch(scene.world, ref, name, scene.now), scene) };
+  return { status: 201, body: branchShape(addBranch(ctx, ref, name, ctx.now), ctx) };
 }
 
-function showDatabase(branch: SupabaseBranch, scene: SimContext): SimResponse {
+function showDatabase(branch: SupabaseBranch, ctx: Context): SimResponse {
   const { ref } = branch;
-  const status = statusOf(branch, scene).database;
-  const secret = scene.world.supabase.projects[ref]?.secret;
+  const status = statusOf(branch, ctx).database;
+  const secret = ctx.state.projects[ref]?.secret;
   const login =
     status === 'ACTIVE_HEALTHY'
       ? { db_user: 'postgres', db_pass: `sbpass_${secret}/@`, jwt_secret: `sbpass_jwt_${secret}` }
@@ -141,10 +137,10 @@ function showDatabase(branch: SupabaseBranch, scene: SimContext): SimResponse {
   return { status: 200, body: { ref, status, db_host: `db.${ref}.supabase.co`, db_port: 5432, ...version, ...login } };
 }
 
-function deleteBranch(branch: SupabaseBranch, { world }: SimContext): SimResponse {
+function deleteBranch(branch: SupabaseBranch, { state }: Context): SimResponse {
   if (branch.persistent || branch.ref === branch.parent)
     return supabaseError(422, 'Cannot delete a persistent or default branch.');
-  removeBranch(world.supabase, branch);
+  removeBranch(state, branch);
   return { status: 200, body: { message: 'ok' } };
 }
 
@@ -166,8 +162,8 @@ function updateAuthConfig(request: ProjectRequest): SimResponse {
   return showAuthConfig(request);
 }
 
-function listKeys({ project, ref, query }: ProjectRequest, { world }: SimContext): SimResponse {
-  if (query.has('reveal') && world.supabase.settings.scopedToken)
+function listKeys({ project, ref, query }: ProjectRequest, { state }: Context): SimResponse {
+  if (query.has('reveal') && state.settings.scopedToken)
     return supabaseError(403, 'Your account does not have the necessary privileges.');
   const body = [
     {

@@ -1,4 +1,18 @@
-import { mixed, type Source, uuid } from '../state/ids.ts';
+import { z } from 'zod';
+import type { SimContext } from '../kit/context.ts';
+import { mixed, uuid } from '../kit/ids.ts';
+import { milliseconds, unknownProjects } from '../kit/settings.ts';
+
+export const settings = z.strictObject({
+  unknownProjects,
+  /** A new branch starts in the first half of this time and migrates in the second. Services need a quarter more. */
+  provisionMs: milliseconds,
+  outcome: z.enum(['ready', 'INIT_FAILED', 'MIGRATIONS_FAILED']),
+  /** Turns off the rate limit. */
+  unlimited: z.boolean().optional(),
+  /** The token may not reveal API keys. */
+  scopedToken: z.boolean().optional(),
+});
 
 export interface SupabaseState {
   /** Projects by ref, including those of branches. */
@@ -6,19 +20,10 @@ export interface SupabaseState {
   branches: SupabaseBranch[];
   /** Refs of deleted projects and branches. */
   removed?: readonly string[];
-  readonly settings: {
-    unknownProjects: 'refuse' | 'make';
-    /** A new branch spends the first half of this time starting, and the second half on migrations. Its services need a quarter more. */
-    provisionMs: number;
-    /** Turns off the rate limit. */
-    unlimited?: boolean;
-    /** The token may not reveal API keys. */
-    scopedToken?: boolean;
-    outcome: (typeof branchOutcomes)[number];
-  };
+  readonly settings: z.output<typeof settings>;
 }
 
-export const branchOutcomes = ['ready', 'INIT_FAILED', 'MIGRATIONS_FAILED'] as const;
+export type Context = SimContext<SupabaseState>;
 
 export interface SupabaseBranch {
   readonly id: string;
@@ -49,17 +54,12 @@ export const demoSupabase = (): SupabaseState => ({
 });
 
 /** A project's first branch becomes its default branch, whatever was asked for. */
-export function addBranch(
-  { supabase, source }: { supabase: SupabaseState; source: Source },
-  parent: string,
-  name: string,
-  createdAt: number,
-): SupabaseBranch {
-  const isFirst = !supabase.branches.some((one) => one.parent === parent);
+export function addBranch({ state, source }: Context, parent: string, name: string, createdAt: number): SupabaseBranch {
+  const isFirst = !state.branches.some((one) => one.parent === parent);
   const ref = isFirst ? parent : mixed(source, 20).toLowerCase().replace(/\d/g, 'x');
   const branch = { id: uuid(source), name, ref, parent, persistent: false, createdAt };
-  supabase.projects[ref] ??= { allowList: null, secret: mixed(source, 24) };
-  supabase.branches.push(branch);
+  state.projects[ref] ??= { allowList: null, secret: mixed(source, 24) };
+  state.branches.push(branch);
   return branch;
 }
 

@@ -1,6 +1,6 @@
-import { alphanumeric, mixed } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import type { ReadyState, VercelDeployment, VercelProject } from './state.ts';
+import type { Push } from '../kit/context.ts';
+import { alphanumeric, mixed } from '../kit/ids.ts';
+import type { Context, ReadyState, VercelDeployment, VercelProject } from './state.ts';
 
 export interface BuildInput extends Pick<VercelDeployment, 'meta' | 'customEnvironmentId'> {
   readonly sha: string;
@@ -10,18 +10,18 @@ export interface BuildInput extends Pick<VercelDeployment, 'meta' | 'customEnvir
 }
 
 /** Starts a build. The settings decide whether it ends by itself. */
-export function startBuild(scene: SimContext, project: VercelProject, input: BuildInput): VercelDeployment {
-  const { source, vercel } = scene.world;
-  const at = scene.moment();
-  const waits = vercel.settings.outcome === 'wait';
+export function startBuild(ctx: Context, project: VercelProject, input: BuildInput): VercelDeployment {
+  const { source, state } = ctx;
+  const at = ctx.moment();
+  const waits = state.settings.outcome === 'wait';
   const deployment: VercelDeployment = {
     ...input,
     id: `dpl_${mixed(source, 28)}`,
     url: `${project.name}-${alphanumeric(source, 9)}-acme.vercel.app`,
     createdAt: at,
     state: 'BUILDING',
-    finishAt: waits ? undefined : at + vercel.settings.outcomeMs,
-    outcome: vercel.settings.outcome === 'wait' ? 'READY' : vercel.settings.outcome,
+    finishAt: waits ? undefined : at + state.settings.outcomeMs,
+    outcome: state.settings.outcome === 'wait' ? 'READY' : state.settings.outcome,
     errorMessage: undefined,
     ...(input.target === 'production' && project.autoAssignCustomDomains === false ? { staged: true } : {}),
   };
@@ -37,13 +37,13 @@ const promotionMs = 1_000;
 
 /** Ends a build now. */
 export function finishBuild(
-  scene: SimContext,
+  ctx: Context,
   project: VercelProject,
   deployment: VercelDeployment,
   outcome: ReadyState,
 ): void {
   deployment.outcome = outcome;
-  deployment.finishAt = scene.moment();
+  deployment.finishAt = ctx.moment();
   conclude(project, deployment);
 }
 
@@ -55,19 +55,19 @@ function conclude(project: VercelProject, deployment: VercelDeployment): void {
 }
 
 /** Ends every build and promotion that is due. */
-export function settleBuilds(scene: SimContext, project: VercelProject): void {
+export function settleBuilds(ctx: Context, project: VercelProject): void {
   for (const deployment of project.deployments) {
-    if (deployment.state === 'BUILDING' && deployment.finishAt !== undefined && deployment.finishAt <= scene.now)
+    if (deployment.state === 'BUILDING' && deployment.finishAt !== undefined && deployment.finishAt <= ctx.now)
       conclude(project, deployment);
   }
-  if (project.promotion && project.promotion.requestedAt + promotionMs <= scene.now) finishPromotion(scene, project);
+  if (project.promotion && project.promotion.requestedAt + promotionMs <= ctx.now) finishPromotion(ctx, project);
 }
 
-function finishPromotion(scene: SimContext, project: VercelProject): void {
+function finishPromotion(ctx: Context, project: VercelProject): void {
   const { promotion } = project;
   const deployment = project.deployments.find(({ id }) => id === promotion?.toDeploymentId);
   if (promotion?.jobStatus !== 'in-progress' || deployment === undefined) return;
-  promotion.jobStatus = scene.world.vercel.settings.promotionFails ? 'failed' : 'succeeded';
+  promotion.jobStatus = ctx.state.settings.promotionFails ? 'failed' : 'succeeded';
   project.autoAssignCustomDomains = true;
   if (promotion.jobStatus === 'failed') return;
   deployment.staged = false;
@@ -75,11 +75,11 @@ function finishPromotion(scene: SimContext, project: VercelProject): void {
 }
 
 /** A pushed commit reaches every project that is linked to its repository. */
-export function buildPush(scene: SimContext, repositoryId: number, branch: string, sha: string): void {
-  if (scene.world.vercel.settings.builds === 'never') return;
-  for (const project of scene.world.vercel.projects) {
+export function buildPush({ repositoryId, branch, sha }: Push, ctx: Context): void {
+  if (ctx.state.settings.builds === 'never') return;
+  for (const project of ctx.state.projects) {
     if (project.link?.repoId !== repositoryId) continue;
-    startBuild(scene, project, {
+    startBuild(ctx, project, {
       sha,
       branch,
       target: branch === project.link.productionBranch ? 'production' : null,

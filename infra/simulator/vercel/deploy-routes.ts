@@ -1,29 +1,27 @@
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import { numberOf, objectOf, stringOf } from '../wire/message.ts';
+import { numberOf, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { settleBuilds, startBuild } from './builds.ts';
 import { vercelError } from './errors.ts';
 import { findProject } from './projects.ts';
 import { deploymentShape, listedDeployment } from './shapes.ts';
-import type { VercelDeployment, VercelProject } from './state.ts';
+import type { Context, VercelDeployment, VercelProject } from './state.ts';
 
 type Placed = { readonly project: VercelProject; readonly deployment: VercelDeployment };
 
-export function listDeployments(request: SimRequest, scene: SimContext): SimResponse {
+export function listDeployments(request: SimRequest, ctx: Context): SimResponse {
   const { query } = request;
   const wanted = query.get('projectId');
-  const only = wanted === null ? undefined : findProject(scene, wanted, query.get('teamId'));
+  const only = wanted === null ? undefined : findProject(ctx, wanted, query.get('teamId'));
   if (wanted !== null && only === undefined) return vercelError(404, 'not_found', 'Project not found.');
-  if (only !== undefined) noticePush(query, scene, only);
-  const projects = only === undefined ? scene.world.vercel.projects : [only];
+  if (only !== undefined) noticePush(query, ctx, only);
+  const projects = only === undefined ? ctx.state.projects : [only];
   const until = numberOf(query, 'until', Number.MAX_SAFE_INTEGER, 0, Number.MAX_SAFE_INTEGER);
   const since = numberOf(query, 'since', -1, 0, Number.MAX_SAFE_INTEGER);
-  const found = every(scene, projects)
+  const found = every(ctx, projects)
     .filter(
       ({ deployment }) => deployment.createdAt < until && deployment.createdAt > since && passes(query, deployment),
     )
     .toSorted((a, b) => b.deployment.createdAt - a.deployment.createdAt);
-  const page = found.slice(0, Math.min(numberOf(query, 'limit', 20, 1, 100), scene.world.vercel.settings.pageSize));
+  const page = found.slice(0, Math.min(numberOf(query, 'limit', 20, 1, 100), ctx.state.settings.pageSize));
   const last = page.at(-1);
   return {
     status: 200,
@@ -38,26 +36,26 @@ export function listDeployments(request: SimRequest, scene: SimContext): SimResp
   };
 }
 
-export function getDeployment(request: SimRequest, scene: SimContext): SimResponse {
+export function getDeployment(request: SimRequest, ctx: Context): SimResponse {
   const wanted = request.params['deployment'];
-  const found = every(scene, scene.world.vercel.projects).find(
+  const found = every(ctx, ctx.state.projects).find(
     ({ deployment }) => deployment.id === wanted || deployment.url === wanted,
   );
   return found === undefined ? unknown() : { status: 200, body: deploymentShape(found.project, found.deployment) };
 }
 
-export function createDeployment(request: SimRequest, scene: SimContext): SimResponse {
+export function createDeployment(request: SimRequest, ctx: Context): SimResponse {
   const body = objectOf(request.body) ?? {};
   const wanted = stringOf(body, 'project') ?? stringOf(body, 'name');
   const target = stringOf(body, 'target') === 'production' ? 'production' : null;
   const again = stringOf(body, 'deploymentId');
   if (again !== undefined) {
-    const found = every(scene, scene.world.vercel.projects).find(({ deployment }) => deployment.id === again);
+    const found = every(ctx, ctx.state.projects).find(({ deployment }) => deployment.id === again);
     if (found === undefined) return unknown();
     const { sha, branch, target: former } = found.deployment;
-    return started(scene, found.project, { sha, branch, target: target ?? former, source: 'redeploy' });
+    return started(ctx, found.project, { sha, branch, target: target ?? former, source: 'redeploy' });
   }
-  const project = wanted === undefined ? undefined : findProject(scene, wanted, request.query.get('teamId'));
+  const project = wanted === undefined ? undefined : findProject(ctx, wanted, request.query.get('teamId'));
   if (project === undefined) return vercelError(404, 'not_found', 'Project not found.');
   const git = objectOf(body['gitSource']);
   const sha = stringOf(git, 'sha');
@@ -73,7 +71,7 @@ export function createDeployment(request: SimRequest, scene: SimContext): SimRes
   if (named !== undefined && custom === undefined)
     return vercelError(404, 'not_found', 'Custom environment not found.');
   const environment = custom === undefined ? {} : { customEnvironmentId: `env_${custom}` };
-  return started(scene, project, {
+  return started(ctx, project, {
     sha,
     branch,
     target,
@@ -90,17 +88,17 @@ function linked(project: VercelProject, git: Record<string, unknown>): boolean {
   return git['org'] === link.org && git['repo'] === link.repo;
 }
 
-function started(scene: SimContext, project: VercelProject, input: Parameters<typeof startBuild>[2]): SimResponse {
-  return { status: 200, body: deploymentShape(project, startBuild(scene, project, input)) };
+function started(ctx: Context, project: VercelProject, input: Parameters<typeof startBuild>[2]): SimResponse {
+  return { status: 200, body: deploymentShape(project, startBuild(ctx, project, input)) };
 }
 
 /** The first query about an unknown commit starts its build (V13). */
-function noticePush(query: URLSearchParams, scene: SimContext, project: VercelProject): void {
+function noticePush(query: URLSearchParams, ctx: Context, project: VercelProject): void {
   const sha = query.get('sha');
-  if (sha === null || project.link === undefined || scene.world.vercel.settings.builds === 'never') return;
+  if (sha === null || project.link === undefined || ctx.state.settings.builds === 'never') return;
   if (project.deployments.some((each) => each.sha === sha)) return;
   const target = query.get('target') === 'production' ? 'production' : null;
-  startBuild(scene, project, { sha, branch: query.get('branch') ?? 'unknown', target, source: 'git' });
+  startBuild(ctx, project, { sha, branch: query.get('branch') ?? 'unknown', target, source: 'git' });
 }
 
 function passes(query: URLSearchParams, deployment: VercelDeployment): boolean {
@@ -115,9 +113,9 @@ function passes(query: URLSearchParams, deployment: VercelDeployment): boolean {
 }
 
 /** All deployments of these projects, each as it is now. */
-function every(scene: SimContext, projects: readonly VercelProject[]): Placed[] {
+function every(ctx: Context, projects: readonly VercelProject[]): Placed[] {
   return projects.flatMap((project) => {
-    settleBuilds(scene, project);
+    settleBuilds(ctx, project);
     return project.deployments.map((deployment) => ({ project, deployment }));
   });
 }

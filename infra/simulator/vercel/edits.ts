@@ -1,11 +1,10 @@
 import { z } from 'zod';
-import { edit } from '../control/edit.ts';
-import { findOrThrow, vercelProject } from '../control/lookup.ts';
-import type { SimContext } from '../state/world.ts';
+import { editsOf, findOrThrow, pick } from '../kit/edit.ts';
 import { finishBuild, settleBuilds, startBuild } from './builds.ts';
-import type { VercelDeployment, VercelProject, VercelVariable } from './state.ts';
+import type { Context, VercelDeployment, VercelProject, VercelVariable } from './state.ts';
 import { addVariable } from './variables.ts';
 
+const edit = editsOf<Context>();
 const project = z.string().optional();
 const key = z.string();
 const target = z.enum(['production', 'preview', 'development']).default('preview');
@@ -21,52 +20,52 @@ export const vercelEdits = {
       value: z.string(),
       type: z.enum(['encrypted', 'sensitive', 'plain']).default('encrypted'),
     }),
-    (input, scene) => {
+    (input, ctx) => {
       const { value, type } = input;
       const wish = { key: input.key, value, type, target: [input.target], gitBranch: input.branch, comment: undefined };
-      return { id: addVariable(scene, vercelProject(scene, input.project), wish).id };
+      return { id: addVariable(ctx, vercelProject(ctx, input.project), wish).id };
     },
   ),
   /** Sets the value and, optionally, the type. */
   'vercel.set': edit(
     z.strictObject({ ...which, value: z.string(), type: z.enum(['encrypted', 'sensitive', 'plain']).optional() }),
-    (input, scene) => {
-      const found = variableIn(vercelProject(scene, input.project), input);
+    (input, ctx) => {
+      const found = variableIn(vercelProject(ctx, input.project), input);
       found.value = input.value;
       found.type = input.type ?? found.type;
-      found.updatedAt = scene.moment();
+      found.updatedAt = ctx.moment();
       return { id: found.id };
     },
   ),
   /** Makes a variable write-only without changing its type (V27). */
-  'vercel.hide': edit(z.strictObject(which), (input, scene) => {
-    const found = variableIn(vercelProject(scene, input.project), input);
+  'vercel.hide': edit(z.strictObject(which), (input, ctx) => {
+    const found = variableIn(vercelProject(ctx, input.project), input);
     found.visibility = 'secret';
     return { id: found.id };
   }),
   /** Turns rolling releases on. With `active`, another deployment is being rolled out. */
-  'vercel.rollingRelease': edit(z.strictObject({ project, active: z.boolean() }), (input, scene) => {
-    vercelProject(scene, input.project).rollingRelease = { canary: input.active ? 'dpl_earlier' : undefined };
+  'vercel.rollingRelease': edit(z.strictObject({ project, active: z.boolean() }), (input, ctx) => {
+    vercelProject(ctx, input.project).rollingRelease = { canary: input.active ? 'dpl_earlier' : undefined };
     return {};
   }),
-  'vercel.deleteProject': edit(z.strictObject({ project }), (input, scene) => {
-    const { vercel } = scene.world;
-    const [deleted] = vercel.projects.splice(vercel.projects.indexOf(vercelProject(scene, input.project)), 1);
-    vercel.emptyTeams = [...(vercel.emptyTeams ?? []), deleted?.accountId ?? ''];
+  'vercel.deleteProject': edit(z.strictObject({ project }), (input, ctx) => {
+    const { state } = ctx;
+    const [deleted] = state.projects.splice(state.projects.indexOf(vercelProject(ctx, input.project)), 1);
+    state.emptyTeams = [...(state.emptyTeams ?? []), deleted?.accountId ?? ''];
     return {};
   }),
-  'vercel.delete': edit(z.strictObject(which), (input, scene) => {
-    const owner = vercelProject(scene, input.project);
+  'vercel.delete': edit(z.strictObject(which), (input, ctx) => {
+    const owner = vercelProject(ctx, input.project);
     const found = variableIn(owner, input);
     owner.variables.splice(owner.variables.indexOf(found), 1);
     return { id: found.id };
   }),
   /** Deletes the variable and adds it again with the same value, under another id. */
-  'vercel.recreate': edit(z.strictObject(which), (input, scene) => {
-    const owner = vercelProject(scene, input.project);
+  'vercel.recreate': edit(z.strictObject(which), (input, ctx) => {
+    const owner = vercelProject(ctx, input.project);
     const found = variableIn(owner, input);
     owner.variables.splice(owner.variables.indexOf(found), 1);
-    return { id: addVariable(scene, owner, found).id };
+    return { id: addVariable(ctx, owner, found).id };
   }),
   /** Changes the variable's name or targets, keeping its id. Only preview variables keep a branch. */
   'vercel.move': edit(
@@ -77,8 +76,8 @@ export const vercelEdits = {
         target: z.array(z.enum(['production', 'preview', 'development'])).optional(),
       }),
     }),
-    (input, scene) => {
-      const owner = vercelProject(scene, input.project);
+    (input, ctx) => {
+      const owner = vercelProject(ctx, input.project);
       const found = variableIn(owner, input);
       const { key: name = found.key, target = found.target } = input.to;
       const gitBranch = input.to.target === undefined ? found.gitBranch : undefined;
@@ -87,7 +86,7 @@ export const vercelEdits = {
         key: name,
         target,
         gitBranch,
-        updatedAt: scene.moment(),
+        updatedAt: ctx.moment(),
       });
       return { id: found.id };
     },
@@ -99,8 +98,8 @@ export const vercelEdits = {
       autoAssignCustomDomains: z.boolean().optional(),
       customEnvironments: z.array(z.string()).optional(),
     }),
-    ({ project: name, ...settings }, scene) => ({
-      id: Object.assign(vercelProject(scene, name), settings).id,
+    ({ project: name, ...settings }, ctx) => ({
+      id: Object.assign(vercelProject(ctx, name), settings).id,
     }),
   ),
   /** Adds a build without a push or API request. */
@@ -112,15 +111,15 @@ export const vercelEdits = {
       target: z.enum(['production', 'preview']).default('preview'),
       state: states.optional(),
     }),
-    (input, scene) => {
+    (input, ctx) => {
       const wish = {
         sha: input.sha,
         branch: input.branch,
         target: input.target === 'production' ? 'production' : null,
         source: 'git',
       } as const;
-      const build = startBuild(scene, vercelProject(scene, input.project), wish);
-      if (input.state !== undefined) finishBuild(scene, vercelProject(scene, input.project), build, input.state);
+      const build = startBuild(ctx, vercelProject(ctx, input.project), wish);
+      if (input.state !== undefined) finishBuild(ctx, vercelProject(ctx, input.project), build, input.state);
       return { id: build.id, url: build.url };
     },
   ),
@@ -133,16 +132,16 @@ export const vercelEdits = {
       state: states.default('READY'),
       byPerson: z.boolean().optional(),
     }),
-    (input, scene) => {
-      const owner = vercelProject(scene, input.project);
-      const build = buildIn(scene, owner, input.sha, input.id);
+    (input, ctx) => {
+      const owner = vercelProject(ctx, input.project);
+      const build = buildIn(ctx, owner, input.sha, input.id);
       // The Ignored Build Step decides the same for every running build of a commit.
       const skipped =
         input.state === 'CANCELED' && input.id === undefined
           ? owner.deployments.filter((each) => each.sha === build.sha && each.state === 'BUILDING')
           : [];
       for (const each of new Set([...skipped, build])) {
-        finishBuild(scene, owner, each, input.state);
+        finishBuild(ctx, owner, each, input.state);
         if (input.byPerson) each.errorMessage = undefined;
       }
       return { id: build.id, url: build.url, sha: build.sha };
@@ -166,13 +165,16 @@ function variableIn(
 }
 
 function buildIn(
-  scene: SimContext,
+  ctx: Context,
   owner: VercelProject,
   sha: string | undefined,
   id: string | undefined,
 ): VercelDeployment {
-  settleBuilds(scene, owner);
+  settleBuilds(ctx, owner);
   const matches = (each: VercelDeployment): boolean =>
     (id === undefined || each.id === id) && (sha === undefined || each.sha === sha);
   return findOrThrow(`build of ${sha ?? id ?? 'anything'} in ${owner.name}`, owner.deployments.toReversed(), matches);
 }
+
+const vercelProject = ({ state }: Context, wanted: string | undefined): VercelProject =>
+  pick('Vercel project', state.projects, wanted, (each) => [each.id, each.name]);

@@ -1,26 +1,22 @@
-import type { SimContext } from '../state/world.ts';
-import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
-import { numberOf, objectOf, stringOf } from '../wire/message.ts';
+import { type Json, numberOf, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { vercelError } from './errors.ts';
 import { variableShape } from './shapes.ts';
-import type { VercelProject, VercelTarget, VercelVariable } from './state.ts';
+import type { Context, VercelProject, VercelTarget, VercelVariable } from './state.ts';
 import { type Refusal, type VariableInput, writeVariable } from './variables.ts';
 
 const targets: readonly string[] = ['production', 'preview', 'development'];
 const types: readonly string[] = ['encrypted', 'sensitive', 'plain', 'system'];
 
-export function listVariables(request: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
+export function listVariables(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {
   const { query } = request;
-  const { settings } = scene.world.vercel;
+  const { settings } = ctx.state;
   const until = numberOf(query, 'until', Number.MAX_SAFE_INTEGER, 0, Number.MAX_SAFE_INTEGER);
   const branch = query.get('gitBranch');
   const target = query.get('target');
   const custom = query.get('customEnvironmentId');
-  const hidden = project.variables.filter((each) => isHidden(scene, each));
+  const hidden = project.variables.filter((each) => isHidden(ctx, each));
   const found = project.variables
-    .filter(
-      (each) => !hidden.includes(each) && !(settings.listLagMs && each.createdAt + settings.listLagMs > scene.now),
-    )
+    .filter((each) => !hidden.includes(each) && !(settings.listLagMs && each.createdAt + settings.listLagMs > ctx.now))
     .filter(
       (each) =>
         each.createdAt < until && (branch === null || each.gitBranch === undefined || each.gitBranch === branch),
@@ -47,21 +43,21 @@ export function listVariables(request: SimRequest, scene: SimContext, project: V
   };
 }
 
-export function getVariable(request: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
+export function getVariable(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {
   const found = find(request, project);
-  if (found === undefined || isHidden(scene, found)) return gone();
+  if (found === undefined || isHidden(ctx, found)) return gone();
   const { value, ...rest } = variableShape(found, 'plain');
   return { status: 200, body: found.type === 'sensitive' ? rest : { ...rest, value } };
 }
 
-export function removeVariable(request: SimRequest, _scene: SimContext, project: VercelProject): SimResponse {
+export function removeVariable(request: SimRequest, _ctx: Context, project: VercelProject): SimResponse {
   const found = find(request, project);
   if (found === undefined) return gone();
   project.variables.splice(project.variables.indexOf(found), 1);
   return { status: 200, body: variableShape(found, 'sealed') };
 }
 
-export function changeVariable(request: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
+export function changeVariable(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {
   const found = find(request, project);
   if (found === undefined) return gone();
   const given = objectOf(request.body);
@@ -75,26 +71,26 @@ export function changeVariable(request: SimRequest, scene: SimContext, project: 
     );
   if (found.type === 'sensitive' && type !== 'sensitive')
     return vercelError(400, 'bad_request', 'A sensitive variable cannot be given another type.');
-  const refused = type === 'sensitive' && found.type === type ? undefined : typeRejection(scene, found.key, type);
+  const refused = type === 'sensitive' && found.type === type ? undefined : typeRejection(ctx, found.key, type);
   if (refused) return refused;
   found.value = value ?? found.value;
   found.type = type as VercelVariable['type'];
-  found.updatedAt = scene.moment();
+  found.updatedAt = ctx.moment();
   return { status: 200, body: variableShape(found, 'sealed') };
 }
 
-export function createVariables(request: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
+export function createVariables(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {
   const many = Array.isArray(request.body);
   const wanted: unknown[] = many ? (request.body as unknown[]) : [request.body];
   const wishes = wanted.map(parseVariable);
   const wrong = wishes.find((input) => typeof input === 'string');
   if (wrong !== undefined) return vercelError(400, 'bad_request', `Invalid request: ${wrong}`);
-  const [rejected] = (wishes as VariableInput[]).flatMap((input) => rejection(scene, project, input) ?? []);
+  const [rejected] = (wishes as VariableInput[]).flatMap((input) => rejection(ctx, project, input) ?? []);
   if (rejected) return rejected;
   const created: Json[] = [];
   const failed: Json[] = [];
   for (const input of wishes as VariableInput[]) {
-    const outcome = write(scene, project, input, request.query.get('upsert') === 'true');
+    const outcome = write(ctx, project, input, request.query.get('upsert') === 'true');
     if (wishes.length === 1 && 'code' in outcome && outcome.code === 'ENV_CONFLICT')
       return vercelError(403, 'ENV_ALREADY_EXISTS', outcome.message);
     if ('id' in outcome) created.push(variableShape(outcome, 'sealed'));
@@ -114,18 +110,13 @@ export function createVariables(request: SimRequest, scene: SimContext, project:
   return { status: 201, body: { created: many ? created : created[0], failed } };
 }
 
-function write(
-  scene: SimContext,
-  project: VercelProject,
-  input: VariableInput,
-  upsert: boolean,
-): VercelVariable | Refusal {
-  const refused = scene.world.vercel.settings.refuseKeys.includes(input.key);
+function write(ctx: Context, project: VercelProject, input: VariableInput, upsert: boolean): VercelVariable | Refusal {
+  const refused = ctx.state.settings.refuseKeys.includes(input.key);
   if (refused) return { code: 'INVALID_ENV_KEY', message: `The name ${input.key} is not accepted.` };
   return writeVariable(
-    scene,
+    ctx,
     project,
-    scene.world.vercel.settings.enforceSensitive && !isPublic(input.key) ? { ...input, type: 'sensitive' } : input,
+    ctx.state.settings.enforceSensitive && !isPublic(input.key) ? { ...input, type: 'sensitive' } : input,
     upsert,
   );
 }
@@ -171,8 +162,8 @@ const find = (request: SimRequest, project: VercelProject): VercelVariable | und
 
 const gone = (): SimResponse => vercelError(404, 'not_found', 'The environment variable was not found.');
 
-const isHidden = (scene: SimContext, { target }: VercelVariable): boolean =>
-  scene.world.vercel.settings.hideProduction === true && target.includes('production');
+const isHidden = (ctx: Context, { target }: VercelVariable): boolean =>
+  ctx.state.settings.hideProduction === true && target.includes('production');
 
 const publicPrefixes =
   'NEXT_PUBLIC NUXT_PUBLIC EXPO_PUBLIC PUBLIC VUE_APP REACT_APP NG_APP GATSBY GRIDSOME STORYBOOK VITE REDWOOD_ENV'.split(
@@ -180,23 +171,23 @@ const publicPrefixes =
   );
 const isPublic = (key: string): boolean => publicPrefixes.some((prefix) => key.toUpperCase().startsWith(`${prefix}_`));
 
-function typeRejection({ world }: SimContext, key: string, type: string): SimResponse | undefined {
+function typeRejection({ state }: Context, key: string, type: string): SimResponse | undefined {
   if (isPublic(key))
     return type === 'sensitive'
       ? vercelError(400, 'bad_request', `${key} is public and cannot be sensitive.`)
       : undefined;
-  const isRefused = world.vercel.settings.enforceSensitive === 'refuse' && type !== 'sensitive';
+  const isRefused = state.settings.enforceSensitive === 'refuse' && type !== 'sensitive';
   return isRefused ? vercelError(400, 'bad_request', 'This team allows only sensitive variables.') : undefined;
 }
 
 /** Why the whole request is refused because of one variable. */
 function rejection(
-  scene: SimContext,
+  ctx: Context,
   project: VercelProject,
   { key, gitBranch, type }: VariableInput,
 ): SimResponse | undefined {
-  const { anyBranch, unpushedBranches } = scene.world.vercel.settings;
-  const refused = typeRejection(scene, key, type);
+  const { anyBranch, unpushedBranches } = ctx.state.settings;
+  const refused = typeRejection(ctx, key, type);
   if (refused) return refused;
   if (gitBranch === undefined || anyBranch) return undefined;
   if (gitBranch === project.link?.productionBranch)

@@ -1,4 +1,4 @@
-import type { Json, SimResponse } from '../wire/message.ts';
+import type { Json, SimResponse } from '../kit/message.ts';
 
 /** Vercel's error shape. */
 export function vercelError(status: number, code: string, message: string, more: Json = {}): SimResponse {

@@ -1,15 +1,13 @@
-import type { SimContext } from '../state/world.ts';
-import { objectOf, type SimRequest, type SimResponse } from '../wire/message.ts';
+import { objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { settleBuilds } from './builds.ts';
 import { vercelError } from './errors.ts';
 import { projectShape } from './shapes.ts';
-import type { VercelProject } from './state.ts';
+import type { Context, VercelProject } from './state.ts';
 
-export function getProject({ query }: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
-  settleBuilds(scene, project);
+export function getProject({ query }: SimRequest, ctx: Context, project: VercelProject): SimResponse {
+  settleBuilds(ctx, project);
   const { promotion } = project;
-  const link =
-    project.link && scene.world.vercel.settings.anyBranch ? { ...project.link, productionBranch: '' } : project.link;
+  const link = project.link && ctx.state.settings.anyBranch ? { ...project.link, productionBranch: '' } : project.link;
   const lastAliasRequest =
     promotion && query.get('rollbackInfo') === 'true'
       ? { ...promotion, fromDeploymentId: null, type: 'promote' }
@@ -17,14 +15,14 @@ export function getProject({ query }: SimRequest, scene: SimContext, project: Ve
   return { status: 200, body: { ...projectShape({ ...project, link }), lastAliasRequest } };
 }
 
-export function updateProject({ body }: SimRequest, _scene: SimContext, project: VercelProject): SimResponse {
+export function updateProject({ body }: SimRequest, _ctx: Context, project: VercelProject): SimResponse {
   const wanted = objectOf(body)?.['autoAssignCustomDomains'];
   if (typeof wanted === 'boolean') project.autoAssignCustomDomains = wanted;
   return { status: 200, body: projectShape(project) };
 }
 
-export function promote({ params }: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
-  settleBuilds(scene, project);
+export function promote({ params }: SimRequest, ctx: Context, project: VercelProject): SimResponse {
+  settleBuilds(ctx, project);
   const found = project.deployments.find(({ id }) => id === params['deployment']);
   if (found?.state !== 'READY' || found.target !== 'production')
     return vercelError(422, 'unprocessable_entity', 'Not a ready production deployment.');
@@ -37,13 +35,13 @@ export function promote({ params }: SimRequest, scene: SimContext, project: Verc
   }
   if (project.promotion?.jobStatus === 'in-progress')
     return vercelError(409, 'conflict', 'Another promotion is running.');
-  project.promotion = { toDeploymentId: found.id, requestedAt: scene.now, jobStatus: 'in-progress' };
+  project.promotion = { toDeploymentId: found.id, requestedAt: ctx.now, jobStatus: 'in-progress' };
   return { status: 201 };
 }
 
 export function getRollingRelease(
   _request: SimRequest,
-  { now }: SimContext,
+  { now }: Context,
   { name, rollingRelease }: VercelProject,
 ): SimResponse {
   const { canary, queued = null } = rollingRelease ?? {};
@@ -69,7 +67,7 @@ export function getRollingRelease(
 
 export function listCustomEnvironments(
   _request: SimRequest,
-  _scene: SimContext,
+  _ctx: Context,
   { customEnvironments = [], createdAt }: VercelProject,
 ): SimResponse {
   const environments = customEnvironments.map((slug) => ({

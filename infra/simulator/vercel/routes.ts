@@ -44,17 +44,16 @@
  * - V28 During a rolling release a promotion returns 202 and shows as `queuedDeploymentId`, not in `lastAliasRequest`. Verified in Vercel's CLI and SDK.
  */
 
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import type { Routes } from '../wire/router.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import type { Routes } from '../kit/router.ts';
 import { createDeployment, getDeployment, listDeployments } from './deploy-routes.ts';
 import { changeVariable, createVariables, getVariable, listVariables, removeVariable } from './env-routes.ts';
 import { vercelError } from './errors.ts';
 import { getProject, getRollingRelease, listCustomEnvironments, promote, updateProject } from './project-routes.ts';
 import { findProject } from './projects.ts';
-import type { VercelProject } from './state.ts';
+import type { Context, VercelProject } from './state.ts';
 
-export const vercelRoutes: Routes<SimContext> = {
+export const vercelRoutes: Routes<Context> = {
   'GET /v9/projects/:project': inProject(getProject),
   'PATCH /v9/projects/:project': inProject(updateProject),
   'POST /v10/projects/:project/promote/:deployment': inProject(promote),
@@ -72,25 +71,25 @@ export const vercelRoutes: Routes<SimContext> = {
 };
 
 /** Finds the project by id or name, for the team that asks. */
-function inProject(then: (request: SimRequest, scene: SimContext, project: VercelProject) => SimResponse) {
-  return (request: SimRequest, scene: SimContext): SimResponse => {
+function inProject(then: (request: SimRequest, ctx: Context, project: VercelProject) => SimResponse) {
+  return (request: SimRequest, ctx: Context): SimResponse => {
     const team = request.query.get('teamId');
-    const project = findProject(scene, request.params['project'] ?? '', team);
-    const { projects, emptyTeams = [] } = scene.world.vercel;
+    const project = findProject(ctx, request.params['project'] ?? '', team);
+    const { projects, emptyTeams = [] } = ctx.state;
     if (team !== null && !emptyTeams.includes(team) && !projects.some((each) => each.accountId === team))
       return vercelError(403, 'forbidden', 'Not authorized');
     if (project === undefined || (team !== null && project.accountId !== team))
       return vercelError(404, 'not_found', 'Project not found.');
-    return then(request, scene, project);
+    return then(request, ctx, project);
   };
 }
 
 function exclusively(write: typeof createVariables): typeof createVariables {
-  return (request, scene, project) => {
-    if (scene.now < (project.updatingUntil ?? 0))
+  return (request, ctx, project) => {
+    if (ctx.now < (project.updatingUntil ?? 0))
       return { ...vercelError(400, 'envs_ongoing_update', 'Another variable update is in progress.'), locked: true };
-    const { updateMs } = scene.world.vercel.settings;
-    if (updateMs) project.updatingUntil = scene.now + updateMs;
-    return write(request, scene, project);
+    const { updateMs } = ctx.state.settings;
+    if (updateMs) project.updatingUntil = ctx.now + updateMs;
+    return write(request, ctx, project);
   };
 }

@@ -1,4 +1,4 @@
-import type { Json } from '../wire/message.ts';
+import type { Json } from '../kit/message.ts';
 import type { VercelDeployment, VercelProject, VercelVariable } from './state.ts';
 
 const user = { uid: 'w3LbQ9xZpT7vKcY2sHdN4mRf', email: 'kim@acme.example', username: 'kim', githubLogin: 'kim' };

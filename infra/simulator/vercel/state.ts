@@ -1,39 +1,44 @@
+import { z } from 'zod';
+import type { SimContext } from '../kit/context.ts';
+import { demoRepository, seededAt } from '../kit/demo.ts';
+import { milliseconds, pageSize, unknownProjects } from '../kit/settings.ts';
+
+export const settings = z.strictObject({
+  pageSize,
+  /** Whether lists honor `decrypt=true`. */
+  decryptLists: z.boolean(),
+  /** Branches that the linked repository lacks. Any other counts as pushed (V13). */
+  unpushedBranches: z.array(z.string()).optional(),
+  /** No branch is the production branch, so that `--sim` works on all of them. */
+  anyBranch: z.boolean().optional(),
+  /** The token's role cannot see production variables. */
+  hideProduction: z.boolean().optional(),
+  /** What a team that requires sensitive variables does with other types. */
+  enforceSensitive: z.enum(['refuse', 'convert']).optional(),
+  /** Lists leave out variables younger than this. */
+  listLagMs: milliseconds.optional(),
+  promotionFails: z.boolean().optional(),
+  /** Names that a write of variables refuses, each as an entry under `failed`. */
+  refuseKeys: z.array(z.string()),
+  /** With `auto`, a push or the first query about a commit starts a build. */
+  builds: z.enum(['auto', 'never']),
+  /** The build result after `outcomeMs`. With `wait`, builds run until an edit finishes them. */
+  outcome: z.enum(['wait', 'READY', 'ERROR', 'CANCELED']),
+  outcomeMs: milliseconds,
+  /** How long a variable write blocks the next one in its project. */
+  updateMs: milliseconds.optional(),
+  unknownProjects,
+});
+
 /** Simulated Vercel state. Times are in epoch ms. */
 export interface VercelState {
   /** Teams whose project was deleted. */
   emptyTeams?: readonly string[];
   readonly projects: VercelProject[];
-  readonly settings: VercelSettings;
+  readonly settings: z.output<typeof settings>;
 }
 
-export interface VercelSettings {
-  /** How long a variable write blocks the next one in its project. */
-  updateMs?: number;
-  /** Caps the requested page size. */
-  pageSize: number;
-  /** Whether lists honor `decrypt=true`. */
-  decryptLists: boolean;
-  /** Names that a write of variables refuses, each as an entry under `failed`. */
-  refuseKeys: string[];
-  /** With `auto`, a push or the first query about a commit starts a build. */
-  builds: 'auto' | 'never';
-  /** The build result after `outcomeMs`. With `wait`, builds run until an edit finishes them. */
-  outcome: 'wait' | 'READY' | 'ERROR' | 'CANCELED';
-  outcomeMs: number;
-  /** Whether an unknown project returns 404 or is created on demand. */
-  unknownProjects: 'refuse' | 'make';
-  /** Branches that the linked repository lacks. Any other counts as pushed (V13). */
-  unpushedBranches?: string[];
-  /** No branch is the production branch, so that `--sim` works on all of them. */
-  anyBranch?: boolean;
-  /** The token's role cannot see production variables. */
-  hideProduction?: boolean;
-  /** What a team that requires sensitive variables does with other types. */
-  enforceSensitive?: 'refuse' | 'convert';
-  /** Lists leave out variables younger than this. */
-  listLagMs?: number;
-  promotionFails?: boolean;
-}
+export type Context = SimContext<VercelState>;
 
 export interface VercelProject {
   updatingUntil?: number;
@@ -113,3 +118,46 @@ export interface VercelDeployment {
   /** A production build that does not go live until it is promoted. */
   staged?: boolean;
 }
+
+export const vercelIds = {
+  vercelProject: 'prj_Qm4tT8cVb2XyLw6RkZs1HdNf3PaE',
+  vercelProjectName: 'storefront',
+  vercelTeam: 'team_7GhJk2LmNp4QrSt6UvWx8YzA',
+} as const;
+
+const { owner: org, repository: repo, repositoryId: repoId } = demoRepository;
+
+export const demoVercel = (): VercelState => ({
+  settings: {
+    pageSize: 100,
+    decryptLists: false,
+    refuseKeys: [],
+    builds: 'auto',
+    outcome: 'wait',
+    outcomeMs: 0,
+    unknownProjects: 'refuse',
+  },
+  projects: [
+    {
+      id: vercelIds.vercelProject,
+      name: vercelIds.vercelProjectName,
+      accountId: vercelIds.vercelTeam,
+      createdAt: seededAt,
+      link: { org, repo, repoId, productionBranch: 'main' },
+      variables: [
+        {
+          id: 'kQ8sLw2mZx4Tn6Vb',
+          key: 'NEXT_PUBLIC_SITE_NAME',
+          value: 'Acme Storefront',
+          type: 'plain',
+          target: ['production', 'preview', 'development'],
+          gitBranch: undefined,
+          comment: undefined,
+          createdAt: seededAt,
+          updatedAt: seededAt,
+        },
+      ],
+      deployments: [],
+    },
+  ],
+});

@@ -1,6 +1,5 @@
-import { mixed } from '../state/ids.ts';
-import type { SimContext } from '../state/world.ts';
-import type { VercelProject, VercelTarget, VercelVariable } from './state.ts';
+import { mixed } from '../kit/ids.ts';
+import type { Context, VercelProject, VercelTarget, VercelVariable } from './state.ts';
 
 export interface VariableInput {
   readonly key: string;
@@ -31,13 +30,13 @@ export function findConflict(project: VercelProject, input: VariableInput): Verc
 
 /** Creates a variable. With `upsert`, overwrites a conflicting one that has the same targets. */
 export function writeVariable(
-  scene: SimContext,
+  ctx: Context,
   project: VercelProject,
   input: VariableInput,
   upsert: boolean,
 ): VercelVariable | Refusal {
   const present = findConflict(project, input);
-  if (present === undefined) return addVariable(scene, project, input);
+  if (present === undefined) return addVariable(ctx, project, input);
   const sameTargets =
     present.target.length === input.target.length && present.target.every((target) => input.target.includes(target));
   if (!upsert || !sameTargets) {
@@ -49,16 +48,16 @@ export function writeVariable(
   present.value = input.value;
   present.type = input.type;
   present.comment = input.comment ?? present.comment;
-  present.updatedAt = scene.moment();
+  present.updatedAt = ctx.moment();
   return present;
 }
 
-export function addVariable(scene: SimContext, project: VercelProject, input: VariableInput): VercelVariable {
-  const at = scene.moment();
+export function addVariable(ctx: Context, project: VercelProject, input: VariableInput): VercelVariable {
+  const at = ctx.moment();
   const variable = {
     ...input,
     target: [...input.target],
-    id: mixed(scene.world.source, 16),
+    id: mixed(ctx.source, 16),
     createdAt: at,
     updatedAt: at,
   };

@@ -1,4 +1,4 @@
-import type { SimResponse } from './message.ts';
+import type { SimResponse } from '../kit/message.ts';
 import type { Nonsense } from './rule.ts';
 
 /** Turns a response into a 200 with an unusable body, as a faulty proxy might. */

@@ -1,5 +1,5 @@
-import type { SimRequest, SimResponse } from './message.ts';
-import type { Provider } from './rule.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import type { Provider } from '../registry/providers.ts';
 
 /** A request and its response. Held, dropped and deliberately corrupted requests have no response. */
 export interface Exchange {

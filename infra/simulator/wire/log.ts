@@ -1,5 +1,5 @@
 import { sha256 } from '../../../shared/json/sha256.ts';
-import type { Provider } from './rule.ts';
+import type { Provider } from '../registry/providers.ts';
 
 /** `at` is a sequence number across providers. `status` is undefined for held or hung requests. `performed` is true if the request was processed. */
 export interface LoggedRequest {

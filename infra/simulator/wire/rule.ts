@@ -1,20 +1,6 @@
 import { z } from 'zod';
+import { providers } from '../registry/providers.ts';
 import { isRule } from './glob.ts';
-
-export const providers = [
-  'neon',
-  'vercel',
-  'clerk',
-  'netlify',
-  'cloudflare',
-  'launchdarkly',
-  'supabase',
-  'planetscale',
-  'github',
-  'rest',
-  'slack',
-] as const;
-export type Provider = (typeof providers)[number];
 
 const pattern = z
   .string()

@@ -1,6 +1,6 @@
+import type { Provider } from '../registry/providers.ts';
 import { covers } from './glob.ts';
-import type { Provider, Rule, RuleInput } from './rule.ts';
-import { ruleSchema } from './rule.ts';
+import { type Rule, type RuleInput, ruleSchema } from './rule.ts';
 
 /** A rule and its remaining counts. */
 export interface ActiveRule {

@@ -1,11 +1,12 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import type { Provider } from '../registry/providers.ts';
 import { corruptResponse } from './corrupt-response.ts';
 import type { Exchange } from './exchange.ts';
 import type { LoggedRequest } from './log.ts';
-import type { SimRequest, SimResponse } from './message.ts';
-import type { Provider, Rule } from './rule.ts';
+import type { Rule } from './rule.ts';
 import type { Faults } from './rulebook.ts';
 
 /** What a provider's server needs of the cloud behind it. */

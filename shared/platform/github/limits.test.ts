@@ -1,6 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { demo, demoSeed } from '../../../infra/simulator/seed.ts';
+import { demoSeed } from '../../../infra/simulator/registry/state.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import type { CodeHost } from '../../ports/code-host.ts';

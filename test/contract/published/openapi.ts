@@ -1,3 +1,4 @@
+import type { SimRequest, SimResponse } from '../../../infra/simulator/kit/message.ts';
 import {
   check,
   type Description,
@@ -7,7 +8,6 @@ import {
   resolve,
   type Schema,
 } from '../../../infra/simulator/published/conform.ts';
-import type { SimRequest, SimResponse } from '../../../infra/simulator/wire/message.ts';
 import { unknownFields } from './unknown-fields.ts';
 import { type Place, placeOf, type SpecValidator, type Validation } from './validator.ts';
 

@@ -1,9 +1,8 @@
-import { byProvider } from '../../../infra/simulator/api-urls.ts';
-import { providerDefinitions } from '../../../infra/simulator/provider-table.ts';
+import { route } from '../../../infra/simulator/kit/router.ts';
 import { description } from '../../../infra/simulator/published/conform.ts';
+import type { Provider } from '../../../infra/simulator/registry/providers.ts';
+import { byProvider, moduleOf } from '../../../infra/simulator/registry/providers.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
-import { route } from '../../../infra/simulator/wire/router.ts';
-import type { Provider } from '../../../infra/simulator/wire/rule.ts';
 import { openapiValidator } from './openapi.ts';
 import type { SpecValidator } from './validator.ts';
 import { vercelValidator } from './vercel.ts';
@@ -50,7 +49,7 @@ export function verdictOf(exchanges: readonly Exchange[], judges: Readonly<Recor
 
 /** The fake's route that takes a request, or the request itself where none does. */
 function routeOf(provider: Provider, method: string, path: string): string {
-  const routes = Object.entries(providerDefinitions[provider].routes);
+  const routes = Object.entries(moduleOf(provider).routes);
   return (
     routes.find(([key, handler]) => route({ [key]: handler }, method, path) !== undefined)?.[0] ?? `${method} ${path}`
   );

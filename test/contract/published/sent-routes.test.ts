@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { SimRequest } from '../../../infra/simulator/kit/message.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
-import type { SimRequest } from '../../../infra/simulator/wire/message.ts';
 import { sentRoutes, undriven } from './sent-routes.ts';
 
 const sent = (method: string, path: string): Exchange => {

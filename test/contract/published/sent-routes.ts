@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
+import type { Provider } from '../../../infra/simulator/registry/providers.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
-import type { Provider } from '../../../infra/simulator/wire/rule.ts';
 
 /** A request found in the source, such as `github POST /check-runs`. `*` is one segment; `**` is a file path or branch. */
 interface Sent {

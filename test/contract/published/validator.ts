@@ -1,4 +1,4 @@
-import type { SimRequest, SimResponse } from '../../../infra/simulator/wire/message.ts';
+import type { SimRequest, SimResponse } from '../../../infra/simulator/kit/message.ts';
 
 /** Spec violations of a request or response, or `unchecked` if the spec does not cover it. */
 export type Validation = readonly string[] | 'unchecked';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SimRequest } from '../../../infra/simulator/wire/message.ts';
+import type { SimRequest } from '../../../infra/simulator/kit/message.ts';
 import { loadValidators, verdictOf } from './record.ts';
 
 const judges = await loadValidators();

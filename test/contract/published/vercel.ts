@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { SimRequest, SimResponse } from '../../../infra/simulator/wire/message.ts';
+import type { SimRequest, SimResponse } from '../../../infra/simulator/kit/message.ts';
 import { type Place, placeOf, type SpecValidator, type Validation } from './validator.ts';
 
 /** Extracts Vercel's spec from its generated SDK, which has one file per operation with the route, parameters, schemas and error statuses. */

@@ -1,10 +1,10 @@
 /** Validates an exchange against an OpenAPI 3 document, a JSON Hyper-Schema (Heroku) or a GraphQL introspection result (Railway). */
 
 import { buildClientSchema, graphqlSync, type IntrospectionQuery } from 'graphql';
+import { type Json, objectOf } from '../../../infra/simulator/kit/message.ts';
 import type { Description, Operation } from '../../../infra/simulator/published/conform.ts';
 import { formBody } from '../../../infra/simulator/rest/form.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
-import { type Json, objectOf } from '../../../infra/simulator/wire/message.ts';
 import { valueAt } from '../../../shared/yaml/shape-problems.ts';
 import { openapiValidator } from '../published/openapi.ts';
 

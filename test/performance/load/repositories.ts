@@ -1,7 +1,8 @@
 /** Simulated repositories for the webhook load test. */
 import type { Repository } from '../../../infra/simulator/github/state.ts';
-import { demo, demoSeed } from '../../../infra/simulator/seed.ts';
-import type { SimState } from '../../../infra/simulator/state/world.ts';
+import type { SimState } from '../../../infra/simulator/registry/state.ts';
+import { demoSeed } from '../../../infra/simulator/registry/state.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
 
 export interface Place {
   readonly name: string;

@@ -3,7 +3,7 @@ import { afterAll, beforeAll } from 'vitest';
 import { demoPages } from '../../../infra/simulator/cloudflare/state.ts';
 import { demoFlags } from '../../../infra/simulator/launchdarkly/state.ts';
 import { demoSite } from '../../../infra/simulator/netlify/state.ts';
-import type { SimState } from '../../../infra/simulator/state/world.ts';
+import type { SimState } from '../../../infra/simulator/registry/state.ts';
 import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
 import { play } from '../play.ts';
 import { scenarioSchema } from '../scenario.ts';

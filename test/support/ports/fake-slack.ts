@@ -1,10 +1,8 @@
-import { byProvider } from '../../../infra/simulator/api-urls.ts';
-import { demoSeed } from '../../../infra/simulator/seed.ts';
+import { Cloud } from '../../../infra/simulator/cloud.ts';
+import type { SimRequest, SimResponse } from '../../../infra/simulator/kit/message.ts';
+import { route } from '../../../infra/simulator/kit/router.ts';
 import { refuseSlack, slackRoutes } from '../../../infra/simulator/slack/routes.ts';
-import { demoSlack, type Message, type SlackState } from '../../../infra/simulator/slack/state.ts';
-import { scene } from '../../../infra/simulator/state/world.ts';
-import type { SimRequest, SimResponse } from '../../../infra/simulator/wire/message.ts';
-import { route } from '../../../infra/simulator/wire/router.ts';
+import type { Message, SlackState } from '../../../infra/simulator/slack/state.ts';
 import { slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Chat } from '../../../shared/ports/chat.ts';
 import type { ManualClock } from './manual-clock.ts';
@@ -25,10 +23,10 @@ export interface FakeSlack {
 export const fakeBotToken = 'xoxb-0000-the-bot-token-of-the-fake';
 
 export function fakeSlack(clock: ManualClock): FakeSlack {
-  const world = { ...demoSeed(), slack: demoSlack() };
-  const [channel] = world.slack.channels;
+  const cloud = new Cloud({ now: () => clock.now() });
+  const [channel] = cloud.state.slack.channels;
   const fake: FakeSlack = {
-    state: world.slack,
+    state: cloud.state.slack,
     calls: [],
     answer: undefined,
     cards: () => (channel?.messages ?? []).filter(({ thread }) => thread === undefined),
@@ -70,11 +68,7 @@ export function fakeSlack(clock: ManualClock): FakeSlack {
       body: jsonOf(text),
       params: {},
     };
-    const at = scene(
-      world,
-      clock.now(),
-      byProvider(() => ''),
-    );
+    const at = cloud.context('slack');
     return (
       refuseSlack(request) ??
       route(slackRoutes, 'POST', path)?.handler(request, at) ?? {

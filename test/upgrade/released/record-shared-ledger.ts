@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SimState } from '../../../infra/simulator/state/world.ts';
+import type { SimState } from '../../../infra/simulator/registry/state.ts';
 import { recordingRepository } from './recording-repository.ts';
 
 const [checkout = '.', archive = 'folder.tar.gz'] = process.argv.slice(2);

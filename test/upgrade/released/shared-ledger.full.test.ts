@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { localTiming } from '../../../infra/constructs/timing.ts';
-import type { SimState } from '../../../infra/simulator/state/world.ts';
+import type { SimState } from '../../../infra/simulator/registry/state.ts';
 import { caller } from '../../e2e/cli-caller.ts';
 import { packCli } from '../../e2e/cli-package.ts';
 

@@ -1,6 +1,7 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { browse } from '../../../../infra/simulator/browser.ts';
-import { demo, demoSeed } from '../../../../infra/simulator/seed.ts';
+import { demoSeed } from '../../../../infra/simulator/registry/state.ts';
+import { demo } from '../../../../infra/simulator/seed.ts';
 import { type Sim, startSim } from '../../../../infra/simulator/sim.ts';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';

@@ -1,7 +1,7 @@
 /** The provider simulator behind a `fetch` that opens no socket. */
 import { Cloud } from '../../../../infra/simulator/cloud.ts';
-import type { SimRequest } from '../../../../infra/simulator/wire/message.ts';
-import { providers } from '../../../../infra/simulator/wire/rule.ts';
+import type { SimRequest } from '../../../../infra/simulator/kit/message.ts';
+import { providers } from '../../../../infra/simulator/registry/providers.ts';
 
 export interface DirectCloud {
   readonly cloud: Cloud;

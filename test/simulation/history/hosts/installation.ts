@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { runResult } from '../../../../functions/cli/output/run-result.ts';
 import { apiUrls } from '../../../../infra/simulator/api-urls.ts';
-import { controlOf } from '../../../../infra/simulator/control/control.ts';
+import { controlOf } from '../../../../infra/simulator/control.ts';
 import { deliveryHeaders } from '../../../../infra/simulator/github/deliver.ts';
 import type { Repository as HostedRepository } from '../../../../infra/simulator/github/state.ts';
 import type { Webhook } from '../../../../infra/simulator/github/webhook.ts';
@@ -60,7 +60,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
   const handlers = handlersOf(harness, { allows: () => true });
   const poller = createPoller(queues, clock, handlers.jobs, (6 * timing.functionTimeout) / 1000);
   const stackResources = installFakeTool(harness);
-  const resources = (): Resources => new Map([...providerResources(cloud.world), ...stackResources()]);
+  const resources = (): Resources => new Map([...providerResources(cloud.state), ...stackResources()]);
   const shas = new Map<Commit, string>();
   const commits = new Map<string, Commit>();
   const [waiting, delivered]: [Delivery[], Delivery[]] = [[], []];
@@ -76,7 +76,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
       table: memory.table,
       queues: queues.queues,
       objects: bucket.objects,
-      codeHost: { ...github.codeHost, inventory: directInventory(() => cloud.world.github.repositories, clock.now) },
+      codeHost: { ...github.codeHost, inventory: directInventory(() => cloud.state.github.repositories, clock.now) },
       serves: () => true,
       secrets: { resolve: async () => ({ found: true, value: 'a-provider-credential' }) },
       bindOp: opBinder({
@@ -103,11 +103,11 @@ export async function openInstallation(repositories: readonly Repository[], watc
   }
 
   prepareProviders(control);
-  const [template] = cloud.world.github.repositories.splice(0) as [HostedRepository];
+  const [template] = cloud.state.github.repositories.splice(0) as [HostedRepository];
   const hosted = new Map<Repository, HostedRepository>();
   for (const [index, repository] of repositories.entries()) {
     const place = { ...structuredClone(template), id: template.id + index, name: repository.name };
-    cloud.world.github.repositories.push(place);
+    cloud.state.github.repositories.push(place);
     hosted.set(repository, place);
     place.branches['main'] = shaOf(repository, repository.main.tip);
   }

@@ -1,6 +1,6 @@
 /** Reads resources from the simulated providers, under the keys that `model/lines.ts` declares. */
-import type { Control } from '../../../../infra/simulator/control/control.ts';
-import type { SimState } from '../../../../infra/simulator/state/world.ts';
+import type { Control } from '../../../../infra/simulator/control.ts';
+import type { SimState } from '../../../../infra/simulator/registry/state.ts';
 import type { Resource } from './host.ts';
 
 /** Creates the resources that are not Lockkeeper's, and takes the providers' delays out. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { byProvider } from '../../../../../infra/simulator/api-urls.ts';
+import { byProvider } from '../../../../../infra/simulator/registry/providers.ts';
 import { fakeVariables } from './fake-cloud.ts';
 
 const urls = byProvider((provider) => provider.charAt(0));

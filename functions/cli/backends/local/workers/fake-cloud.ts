@@ -1,22 +1,12 @@
 import { join } from 'node:path';
 import { apiUrls } from '../../../../../infra/simulator/api-urls.ts';
+import { permissiveSettings } from '../../../../../infra/simulator/registry/settings.ts';
 import { type Sim, startSim } from '../../../../../infra/simulator/sim.ts';
-
-/** Long enough that a line is seen waiting for its deployment, short enough that the next command finds it done. */
-const buildMs = 1_500;
 
 /** Starts the simulated providers, which persist in the state folder. Every project exists and every build succeeds. */
 export async function startFakeCloud(folder: string): Promise<Sim> {
   const sim = await startSim({ file: join(folder, 'cloud.json') });
-  sim.control.set({
-    netlify: { unknownProjects: 'make', outcome: 'ready', outcomeMs: buildMs },
-    cloudflare: { unknownProjects: 'make' },
-    launchdarkly: { unknownProjects: 'make' },
-    supabase: { unknownProjects: 'make', provisionMs: 0 },
-    planetscale: { unknownProjects: 'make', provisionMs: 0 },
-    neon: { unknownProjects: 'make' },
-    vercel: { unknownProjects: 'make', anyBranch: true, builds: 'auto', outcome: 'READY', outcomeMs: buildMs },
-  });
+  sim.control.set(permissiveSettings);
   return sim;
 }
 

@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { at, sendRequest } from '../ask.ts';
-import { demo } from '../seed.ts';
-import { startSim } from '../sim.ts';
+import { at, sendRequest } from './ask.ts';
+import { demo } from './seed.ts';
+import { startSim } from './sim.ts';
 
 let folder: string;
 beforeEach(() => {

@@ -1,7 +1,7 @@
 import type { SimRequest, SimResponse } from './message.ts';
 
 /** Handlers are synchronous, so each request is atomic. */
-export type Handler<Context> = (request: SimRequest, context: Context) => SimResponse;
+export type Handler<Context> = (request: SimRequest, ctx: Context) => SimResponse;
 
 /**
  * Routes by `METHOD /pattern`. A part `:name` takes one segment, `:name+` takes the rest of the path, slashes included.

@@ -1,7 +1,6 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { demoSeed } from '../seed.ts';
-import type { SimState } from './world.ts';
+import { demoSeed, type SimState } from './registry/state.ts';
 
 /** Loads saved state. Returns undefined if the file is missing, and throws for an unknown format. */
 export function load(file: string): SimState | undefined {

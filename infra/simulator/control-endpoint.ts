@@ -1,17 +1,17 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { ZodError, z } from 'zod';
-import type { WebhookKind } from '../github/webhook.ts';
-import type { Sim } from '../sim.ts';
-import { parseState } from '../state/file.ts';
-import type { LogQuery } from '../wire/log.ts';
-import type { SimResponse } from '../wire/message.ts';
-import { objectOf } from '../wire/message.ts';
-import { type Provider, providers, type RuleInput } from '../wire/rule.ts';
-import type { ActiveRule } from '../wire/rulebook.ts';
-import { respond } from '../wire/server.ts';
-import { type EditName, edits } from './edits.ts';
-import { NotFoundError } from './lookup.ts';
-import type { SettingsInput } from './settings.ts';
+import type { WebhookKind } from './github/webhook.ts';
+import { NotFoundError } from './kit/edit.ts';
+import { objectOf, type SimResponse } from './kit/message.ts';
+import { type EditName, edits } from './registry/edits.ts';
+import { type Provider, providers } from './registry/providers.ts';
+import type { SettingsInput } from './registry/settings.ts';
+import type { Sim } from './sim.ts';
+import { parseState } from './state-file.ts';
+import type { LogQuery } from './wire/log.ts';
+import type { RuleInput } from './wire/rule.ts';
+import type { ActiveRule } from './wire/rulebook.ts';
+import { respond } from './wire/server.ts';
 
 type Controlled = Pick<Sim, 'control' | 'state' | 'writes' | 'requests' | 'urls'>;
 
@@ -26,7 +26,7 @@ const commands = {
     'adds a rule: {provider, on, times, skip} and one of latencyMs, hold, hang, kill, drop, reset, nonsense, fail',
   'DELETE /_control/rules': 'removes all rules',
   'POST /_control/release': 'resumes held requests',
-  'POST /_control/settings': 'sets {neon, vercel, clerk, github}: pageSize, operationMs, builds, outcome, …',
+  'POST /_control/settings': 'sets {<provider>: {…}}: pageSize, operationMs, builds, outcome, …',
   'POST /_control/edit': `simulates a user action: {edit, …}, where edit is one of ${Object.keys(edits).join(', ')}`,
   'POST /_control/webhook':
     'sends a signed webhook, which an edit does not: {kind, …}, such as {kind: issue_comment.created, number, sender, body}',

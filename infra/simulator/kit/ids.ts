@@ -31,14 +31,10 @@ export function numeric(source: Source, base: number): number {
   return base + source.counter;
 }
 
-const adjectives = ['calm', 'broad', 'still', 'quiet', 'wispy', 'round', 'young', 'royal'] as const;
-const nouns = ['sun', 'river', 'dew', 'meadow', 'paper', 'cloud', 'bird', 'lake'] as const;
-
-/** Two words and eight characters, as Neon names branches and endpoints: `calm-river-a1b2c3d4`. */
-export function wordy(source: Source): string {
-  const tail = alphanumeric(source, 8);
-  const pick = source.counter;
-  return `${adjectives[pick % adjectives.length]}-${nouns[Math.floor(pick / adjectives.length) % nouns.length]}-${tail}`;
+/** The next timestamp: later than every earlier one, and no earlier than `now`. */
+export function nextMoment(source: Source, now: number): number {
+  source.moment = Math.max(now, source.moment + 1);
+  return source.moment;
 }
 
 /** A UUID of version 4's form. */

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { at, sendRequest } from '../ask.ts';
-import { demo } from '../seed.ts';
-import { type Sim, startSim } from '../sim.ts';
+import { at, sendRequest } from './ask.ts';
+import { demo } from './seed.ts';
+import { type Sim, startSim } from './sim.ts';
 
 const delay = vi.hoisted(() => vi.fn<(ms: number) => Promise<void>>());
 vi.mock('node:timers/promises', () => ({ setTimeout: delay }));

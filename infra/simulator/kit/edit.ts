@@ -1,7 +1,18 @@
-import type { Repository } from '../github/state.ts';
-import type { NeonProject } from '../neon/state.ts';
-import type { SimContext } from '../state/world.ts';
-import type { VercelProject } from '../vercel/state.ts';
+import type { z } from 'zod';
+
+/** A change made outside Lockkeeper: its input schema and effect. */
+export interface Edit<Context, Schema extends z.ZodType = z.ZodType, Output = unknown> {
+  readonly input: Schema;
+  apply(input: z.output<Schema>, ctx: Context): Output;
+}
+
+/** Returns the function that defines the edits of the provider with this context. */
+export const editsOf =
+  <Context>() =>
+  <Schema extends z.ZodType, Output>(
+    input: Schema,
+    apply: (input: z.output<Schema>, ctx: Context) => Output,
+  ): Edit<Context, Schema, Output> => ({ input, apply });
 
 /** An edit refers to something that does not exist. The control endpoint returns it as a 400. */
 export class NotFoundError extends Error {
@@ -9,7 +20,7 @@ export class NotFoundError extends Error {
 }
 
 /** Finds an item by id or name. The name is optional if there is only one item. */
-function pick<T>(
+export function pick<T>(
   what: string,
   all: readonly T[],
   wanted: string | undefined,
@@ -24,21 +35,6 @@ function pick<T>(
       ? `say which ${what}: ${known}`
       : `there is no ${what} ${wanted}; there is: ${known === '' ? 'none' : known}`,
   );
-}
-
-export function neonProject(scene: SimContext, wanted: string | undefined): NeonProject {
-  return pick('Neon project', scene.world.neon.projects, wanted, (each) => [each.name, each.id]);
-}
-
-export function vercelProject(scene: SimContext, wanted: string | undefined): VercelProject {
-  return pick('Vercel project', scene.world.vercel.projects, wanted, (each) => [each.id, each.name]);
-}
-
-export function repositoryOf(scene: SimContext, wanted: string | undefined): Repository {
-  return pick('repository', scene.world.github.repositories, wanted, (each) => [
-    String(each.id),
-    `${each.owner}/${each.name}`,
-  ]);
 }
 
 export function findOrThrow<T>(what: string, all: readonly T[], matches: (item: T) => boolean): T {

@@ -1,8 +1,11 @@
-/** Routes a request to the fake of a recipe's provider, or to the generic API. docs/reference/providers.md says how each was verified. */
+/** Routes a request to the fake of a recipe's provider, or to the generic API. */
+
+import type { SimRequest, SimResponse } from '../kit/message.ts';
+import type { SimulatedProvider } from '../kit/provider.ts';
+import { type Routes, route } from '../kit/router.ts';
+import { restEdits } from '../rest/edits.ts';
 import { refuseRest, restError, restRoutes } from '../rest/routes.ts';
-import type { SimContext } from '../state/world.ts';
-import type { SimRequest, SimResponse } from '../wire/message.ts';
-import { type Routes, route } from '../wire/router.ts';
+import { type Context, emptyRest, type RestState, settings } from '../rest/state.ts';
 import * as databases from './databases.ts';
 import * as flags from './flags.ts';
 import * as hosting from './hosting.ts';
@@ -22,22 +25,32 @@ function findRoute({ method, path }: SimRequest) {
   return undefined;
 }
 
-export const apiRoutes: Routes<SimContext> = Object.fromEntries(
+const routes: Routes<Context> = Object.fromEntries(
   Object.entries(restRoutes).map(([pattern, generic]) => [
     pattern,
-    (request: SimRequest, context: SimContext) => {
+    (request: SimRequest, ctx: Context) => {
       const found = findRoute(request);
-      const { deletedParents = [], settings } = context.world.rest;
+      const { deletedParents = [] } = ctx.state;
       if (deletedParents.some((parent) => `${request.path}/`.startsWith(`${parent}/`)))
-        return found?.parentGone ?? restError(settings.goneStatus, 'it is gone', 'gone');
-      return found ? found.handler({ ...request, params: found.params }, context) : generic(request, context);
+        return found?.parentGone ?? restError(ctx.state.settings.goneStatus, 'it is gone', 'gone');
+      return found ? found.handler({ ...request, params: found.params }, ctx) : generic(request, ctx);
     },
   ]),
 );
 
-export function refuseApi(request: SimRequest): SimResponse | undefined {
+function refuse(request: SimRequest): SimResponse | undefined {
   const found = findRoute(request);
   if (!found) return refuseRest(request);
   const wrong = Object.entries(found.headers).find(([name, pattern]) => !pattern.test(request.headers[name] ?? ''));
   return wrong && restError(401, `the header ${wrong[0]} is missing or invalid`, 'unauthorized');
 }
+
+export const rest = {
+  prefix: '',
+  seed: emptyRest,
+  settings,
+  routes,
+  edits: restEdits,
+  error: restError,
+  refuse,
+} satisfies SimulatedProvider<RestState>;

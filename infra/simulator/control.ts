@@ -1,14 +1,15 @@
 import { randomUUID } from 'node:crypto';
-import type { Cloud } from '../cloud.ts';
-import { type Delivery, deliver } from '../github/deliver.ts';
-import { recordDelivery } from '../github/deliveries.ts';
-import { type Webhook, type WebhookInput, type WebhookKind, webhookOf } from '../github/webhook.ts';
-import { demoSeed } from '../seed.ts';
-import type { SimContext, SimState } from '../state/world.ts';
-import type { RuleInput } from '../wire/rule.ts';
-import { addRule, dropRules } from '../wire/rulebook.ts';
-import { type EditInput, type EditName, type EditOutput, edits } from './edits.ts';
-import { applySettings, type SettingsInput } from './settings.ts';
+import type { Cloud } from './cloud.ts';
+import { type Delivery, deliver } from './github/deliver.ts';
+import { recordDelivery } from './github/deliveries.ts';
+import { type Webhook, type WebhookInput, type WebhookKind, webhookOf } from './github/webhook.ts';
+import type { Edit } from './kit/edit.ts';
+import { type EditInput, type EditName, type EditOutput, edits } from './registry/edits.ts';
+import type { Provider } from './registry/providers.ts';
+import { applySettings, type SettingsInput } from './registry/settings.ts';
+import { demoSeed, type SimState } from './registry/state.ts';
+import type { RuleInput } from './wire/rule.ts';
+import { addRule, dropRules } from './wire/rulebook.ts';
 
 /** In-process controls for tests. The control endpoint exposes them over HTTP. */
 export interface Control {
@@ -59,23 +60,25 @@ export function controlOf(cloud: Cloud): Control {
         look();
       }),
     set: (settings) => {
-      applySettings(cloud.world, settings);
+      applySettings(cloud.state, settings);
       cloud.keep();
     },
     edit: (name, input) => {
-      const output = applyEdit(name, input, cloud.scene());
+      const edit: Edit<unknown> = edits[name];
+      const output = edit.apply(edit.input.parse(input), cloud.context(name.split('.')[0] as Provider));
       cloud.keep();
-      return output;
+      // The name ties input and output together, which the compiler cannot follow through the union of all edits.
+      return output as EditOutput<typeof name>;
     },
     webhook: (kind, input) => {
-      const hook = webhookOf(cloud.scene(), kind, input);
+      const hook = webhookOf(cloud.context('github'), kind, input);
       cloud.keep();
       return hook;
     },
     deliver: async (to, hook, secret, id) => {
       const delivery = await deliver(to, hook, secret, id);
       sent.push({ to, hook, secret, id: delivery.id });
-      recordDelivery(cloud.scene(), hook, delivery.id, delivery.status);
+      recordDelivery(cloud.context('github'), hook, delivery.id, delivery.status);
       return delivery;
     },
     async deliverNext(hook) {
@@ -85,18 +88,18 @@ export function controlOf(cloud: Cloud): Control {
     lose: (to, hook, secret) => {
       const id = randomUUID();
       sent.push({ to, hook, secret, id });
-      recordDelivery(cloud.scene(), hook, id, 502);
+      recordDelivery(cloud.context('github'), hook, id, 502);
       cloud.keep();
       return id;
     },
     tellAgain: async () => {
-      const { deliveries = [], askedAgain = [] } = cloud.world.github;
-      cloud.world.github.askedAgain = [];
+      const { deliveries = [], askedAgain = [] } = cloud.state.github;
+      cloud.state.github.askedAgain = [];
       const guids = askedAgain.map((id) => deliveries.find((each) => each.id === id)?.guid);
       const told: Delivery[] = [];
       for (const { to, hook, secret, id } of sent.filter((each) => guids.includes(each.id))) {
         const delivery = await deliver(to, hook, secret, id);
-        recordDelivery(cloud.scene(), hook, id, delivery.status, true);
+        recordDelivery(cloud.context('github'), hook, id, delivery.status, true);
         told.push(delivery);
       }
       return told;
@@ -106,15 +109,9 @@ export function controlOf(cloud: Cloud): Control {
       return former === undefined ? undefined : deliver(former.to, former.hook, former.secret, former.id);
     },
     reset: (state) => {
-      cloud.world = structuredClone(state) ?? demoSeed();
+      cloud.state = structuredClone(state) ?? demoSeed();
       cloud.forget();
       cloud.keep();
     },
   };
-}
-
-function applyEdit<Name extends EditName>(name: Name, input: EditInput<Name>, at: SimContext): EditOutput<Name> {
-  const { input: schema, apply } = edits[name];
-  // The name ties input and output together, which the compiler cannot follow through the union of all edits.
-  return (apply as (input: unknown, scene: SimContext) => EditOutput<Name>)(schema.parse(input), at);
 }
