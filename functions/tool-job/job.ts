@@ -65,17 +65,17 @@ export interface JobRuntime {
 export async function executeWork(work: ToolWork, runtime: JobRuntime): Promise<ToolOutcome> {
   const log = createToolLog(work);
   const warnings: ToolWarning[] = [];
-  let seen: StateFacts | undefined;
-  const noted = (): Pick<ToolOutcome, 'warnings' | 'seen'> => ({
+  let observed: StateFacts | undefined;
+  const noted = (): Pick<ToolOutcome, 'warnings' | 'observed'> => ({
     ...(warnings.length === 0 ? {} : { warnings }),
-    ...(seen && { seen }),
+    ...(observed && { observed }),
   });
   const see: SeeState = (facts) => {
-    seen = facts;
+    observed = facts;
   };
   try {
     const done = await prepareAndRun(work, runtime, log, (warning) => warnings.push(warning), see);
-    return { format: 1, words: log.text(), ...noted(), ...done };
+    return { format: 1, toolOutput: log.text(), ...noted(), ...done };
   } catch (error) {
     const failed =
       error instanceof ToolFailed
@@ -87,7 +87,7 @@ export async function executeWork(work: ToolWork, runtime: JobRuntime): Promise<
     if (!(error instanceof ToolFailed))
       log.append(error instanceof Error ? (error.stack ?? error.message) : 'A value that is not an Error was thrown.');
     const diagnostics = failed.failure.diagnostics.map((one) => publicDiagnostic(one, work.root.path, log));
-    return { format: 1, words: log.text(), ...noted(), ...withoutSecrets(work, failed.failure), diagnostics };
+    return { format: 1, toolOutput: log.text(), ...noted(), ...withoutSecrets(work, failed.failure), diagnostics };
   } finally {
     runtime.folder.remove();
   }

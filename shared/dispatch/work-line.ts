@@ -38,7 +38,7 @@ const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { leaseTtlMs = timing.l
  * @throws RetryLater if the message must be redelivered.
  */
 export async function workLine(base: WorkerPorts, message: LineMessage): Promise<void> {
-  const ports = { ...base, seen: new Map<string, Scalar>() };
+  const ports = { ...base, sensitiveOutputs: new Map<string, Scalar>() };
   const line = await readRunLine(ports.table, message.run, message.line);
   if (!line || !isSameWork(line, message)) return;
   const claimed = line.result || isPlanning(line) ? line : await claim(ports, line);
@@ -244,29 +244,29 @@ async function finish(
  * cannot be read again.
  */
 function encryptedOutputsOf(
-  ports: Pick<Ports, 'redactor' | 'seen'>,
+  ports: Pick<Ports, 'redactor' | 'sensitiveOutputs'>,
   secrets: RunSecrets,
   line: RunLine,
   needed: Extract<JobOutcome, { result: LineResult }>['secret'],
 ): { sealed?: string } {
-  const seen = Object.fromEntries(ports.seen ?? []);
-  if (needed === undefined && Object.keys(seen).length === 0) return {};
+  const sensitive = Object.fromEntries(ports.sensitiveOutputs ?? []);
+  if (needed === undefined && Object.keys(sensitive).length === 0) return {};
   return {
     sealed: encryptOutputs(
       secrets.ofOutputs,
       line.run,
       line.spec.id,
-      needed ?? { ...decryptLineOutputs(ports, secrets, line), ...seen },
+      needed ?? { ...decryptLineOutputs(ports, secrets, line), ...sensitive },
     ),
   };
 }
 
 /** Masks a result for storage and drops effects whose names contain a secret. Sensitive outputs were already removed. */
 function masked(ports: Pick<Ports, 'redactor'>, result: LineResult): LineResult {
-  const { effects, seen } = result;
+  const { effects, unchangedEffects } = result;
   const named = {
     ...(effects ? { effects: withoutSecretNames(ports, effects) } : {}),
-    ...(seen ? { seen: withoutSecretNames(ports, seen) } : {}),
+    ...(unchangedEffects ? { unchangedEffects: withoutSecretNames(ports, unchangedEffects) } : {}),
   };
   return { ...maskedResult(ports, result), ...named };
 }

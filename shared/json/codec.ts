@@ -19,8 +19,8 @@ type Element<V> = NonNullable<V> extends readonly (infer E)[] ? E : NonNullable<
 type Field<V> = string | Pick<Codec<Element<V>>, 'decode'> | readonly [string, Pick<Codec<Element<V>>, 'decode'>];
 type Conversions = Map<string, { readonly name: string; readonly convert: ((value: never) => unknown) | undefined }>;
 
-/** @example codec<LedgerLine>({ outcome: 'told', entries: entryCodec }) */
-export function codec<T>(fields: { readonly [K in keyof T]?: Field<T[K]> }): Codec<T> {
+/** @example codec<Line>({ inCode: 'stored', entries: entryCodec }) */
+export function codec<T>(fields: NoInfer<{ readonly [K in keyof T]?: Field<T[K]> }>): Codec<T> {
   const encoding: Conversions = new Map();
   const decoding: Conversions = new Map();
   for (const [name, field] of Object.entries<unknown>(fields)) {

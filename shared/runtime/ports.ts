@@ -57,7 +57,7 @@ export interface WorkerPorts extends BasePorts {
   /** Assumes the AWS roles that policy names for stacks. */
   readonly roles?: Roles;
   /** Sensitive outputs that this job has seen. Stored encrypted with its result so other jobs can mask them. */
-  readonly seen?: Map<string, Scalar>;
+  readonly sensitiveOutputs?: Map<string, Scalar>;
 }
 
 /** The ports of a control step. */

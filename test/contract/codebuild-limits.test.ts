@@ -168,7 +168,7 @@ test.each([
   'with builds capped at %i minutes the tool gets %i, and a time-out names the limit that applied',
   async (timeoutMinutes, given, cause, other) => {
     const { stacks, release } = await account({ timeoutMinutes });
-    stacks.instead = () => ({ format: 1, words: '', ...toolFailed('timed-out') });
+    stacks.instead = () => ({ format: 1, toolOutput: '', ...toolFailed('timed-out') });
     const message = (await release())?.problem?.message;
     expect(stacks.runner.began[0]?.work.timeoutMs).toBe(given * minute);
     expect(message).toMatch(cause);

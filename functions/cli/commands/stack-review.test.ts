@@ -167,7 +167,7 @@ describe('the complete diff', () => {
 test('a failure gives kind, file, line and a command that works, under both of its names', async () => {
   const self = createStackHarness();
   const diagnostics = [{ severity: 'error', kind: 'configuration', file: 'infra/net/main.tf', line: 3 }] as const;
-  self.instead = () => ({ format: 1, words: 'error\n  indented', ...toolFailed('plan-failed', { diagnostics }) });
+  self.instead = () => ({ format: 1, toolOutput: 'error\n  indented', ...toolFailed('plan-failed', { diagnostics }) });
   const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   const report = await self.harness.report(run.id);
   expect(report.lines[0]?.problem?.message).toContain('Configuration error at infra/net/main.tf:3.');
@@ -183,7 +183,7 @@ describe('a state that the tool could not save', () => {
   const state = '{"serial":2,"password":"CANARY-state"}';
   const unsavedState = gzipSync(state).toString('base64');
   const unsaved = (cause: 'apply-failed' | 'stopped') =>
-    ({ format: 1, words: '', ...toolFailed(cause, { unsavedState, done: [] }) }) as const;
+    ({ format: 1, toolOutput: '', ...toolFailed(cause, { unsavedState, done: [] }) }) as const;
 
   async function expectRetrievable(self: StackHarness, run: Run): Promise<void> {
     const folder = mkdtempSync(join(tmpdir(), 'unsaved-'));

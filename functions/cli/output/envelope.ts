@@ -2,6 +2,7 @@ import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
 import type { CommandResult } from '../model/result.ts';
+import { documentCodec } from './document-codec.ts';
 
 /** The output of `--json`. `ok` is true exactly when the exit code is 0; otherwise `error` is set. */
 export type Envelope =
@@ -16,7 +17,7 @@ export function buildEnvelope(
   command: string,
   { exit, problem, document }: Pick<CommandResult, 'exit' | 'problem' | 'document'>,
 ): Envelope {
-  const fields = Object.entries(withErrorCodes(document)).filter(
+  const fields = Object.entries(withErrorCodes(documentCodec.encode(document))).filter(
     ([name]) => !['ok', 'command', 'error'].includes(name),
   );
   if (exit === 0) return { ok: true, command, ...Object.fromEntries(fields) };

@@ -15,9 +15,11 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
     throw new LockkeeperError({ code: 'USAGE', message: 'A run id and a line id are required.' });
   const run = await findRun(store, repository.id, wanted);
   const found = await readRunLine(store.table, run.id, line);
-  const stored = [found?.result?.stack, found?.applied?.stack].find((stack) => stack?.words ?? stack?.diff);
+  const stored = [found?.result?.stack, found?.applied?.stack].find((stack) => stack?.toolOutput ?? stack?.diff);
   const [text = '', diff] = await Promise.all(
-    [stored?.words, stored?.diff].map(async (encrypted) => (await readEncrypted(store, encrypted))?.toString('utf8')),
+    [stored?.toolOutput, stored?.diff].map(async (encrypted) =>
+      (await readEncrypted(store, encrypted))?.toString('utf8'),
+    ),
   );
   if (text === '' && diff === undefined) {
     const id = run.id.slice(0, 12);
@@ -29,7 +31,7 @@ export async function toolOutput({ store, repository, run: wanted, other: line }
   }
   return {
     exit: 0,
-    document: { run: run.id, line, words: text, ...(diff === undefined ? {} : { diff }) },
+    document: { run: run.id, line, toolOutput: text, ...(diff === undefined ? {} : { diff }) },
     text: ({ paint }) =>
       `${printable(text).trimEnd()}\n${diff === undefined ? '' : `\nPlanned changes:\n\n${diffText(diff, paint)}\n`}`,
   };

@@ -4,7 +4,8 @@ import { failedRead, readDocument } from '../../../shared/drift/format/read-docu
 import { driftLine, driftStart, encodeDriftLine } from '../../../shared/drift/format/stream.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { approvalRequestOf, type Run } from '../../../shared/model/run/run.ts';
-import { latestKey, parseReceipt } from '../../../shared/store/receipts/chain.ts';
+import { latestKey } from '../../../shared/store/receipts/chain.ts';
+import { parseReceipt } from '../../../shared/store/receipts/codec.ts';
 import { scopePath } from '../../../shared/table/keys.ts';
 import { answer, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';

@@ -43,7 +43,7 @@ describe('a Pulumi job', () => {
   it('applies the plan that another job saved, and rejects an altered one', async () => {
     const { fixture, job, world } = await openJobs();
     const planned = await job();
-    expect(planned, planned.words).toMatchObject({
+    expect(planned, planned.toolOutput).toMatchObject({
       did: 'planned',
       plan: { changes: [{ actions: ['create'] }, { actions: ['create'] }] },
     });
@@ -71,7 +71,7 @@ describe('a Pulumi job', () => {
       await hangs();
       await cancel();
     });
-    expect(outcome, outcome.words).toMatchObject({
+    expect(outcome, outcome.toolOutput).toMatchObject({
       did: 'failed',
       cause: 'stopped',
       done: [demo('a')],
@@ -85,7 +85,7 @@ describe('a Pulumi job', () => {
     const { job, mischief } = await openJobs();
     mischief({ dies: 'create:b' });
     const outcome = await job({ do: 'plan-and-apply' });
-    expect(outcome, outcome.words).toMatchObject({
+    expect(outcome, outcome.toolOutput).toMatchObject({
       did: 'failed',
       cause: 'apply-failed',
       message: 'pulumi up was killed.',

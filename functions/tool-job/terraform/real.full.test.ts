@@ -39,7 +39,7 @@ function stackOf(tool: Tool, options: Parameters<typeof openJobFixture>[0] = {})
     files: Readonly<Record<string, string>> = {},
   ): Promise<StackPlan> {
     const outcome = await fixture.job(await work(main, more, files));
-    expect(outcome, outcome.words).toMatchObject({ did: 'planned' });
+    expect(outcome, outcome.toolOutput).toMatchObject({ did: 'planned' });
     return (outcome as Extract<ToolOutcome, { did: 'planned' }>).plan;
   }
 
@@ -55,16 +55,16 @@ function stackOf(tool: Tool, options: Parameters<typeof openJobFixture>[0] = {})
     more: Partial<ToolWork> = {},
   ): Promise<Extract<ToolOutcome, { did: 'applied' }>> {
     const outcome = await fixture.job(await work(main, { do: 'plan-and-apply', ...more }));
-    expect(outcome, outcome.words).toMatchObject({ did: 'applied' });
+    expect(outcome, outcome.toolOutput).toMatchObject({ did: 'applied' });
     return outcome as Extract<ToolOutcome, { did: 'applied' }>;
   }
 
   return { fixture, state, backend, work, plan, apply, applied };
 }
 
-const failed = (outcome: ToolOutcome): ToolFailure & { readonly words: string } => {
+const failed = (outcome: ToolOutcome): ToolFailure & { readonly toolOutput: string } => {
   expect(outcome).toMatchObject({ did: 'failed' });
-  return outcome as ToolFailure & { readonly words: string };
+  return outcome as ToolFailure & { readonly toolOutput: string };
 };
 
 const actionsOf = ({ changes }: StackPlan): string[] =>
@@ -102,7 +102,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     expect(actionsOf(first)).toEqual(['create output.made', 'create output.said', 'create terraform_data.a']);
     expect(first.outputs).toEqual({ said: { value: 'one', sensitive: false } });
     const applied = await apply(main, first);
-    expect(applied, applied.words).toMatchObject({
+    expect(applied, applied.toolOutput).toMatchObject({
       did: 'applied',
       differs: [],
       resources: ['terraform_data.a'],
@@ -169,7 +169,7 @@ describe.each(there)('a job with the real %s', (tool) => {
       previousAddress: 'terraform_data.old',
     });
     const outcome = await apply(next, saved);
-    expect(outcome, outcome.words).toMatchObject({ did: 'applied', differs: [], changes: saved.changes });
+    expect(outcome, outcome.toolOutput).toMatchObject({ did: 'applied', differs: [], changes: saved.changes });
     expect(outcome).toMatchObject({
       resources: ['terraform_data.down', 'terraform_data.new', 'terraform_data.taken', 'terraform_data.up'],
     });
@@ -191,7 +191,7 @@ describe.each(there)('a job with the real %s', (tool) => {
         { 'shared.tfvars': 'a = "of the file"\nb = "of the file"\n' },
       ),
     );
-    expect(outcome, outcome.words).toMatchObject({
+    expect(outcome, outcome.toolOutput).toMatchObject({
       did: 'applied',
       outputs: { both: { value: 'of the file of the line' }, key: { value: 'CANARY-variable', sensitive: true } },
     });
@@ -233,7 +233,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     await applied('resource "terraform_data" "b" {}');
     const outcome = failed(await apply(main, saved));
     expect(outcome).toMatchObject({ cause: 'state-moved', state: { serial: expect.any(Number) } });
-    expect(outcome.words).not.toContain('stale');
+    expect(outcome.toolOutput).not.toContain('stale');
   });
 
   it('writes nothing if the tool itself rejects a stale plan', async () => {
@@ -263,7 +263,7 @@ describe.each(there)('a job with the real %s', (tool) => {
       const outcome = failed(
         await fixture.job(await work(main, { do: 'apply', approved: { plan: swapped, changes: saved.changes } })),
       );
-      expect(outcome).toMatchObject({ cause: 'plan-altered', words: '' });
+      expect(outcome).toMatchObject({ cause: 'plan-altered', toolOutput: '' });
     }
   });
 
@@ -307,7 +307,7 @@ describe.each(there)('a job with the real %s', (tool) => {
     expect(outcome.diagnostics).toEqual([
       { severity: 'error', kind: 'provisioner', address: 'terraform_data.bad', file: 'stack/main.tf', line: 10 },
     ]);
-    expect(JSON.stringify({ ...outcome, words: '' })).not.toContain('CANARY');
+    expect(JSON.stringify({ ...outcome, toolOutput: '' })).not.toContain('CANARY');
     expect(actionsOf(await plan(main))).toEqual(['create terraform_data.after', 'delete+create terraform_data.bad']);
   });
 
@@ -374,7 +374,7 @@ describe.each(there)('a job with the real %s', (tool) => {
       await work(main, { do: 'plan-and-apply', environment: { GIVEN: 'yes', PATH: '/nowhere' } }),
     );
     expect(outcome).toMatchObject({ did: 'applied' });
-    const seen = /\(local-exec\): (CHECKPOINT.*)/.exec(outcome.words)?.[1]?.split(' ') ?? [];
+    const seen = /\(local-exec\): (CHECKPOINT.*)/.exec(outcome.toolOutput)?.[1]?.split(' ') ?? [];
     const ours = ['CHECKPOINT_DISABLE', 'GIVEN', 'HOME', 'PATH', 'TMPDIR'];
     expect(seen.filter((name) => name !== '' && !/^(TF_|_$|PWD$|SHLVL$|OLDPWD$)/.test(name))).toEqual(ours);
   });

@@ -24,9 +24,9 @@ async function played(
   return { fixture, job, calls: tool.calls };
 }
 
-const failed = (outcome: ToolOutcome): ToolFailure & { readonly words: string } => {
-  expect(outcome, outcome.words).toMatchObject({ did: 'failed' });
-  return outcome as ToolFailure & { readonly words: string };
+const failed = (outcome: ToolOutcome): ToolFailure & { readonly toolOutput: string } => {
+  expect(outcome, outcome.toolOutput).toMatchObject({ did: 'failed' });
+  return outcome as ToolFailure & { readonly toolOutput: string };
 };
 
 const argumentsOf = (calls: readonly Called[]): string[] =>
@@ -65,7 +65,7 @@ describe('a plan', () => {
       environment: { GIVEN: 'yes' },
     });
     const outcome = await job();
-    expect(outcome, outcome.words).toMatchObject({
+    expect(outcome, outcome.toolOutput).toMatchObject({
       did: 'planned',
       plan: { state: { serial: 14 }, version: '1.11.4', saved: { bytes: expect.any(String) } },
     });
@@ -109,7 +109,7 @@ describe('a plan', () => {
       { tool: 'tofu' },
     );
     const outcome = await job();
-    if (outcome.did !== 'planned') return expect.fail(outcome.words);
+    if (outcome.did !== 'planned') return expect.fail(outcome.toolOutput);
     const drift = outcome.plan.drift
       .filter(({ status }) => status === 'drifted' || status === 'missing')
       .map(({ engine, address, status }) => `${engine} ${status} ${address}`);
@@ -147,7 +147,7 @@ describe('a tool', () => {
     const { job, calls } = await played({ ...mixed, init: { exit: 1, stderr: 'Error: no such backend\n' } });
     const outcome = failed(await job());
     expect(outcome).toMatchObject({ cause: 'init-failed' });
-    expect(outcome.words).toContain('no such backend');
+    expect(outcome.toolOutput).toContain('no such backend');
     expect(calls()).toHaveLength(2);
   });
 
@@ -155,7 +155,7 @@ describe('a tool', () => {
     const { job } = await played({ ...mixed, plan: { floods: 50, plan: 'the saved plan' } });
     const outcome = await job();
     expect(outcome.did, JSON.stringify(outcome).slice(0, 500)).toBe('planned');
-    expect(outcome.words.length).toBeLessThan(400 * 1024);
+    expect(outcome.toolOutput.length).toBeLessThan(400 * 1024);
   });
 
   it('is stopped if it prints a 50 MB document', async () => {
@@ -497,7 +497,7 @@ describe('a planted secret (I1)', () => {
     const set = await approved({ ...mixed, apply: { stdout: error, stderr: said, exit: 1 } }, work);
     outcomes.push(await set.apply());
     for (const outcome of outcomes) {
-      expect(outcome.words.length).toBeGreaterThan(0);
+      expect(outcome.toolOutput.length).toBeGreaterThan(0);
       // Sensitive outputs are meant to be returned, encrypted and marked, for later lines.
       const published = outcome.did === 'planned' ? { ...outcome, plan: { ...outcome.plan, outputs: {} } } : outcome;
       expect(JSON.stringify(published)).not.toContain('CANARY');

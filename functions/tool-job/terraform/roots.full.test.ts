@@ -63,7 +63,7 @@ const macLockFile = (provider: string, zh: string): string =>
   `provider "${provider}" {\n version = "2.0.0"\n hashes = ["h1:${createHash('sha256').update('darwin').digest('base64')}", "zh:${zh}"]\n}\n`;
 
 const expectApplied = (outcome: ToolOutcome, more: object = {}): void =>
-  expect(outcome, outcome.did === 'failed' ? `${outcome.message}\n${outcome.words}` : '').toMatchObject({
+  expect(outcome, outcome.did === 'failed' ? `${outcome.message}\n${outcome.toolOutput}` : '').toMatchObject({
     did: 'applied',
     differs: [],
     ...more,
@@ -215,7 +215,7 @@ for (const tool of ['terraform', 'tofu'] as const) {
         }`;
         files['stack/.terraform.lock.hcl'] = macLockFile(provider, '0'.repeat(64));
         const refused = await job({ environment });
-        expect(refused, refused.words).toMatchObject({
+        expect(refused, refused.toolOutput).toMatchObject({
           cause: 'init-failed',
           message: expect.stringContaining('providers lock -platform'),
         });
@@ -289,7 +289,7 @@ describe.skipIf(missing.includes('terragrunt') || missing.includes('tofu'))('ter
     expectApplied(await apply(await plan()), { state: { serial: 1 } });
     expect(await job({ do: 'plan-and-apply', destroys: true })).toMatchObject({
       cause: 'plan-failed',
-      words: expect.stringContaining('prevent_destroy'),
+      toolOutput: expect.stringContaining('prevent_destroy'),
     });
   });
 
@@ -300,7 +300,7 @@ describe.skipIf(missing.includes('terragrunt') || missing.includes('tofu'))('ter
     files['stack/terragrunt.hcl'] =
       'dependency "n" {\n config_path = "../network"\n mock_outputs = { id = "mock" }\n}\ninputs = dependency.n.outputs';
     const outcome = await job();
-    expect(outcome, outcome.words).toMatchObject({
+    expect(outcome, outcome.toolOutput).toMatchObject({
       cause: 'plan-failed',
       message: expect.stringContaining('mock_outputs'),
     });
@@ -322,9 +322,9 @@ for (const tool of ['terraform', 'tofu', 'terragrunt'] as const) {
       // From here on, a download fails its checksum.
       publishProvider(folder, provider, '# another build');
       const cached = await job(work);
-      expect(cached, cached.words).toMatchObject({
+      expect(cached, cached.toolOutput).toMatchObject({
         did: 'planned',
-        words: expect.stringContaining('Using previously-installed hashicorp/archive'),
+        toolOutput: expect.stringContaining('Using previously-installed hashicorp/archive'),
       });
       expect(await job({ ...work, cacheKey: 'b'.repeat(44) })).toMatchObject({ cause: 'init-failed' });
     },

@@ -29,20 +29,23 @@ describe.skipIf(isMissing)('with real tools', () => {
       const { state, backend, files, job } = openRoot(tool);
       files['stack/main.tf'] = 'resource "terraform_data" "db" {}';
       const first = await job({ ...applies, expects: 'none' });
-      expect([first, existsSync(state)]).toMatchObject([{ cause: 'state-unexpected', seen: { resources: [] } }, false]);
-      const second = await job({ ...applies, expects: stateId(first.seen ?? expect.fail()) });
+      expect([first, existsSync(state)]).toMatchObject([
+        { cause: 'state-unexpected', observed: { resources: [] } },
+        false,
+      ]);
+      const second = await job({ ...applies, expects: stateId(first.observed ?? expect.fail()) });
       const { lineage } = JSON.parse(readFileSync(state, 'utf8')) as { lineage: string };
       expect(second).toMatchObject({
         did: 'applied',
-        seen: { location: first.seen?.location, lineage, resources: [expect.any(String)] },
+        observed: { location: first.observed?.location, lineage, resources: [expect.any(String)] },
       });
-      const expects = stateId(second.seen ?? expect.fail());
+      const expects = stateId(second.observed ?? expect.fail());
       files['stack/main.tf'] = '';
       expect(await job({ ...applies, expects, deletable: [] })).toMatchObject({ cause: 'deletes-existing' });
       files['stack/backend.tf'] = backend('other');
       const moved = await job({ ...applies, destroys: true, expects });
       expect(moved).toMatchObject({ cause: 'state-unexpected' });
-      expect(moved.seen?.location).not.toBe(first.seen?.location);
+      expect(moved.observed?.location).not.toBe(first.observed?.location);
     },
   );
 
@@ -80,7 +83,7 @@ describe.skipIf(isMissing)('with real tools', () => {
       return job();
     }
     const merged = await plan('mock_outputs_merge_strategy_with_state = "deep_map_only"', 'ids');
-    expect(merged, merged.words).toMatchObject({ plan: { outputs: { x: { value: '{"a":"real"}' } } } });
+    expect(merged, merged.toolOutput).toMatchObject({ plan: { outputs: { x: { value: '{"a":"real"}' } } } });
     for (const setting of [
       'mock_outputs_merge_strategy_with_state = "shallow"',
       'mock_outputs_merge_with_state = true',
@@ -88,7 +91,10 @@ describe.skipIf(isMissing)('with real tools', () => {
       'skip_outputs = true',
     ]) {
       const outcome = await plan(setting, 'more');
-      expect(outcome, outcome.words).toMatchObject({ did: 'failed', message: expect.stringContaining('mock_outputs') });
+      expect(outcome, outcome.toolOutput).toMatchObject({
+        did: 'failed',
+        message: expect.stringContaining('mock_outputs'),
+      });
     }
   });
 

@@ -190,16 +190,16 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
   if (outcome.outcome === 'later') return deferJob(job, outcome);
   if (outcome.outcome === 'moved') return markStale(job);
   const changes = shownChanges(outcome.resources);
-  const seen = {
+  const found = {
     changes,
     drift: driftOf(outcome.resources),
     ...(line.spec.account ? {} : { account: job.call.identity }),
   };
   if (outcome.outcome === 'refused')
-    return { result: { ...seen, outputs: {}, status: 'blocked', problem: outcome.problem } };
+    return { result: { ...found, outputs: {}, status: 'blocked', problem: outcome.problem } };
   if (outcome.outcome === 'failed') {
     const notes = outcome.notes ? { notes: outcome.notes } : {};
-    return { result: { ...seen, outputs: {}, status: 'failed', problem: outcome.problem, ...notes } };
+    return { result: { ...found, outputs: {}, status: 'failed', problem: outcome.problem, ...notes } };
   }
 
   const given = {
@@ -217,8 +217,8 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
   };
   const once = { ...recordedOnceOutputs(outcome.resources), ...fingerprintOnceOutputs(job, given) };
   const result: LineResult = {
-    ...seen,
-    drift: [...seen.drift, ...(await findUnmanagedAfterApply(job, outcome))],
+    ...found,
+    drift: [...found.drift, ...(await findUnmanagedAfterApply(job, outcome))],
     status: outcome.outcome,
     outputs: stored.outputs,
     notes: {

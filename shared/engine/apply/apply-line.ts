@@ -61,16 +61,16 @@ export type ApplyOutcome =
  * @throws ParentBusy
  */
 export async function applyLine(job: ApplyContext): Promise<ApplyOutcome> {
-  const seen = await inspect(job);
+  const first = await inspect(job);
   const parent =
-    job.parent === undefined || seen.refusal || !seen.resources.some(isWrite)
+    job.parent === undefined || first.refusal || !first.resources.some(isWrite)
       ? undefined
       : { adapter: job.op.adapter, account: job.call.identity, key: job.parent };
   const outcome = await underParentLock(job.ports, parent, job.attempt, async () =>
-    applyInspected(job, parent ? await inspect(job) : seen),
+    applyInspected(job, parent ? await inspect(job) : first),
   );
   return 'again' in outcome
-    ? withTaken(job, await applyLine(outcome.again), seen.resources)
+    ? withTaken(job, await applyLine(outcome.again), first.resources)
     : withTaken(job, outcome, []);
 }
 
@@ -225,8 +225,8 @@ async function recordWithoutWrites(
   inspection: Inspection,
   ownedElsewhere: ReadonlySet<string>,
 ): Promise<ApplyOutcome> {
-  const seen = inspection.resources.flatMap((resource) => observedEntry(job, resource, ownedElsewhere) ?? []);
-  if (seen.length > 0) await saveEntries(job, seen);
+  const observed = inspection.resources.flatMap((resource) => observedEntry(job, resource, ownedElsewhere) ?? []);
+  if (observed.length > 0) await saveEntries(job, observed);
   const finished = inspection.resources.some(
     (resource) => resource.verdict.do === 'own' || isSentUpdate(job, resource),
   );
@@ -263,7 +263,7 @@ function observedEntry(
 
 /** Whether an earlier attempt in this run sent the update and crashed before recording it. */
 const isSentUpdate = ({ run }: ApplyContext, { verdict, standing: { entry } }: EvaluatedResource): boolean =>
-  verdict.do === 'refresh' && entry?.foretells !== undefined && entry.updatedBy === run.id;
+  verdict.do === 'refresh' && entry?.expectedFingerprint !== undefined && entry.updatedBy === run.id;
 
 async function writeAndRecord(
   job: ApplyContext,

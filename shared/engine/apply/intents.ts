@@ -57,7 +57,7 @@ async function resolveIntent(context: LedgerContext, intent: Entry): Promise<Led
   // mutation-point: intent.deadline
   guard.beforeWrite(ports.timing.storeTimeout);
   if (live && found && matchesIntent(intent, live, found)) {
-    const { foretells: _foretells, begunAt: _begunAt, ...kept } = intent;
+    const { expectedFingerprint: _expected, begunAt: _begunAt, ...kept } = intent;
     return replaceEntry(context, intent, {
       ...kept,
       ...storableIdAndLabel(ports, live),
@@ -93,7 +93,7 @@ export async function replaceEntry(
   const entries = ledger.entries.flatMap((one) => (identityHash(one) === wanted ? (next ? [next] : []) : [one]));
   return saveLedgerLine(ports, scope, tenure, run.id, ledger, {
     entries,
-    ...(outcome ? { told: { ...outcome, run: run.id } } : {}),
+    ...(outcome ? { undoOutcome: { ...outcome, run: run.id } } : {}),
   });
 }
 

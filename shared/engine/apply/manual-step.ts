@@ -66,10 +66,10 @@ export async function evaluateStep(job: InspectContext, manual: ManualOp): Promi
   const recorded = isRecorded(ports, found.entry, shown, confirmation) ? found.entry : undefined;
   if (recorded?.manual?.how === 'confirmed') return { ...known, is: 'recorded' };
   if (confirmsText(confirmation, shown)) return { ...known, is: 'confirmed' };
-  const seen = await manual.seen?.(params, call);
-  const todo = { ...known, observable: seen !== undefined };
+  const isDone = await manual.seen?.(params, call);
+  const todo = { ...known, observable: isDone !== undefined };
   // A verified step stays done if its check has been removed.
-  if (seen || (seen === undefined && recorded)) return { ...todo, is: recorded ? 'recorded' : 'verified' };
+  if (isDone || (isDone === undefined && recorded)) return { ...todo, is: recorded ? 'recorded' : 'verified' };
   return { ...todo, is: 'todo', ...(recorded ? { drift: undoneStepDrift(job, change) } : {}) };
 }
 

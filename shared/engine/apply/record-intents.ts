@@ -1,4 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { storedSize } from '../../model/ledger/codec.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
@@ -22,23 +23,23 @@ export async function recordIntents(
   // Backdate by the allowed clock skew so that our own create never looks older than its intent.
   const begunAt = ports.clock.now() - ports.timing.skew;
   const intents = writes.map((resource): Entry => {
-    const foretells =
+    const expected =
       resource.change.hash === undefined
         ? {}
-        : { foretells: fingerprint(ports.keys.fingerprint, resource.change.hash) };
+        : { expectedFingerprint: fingerprint(ports.keys.fingerprint, resource.change.hash) };
     const known = resource.standing.entry;
     // mutation-point: original.capture-before-write
     const original = captureOriginal(job, inspection, resource);
     const first = { ...(original && { original }), ...previousToKeep(job, inspection.reading, resource, begunAt) };
     const { verdict, live } = resource;
     if (verdict.do === 'update' && (verdict.adopts || verdict.pointer) && live)
-      return { ...adoptionEntry(job, inspection, resource, live), ...foretells, begunAt, ...first };
+      return { ...adoptionEntry(job, inspection, resource, live), ...expected, begunAt, ...first };
     if (verdict.do === 'update' && known) {
-      const seen = live ? interruptedWriteState(ports, known, live) : {};
+      const interrupted = live ? interruptedWriteState(ports, known, live) : {};
       return {
         ...known,
-        ...seen,
-        ...foretells,
+        ...interrupted,
+        ...expected,
         ...redeployMark(job, resource),
         begunAt: known.begunAt ?? begunAt,
         updatedBy: job.run.id,
@@ -54,7 +55,7 @@ export async function recordIntents(
     } = entryFor(job, resource, placeholder, 'intent', tenure.fence);
     // Keep the first attempt's start time. Its resource may appear only later, with a creation time earlier than this attempt.
     const since = known !== undefined && isIntent(known) ? known.begunAt : undefined;
-    return { ...entry, ...foretells, begunAt: since ?? begunAt };
+    return { ...entry, ...expected, begunAt: since ?? begunAt };
   });
   job.guard.beforeWrite(ports.timing.storeTimeout);
   refuseTooLarge(job, intents);
@@ -92,7 +93,7 @@ const recordOverheadBytes = 300;
 /** Checks before calling the provider that the results will fit in the ledger item. */
 function refuseTooLarge({ line, ledger }: ApplyContext, intents: readonly Entry[]): void {
   const entries = [...ledger.entries, ...intents].map(withoutRestoreState);
-  const size = Buffer.byteLength(JSON.stringify(entries)) + entries.length * recordOverheadBytes;
+  const size = storedSize(entries) + entries.length * recordOverheadBytes;
   if (size <= maxLineBytes) return;
   const message = `Line ${line.spec.id} needs ${Math.ceil(size / 1024)} KB to record ${entries.length} resources. The limit is ${maxLineBytes / 1024} KB per line.`;
   throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message });

@@ -38,7 +38,7 @@ function intent(more: Partial<Entry> = {}): Entry {
     id: _id,
     fingerprint: _none,
     ...rest
-  } = entry({ createdBy: 'intent', foretells: of('wanted'), begunAt: born, ...more });
+  } = entry({ createdBy: 'intent', expectedFingerprint: of('wanted'), begunAt: born, ...more });
   return rest;
 }
 
@@ -161,12 +161,12 @@ describe('the verdict on one resource', () => {
     ['recreated, as wanted', { wants: 'unchanged', live: live('recorded', { id: 'id-2' }), entry: entry() }, 'refresh'],
     [
       'our own half-done update, as predicted',
-      { wants: 'update', live: live('foretold'), entry: entry({ foretells: of('foretold') }) },
+      { wants: 'update', live: live('foretold'), entry: entry({ expectedFingerprint: of('foretold') }) },
       'update',
     ],
     [
       'a half-done update that is done',
-      { wants: 'unchanged', live: live('wanted'), entry: entry({ foretells: of('wanted') }) },
+      { wants: 'unchanged', live: live('wanted'), entry: entry({ expectedFingerprint: of('wanted') }) },
       'refresh',
     ],
     [
@@ -229,7 +229,11 @@ describe('an intent matches a resource (P4)', () => {
 
   test('but not by a fingerprint made with another key', () => {
     expect(
-      matchesIntent(intent({ foretells: { key: 'older', mac: of('wanted').mac } }), live('wanted'), of('wanted')),
+      matchesIntent(
+        intent({ expectedFingerprint: { key: 'older', mac: of('wanted').mac } }),
+        live('wanted'),
+        of('wanted'),
+      ),
     ).toBe(false);
   });
 });

@@ -111,7 +111,7 @@ function evaluateManaged(evidence: Evidence, entry: Entry, live: LiveResource): 
       : 'not-comparable';
   const isInterruptedWrite =
     matchesPendingWrite(entry, evidence.found) || isInterruptedHiddenWrite(entry, change, live);
-  const asRecorded = isKept || (recorded === 'same' && !entry.foretells && entry.nowKept === undefined);
+  const asRecorded = isKept || (recorded === 'same' && !entry.expectedFingerprint && entry.nowKept === undefined);
   const upToDate = asRecorded && !entry.orphan && entry.takenFrom === undefined;
   if (change.kind === 'unchanged') return !replaced && upToDate ? { do: 'nothing' } : { do: 'refresh' };
   if (!replaced && isOnlyKept(entry, live)) return evaluateUnmanaged(evidence);
@@ -137,7 +137,7 @@ const isUnverifiable = ({ entry, found }: Evidence): boolean =>
 const isOnlyKept = (entry: Entry, live: LiveResource): boolean =>
   entry.createdBy === 'adopted' &&
   entry.kept === true &&
-  entry.foretells === undefined &&
+  entry.expectedFingerprint === undefined &&
   entry.original?.id !== live.id;
 
 /**
@@ -161,11 +161,11 @@ const maxWriteMs = 120_000;
 
 /** Recognizes our own unrecorded write by its timestamp when the provider hides the value. An outside change in the same time window is indistinguishable. */
 function isInterruptedHiddenWrite(
-  { foretells, begunAt }: Entry,
+  { expectedFingerprint, begunAt }: Entry,
   { unreadable }: ResourceChange,
   live: LiveResource,
 ): boolean {
-  return unreadable === true && foretells !== undefined && isWrittenAround(begunAt, live);
+  return unreadable === true && expectedFingerprint !== undefined && isWrittenAround(begunAt, live);
 }
 
 /** Whether a write that began at `begunAt` (epoch ms) can be the resource's last one. */
@@ -177,7 +177,9 @@ export function isWrittenAround(begunAt: number | undefined, { changedAt, opaque
 
 /** Whether live state matches a write that we started but have not recorded. */
 export const matchesPendingWrite = (entry: Entry, found: Fingerprint | undefined): boolean =>
-  entry.foretells !== undefined && found !== undefined && compareFingerprints(entry.foretells, found) === 'same';
+  entry.expectedFingerprint !== undefined &&
+  found !== undefined &&
+  compareFingerprints(entry.expectedFingerprint, found) === 'same';
 
 function driftOf(evidence: Evidence, kind: 'changed' | 'missing', replaced = false): DriftItem {
   const { op, line, change, live, entry, reconcile } = evidence;

@@ -208,7 +208,7 @@ export function registerOutputs(
   for (const [name, value] of Object.entries(outputs)) {
     if (!declared[name]?.sensitive && !declared[name]?.once) continue;
     registerOutput(ports, value as Scalar, `${op.adapter}.${op.name} ${name}`);
-    ports.seen?.set(name, value as Scalar);
+    ports.sensitiveOutputs?.set(name, value as Scalar);
   }
 }
 
@@ -361,14 +361,14 @@ function observedState(
   const cleanAt = isoNow(clock);
   const found = fingerprint(keys.fingerprint, observed.hash);
   if (!observed.kept) return { fingerprint: found, cleanAt };
-  const { fingerprint: written, foretells, begunAt, cleanAt: cleanThen } = before ?? {};
+  const { fingerprint: written, expectedFingerprint, begunAt, cleanAt: cleanThen } = before ?? {};
   if (written === undefined || before?.kept || before?.id !== observed.id)
     return { fingerprint: found, kept: true, cleanAt };
   return {
     fingerprint: written,
     nowKept: true,
     ...(cleanThen === undefined ? {} : { cleanAt: cleanThen }),
-    ...(foretells === undefined ? {} : { foretells }),
+    ...(expectedFingerprint === undefined ? {} : { expectedFingerprint }),
     ...(begunAt === undefined ? {} : { begunAt }),
   };
 }

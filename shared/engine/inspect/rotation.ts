@@ -64,7 +64,7 @@ export function compareWithLastWrite(
   entry: Entry | undefined,
 ): ResourceChange {
   if (change.unreadable !== true || change.hash === undefined || !live) return change;
-  if (!entry?.wrote || !entry.fingerprint || entry.foretells || entry.id !== live.id) return change;
+  if (!entry?.wrote || !entry.fingerprint || entry.expectedFingerprint || entry.id !== live.id) return change;
   const untouched = compareFingerprints(entry.fingerprint, fingerprint(keys.fingerprint, live.hash)) === 'same';
   const wanted = compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'same';
   if (untouched && compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'different')

@@ -39,7 +39,7 @@ export async function withUnreadInputs(
       ? entryOf(await readLedgerLine(job.ports.table, owner.scope, owner.line), identity)
       : known.entry;
   // An interrupted update may or may not have arrived.
-  const isInterrupted = owner.by !== 'other' && entry?.foretells !== undefined && !isIntent(entry);
+  const isInterrupted = owner.by !== 'other' && entry?.expectedFingerprint !== undefined && !isIntent(entry);
   const stale = inputs.filter((input) => {
     const found = compareInput(job.ports, input, entry);
     if (found === 'different' || (isInterrupted && input.hashAfter !== undefined)) return true;

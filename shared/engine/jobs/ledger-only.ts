@@ -77,10 +77,10 @@ async function forgetEntry(
   entry: Entry,
 ): Promise<LedgerLine> {
   const hold = isOneTimeEntry(entry) ? undefined : await releaseHold(context, entry, asAdopted);
-  const told = previousUndoOutcome(context);
+  const earlier = previousUndoOutcome(context);
   const ledger = await replaceEntry(context, entry, undefined, {
-    ...told,
-    kept: [...told.kept, `${entry.label} (forgotten)`],
+    ...earlier,
+    kept: [...earlier.kept, `${entry.label} (forgotten)`],
   });
   if (hold?.claim && hold.owns && !hold.heir) await dropClaim(context.ports, entry, hold.claim);
   return ledger;

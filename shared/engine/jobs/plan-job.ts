@@ -182,7 +182,7 @@ const markUnscannable = (run: Run, result: LineResult, waits?: string): LineResu
 /** Blocks a result too large for the line's item, which keeps the approved effects throughout the apply. */
 function limitSize({ spec }: Pick<RunLine, 'spec'>, result: LineResult): LineResult {
   const size = Buffer.byteLength(
-    JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned]),
+    JSON.stringify([spec.params, result.changes, result.effects, result.unchangedEffects, result.scanned]),
   );
   if (size <= maxLineBytes) return result;
   const message = `The planned changes for line ${spec.id} take ${Math.ceil(size / 1024)} KB. The limit is ${maxLineBytes / 1024} KB per line.`;
@@ -251,7 +251,7 @@ async function toJobResult(
 /** Drops findings and refusals that may reflect another run's unfinished writes. Keeps the outputs for dependent lines. */
 function discardScanResult({
   effects: _effects,
-  seen: _seen,
+  unchangedEffects: _unchanged,
   drift: _drift,
   problem,
   status,
@@ -267,17 +267,17 @@ const notesOf = (notes: Readonly<Record<string, string>>): Pick<LineResult, 'not
 function approvalEffects(
   job: InspectContext,
   inspection: Inspection,
-): Pick<LineResult, 'effects' | 'seen' | 'accepted' | 'ignored'> {
+): Pick<LineResult, 'effects' | 'unchangedEffects' | 'accepted' | 'ignored'> {
   if (!needsEffects(job.run)) return {};
   const { resources } = inspection;
-  const [seen, accepted, ignored] = [
+  const [unchangedEffects, accepted, ignored] = [
     readOnlyEffectsOf(job, resources),
     acceptedDriftOf(job, inspection),
     listIgnoredAddresses(job, resources),
   ];
   return {
     effects: effectsOf(job, resources),
-    ...(seen.length > 0 ? { seen } : {}),
+    ...(unchangedEffects.length > 0 ? { unchangedEffects } : {}),
     ...(accepted.length > 0 ? { accepted } : {}),
     ...(ignored.length > 0 ? { ignored } : {}),
   };

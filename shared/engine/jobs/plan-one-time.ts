@@ -30,6 +30,6 @@ export async function planAction(job: InspectContext, action: ActionOp): Promise
 
 function alreadyDone(job: InspectContext, { key, label }: ResourceChange): LineResult {
   const change = { key, label, kind: 'unchanged' as const, fields: [] };
-  const seen = needsEffects(job.run) ? { seen: [effectOf(job, change, 'no-op')] } : {};
-  return { ...emptyResult, changes: [change], status: 'unchanged', ...seen };
+  const effects = needsEffects(job.run) ? { unchangedEffects: [effectOf(job, change, 'no-op')] } : {};
+  return { ...emptyResult, changes: [change], status: 'unchanged', ...effects };
 }

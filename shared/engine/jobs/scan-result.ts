@@ -11,7 +11,7 @@ import { storableIdAndLabel } from '../values/secret-in-identity.ts';
 
 /** Turns drift refusals into updates, so that a scan shows the repair and continues with dependent lines. */
 export function withDriftAsUpdates(inspection: Inspection): Inspection {
-  const { refusal, ...seen } = inspection;
+  const { refusal, ...rest } = inspection;
   const resources = inspection.resources.map((resource): EvaluatedResource => {
     const { verdict } = resource;
     if (verdict.do !== 'refuse' || verdict.problem.code !== 'DRIFT_CHANGED' || !verdict.drift) return resource;
@@ -20,7 +20,7 @@ export function withDriftAsUpdates(inspection: Inspection): Inspection {
   });
   const left = resources.find(({ verdict }) => verdict.do === 'refuse')?.verdict;
   const other = refusal?.code === 'DRIFT_CHANGED' ? (left?.do === 'refuse' ? left.problem : undefined) : refusal;
-  return { ...seen, resources, ...(other ? { refusal: other } : {}) };
+  return { ...rest, resources, ...(other ? { refusal: other } : {}) };
 }
 
 export const buildScannedLine = (job: InspectContext, { resources }: Inspection): ScannedLine => ({
@@ -74,12 +74,12 @@ function driftFingerprint(
     hashBefore === undefined ? [] : [[path, fingerprint(ports.keys.fingerprint, hashBefore)] as const],
   );
   const whole = live && held.length === 0 ? fingerprint(ports.keys.fingerprint, live.hash) : undefined;
-  const seen = [
+  const parts = [
     addressOf(op, call, change),
     drifted,
     live === undefined ? null : (storableIdAndLabel(ports, live).id ?? null),
     held,
     whole ?? null,
   ];
-  return sha256(canonicalJson(seen));
+  return sha256(canonicalJson(parts));
 }

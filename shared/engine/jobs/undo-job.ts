@@ -41,7 +41,7 @@ export async function runUndoJob(
   // mutation-point: undo.start
   const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(ports, run, line));
   if (!rollingBack && !begun && line.spec.approved && (await isStale(ports, run)))
-    return { result: { ...emptyResult, status: 'skipped', moved: true } };
+    return { result: { ...emptyResult, status: 'skipped', planStale: true } };
   if (line.spec.refusal) return { result: { ...emptyResult, status: 'destroy_failed', problem: line.spec.refusal } };
   const needs = await readDependencies(ports, run, line, new Set(rollingBack ? ['rolled_back'] : ['destroyed']));
   const blocked = needs.state === 'dead' ? needs.problem : undefined;
@@ -77,7 +77,7 @@ export async function runUndoJob(
   if (mayWrite?.(...(await planRestore({ ...context, ledger }, restores)).effects) === false)
     return markStale(ports, run, line);
   const undone = await restoreThenRemove({ ...context, ledger, restores, removes: taken, mayWrite }, only, blocked);
-  if (undone.moved) return markStale(ports, run, line);
+  if (undone.planStale) return markStale(ports, run, line);
   if (undone.ledger.entries.length === 0) await consumeConfirmation(ports, run, line.spec.id, ledger);
   // The line has no resources left, so its drift acceptance ends.
   if (undone.ledger.entries.length === 0 && !rollingBack) await endAcceptance(ports, scope, run.id, line.spec.id);
@@ -114,7 +114,8 @@ async function restoreThenRemove(
   const restored = await restoreLine(job);
   const context = { ...job, ledger: restored.ledger };
   const problem = restored.problem ?? (context.ledger.entries.some(job.removes) ? blocked : undefined);
-  if (problem || restored.moved) return { ...previousUndoOutcome(context), ...restored, ...(problem && { problem }) };
+  if (problem || restored.planStale)
+    return { ...previousUndoOutcome(context), ...restored, ...(problem && { problem }) };
   return { ...restored, ...(await undoLine(context, only, job.mayWrite)) };
 }
 

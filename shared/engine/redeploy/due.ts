@@ -31,5 +31,5 @@ export const writtenIn = (due: readonly Due[]): Remembered[] =>
     .flatMap(({ entries }) => entries)
     .map((entry) => ({
       ...toLookupTarget(entry),
-      ...(entry.redeployAfter === undefined || entry.foretells ? {} : { changedAt: entry.redeployAfter }),
+      ...(entry.redeployAfter === undefined || entry.expectedFingerprint ? {} : { changedAt: entry.redeployAfter }),
     }));

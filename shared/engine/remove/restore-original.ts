@@ -49,8 +49,8 @@ export async function evaluateOriginalRestore(
 }
 
 /** Whether live state matches what Lockkeeper wrote or was about to write. */
-const isOurs = ({ fingerprint: recorded, foretells }: Entry, found: Fingerprint): boolean =>
-  [recorded, foretells].some((ours) => ours !== undefined && compareFingerprints(ours, found) === 'same');
+const isOurs = ({ fingerprint: recorded, expectedFingerprint }: Entry, found: Fingerprint): boolean =>
+  [recorded, expectedFingerprint].some((ours) => ours !== undefined && compareFingerprints(ours, found) === 'same');
 
 type Call = Awaited<ReturnType<LedgerContext['callOf']>>;
 type Live = NonNullable<Awaited<ReturnType<Call['op']['lookup']>>>;

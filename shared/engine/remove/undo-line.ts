@@ -25,7 +25,7 @@ export interface UndoResult extends UndoOutcome {
   /** A manual step that a user must undo first. */
   readonly waitsFor?: Pick<LineResult, 'manual'>['manual'];
   /** An entry no longer matches the approval. It and all later entries were left untouched. */
-  readonly moved?: true;
+  readonly planStale?: true;
   readonly problem?: Problem;
 }
 
@@ -63,9 +63,12 @@ export async function undoLine(
 }
 
 /** The outcome stored by earlier attempts and rounds of this run. */
-export function previousUndoOutcome({ run, ledger: { told } }: Pick<LedgerContext, 'run' | 'ledger'>): UndoOutcome {
-  if (told?.run !== run.id) return { destroyed: [], kept: [], changedOutside: [] };
-  const { run: _run, ...lists } = told;
+export function previousUndoOutcome({
+  run,
+  ledger: { undoOutcome },
+}: Pick<LedgerContext, 'run' | 'ledger'>): UndoOutcome {
+  if (undoOutcome?.run !== run.id) return { destroyed: [], kept: [], changedOutside: [] };
+  const { run: _run, ...lists } = undoOutcome;
   return lists;
 }
 
@@ -80,7 +83,7 @@ async function undoEntries(
       undone = await withEntryParentLock(context, entry, () =>
         undoEntry({ ...context, ledger: undone.ledger }, entry, undone),
       );
-      if (undone.waitsFor || undone.moved) return undone;
+      if (undone.waitsFor || undone.planStale) return undone;
     } catch (error) {
       if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
       const what =
@@ -157,7 +160,7 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
     if (entry.original) claim = await markWriting(context, hold);
     if (!claim) return undefined;
     const note = await restoreOriginal(context, entry, (effect) => context.mayWrite(naming(users, effect)));
-    if (note === 'moved') return { ...undone, moved: true };
+    if (note === 'moved') return { ...undone, planStale: true };
     return removeEntryAndClaim(context, entry, claim, {
       ...undone,
       kept: [...undone.kept, `${entry.label} (${note})`],
@@ -179,7 +182,7 @@ async function removeResource(context: UndoContext, hold: Hold, undone: UndoResu
     });
   const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   // mutation-point: undo.check-delete-effect
-  if (found && !context.mayWrite(naming(users, deleteEffect(entry, found)))) return { ...undone, moved: true };
+  if (found && !context.mayWrite(naming(users, deleteEffect(entry, found)))) return { ...undone, planStale: true };
   if (live && op.retains?.(live))
     return removeEntryAndClaim(context, entry, claim, {
       ...undone,
@@ -208,7 +211,7 @@ function markChanged(context: LedgerContext, entry: Entry): Promise<LedgerLine> 
 /** Manual steps and one-time actions have no claim and no resource to look up. */
 async function undoOneTimeEntry(context: UndoContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
   const result = await undoOneTime(context, entry, context.mayWrite);
-  if (result.moved) return { ...undone, moved: true };
+  if (result.planStale) return { ...undone, planStale: true };
   if (result.waitsFor) return { ...undone, waitsFor: result.waitsFor };
   return removeEntry(context, entry, {
     ...undone,

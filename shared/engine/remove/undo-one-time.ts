@@ -13,7 +13,7 @@ export interface OneTimeUndoResult {
   readonly undone?: string;
   readonly waitsFor?: NonNullable<LineResult['manual']>;
   /** The undo request was not approved and was not sent. */
-  readonly moved?: true;
+  readonly planStale?: true;
 }
 
 /** Undoes a manual step or one-time action that defines `undo`. A step waits for a user's confirmation; an action's undo request is sent at least once. */
@@ -24,7 +24,7 @@ export async function undoOneTime(
 ): Promise<OneTimeUndoResult> {
   if (entry.manual?.undo !== undefined) return undoStep(context, entry, entry.manual.title, entry.manual.undo);
   if (entry.action?.undo === undefined) return {};
-  if (!mayWrite(undoRequestEffect(context.ports, entry))) return { moved: true };
+  if (!mayWrite(undoRequestEffect(context.ports, entry))) return { planStale: true };
   const { op, call } = await context.callOf(entry);
   await op.action?.sendUndo(entry.action.undo, call, undoIdempotencyKey(context.scope, entry));
   return { undone: entry.label };

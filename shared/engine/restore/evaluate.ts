@@ -40,7 +40,7 @@ export async function evaluateRestore(context: LedgerReadContext, entry: Entry):
   const above = (await readUsers(ports.table, run, entry, claim)).filter(({ rank }) => rank > ownRank(run, ledger));
   if (above.length > 0) return { do: 'leave', reason: `it is used by ${holderLabels(above, run)}` };
   const { op, call } = await callOf(entry);
-  if (op.promotes !== undefined && !entry.foretells) return { do: 'leave', reason: staysPromoted };
+  if (op.promotes !== undefined && !entry.expectedFingerprint) return { do: 'leave', reason: staysPromoted };
   if (!op.restore) return { do: 'leave', reason: `${op.adapter}.${op.name} cannot restore` };
   const { previous } = entry;
   if (!previous || previous.run !== entry.updatedBy)

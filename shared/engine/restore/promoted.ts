@@ -42,8 +42,10 @@ export async function spareLiveResources(
 }
 
 /** The creating run's own promotion counts only if it finished. */
-const isPromotedSince = ({ updatedBy, foretells, previous }: Entry, created: Entry): boolean =>
-  updatedBy === created.run ? foretells === undefined : previous === undefined || previous.fence > created.fence;
+const isPromotedSince = ({ updatedBy, expectedFingerprint, previous }: Entry, created: Entry): boolean =>
+  updatedBy === created.run
+    ? expectedFingerprint === undefined
+    : previous === undefined || previous.fence > created.fence;
 
 /** The lines that deployed values depend on, directly or not. */
 function buildInputs({ registry }: Pick<Ports, 'registry'>, ledger: readonly LedgerLine[]): ReadonlySet<string> {

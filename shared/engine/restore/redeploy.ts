@@ -14,8 +14,8 @@ import { redeployLine } from '../redeploy/redeploy-job.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import type { EntryFilter } from './selection.ts';
 
-export const hasRestored = (run: Run, { told }: LedgerLine): boolean =>
-  told?.run === run.id && told.restored !== undefined;
+export const hasRestored = (run: Run, { undoOutcome }: LedgerLine): boolean =>
+  undoOutcome?.run === run.id && undoOutcome.restored !== undefined;
 
 /** Adds one redeploy job for each group that has values to restore, or had in an earlier round. They run after all `lines`. */
 export function withRestoreRedeploys(

@@ -1,10 +1,10 @@
+import { isValidLedgerLine } from '../../model/ledger/codec.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { isValidLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { Receipt } from '../../store/receipts/receipt.ts';
+import { receiptCodec } from '../../store/receipts/codec.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 
 /** A restored line's result, with the failure or the notes of the redeploy that followed. */
@@ -21,7 +21,7 @@ export function withRestoreRedeploy(line: RunLine, result: LineResult, lines: re
 /** A report that is not a receipt, or is damaged, must not keep the undo from ending. */
 function ledgerIn(body: string): readonly LedgerLine[] {
   try {
-    return (JSON.parse(body) as Partial<Receipt>).ledger?.filter((line) => isValidLedgerLine({ ...line })) ?? [];
+    return receiptCodec.decode(JSON.parse(body)).ledger.filter(isValidLedgerLine);
   } catch {
     return [];
   }

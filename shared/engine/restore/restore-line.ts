@@ -26,7 +26,7 @@ export interface RestoreResult {
   /** Labels, each with the reason. */
   readonly notRestored: readonly string[];
   /** A restore was not among the approved effects. */
-  readonly moved?: true;
+  readonly planStale?: true;
   /** Fails the line, so that the lines it depends on keep their resources. */
   readonly problem?: Problem;
 }
@@ -40,7 +40,7 @@ export async function restoreLine(job: RestoreContext): Promise<RestoreResult> {
       failed(current, entry, error),
     );
     result = { ...result, ...next, notRestored: [...result.notRestored, ...next.notRestored] };
-    if (result.moved) break;
+    if (result.planStale) break;
   }
   return result;
 }
@@ -52,7 +52,7 @@ async function restoreEntry(job: RestoreContext, entry: Entry): Promise<RestoreR
     return { ledger: await record(job, entry, verdict.previous, verdict.live), notRestored: [] };
   if (verdict.do === 'restore')
     return mayWrite?.(verdict.effect) === false
-      ? { ledger, notRestored: [], moved: true }
+      ? { ledger, notRestored: [], planStale: true }
       : { ledger: await write(job, entry, verdict), notRestored: [] };
   const notRestored = [`${entry.label} (${verdict.reason})`];
   const source = await lineHolding(job, verdict.uses ?? [], job.removes);
@@ -86,7 +86,7 @@ async function write(
     ...(kept.recall && { recall: kept.recall }),
     ...(kept.redeploy !== undefined && { redeployDue: kept.redeploy }),
   };
-  const intent: Entry = { ...rest, ...marks, fingerprint: found, foretells: kept.before, begunAt, previous };
+  const intent: Entry = { ...rest, ...marks, fingerprint: found, expectedFingerprint: kept.before, begunAt, previous };
   guard.beforeWrite(2 * ports.timing.storeTimeout);
   const claim = await takeClaim(ports, entry, job.scope, job.ledger.line, undefined, {
     run: run.id,

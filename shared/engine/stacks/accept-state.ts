@@ -4,7 +4,7 @@ import type { StateFacts } from '../../model/iac/state-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
 import { listStack, type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
-import { destroyableAddresses, seenState } from './entry.ts';
+import { destroyableAddresses, observedState } from './entry.ts';
 import { findSharing, isOwnLine, isRecordedState, judgeState, latestStack, type StateOrigin } from './judge-state.ts';
 import { type StackApplyContext, saveEntry } from './record.ts';
 
@@ -39,8 +39,8 @@ export async function acceptState(
  */
 export async function assumeRecordedState(base: StackApplyContext): Promise<StackApplyContext> {
   const own = entryOf(base.ledger, base.hand.identity);
-  if (!own?.stack?.seen || latestStack(base.ledger, own) !== own) return base;
-  const { job, problem } = await acceptState(base, own.stack.seen);
+  if (!own?.stack?.observed || latestStack(base.ledger, own) !== own) return base;
+  const { job, problem } = await acceptState(base, own.stack.observed);
   return problem
     ? { ...job, ledger: await saveEntry(job, { ...own, stack: { ...own.stack, unverified: true } }) }
     : job;
@@ -48,20 +48,23 @@ export async function assumeRecordedState(base: StackApplyContext): Promise<Stac
 
 function acceptedEntry(job: StackApplyContext, entry: Entry, found: StateFacts, origin: StateOrigin): Entry {
   const { unverified: _unverified, ...stack } = entry.stack as StackEntry;
-  const seen = seenState(job, found);
+  const observed = observedState(job, found);
   if (origin.is === 'own')
-    return { ...entry, stack: { ...stack, seen, ...(stack.before ? { before: { seen, ...stack.before } } : {}) } };
+    return {
+      ...entry,
+      stack: { ...stack, observed, ...(stack.before ? { before: { observed, ...stack.before } } : {}) },
+    };
   const { cleanAt: _cleanAt, ...unapplied } = entry;
   const { fresh: _fresh, made: _made, ...rest } = stack;
   if (origin.is === 'moved')
     return {
       ...unapplied,
       createdBy: origin.from.entry.createdBy,
-      stack: { ...rest, seen, ...inherited(job, origin.from) },
+      stack: { ...rest, observed, ...inherited(job, origin.from) },
     };
   return origin.is === 'empty'
-    ? { ...entry, stack: { ...rest, seen, fresh: true } }
-    : { ...unapplied, stack: { ...rest, seen } };
+    ? { ...entry, stack: { ...rest, observed, fresh: true } }
+    : { ...unapplied, stack: { ...rest, observed } };
 }
 
 const maxPredecessors = 20;
@@ -83,9 +86,9 @@ export async function relistState(
 ): Promise<void> {
   if (!found) return;
   const keys = stateKeys(found, scope);
-  const { seen, succeeds } = entryOf(ledger, hand.identity)?.stack ?? {};
+  const { observed, succeeds } = entryOf(ledger, hand.identity)?.stack ?? {};
   await listStack(ports, keys, hand.identity);
   const outdated =
-    seen && !succeeds ? stateKeys(seen, scope).filter(({ pk }) => !keys.some((key) => key.pk === pk)) : [];
+    observed && !succeeds ? stateKeys(observed, scope).filter(({ pk }) => !keys.some((key) => key.pk === pk)) : [];
   await unlistStack(ports, outdated, hand.identity);
 }

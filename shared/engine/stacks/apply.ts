@@ -144,7 +144,7 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   const entry = begunEntry(owned, hand, before, isSettled(owned.ledger, before));
   guard.beforeWrite(ports.timing.storeTimeout);
   const begun = { ...owned, ledger: await saveEntry(owned, entry) };
-  const found = hand.given.seen;
+  const found = hand.given.observed;
   return found ? applyIfAccepted(begun, found, undefined) : pollApply(await assumeRecordedState(begun));
 }
 
@@ -179,7 +179,7 @@ async function applyIfAccepted(
 /** An unchanged stack still runs the tool once if its entry is missing, is an orphan, has another state, or lacks a current baseline for `when_changed`. */
 function isRecorded({ ledger, hand, run }: StackApplyContext): boolean {
   const entry = entryOf(ledger, hand.identity);
-  const found = hand.given.seen;
+  const found = hand.given.observed;
   if (found && !(isSettled(ledger, entry) && isRecordedState(entry, found))) return false;
   return entry !== undefined && !entry.orphan && (!isWatched(hand) || ledger.external?.run === run.id);
 }

@@ -24,11 +24,14 @@ export const inStack = (stack: string, address: string): string => `${stack}/${a
 export function stackEffects(
   identity: Identity,
   plan: StackPlan,
-): { readonly effects: readonly Effect[]; readonly seen: readonly Effect[] } {
+): { readonly effects: readonly Effect[]; readonly unchangedEffects: readonly Effect[] } {
   const all = plan.changes.map((change) => effectOf(identity, change));
   const writes = all.filter(isWrite);
   const head = writes.length === 0 ? [] : [{ ...stackHeadEffect(identity), ...savedOf(plan) }];
-  return { effects: sortEffects([...head, ...writes]), seen: sortEffects(all.filter((effect) => !isWrite(effect))) };
+  return {
+    effects: sortEffects([...head, ...writes]),
+    unchangedEffects: sortEffects(all.filter((effect) => !isWrite(effect))),
+  };
 }
 
 /** The effect address of one resource in a stack. */

@@ -2,7 +2,7 @@ import type { StateFacts } from '../../model/iac/state-facts.ts';
 import { truncateAddresses } from '../../model/iac/tool-record.ts';
 import type { StateVersion } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { SeenState, StackBaseline, StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
+import type { ObservedState, StackBaseline, StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { isoNow } from '../../time/timestamps.ts';
@@ -11,7 +11,10 @@ import { sealSecrets } from './former-secrets.ts';
 import { readInputs, sealInputs } from './inputs.ts';
 import { nestedSecrets, type ResolvedStack, type StackContext, stackLabel } from './job.ts';
 
-export const seenState = ({ ports, run }: Pick<StackContext, 'ports' | 'run'>, found: StateFacts): SeenState => ({
+export const observedState = (
+  { ports, run }: Pick<StackContext, 'ports' | 'run'>,
+  found: StateFacts,
+): ObservedState => ({
   ...found,
   sequence: ports.ids.fresh(),
   scope: run.scope,
@@ -45,7 +48,7 @@ export function begunEntry(
     stack: {
       ...sealInputs(ports, resolved),
       ...sealSecrets(job, resolved),
-      ...(before?.stack?.seen ? { seen: before.stack.seen } : {}),
+      ...(before?.stack?.observed ? { observed: before.stack.observed } : {}),
       ...(before?.stack?.succeeds ? { succeeds: before.stack.succeeds } : {}),
       ...(isSettled ? {} : { unverified: true as const }),
       ...(known ? { state: known } : {}),
@@ -58,13 +61,13 @@ export function begunEntry(
   };
 }
 
-const destroyInputsOf = ({ tool, version, root, commit, sealed, seen }: StackEntry): StackInputs => ({
+const destroyInputsOf = ({ tool, version, root, commit, sealed, observed }: StackEntry): StackInputs => ({
   tool,
   ...(version === undefined ? {} : { version }),
   root,
   commit,
   sealed,
-  ...(seen && { seen }),
+  ...(observed && { observed }),
 });
 
 /** The entry after a job that wrote nothing. Reverts to the previous commit and variables, so that a destroy uses a configuration that was actually applied. */
@@ -78,7 +81,7 @@ export function untouchedEntry(entry: Entry): Entry {
     root: _root,
     commit: _commit,
     sealed: _sealed,
-    seen: _seen,
+    observed: _observed,
     ...known
   } = stack;
   return { ...entry, stack: { ...(before ?? destroyInputsOf(stack)), ...known } };
@@ -89,7 +92,7 @@ export function untouchedEntry(entry: Entry): Entry {
  * resources of a provider configuration that they lack.
  */
 export function withReleasedInputs(entry: Entry, found: StateFacts | undefined): Entry {
-  const released = entry.cleanAt === undefined ? undefined : entry.stack?.before?.seen;
+  const released = entry.cleanAt === undefined ? undefined : entry.stack?.before?.observed;
   const suffices =
     released &&
     found &&
@@ -101,7 +104,7 @@ export function withReleasedInputs(entry: Entry, found: StateFacts | undefined):
 export interface StackJobFacts {
   readonly state?: StateVersion;
   /** The state as the job left it. Absent if it could not be read back. */
-  readonly seen?: SeenState | undefined;
+  readonly observed?: ObservedState | undefined;
   /** The job imported a resource, or may have. Lockkeeper did not create it. */
   readonly imported?: boolean;
   /** Set after a successful apply. `found`: the stack has resources that Lockkeeper did not create. `plan`: SHA-256 of the saved plan. */
@@ -128,7 +131,7 @@ const mergeCreatedAddresses = (
 export function finalizedEntry(
   ports: Pick<WorkerPorts, 'clock' | 'redactor'>,
   entry: Entry,
-  { state, seen, imported, applied, made: more = [], fresh, by }: StackJobFacts,
+  { state, observed, imported, applied, made: more = [], fresh, by }: StackJobFacts,
 ): Entry {
   const {
     begun: _begun,
@@ -147,7 +150,7 @@ export function finalizedEntry(
     stack: {
       ...stack,
       ...(state ? { state } : {}),
-      ...(seen ? { seen } : unsure(stack)),
+      ...(observed ? { observed } : unsure(stack)),
       ...(applied?.plan === undefined ? {} : { applied: applied.plan }),
       ...(applied?.baseline ? { baseline: applied.baseline } : {}),
       ...(fresh ? { fresh: true as const } : {}),
@@ -163,8 +166,8 @@ export function unknownEntry(entry: Entry, by: string): Entry {
 }
 
 /** Marks the recorded state as possibly outdated. */
-export const unsure = ({ seen }: Pick<StackEntry, 'seen'>): Pick<StackEntry, 'seen'> =>
-  seen ? { seen: { ...seen, unsure: true } } : {};
+export const unsure = ({ observed }: Pick<StackEntry, 'observed'>): Pick<StackEntry, 'observed'> =>
+  observed ? { observed: { ...observed, unsure: true } } : {};
 
 /** A root that moved was not created by the run that moved it, so an undo of that run keeps it. */
 const createdIn = ({ stack, run }: Entry): Pick<Entry, 'run'> => ({ run: stack?.succeeds?.run ?? run });
@@ -188,11 +191,12 @@ export function withEarlierJob(ports: Pick<WorkerPorts, 'redactor'>, entry: Entr
   if (!left || !entry.stack) return entry;
   if (left.did !== 'applied' && left.did !== 'failed') return unknownEntry(entry, left.run);
   const made = mergeCreatedAddresses(ports, entry.stack.made ?? [], left.made ?? []);
-  const { sequence, scope } = entry.stack.seen ?? {};
-  const seen = left.seen && sequence && scope ? { seen: { ...left.seen, sequence, scope } } : unsure(entry.stack);
+  const { sequence, scope } = entry.stack.observed ?? {};
+  const state =
+    left.observed && sequence && scope ? { observed: { ...left.observed, sequence, scope } } : unsure(entry.stack);
   const stack = {
     ...entry.stack,
-    ...seen,
+    ...state,
     ...(left.state ? { state: left.state } : {}),
     ...(made.length > 0 ? { made } : {}),
   };

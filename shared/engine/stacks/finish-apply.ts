@@ -6,6 +6,7 @@ import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { entryOf } from '../../model/ledger/entry.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import { storedLineSize } from '../../model/run/run-line-codec.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
 import { unsavedStateAdvice } from '../../store/tool-jobs/unsaved-state.ts';
@@ -17,7 +18,7 @@ import {
   deletableAddresses,
   finalizedEntry,
   hadExistingResources,
-  seenState,
+  observedState,
   unknownEntry,
   withReleasedInputs,
 } from './entry.ts';
@@ -86,8 +87,12 @@ async function recordSuccess(
     applied: { found, baseline, ...(plan === undefined ? {} : { plan }) },
   };
   const writes = hasWrites(outcome.changes);
-  const after = { ...known, seen: outcome.seen && seenState(job, outcome.seen), imported: hasImports(outcome.changes) };
-  await relistState(job, outcome.seen);
+  const after = {
+    ...known,
+    observed: outcome.observed && observedState(job, outcome.observed),
+    imported: hasImports(outcome.changes),
+  };
+  await relistState(job, outcome.observed);
   await recordJobEnd(job, record, (one) => finalizedEntry(ports, one, writes ? { ...after, by: job.run.id } : after));
   const drift = outcome.plan ? stackDrift(line.spec, key, outcome.plan.drift) : [];
   const notes = {
@@ -118,10 +123,9 @@ async function recordSuccess(
 
 /** Truncates the change and drift lists to fit the line's item. The apply has already happened, so size must not fail the line. */
 function truncateToFit({ spec }: RunLine, result: LineResult): LineResult {
-  const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
-  let room = maxLineBytes - sizeOf([spec, { ...result, changes: [], drift: [] }]);
+  let room = maxLineBytes - storedLineSize(spec, { ...result, changes: [], drift: [] });
   const fits = (one: unknown): boolean => {
-    room -= sizeOf(one) + 1;
+    room -= Buffer.byteLength(JSON.stringify(one)) + 1;
     return room >= 0;
   };
   const [changes, drift] = [result.changes.filter(fits), (result.drift ?? []).filter(fits)];
@@ -158,7 +162,7 @@ function earlierJobNotes(
 async function recordFailure(
   job: StackApplyContext,
   record: ToolRecord | undefined,
-  failure: ToolFailure & Pick<ToolOutcome, 'seen'>,
+  failure: ToolFailure & Pick<ToolOutcome, 'observed'>,
   toolResult: ToolResult,
   runner: RunnerReport,
 ): Promise<JobOutcome> {
@@ -196,10 +200,10 @@ async function recordFailure(
   };
   if (wroteNothing(failure, buildApplyCommand(job).do === 'plan-and-apply')) await recordNoWrites(job, record);
   else {
-    const seen = failure.seen && seenState(job, failure.seen);
-    await relistState(job, seen);
+    const observed = failure.observed && observedState(job, failure.observed);
+    await relistState(job, observed);
     await recordJobEnd(job, record, (entry) =>
-      finalizedEntry(ports, withReleasedInputs(entry, seen), { ...known, seen }),
+      finalizedEntry(ports, withReleasedInputs(entry, observed), { ...known, observed }),
     );
   }
   const stopped =
@@ -251,7 +255,7 @@ export const identityFields = ({ hand }: StackApplyContext, writes: boolean): Pi
 
 export function stateLimits({ ledger, hand }: StackApplyContext): Pick<StackCommand, 'expects' | 'deletable'> {
   const entry = entryOf(ledger, hand.identity);
-  const { seen, unverified } = entry?.stack ?? {};
+  const { observed, unverified } = entry?.stack ?? {};
   const deletable = deletableAddresses(entry);
-  return { ...(seen && !unverified && { expects: stateId(seen) }), ...(deletable && { deletable }) };
+  return { ...(observed && !unverified && { expects: stateId(observed) }), ...(deletable && { deletable }) };
 }

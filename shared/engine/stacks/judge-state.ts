@@ -24,9 +24,10 @@ export type StateOrigin =
 const stateOf = ({ stack }: Entry): ReturnType<typeof knownState> => knownState(stack as StackEntry);
 
 /** Orders entries by when their state was last accepted. */
-export const stateSequence = ({ stack, sequence }: Entry): string => stack?.seen?.sequence ?? sequence;
+export const stateSequence = ({ stack, sequence }: Entry): string => stack?.observed?.sequence ?? sequence;
 
-const hasRun = ({ stack, cleanAt, updatedBy }: Entry): boolean => (stack?.seen ?? cleanAt ?? updatedBy) !== undefined;
+const hasRun = ({ stack, cleanAt, updatedBy }: Entry): boolean =>
+  (stack?.observed ?? cleanAt ?? updatedBy) !== undefined;
 
 /** The stack that the line applied last. It is not `own` after a change of path, workspace or `backend_config`. */
 export function latestStack(ledger: LedgerLine | undefined, own: Entry | undefined): Entry | undefined {
@@ -41,10 +42,10 @@ export function latestStack(ledger: LedgerLine | undefined, own: Entry | undefin
 
 /** Whether the entry's recorded state needs no new judgment. An orphan's state may have passed to another line. */
 export const isSettled = (ledger: LedgerLine | undefined, own: Entry | undefined): boolean =>
-  own?.stack?.seen !== undefined && !own.orphan && !own.stack.unverified && latestStack(ledger, own) === own;
+  own?.stack?.observed !== undefined && !own.orphan && !own.stack.unverified && latestStack(ledger, own) === own;
 
 export const isRecordedState = (own: Entry | undefined, found: StateFacts): boolean =>
-  own?.stack?.seen !== undefined && stateId(own.stack.seen) === stateId(found);
+  own?.stack?.observed !== undefined && stateId(own.stack.observed) === stateId(found);
 
 /** @param own the stack's entry, if the line has one or is about to inherit one. */
 export async function judgeState(
@@ -94,7 +95,7 @@ export async function findSharing(
   const isContinued =
     own !== undefined && own.cleanAt !== undefined && !own.orphan && compareStates(stateOf(own), found) === 'same';
   const yields = ({ createdBy, stack: other }: Entry): boolean =>
-    isContinued && ((own.createdBy === 'lockkeeper' && createdBy === 'adopted') || other?.seen === undefined);
+    isContinued && ((own.createdBy === 'lockkeeper' && createdBy === 'adopted') || other?.observed === undefined);
   const sharing = others.filter(({ entry }) => isStateOf(stateOf(entry), found) && !yields(entry));
   const retired = await together(sharing.map((holder) => isRetired(job, holder)));
   const rival = sharing.find((_, at) => !retired[at]);
@@ -114,6 +115,6 @@ async function isRetired({ ports, run, scope, line }: Context, holder: StateHold
 
 /** A pull request takes over its branch's entries. A workspace or key that contains the scope's name then rightly selects a new state. */
 async function isFromOtherScope({ ports, run }: Context, entry: Entry): Promise<boolean> {
-  const recordedIn = entry.stack?.seen?.scope ?? (await readRun(ports.table, entry.updatedBy ?? entry.run))?.scope;
+  const recordedIn = entry.stack?.observed?.scope ?? (await readRun(ports.table, entry.updatedBy ?? entry.run))?.scope;
   return recordedIn !== undefined && recordedIn !== run.scope;
 }

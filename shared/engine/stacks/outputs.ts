@@ -26,7 +26,7 @@ const maxOutputCharacters = 64 * 1024;
  * returned separately if the line has dependents. Registers marked outputs for masking.
  */
 export function storeStackOutputs(
-  ports: Pick<Ports, 'redactor' | 'seen'>,
+  ports: Pick<Ports, 'redactor' | 'sensitiveOutputs'>,
   op: Op,
   line: LineSpec,
   found: Readonly<Record<string, StackOutput>>,
@@ -35,7 +35,7 @@ export function storeStackOutputs(
   for (const [name, { value, sensitive }] of Object.entries(found)) {
     if (!sensitive || value === null) continue;
     registerOutput(ports, value, `${op.adapter}.${op.name} ${name}`);
-    if (names.includes(name)) ports.seen?.set(name, value);
+    if (names.includes(name)) ports.sensitiveOutputs?.set(name, value);
   }
   let room = maxOutputCharacters;
   const given = names.flatMap((name): [string, Scalar, boolean][] => {

@@ -13,6 +13,7 @@ import type { PlannedStatus } from '../../model/run/report.ts';
 import { isDashboardRun, needsEffects, type Run } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { EncryptedArtifact, JobOutcome, LineResult, RunLine, StackResult } from '../../model/run/run-line.ts';
+import { storedLineSize } from '../../model/run/run-line-codec.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { readHolder, withoutPlan } from '../../store/lease/state-index.ts';
 import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
@@ -139,22 +140,22 @@ export async function planStack(
   }
   if (outcome.did === 'applied')
     return { result: { ...emptyResult, status: 'error', problem: unexpectedApply, ...toolResult } };
-  const refused = outcome.seen && (await checkState(job, resolved, outcome.seen, outcome.plan));
+  const refused = outcome.observed && (await checkState(job, resolved, outcome.observed, outcome.plan));
   if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, ...toolResult } };
   const found = {
     stack: {
       key: resolved.identity.key,
       ...toolResult.stack,
-      ...(outcome.seen && !isScan(run.kind) && { seen: outcome.seen }),
+      ...(outcome.observed && !isScan(run.kind) && { observed: outcome.observed }),
     },
   };
   if (canDeferChanges(job, resolved, outcome.plan)) return deferredResult(job, resolved, outcome.plan, found);
   const response = await plannedResult(job, resolved, outcome.plan, found);
   if (!isScan(run.kind) || !('result' in response) || response.result.problem) return response;
-  const seen = (await (isReadValid?.() ?? true))
+  const scanned = (await (isReadValid?.() ?? true))
     ? scannedStack(resolved.identity, outcome.plan, line.spec.ignores ?? [])
     : discardedScan;
-  return { ...response, result: limitSize(job, { ...response.result, scanned: seen }) };
+  return { ...response, result: limitSize(job, { ...response.result, scanned }) };
 }
 
 /** Refuses, before approval is requested, what the apply would refuse. A stack of another scope is left to {@link checkOwnership}. */
@@ -222,7 +223,7 @@ async function plannedResult(
 ): Promise<JobOutcome> {
   const { ports, run, line, op } = job;
   const { identity } = resolved;
-  const { effects, seen } = stackEffects(identity, plan);
+  const { effects, unchangedEffects } = stackEffects(identity, plan);
   const writes = effects.some(isWrite);
   const stored = storeStackOutputs(ports, op, line.spec, plan.outputs);
   const addresses = plan.changes.map(
@@ -242,8 +243,8 @@ async function plannedResult(
     status: statusOf(plan, entry),
     changes: stackChanges(identity.key, plan),
     ...stored.result,
-    ...(needsEffects(run) ? { effects, ...(seen.length > 0 ? { seen } : {}) } : {}),
-    names: stackNames(resolved, writes, entry !== undefined, toolResult.stack?.seen),
+    ...(needsEffects(run) ? { effects, ...(unchangedEffects.length > 0 ? { unchangedEffects } : {}) } : {}),
+    names: stackNames(resolved, writes, entry !== undefined, toolResult.stack?.observed),
     drift: stackDrift(line.spec, identity.key, plan.drift),
     stack: { ...stack, ...(saved ? { saved } : {}) },
   };
@@ -298,7 +299,7 @@ export async function waitingStack(
 /** Drops partial scan findings if necessary, so that the failure itself always fits in the item. */
 function dropScanIfTooLarge({ line: { spec } }: StackPlanContext, result: LineResult): LineResult {
   const { scanned: _scanned, ...rest } = result;
-  return Buffer.byteLength(JSON.stringify([spec, result])) <= maxLineBytes
+  return storedLineSize(spec, result) <= maxLineBytes
     ? result
     : { ...rest, ...(result.scanned ? { scanned: discardedScan } : {}) };
 }
@@ -306,7 +307,14 @@ function dropScanIfTooLarge({ line: { spec } }: StackPlanContext, result: LineRe
 /** Blocks a result too large for the line's item, which keeps the approved effects throughout the apply. */
 function limitSize({ line: { spec } }: StackPlanContext, result: LineResult): LineResult {
   const size = Buffer.byteLength(
-    JSON.stringify([spec.params, result.changes, result.effects, result.seen, result.scanned, result.drift]),
+    JSON.stringify([
+      spec.params,
+      result.changes,
+      result.effects,
+      result.unchangedEffects,
+      result.scanned,
+      result.drift,
+    ]),
   );
   if (size <= maxLineBytes) return result;
   const message = `The stack plan for line ${spec.id} takes ${Math.ceil(size / 1024)} KB. The limit is ${maxLineBytes / 1024} KB per line.`;

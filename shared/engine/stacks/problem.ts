@@ -34,11 +34,11 @@ const codes: Readonly<Record<ToolFailureCause, Code>> = {
 
 /** Describes a stack failure with each error's kind and position, and the command to run next. Never quotes the tool's free text. */
 export function failureProblem(
-  failure: ToolFailure & { readonly words?: string },
+  failure: ToolFailure & { readonly toolOutput?: string },
   runner: RunnerReport,
   { run, spec }: Pick<RunLine, 'run' | 'spec'>,
 ): Problem {
-  const { cause, message, diagnostics, lock, unsavedState, words } = failure;
+  const { cause, message, diagnostics, lock, unsavedState, toolOutput } = failure;
   const code = codes[cause];
   const summary =
     cause === 'busy'
@@ -52,7 +52,7 @@ export function failureProblem(
       : ['The state could not be saved to the backend; Lockkeeper kept an encrypted copy.'];
   const hints = [
     ...(unsavedState === undefined ? [] : [unsavedStateAdvice(run, spec.id)]),
-    ...(words && (code === 'TOOL_FAILED' || code === 'WAIT_TIMEOUT') ? [toolOutputAdvice(run, spec.id)] : []),
+    ...(toolOutput && (code === 'TOOL_FAILED' || code === 'WAIT_TIMEOUT') ? [toolOutputAdvice(run, spec.id)] : []),
   ];
   return {
     code,

@@ -3,7 +3,7 @@ import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import { relistState } from './accept-state.ts';
-import { seenState } from './entry.ts';
+import { observedState } from './entry.ts';
 import { sealSecrets } from './former-secrets.ts';
 import { readInputs, sealInputs } from './inputs.ts';
 import { type StackApplyContext, saveEntry } from './record.ts';
@@ -17,12 +17,12 @@ export async function recordRelease(job: StackApplyContext): Promise<void> {
   const entry = entryOf(job.ledger, hand.identity) as Entry;
   if (isReleased(job, entry)) return;
   const { version: _version, before: _before, secrets: _secrets, baseline, ...stack } = entry.stack as StackEntry;
-  const found = hand.given.seen;
+  const found = hand.given.observed;
   const next: StackEntry = {
     ...stack,
     ...sealInputs(ports, hand),
     ...sealSecrets(job, hand),
-    ...(found && { seen: seenState(job, found) }),
+    ...(found && { observed: observedState(job, found) }),
     ...(baseline && { baseline: { commit: stack.commit, ...baseline } }),
   };
   await relistState(job, found);

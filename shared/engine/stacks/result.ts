@@ -20,8 +20,10 @@ export async function stackResult(
   outcome: ToolOutcome | undefined,
   more: Pick<StackResult, 'saved' | 'version'> = {},
 ): Promise<Pick<LineResult, 'stack'>> {
-  const words =
-    outcome === undefined || outcome.words === '' ? undefined : await storeToolOutput(ports, at, outcome.words);
+  const toolOutput =
+    outcome === undefined || outcome.toolOutput === ''
+      ? undefined
+      : await storeToolOutput(ports, at, outcome.toolOutput);
   const plan = outcome?.did === 'failed' ? outcome.planned : outcome?.plan;
   const diff = plan?.diff ? await storeToolOutput(ports, at, plan.diff) : undefined;
   const warnings = [...(outcome?.warnings ?? []), ...watchWarnings(given)].map(({ code, message }) => ({
@@ -33,7 +35,7 @@ export async function stackResult(
       key: identity.key,
       ...more,
       ...(warnings.length > 0 ? { warnings } : {}),
-      ...(words ? { words } : {}),
+      ...(toolOutput ? { toolOutput } : {}),
       ...(diff ? { diff } : {}),
     },
   };
@@ -48,13 +50,13 @@ const watchWarnings = ({ watched }: StackSpec): ToolWarning[] =>
 const storeToolOutput = (
   ports: WorkerPorts,
   { run, line }: { readonly run: string; readonly line: string },
-  words: string,
+  toolOutput: string,
 ): Promise<EncryptedObjectRef> =>
   storeUserReadableObject(
     requireToolPorts(ports),
     `${toolOutputPrefix}${run}/${line}/`,
     ports.ids.fresh(),
-    Buffer.from(ports.redactor.mask(words)),
+    Buffer.from(ports.redactor.mask(toolOutput)),
   );
 
 /** Names the stack and, once a plan has found it, its state, to detect conflicts between lines. */

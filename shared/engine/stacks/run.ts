@@ -63,7 +63,7 @@ const maxJudged = 3;
 /** The facts of a job that stopped for the engine to judge its state, unless that has happened too often in a row. */
 export function stateToJudge(ran: Exclude<ToolRunStatus, { later: number }>): StateFacts | undefined {
   const isAsking = 'outcome' in ran && ran.outcome.did === 'failed' && ran.outcome.cause === 'state-unexpected';
-  return isAsking && (ran.record?.after?.judged ?? 0) < maxJudged ? ran.outcome.seen : undefined;
+  return isAsking && (ran.record?.after?.judged ?? 0) < maxJudged ? ran.outcome.observed : undefined;
 }
 
 /** Closes such a job's record, so that the next job starts at once. */

@@ -22,7 +22,7 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
   const shown = new Map(stackChanges(identity.key, plan).map((change) => [change.key, change]));
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
   const drifted = new Map(plan.drift.filter(hasDrifted).map((record) => [record.address, record]));
-  const seen = [...new Set([...drifted.keys(), ...changes.keys()])].map((address): ScanInput => {
+  const inputs = [...new Set([...drifted.keys(), ...changes.keys()])].map((address): ScanInput => {
     const key = inStack(identity.key, address);
     return {
       key,
@@ -34,8 +34,8 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
       record: drifted.get(address),
     };
   });
-  const classified = seen.map((one) => classify(one, rules, drifted.size > 0));
-  const hasFindings = classified.some(({ told: summaries, pending }) => summaries || pending);
+  const classified = inputs.map((one) => classify(one, rules, drifted.size > 0));
+  const hasFindings = classified.some(({ isReported, pending }) => isReported || pending);
   const resources = classified.flatMap((one) => resourceOf(one, hasFindings) ?? []);
   const head = effects.get(stackHeadEffect(identity).address);
   return {
@@ -47,7 +47,7 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
 
 /** Reduces the tool's drift records to the fields that reports use. */
 export function summarizeDriftRecords(records: readonly DriftFields[], version?: string): StackScan {
-  const summaries = records.map(
+  const isReported = records.map(
     ({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }) =>
       withoutUndefined({
         address,
@@ -60,8 +60,8 @@ export function summarizeDriftRecords(records: readonly DriftFields[], version?:
         fellBackFrom,
       }),
   );
-  const others = summaries.filter(({ status }) => !isPlain(status));
-  const plain = summaries.filter(({ status }) => isPlain(status));
+  const others = isReported.filter(({ status }) => !isPlain(status));
+  const plain = isReported.filter(({ status }) => isPlain(status));
   const [first] = records;
   return {
     ...(first ? { engine: first.engine, read: first.read } : {}),
@@ -93,49 +93,50 @@ interface ScanInput {
 
 interface ClassifiedResource extends ScanInput {
   readonly drifted: 'changed' | 'missing' | undefined;
-  readonly told: boolean;
+  readonly isReported: boolean;
   readonly pending: boolean;
   readonly ignored: NonNullable<ScannedResource['ignored']>;
   /** Drifted attributes that policy does not ignore. `before` is the live value and `after` the recorded one. */
   readonly fields: ShownChange['fields'];
 }
 
-function classify(seen: ScanInput, rules: readonly IgnoreRule[], isAnyDrifted: boolean): ClassifiedResource {
-  const { key, address, record, effect, change } = seen;
+function classify(input: ScanInput, rules: readonly IgnoreRule[], isAnyDrifted: boolean): ClassifiedResource {
+  const { key, address, record, effect, change } = input;
   const drifted = record === undefined ? undefined : record.status === 'missing' ? 'missing' : 'changed';
   const fields = (record?.attributes ?? []).map(fieldOf);
   const writes = effect !== undefined && isWrite(effect);
   // When resources have drifted, an output change may only be a result of that drift, so it does not count as pending.
   const follows = change?.type === 'output' && isAnyDrifted;
-  if (drifted === undefined) return { ...seen, drifted, told: false, pending: writes && !follows, ignored: [], fields };
+  if (drifted === undefined)
+    return { ...input, drifted, isReported: false, pending: writes && !follows, ignored: [], fields };
   const { reasons, left, all } = ignoredPaths(rules, { key, label: address, fields }, drifted);
   const pending = writes && change?.putsBack !== true;
-  return { ...seen, drifted, told: !all, pending, ignored: reasons, fields: left };
+  return { ...input, drifted, isReported: !all, pending, ignored: reasons, fields: left };
 }
 
 function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResource | undefined {
-  const { key, address, effectAddress, effect, shown, drifted, told: summaries, ignored } = one;
-  const appliedWithOthers = !summaries && !one.pending && hasFindings && effect !== undefined;
+  const { key, address, effectAddress, effect, shown, drifted, isReported, ignored } = one;
+  const appliedWithOthers = !isReported && !one.pending && hasFindings && effect !== undefined;
   const pending = one.pending || (appliedWithOthers && drifted !== undefined);
-  if (!summaries && !pending && !appliedWithOthers && ignored.length === 0) return undefined;
+  if (!isReported && !pending && !appliedWithOthers && ignored.length === 0) return undefined;
   const change = changeOf(one, pending);
   return {
     key,
     label: shown?.label ?? address,
     address: effectAddress,
-    ...(summaries && drifted ? { drifted, fingerprint: driftFingerprint(one) } : {}),
+    ...(isReported && drifted ? { drifted, fingerprint: driftFingerprint(one) } : {}),
     ...(pending ? { pending: true as const } : {}),
     ...(ignored.length > 0 ? { ignored } : {}),
     ...(change ? { change } : {}),
-    ...(effect && (summaries || pending || appliedWithOthers) ? { effect } : {}),
+    ...(effect && (isReported || pending || appliedWithOthers) ? { effect } : {}),
   };
 }
 
 function changeOf(
-  { key, address, shown, drifted, told: summaries, fields }: ClassifiedResource,
+  { key, address, shown, drifted, isReported, fields }: ClassifiedResource,
   pending: boolean,
 ): ShownChange | undefined {
-  if (pending || !summaries) return pending ? shown : undefined;
+  if (pending || !isReported) return pending ? shown : undefined;
   const kind = shown?.kind ?? (drifted === 'missing' ? 'create' : 'update');
   return { ...(shown ?? { key, label: address }), kind, fields };
 }

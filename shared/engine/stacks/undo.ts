@@ -8,7 +8,7 @@ import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine, UndoOutcome } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import { knownState, type SeenState, type StackEntry } from '../../model/ledger/stack-entry.ts';
+import { knownState, type ObservedState, type StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
@@ -92,7 +92,7 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   const resolved = resolveFromEntry(job, entry);
   const problem = checkStackRunnable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'destroy_failed', problem } };
-  const expected = entry.stack?.seen && { expects: stateId(entry.stack.seen) };
+  const expected = entry.stack?.observed && { expects: stateId(entry.stack.observed) };
   const ran = await runUnderLease(
     job,
     job,
@@ -124,7 +124,7 @@ async function destroyAccepted(
   isRemoved: (entry: Entry) => boolean,
 ): Promise<Undone> {
   const { ports, scope, tenure, run, ledger, guard } = job;
-  const next = { ...entry, stack: { ...(entry.stack as StackEntry), seen: unreleasedState(job, entry, found) } };
+  const next = { ...entry, stack: { ...(entry.stack as StackEntry), observed: unreleasedState(job, entry, found) } };
   const entries = ledger.entries.map((one) => (identityHash(one) === identityHash(entry) ? next : one));
   guard.beforeWrite(ports.timing.storeTimeout);
   const saved = await saveLedgerLine(ports, scope, tenure, run.id, ledger, {
@@ -136,10 +136,10 @@ async function destroyAccepted(
 }
 
 /** A destroy is no release, so the entry keeps its rank among those with this state. */
-const unreleasedState = ({ run }: StackUndoContext, entry: Entry, found: StateFacts): SeenState => ({
+const unreleasedState = ({ run }: StackUndoContext, entry: Entry, found: StateFacts): ObservedState => ({
   ...found,
   sequence: stateSequence(entry),
-  scope: entry.stack?.seen?.scope ?? run.scope,
+  scope: entry.stack?.observed?.scope ?? run.scope,
 });
 
 async function release(
@@ -149,11 +149,11 @@ async function release(
   more: Partial<UndoOutcome>,
   record?: ToolRecord,
 ): Promise<Undone> {
-  const told = previousUndoOutcome(job);
+  const earlier = previousUndoOutcome(job);
   const outcome = {
-    ...told,
-    kept: [...told.kept, ...(more.kept ?? [])],
-    destroyed: [...told.destroyed, ...(more.destroyed ?? [])],
+    ...earlier,
+    kept: [...earlier.kept, ...(more.kept ?? [])],
+    destroyed: [...earlier.destroyed, ...(more.destroyed ?? [])],
   };
   const ledger = await removeEntry(job, entry, outcome, record);
   await unlistStack(job.ports, stateKeys(knownState(entry.stack as StackEntry), job.scope), entry);
@@ -265,14 +265,16 @@ async function recordFailedDestroy(
       `The removal of line ${line.spec.id} no longer matches what was approved, so the stack was not destroyed.`,
     );
   }
-  const seen = ran.outcome.seen && unreleasedState(job, entry, ran.outcome.seen);
-  const isUntouched = wroteNothing(failure, false) || (!failure.state && !seen);
+  const observed = ran.outcome.observed && unreleasedState(job, entry, ran.outcome.observed);
+  const isUntouched = wroteNothing(failure, false) || (!failure.state && !observed);
   await endRecord(
     job,
     ran.record,
-    isUntouched ? undefined : finalizedEntry(ports, entry, { ...(failure.state && { state: failure.state }), seen }),
+    isUntouched
+      ? undefined
+      : finalizedEntry(ports, entry, { ...(failure.state && { state: failure.state }), observed }),
   );
-  const told = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, ran.outcome);
+  const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, ran.outcome);
   const notes = partialApplyNotes(failure);
   const problem = destroyProblem(job, failure, ran);
   return {
@@ -281,7 +283,7 @@ async function recordFailedDestroy(
       status: 'destroy_failed',
       problem,
       ...(Object.keys(notes).length > 0 ? { notes } : {}),
-      ...told,
+      ...toolResult,
     },
   };
 }
@@ -303,7 +305,7 @@ function destroyProblem(
 async function removeEntry(
   { ports, scope, tenure, run, ledger, guard }: StackUndoContext,
   entry: Entry,
-  told: UndoOutcome,
+  outcome: UndoOutcome,
   record?: ToolRecord,
 ): Promise<LedgerLine> {
   // A completed destroy is recorded even when the deadline is near.
@@ -312,7 +314,7 @@ async function removeEntry(
   const entries = ledger.entries.filter((one) => identityHash(one) !== wanted);
   return saveLedgerLine(ports, scope, tenure, run.id, ledger, {
     entries,
-    told: { ...told, run: run.id },
+    undoOutcome: { ...outcome, run: run.id },
     ...closedRecord(ports, record),
   });
 }
@@ -371,17 +373,17 @@ export async function planStackRemoval(
   if (request.ends) return { result: { ...emptyResult, status: 'skipped' } };
   if ('lost' in ran) return { result: { ...emptyResult, status: 'error', problem: lostProblem(ran) } };
   const { outcome } = ran;
-  const told = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
+  const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
   if (outcome.did === 'failed')
-    return { result: { ...emptyResult, status: 'error', problem: destroyProblem(job, outcome, ran), ...told } };
+    return { result: { ...emptyResult, status: 'error', problem: destroyProblem(job, outcome, ran), ...toolResult } };
   if (outcome.did === 'applied')
     throw new Error(`The tool job for line ${line.spec.id} reported an apply instead of a plan`);
   const { plan } = outcome;
-  const verdict = outcome.seen && judgeDestroy(job, known, outcome.seen);
+  const verdict = outcome.observed && judgeDestroy(job, known, outcome.observed);
   if (verdict)
     return 'kept' in verdict
       ? keep(verdict.kept)
-      : { result: { ...emptyResult, status: 'blocked', problem: verdict, ...told } };
+      : { result: { ...emptyResult, status: 'blocked', problem: verdict, ...toolResult } };
   const ours = destroyableAddresses(known);
   if (ours && unownedAddresses(ours, plan.changes, ports.redactor.mask).length > 0) return keep(unknownOrigin);
   const { effects } = stackEffects(resolved.identity, plan);
@@ -401,6 +403,6 @@ export async function planStackRemoval(
       ports.ids.fresh(),
       Buffer.from(plan.saved?.bytes ?? '', 'base64'),
     ));
-  const stack = { key: resolved.identity.key, ...told.stack, version: plan.version, ...(saved ? { saved } : {}) };
+  const stack = { key: resolved.identity.key, ...toolResult.stack, version: plan.version, ...(saved ? { saved } : {}) };
   return { effects, changes: stackChanges(resolved.identity.key, plan), left: [], stack };
 }

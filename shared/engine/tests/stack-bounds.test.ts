@@ -40,7 +40,7 @@ async function answered(self: StackHarness, commit: string, ...answers: readonly
   const left = [...answers];
   self.instead = (work: ToolWork): ToolOutcome | undefined => {
     const next = work.do === 'plan' ? undefined : left.shift();
-    return next && ({ format: 1, words: '', ...next } as ToolOutcome);
+    return next && ({ format: 1, toolOutput: '', ...next } as ToolOutcome);
   };
   return self.harness.release(7, commit, [stackLine('net', { a: '1' })]);
 }
@@ -79,7 +79,7 @@ test('very long addresses can be recorded by the run or the next lease holder (P
   const long = Array.from({ length: 200 }, (_, at) => `thing.a["${'x'.repeat(4000)}${at}"]`);
   const failure = {
     format: 1,
-    words: '',
+    toolOutput: '',
     ...toolFailed('apply-failed', { done: long, notDone: long, state }),
   } as const;
   const run = await answered(self, 'one', failure);
@@ -106,7 +106,7 @@ test('a secret in an address is not stored, and the resource still counts as our
     toolFailed('apply-failed', { done: [address], notDone: [], state, planned: planOf([address]) }),
     applied([address], []),
   ];
-  self.instead = () => ({ format: 1, words: '', ...answers.shift() }) as ToolOutcome;
+  self.instead = () => ({ format: 1, toolOutput: '', ...answers.shift() }) as ToolOutcome;
   await self.harness.release(7, 'one', lines);
   expect((await ledgerOf(self))?.entries[0]?.stack?.made).toEqual(['thing.a["[REDACTED]"]']);
   await self.harness.release(7, 'two', lines);
@@ -119,7 +119,7 @@ test('an oversized output fails its line after the apply is recorded (I11)', asy
   self.instead = () =>
     ({
       format: 1,
-      words: '',
+      toolOutput: '',
       ...applied(['thing.a']),
       outputs: { a: { value: 'x'.repeat(500_000), sensitive: false } },
     }) as unknown as ToolOutcome;

@@ -17,7 +17,7 @@ import { resolveParams } from '../../plan/resolve.ts';
 const lastWork = ({ runner }: StackHarness): ToolWork | undefined => runner.began.at(-1)?.work;
 const applied = (more: object): ToolOutcome => ({
   format: 1,
-  words: '',
+  toolOutput: '',
   did: 'applied',
   changes: [],
   differs: [],

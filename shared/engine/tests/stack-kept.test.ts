@@ -119,7 +119,7 @@ test.each(['timed-out', 'not-understood', 'output-too-large'] as const)(
   'a first apply that fails while planning leaves no entry (%s)',
   async (cause) => {
     const self = createStackHarness();
-    self.instead = () => ({ format: 1, words: '', ...toolFailed(cause) });
+    self.instead = () => ({ format: 1, toolOutput: '', ...toolFailed(cause) });
     expect(await applies(self, 'one')).toEqual({ net: 'failed' });
     expect(self.harness.memory.items().filter(({ pk }) => String(pk).startsWith('CLAIM#'))).toEqual([]);
   },

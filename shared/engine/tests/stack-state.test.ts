@@ -1,4 +1,5 @@
 /** A stack is its state: what a destroy uses, and what happens when the state changes, moves or is shared. */
+
 import { describe, expect, test } from 'vitest';
 import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
 import { commitOf } from '../../../test/support/harness/harness.ts';
@@ -10,6 +11,7 @@ import {
 } from '../../../test/support/harness/stacks.ts';
 import { type FakeState, toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import type { Problem } from '../../errors/error.ts';
+import { entryCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { present } from '../../ports/condition.ts';
@@ -37,7 +39,7 @@ function open(where: Partial<Command> = preview) {
   const problem = async (run: Run): Promise<Problem | undefined> =>
     (await harness.report(run.id)).lines.find((line) => line.problem)?.problem;
   const ledger = () => harness.memory.items().filter(({ sk }) => sk.startsWith('LEDGER#'));
-  const entries = (): Entry[] => ledger().flatMap((item) => item['entries'] as Entry[]);
+  const entries = (): Entry[] => ledger().flatMap((item) => ledgerLineOf(item).entries);
   const destroy = (more: Partial<Command> = {}): Promise<Run> => command({ intent: 'destroy', ...more });
   const live = (key?: string): string[] => [...self.state(key).live.keys()];
   return { self, harness, command, apply, destroy, problem, ledger, entries, live };
@@ -175,10 +177,14 @@ describe.each([
     const { self, harness, apply, destroy, problem, ledger, live } = open(where);
     await apply([net]);
     for (const item of ledger()) {
-      const entries = (item['entries'] as Entry[]).map(
-        ({ stack: { seen: _seen, fresh: _fresh, ...stack } = {}, ...entry }) => ({ ...entry, stack }),
+      const entries = ledgerLineOf(item).entries.map(
+        ({ stack: { observed: _observed, fresh: _fresh, ...stack } = {}, ...entry }) => ({ ...entry, stack }),
       );
-      await harness.memory.table.write(item, { set: { entries } }, present);
+      await harness.memory.table.write(
+        item,
+        { set: { entries: entries.map((entry) => entryCodec.encode(entry as Entry)) } },
+        present,
+      );
     }
     const state = self.state();
     self.states.set('infra/net', empty('new'));
@@ -250,7 +256,15 @@ test('a stack is kept once it has imported a resource', async () => {
   const { self, apply, destroy, live } = open();
   await apply([net]);
   const changes = [{ address: 'thing.old', type: 'thing', actions: ['import' as const], paths: [] }];
-  self.instead = () => ({ format: 1, words: '', did: 'applied', changes, differs: [], outputs: {}, resources: [] });
+  self.instead = () => ({
+    format: 1,
+    toolOutput: '',
+    did: 'applied',
+    changes,
+    differs: [],
+    outputs: {},
+    resources: [],
+  });
   await apply([net]);
   self.instead = undefined;
   await destroy();
@@ -261,9 +275,9 @@ test('a state that keeps changing fails the line after a few jobs', async () => 
   const { self, apply, problem } = open();
   self.instead = () => ({
     format: 1,
-    words: '',
+    toolOutput: '',
     ...toolFailed('state-unexpected'),
-    seen: { resources: [], providers: [] },
+    observed: { resources: [], providers: [] },
   });
   expect(await problem(await apply([net]))).toMatchObject({ code: 'TOOL_FAILED' });
   expect(self.jobs()).toHaveLength(4);

@@ -432,7 +432,9 @@ test('a destroy uses the last applied commit, not a later failed one (I8)', asyn
   await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   const first = await made();
   self.instead = (work) =>
-    work.do === 'plan-and-apply' && !work.destroys ? { format: 1, words: '', ...toolFailed('plan-failed') } : undefined;
+    work.do === 'plan-and-apply' && !work.destroys
+      ? { format: 1, toolOutput: '', ...toolFailed('plan-failed') }
+      : undefined;
   for (const commit of ['two', 'three']) {
     const failed = await self.harness.release(7, commit, [stackLine('net', { a: '2' }, { version: '1.11.4' })]);
     expect(await self.harness.statuses(failed.id)).toEqual({ net: 'failed' });

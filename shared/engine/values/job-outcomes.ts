@@ -15,5 +15,5 @@ export const leaseLost = (holder = 'unknown'): JobOutcome => ({
 
 /** The line is skipped because the approval does not cover it. The caller must first mark the round as stale (P7). */
 export const planStale = (message: string): JobOutcome => ({
-  result: { ...emptyResult, status: 'skipped', moved: true, problem: { code: 'PLAN_STALE', message } },
+  result: { ...emptyResult, status: 'skipped', planStale: true, problem: { code: 'PLAN_STALE', message } },
 });

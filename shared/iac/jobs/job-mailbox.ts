@@ -12,6 +12,7 @@ import {
   privateKeyOf,
   publicKeyOf,
 } from './mailbox.ts';
+import { outcomeCodec } from './outcome-codec.ts';
 
 /** The job's side of the mailbox. */
 export interface JobMailbox {
@@ -74,7 +75,7 @@ export async function openJobMailbox(
       const objectKey = mailboxKey(mailbox, 'result');
       const sealed = encrypt(
         deriveMessageKey(mailbox, 'result', privateKey, worker, nonce),
-        JSON.stringify(outcome),
+        JSON.stringify(outcomeCodec.encode(outcome)),
         objectKey,
       );
       await objects.put(objectKey, JSON.stringify({ format: 1, sealed }), { ifAbsent: true });

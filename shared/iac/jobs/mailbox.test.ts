@@ -13,7 +13,7 @@ import { closeSlot, readHello, readInput, readResult, requestCancel, sendInput }
 const box: Mailbox = { purpose: 'apply', token: createToolToken('4f1c', 3, () => stackKeys.sealing.nonce()) };
 const outcome: ToolOutcome = {
   format: 1,
-  words: 'said',
+  toolOutput: 'said',
   did: 'applied',
   changes: [],
   differs: [],

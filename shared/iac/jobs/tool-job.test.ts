@@ -120,7 +120,7 @@ describe('a tool job (P9)', () => {
     const harness = createToolJobFixture();
     harness.runner.tool = () => ({
       format: 1,
-      words: '',
+      toolOutput: '',
       did: 'planned',
       plan: { changes: [], drift: [], outputs: {}, version: '1', saved: { bytes: '', sha256: '../../receipts' } },
     });
@@ -178,7 +178,7 @@ describe('a tool job (P9)', () => {
     });
     harness.runner.tool = () => ({
       format: 1,
-      words: '',
+      toolOutput: '',
       did: 'applied',
       changes: [],
       differs: [],
@@ -238,7 +238,7 @@ describe('a new lease holder that finds another run’s job (P9, P3, I9)', () =>
     const state = { lineage: 'a lineage', serial: 7 };
     harness.runner.tool = () => ({
       format: 1,
-      words: '',
+      toolOutput: '',
       did: 'applied',
       changes: [],
       differs: [],
@@ -369,7 +369,7 @@ const worksFor =
       ? ('works' as const)
       : {
           format: 1 as const,
-          words: '',
+          toolOutput: '',
           did: 'applied' as const,
           changes: [],
           differs: [],

@@ -15,7 +15,7 @@ import {
   result,
   workerKey,
 } from './mailbox.ts';
-import { parseToolOutcome } from './outcome-schema.ts';
+import { parseToolOutcome } from './outcome-codec.ts';
 
 /** Dependencies for the worker's side of a mailbox. Workers need only the installation's key. */
 export interface MailboxPorts {

@@ -1,4 +1,5 @@
 /** Creates dashboard rows and requests directly, without an issue. */
+
 import { controlFormat } from '../../../events/control-format.ts';
 import { putPolicy } from '../../../test/support/harness/approvals.ts';
 import { commitOf, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
@@ -11,7 +12,8 @@ import { hashOfValue } from '../../model/op/value.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import { always } from '../../ports/condition.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
-import { type DashboardRequest, parseDashboardRequest } from '../../store/dashboard/dashboard-request.ts';
+import { parseDashboardRequest } from '../../store/dashboard/codec.ts';
+import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { dashboardPartition, dashboardRequestKey, issueKey, rowKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 

@@ -203,7 +203,7 @@ test('a failed drift check fails the requested run without changes', async () =>
 
 const failedPlan = (more: Partial<ToolFailure> = {}): ToolOutcome => ({
   format: 1,
-  words: 'CANARY in the words of the tool',
+  toolOutput: 'CANARY in the words of the tool',
   did: 'failed',
   cause: 'plan-failed',
   message: 'The tool’s plan failed.',

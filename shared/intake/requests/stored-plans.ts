@@ -6,7 +6,8 @@ import type { Item } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { listEveryHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { latestKey, tryParseReceipt } from '../../store/receipts/chain.ts';
+import { latestKey } from '../../store/receipts/chain.ts';
+import { tryParseReceipt } from '../../store/receipts/codec.ts';
 import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 
 /** A plan that has state in a scope, whether or not the policy still lists it. */

@@ -233,7 +233,9 @@ function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
   const sent = entries.filter((entry) => entry.action?.run === id);
   return [
     ...updated.map((entry) =>
-      entry.foretells && !entry.previous?.restoring ? `${entry.label} (it may have been written)` : entry.label,
+      entry.expectedFingerprint && !entry.previous?.restoring
+        ? `${entry.label} (it may have been written)`
+        : entry.label,
     ),
     ...sent.map(({ label }) => `${label} (it was sent)`),
   ];

@@ -68,15 +68,20 @@ export async function withStacks(
   const settings = stackSpec(policy, run);
   const [earlier] = await together([readRunLines(ports.table, run.id), listEarlierStacks(ports, run.repository.id)]);
   const known = new Map(earlier.map(({ spec, result }) => [spec.id, [result?.stack?.saved, spec.stack?.saved]]));
-  const states = new Map(earlier.map(({ spec, result }) => [spec.id, result ? result.stack?.seen : spec.stack?.seen]));
+  const states = new Map(
+    earlier.map(({ spec, result }) => [spec.id, result ? result.stack?.observed : spec.stack?.observed]),
+  );
   return lines.map(({ spec, after }) => {
     if (!isStackLine(spec)) return { spec, after };
     const wanted = spec.approved && savedPlanOf(spec.approved)?.sha256;
     const saved = (known.get(spec.id) ?? []).find(
       (one): one is EncryptedArtifact => one !== undefined && (wanted === undefined || one.sha256 === wanted),
     );
-    const seen = spec.approved && states.get(spec.id);
-    return { spec: { ...spec, stack: { ...settings, ...(saved ? { saved } : {}), ...(seen ? { seen } : {}) } }, after };
+    const observed = spec.approved && states.get(spec.id);
+    return {
+      spec: { ...spec, stack: { ...settings, ...(saved ? { saved } : {}), ...(observed ? { observed } : {}) } },
+      after,
+    };
   });
 }
 

@@ -121,7 +121,7 @@ export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLi
       await transferLine(toOther, line, {
         entries,
         as: as ?? id,
-        told: { run: run.id, destroyed: [], changedOutside: [], kept },
+        undoOutcome: { run: run.id, destroyed: [], changedOutside: [], kept },
       });
     }
   });

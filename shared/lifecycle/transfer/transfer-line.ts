@@ -1,5 +1,6 @@
 import { mergeWrittenEnvironments } from '../../engine/apply/inherit.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
+import { storedSize } from '../../model/ledger/codec.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
@@ -42,7 +43,7 @@ export interface LinePart {
   readonly entries?: readonly Entry[];
   readonly as?: string;
   /** Stored with the source line, so that its run can report the transfer after a crash. */
-  readonly told?: NonNullable<LedgerLine['told']>;
+  readonly undoOutcome?: NonNullable<LedgerLine['undoOutcome']>;
 }
 
 /**
@@ -55,7 +56,7 @@ export interface LinePart {
 export async function transferLine(
   job: Transfer,
   old: LedgerLine,
-  { entries = old.entries, as = old.line, told }: LinePart = {},
+  { entries = old.entries, as = old.line, undoOutcome }: LinePart = {},
 ): Promise<number> {
   const items = await inBatches(
     entries,
@@ -72,7 +73,7 @@ export async function transferLine(
   if (!(await copyInto(job, old, items, as))) return 0;
   // mutation-point: transfer.swap-claims
   for (const one of items) await transferClaim(job, one, old.line, as);
-  await removeOriginals(job, old, items, told);
+  await removeOriginals(job, old, items, undoOutcome);
   for (const override of overrides) await consumeOverride(job.ports, job.from.scope, job.run, override);
   return items.length;
 }
@@ -88,7 +89,7 @@ async function copyInto(job: Transfer, old: LedgerLine, items: readonly Transfer
     if (!isNewer) held.set(identityHash(entry), copy);
   }
   const entries = [...held.values()];
-  if (Buffer.byteLength(JSON.stringify(entries)) > maxLineBytes) return false;
+  if (storedSize(entries) > maxLineBytes) return false;
   const places = mergeWrittenEnvironments(line, old);
   guard.beforeWrite(ports.timing.storeTimeout);
   await saveLedgerLine(ports, to.scope, to.tenure, run, line, { entries, ...places });
@@ -131,10 +132,10 @@ async function removeOriginals(
   { ports, from, run, guard }: Transfer,
   old: LedgerLine,
   items: readonly TransferItem[],
-  told: LinePart['told'],
+  undoOutcome: LinePart['undoOutcome'],
 ): Promise<void> {
   guard.beforeWrite(ports.timing.storeTimeout);
   const gone = new Set(items.map(({ entry }) => identityHash(entry)));
   const entries = old.entries.filter((entry) => !gone.has(identityHash(entry)));
-  await saveLedgerLine(ports, from.scope, from.tenure, run, old, { entries, ...(told && { told }) });
+  await saveLedgerLine(ports, from.scope, from.tenure, run, old, { entries, ...(undoOutcome && { undoOutcome }) });
 }

@@ -25,7 +25,7 @@ test.each([
 
   const self = createStackHarness({ roles });
   putPolicy(self.harness, stacksPolicy(stacks));
-  self.instead = () => ({ format: 1, words: '', ...toolFailed('timed-out') });
+  self.instead = () => ({ format: 1, toolOutput: '', ...toolFailed('timed-out') });
   const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
 
   expect(self.harness.runner.began[0]?.work.timeoutMs).toBe(minutes * 60_000);

@@ -62,7 +62,7 @@ export interface AbandonedJob {
   /** The tool could not save its state. A copy is stored with the job's run. */
   readonly unsavedState?: true;
   readonly state?: StateVersion;
-  readonly seen?: StateFacts;
+  readonly observed?: StateFacts;
   /** The job may have imported a resource. */
   readonly imported?: true;
   /** Addresses of completed and remaining changes, limited by {@link truncateAddresses}. */

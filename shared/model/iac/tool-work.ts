@@ -97,7 +97,7 @@ export interface ToolWork {
   };
   /** For a destroy: the addresses it may delete. Any other fails the job with `not-approved`. */
   readonly only?: readonly string[];
-  /** The `stateId` that the engine has accepted. With any other state, a job that would write ends with `state-unexpected`. Makes the job report `seen`. */
+  /** The `stateId` that the engine has accepted. With any other state, a job that would write ends with `state-unexpected`. Makes the job report `observed`. */
   readonly expects?: string;
   /** For a first apply: the only addresses that it may delete. Any other was there before, and fails the job with `deletes-existing`. */
   readonly deletable?: readonly string[];
@@ -215,10 +215,10 @@ export interface StackPlan {
 export type ToolOutcome = {
   readonly format: 1;
   /** Masked tool output, stored encrypted for authorized users. */
-  readonly words: string;
+  readonly toolOutput: string;
   readonly warnings?: readonly ToolWarning[];
   /** The state as the job left it. Absent if the job could not read it. */
-  readonly seen?: StateFacts;
+  readonly observed?: StateFacts;
 } & (
   | { readonly did: 'planned'; readonly plan: StackPlan }
   | {

@@ -10,7 +10,7 @@ import type { StackEntry } from './stack-entry.ts';
 
 /**
  * The ledger's record of one resource, with enough data to find, compare and delete it without the plan file. Values appear only as
- * fingerprints or ciphertext, with keys stored elsewhere. Property names are part of the stored format.
+ * fingerprints or ciphertext, with keys stored elsewhere.
  */
 export interface Entry {
   readonly adapter: string;
@@ -35,7 +35,7 @@ export interface Entry {
   /** `intent`: recorded before a create is sent. `adopted`: existed before, and is never deleted by Lockkeeper. */
   readonly createdBy: 'lockkeeper' | 'adopted' | 'intent';
   /** Expected fingerprint after the write in progress. Live state that matches it is our own interrupted write, not drift. */
-  readonly foretells?: Fingerprint;
+  readonly expectedFingerprint?: Fingerprint;
   /** When the write in progress started, epoch ms. */
   readonly begunAt?: number;
   /** The run that created the resource, or last tried to. */
@@ -144,7 +144,7 @@ export interface LedgerLine {
   /** Whether policy protected any of those environments when the line was last prepared. A destroy falls back on this if the policy is unreadable. */
   readonly protected?: boolean;
   /** The outcome so far of a run's removal, saved with each entry change so that it survives a crash. The next run's write clears it. */
-  readonly told?: UndoOutcome & { readonly run: string };
+  readonly undoOutcome?: UndoOutcome & { readonly run: string };
   /** The tool job for the line's stack, recorded before it starts so that the next lease holder finds it while fencing (P9). */
   readonly external?: ToolRecord;
   /** The outcome of a tool job that outlived its run. The line's next job reports and clears it. */

@@ -1,5 +1,6 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { Recall } from '../op/resource.ts';
+import { storedSize } from './codec.ts';
 import type { Entry, LedgerLine } from './entry.ts';
 
 /** The fields of an entry that describe its value. A restore puts them back with the value. */
@@ -54,9 +55,9 @@ export const recordedValue = (entry: Entry): RecordedValue =>
 
 /** The entry as it was before its update, without any mark of an unfinished write. */
 export function withRecordedValue(entry: Entry, recorded: RecordedValue): Entry {
-  const dropped = new Set<string>([...valueFields, 'previous', 'copy', 'foretells', 'begunAt']);
+  const dropped = new Set<keyof Entry>([...valueFields, 'previous', 'copy', 'expectedFingerprint', 'begunAt']);
   return {
-    ...(Object.fromEntries(Object.entries(entry).filter(([name]) => !dropped.has(name))) as Entry),
+    ...(Object.fromEntries(Object.entries(entry).filter(([name]) => !dropped.has(name as keyof Entry))) as Entry),
     ...recorded,
   };
 }
@@ -74,7 +75,7 @@ function withoutRestoreValues(entry: Entry): Entry {
 
 /** Drops what a restore needs from entries that would exceed `limit` bytes with it, so that keeping values never fails a release. */
 export function withinSize(entries: readonly Entry[], limit: number): readonly Entry[] {
-  const fits = (some: readonly Entry[]): boolean => Buffer.byteLength(JSON.stringify(some)) <= limit;
+  const fits = (some: readonly Entry[]): boolean => storedSize(some) <= limit;
   if (!entries.some(({ previous, copy }) => previous ?? copy) || fits(entries)) return entries;
   const smaller = entries.map(withoutRestoreValues);
   return fits(smaller) ? smaller : entries.map(withoutRestoreState);

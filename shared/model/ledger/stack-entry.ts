@@ -3,7 +3,7 @@ import type { StateFacts } from '../iac/state-facts.ts';
 import type { StackRoot, StateVersion, Tool } from '../iac/tool-work.ts';
 
 /** A state that the engine accepted for a stack. */
-export interface SeenState extends StateFacts {
+export interface ObservedState extends StateFacts {
   /** Sortable id of this record. Of two entries with one state, the later has the latest released configuration. */
   readonly sequence: string;
   /** The name of the scope that recorded it. */
@@ -22,7 +22,7 @@ export interface StackInputs {
   /** The variables, encrypted with the long-lived key and the identity as associated data. */
   readonly sealed: string;
   /** The state that these inputs lead to. Absent in entries of earlier versions. */
-  readonly seen?: SeenState;
+  readonly observed?: ObservedState;
 }
 
 /** What `when_changed` needs to skip a stack. */
@@ -59,6 +59,6 @@ export interface StackEntry extends StackInputs {
 }
 
 /** What an entry knows of its state. Without `resources` it was recorded by an earlier version. */
-export type KnownState = Partial<SeenState>;
+export type KnownState = Partial<ObservedState>;
 
-export const knownState = ({ seen, state }: StackEntry): KnownState => seen ?? state ?? {};
+export const knownState = ({ observed, state }: StackEntry): KnownState => observed ?? state ?? {};

@@ -1,7 +1,5 @@
 import type { Problem } from '../../errors/error.ts';
-import type { Item } from '../../ports/table.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
-import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
 import type { Effect } from '../approval/effect.ts';
 import type { AcceptedDrift } from '../approval/plan-document.ts';
 import type { FieldParams, Params, ProviderBlock, RecipeRef, Scalar } from '../config/plan.ts';
@@ -78,7 +76,7 @@ export type WatchedFiles = { readonly digest: string; readonly readsCommit?: tru
 export interface StackSpec {
   readonly watched?: WatchedFiles;
   /** The state that the line's plan job found, carried over to the apply. */
-  readonly seen?: StateFacts;
+  readonly observed?: StateFacts;
   /** Environment → id of the backend that its `TF_CLI_ARGS_init` selects. Absent if no environment selects one. */
   readonly backends?: Readonly<Record<string, string>>;
   /** Plain-text environment variables. */
@@ -107,12 +105,12 @@ export interface StackResult {
   /** The saved plan, if the run requires approval. */
   readonly saved?: EncryptedArtifact;
   /** Masked tool output and its key. Reading it requires access to both this item and the bucket. */
-  readonly words?: EncryptedObjectRef;
-  /** The complete diff of the plan, under the same access rule as `words`. */
+  readonly toolOutput?: EncryptedObjectRef;
+  /** The complete diff of the plan, under the same access rule as `toolOutput`. */
   readonly diff?: EncryptedObjectRef;
   readonly warnings?: readonly Problem[];
   /** The state that a plan job found. */
-  readonly seen?: StateFacts;
+  readonly observed?: StateFacts;
   /** The tool's version. */
   readonly version?: string;
 }
@@ -142,7 +140,7 @@ export interface LineResult {
   /** Planned writes, for the plan document. */
   readonly effects?: readonly Effect[];
   /** Unchanged resources, for the plan document. */
-  readonly seen?: readonly Effect[];
+  readonly unchangedEffects?: readonly Effect[];
   /** Drift that a user has accepted, by resource. */
   readonly accepted?: readonly AcceptedDrift[];
   /** Differences that policy ignores, as `key` or `key#path`. */
@@ -152,7 +150,7 @@ export interface LineResult {
   /** Scans only: the state of the line's resources. */
   readonly scanned?: ScannedLine;
   /** The plan was stale. The line wrote nothing and the run replans. */
-  readonly moved?: true;
+  readonly planStale?: true;
   /** Resources that a destroy or rollback left in place, with reasons. */
   readonly kept?: readonly string[];
   /** Redeploys only: the lines whose writes are being deployed. */
@@ -227,14 +225,4 @@ export interface RunLine {
 export interface LineActivity {
   readonly quiet: boolean;
   readonly mark: string;
-}
-
-export function parseRunLine(item: Item): RunLine {
-  assertReadableItem(
-    item,
-    `Item ${item.pk} ${item.sk}`,
-    1,
-    ({ run, phase, spec, attempt }) => isText(run) && isText(phase) && isRecord(spec) && isNumber(attempt),
-  );
-  return item as unknown as RunLine;
 }

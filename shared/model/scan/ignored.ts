@@ -49,10 +49,10 @@ export function isAtOrBelow(path: string, at: string): boolean {
   );
 }
 
-/** `seen` lists the line's resources, and is undefined if the line could not be scanned. */
+/** `resources` is undefined if the line could not be scanned. */
 export interface LineIgnoreRules {
   readonly rules: readonly IgnoreRule[];
-  readonly seen: readonly Pick<ResourceChange, 'key' | 'label'>[] | undefined;
+  readonly resources: readonly Pick<ResourceChange, 'key' | 'label'>[] | undefined;
 }
 
 /** Lists resource names in ignore rules that match nothing. Skips rules that cover a line that could not be scanned. */
@@ -63,7 +63,7 @@ export function unmatchedResourceNames(lines: readonly LineIgnoreRules[]): strin
   return [...named].filter((name) => {
     const matching = lines.filter(({ rules }) => rules.some(({ resource }) => resource === name));
     return matching.every(
-      ({ seen }) => seen !== undefined && !seen.some(({ key, label }) => key === name || label === name),
+      ({ resources }) => resources !== undefined && !resources.some(({ key, label }) => key === name || label === name),
     );
   });
 }

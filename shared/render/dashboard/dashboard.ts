@@ -198,7 +198,7 @@ function fold(title: string, lines: readonly string[], share: number, more: true
 
 function headOf(row: Row, at: CommandTarget): string {
   const name = `**${rowName(row)}**`;
-  const { open, failed, pending, drift, seen } = row;
+  const { open, failed, pending, drift, lastRead } = row;
   const asOf = (commit: string | undefined): string => ` · as of commit ${commitLink(commit ?? '')}`;
   switch (rowState(row)) {
     case 'deploying':
@@ -210,7 +210,7 @@ function headOf(row: Row, at: CommandTarget): string {
     case 'drift':
       return `${name} · ${driftText(drift?.counts ?? {})}${asOf(drift?.commit)}`;
     case 'in-sync':
-      return `${name}${asOf(seen?.commit)}`;
+      return `${name}${asOf(lastRead?.commit)}`;
     case 'unknown':
       return row.unsure ? `${name} · not fully scanned since the last run` : name;
   }
@@ -264,7 +264,7 @@ function rescanLine(data: DashboardData): string {
 
 /** The issue cannot be edited while the App has no access, so it shows its own age. The day alone spares an edit after every scan. */
 function ageLine({ rows }: DashboardData): string {
-  const [oldest] = rows.flatMap(({ seen }) => seen?.asOf.at ?? []).sort();
+  const [oldest] = rows.flatMap(({ lastRead }) => lastRead?.asOf.at ?? []).sort();
   return oldest === undefined ? '' : `\nThe oldest result here is from ${oldest.slice(0, 10)}.\n`;
 }
 

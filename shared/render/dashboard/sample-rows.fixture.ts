@@ -9,7 +9,7 @@ export const sampleRow = (plan: string, facts: Partial<Row> = {}): Row => ({
   repository: '7101',
   plan,
   environment: 'production',
-  seen: { run: 'f00d5ca1ab1e0000f00d5ca1ab1e0000', commit, asOf },
+  lastRead: { run: 'f00d5ca1ab1e0000f00d5ca1ab1e0000', commit, asOf },
   version: 'v1',
   ...facts,
 });

@@ -7,6 +7,7 @@ import {
   repository,
 } from '../../../test/support/harness/harness.ts';
 import { parseCheckboxes } from '../../model/dashboard/marker.ts';
+import { parseDashboardRequest, parseRow } from '../../store/dashboard/codec.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { type IssueItem, issueItemOf } from '../../store/dashboard/issue-item.ts';
 import type { Row } from '../../store/dashboard/row.ts';
@@ -79,6 +80,12 @@ export const boxesNow = (harness: Harness) => parseCheckboxes(bodyNow(harness));
 export const issueNow = (harness: Harness): IssueItem =>
   issueItemOf(harness.memory.items().find(({ sk }) => sk === 'ISSUE')) as IssueItem;
 export const rowsNow = (harness: Harness): Row[] =>
-  harness.memory.items().filter(({ sk }) => sk.startsWith('ROW#')) as unknown as Row[];
+  harness.memory
+    .items()
+    .filter(({ sk }) => sk.startsWith('ROW#'))
+    .map(parseRow);
 export const requestsNow = (harness: Harness): DashboardRequest[] =>
-  harness.memory.items().filter(({ sk }) => sk.startsWith('TICK#')) as unknown as DashboardRequest[];
+  harness.memory
+    .items()
+    .filter(({ sk }) => sk.startsWith('TICK#'))
+    .map(parseDashboardRequest);

@@ -18,7 +18,7 @@ export async function notifyRequesters(
 ): Promise<void> {
   const reportable = requests.filter(({ say, by }) => say !== undefined && by?.type === 'User');
   for (const [key, theirs] of Map.groupBy(reportable, commentKey)) {
-    if (theirs.every((request) => request.told)) continue;
+    if (theirs.every((request) => request.notified)) continue;
     const marker = `<!-- lockkeeper ticks: ${key} -->`;
     await ports.codeHost.surfaces?.upsertComment(repository, number, marker, `${marker}\n${linesOf(theirs)}\n`);
   }

@@ -38,11 +38,11 @@ async function putPlanned(
   const open = toOpenRun(run, 'asking');
   await updateRow(ports, at, (before) => {
     if (isNewerOpen(before.open, open)) return undefined;
-    if (isOlder(source.asOf, before.seen?.asOf)) return { ...before, open };
+    if (isOlder(source.asOf, before.lastRead?.asOf)) return { ...before, open };
     const pending =
       digest === undefined ? undefined : { ...stableSource(before.pending, digest, source), digest, ...listOf(lines) };
     const drift = at.line === undefined || !pending ? {} : { drift: withoutCheckbox(before.drift) };
-    return withoutUndefined({ ...before, open, failed: undefined, pending, ...drift, seen: source });
+    return withoutUndefined({ ...before, open, failed: undefined, pending, ...drift, lastRead: source });
   });
 }
 

@@ -84,7 +84,7 @@ export async function recordRunEndOnDashboard(
     await updateRow(ports, at, (before) => {
       const { open, ...rest } = before;
       const kept = open === undefined || open.run === run.id ? rest : { ...rest, open };
-      if (isOlder(asOf, before.seen?.asOf)) return kept;
+      if (isOlder(asOf, before.lastRead?.asOf)) return kept;
       const source = { run: run.id, commit: run.commit, asOf };
       return at.line === undefined
         ? applyRunResult(kept, run, report, asOf)
@@ -127,7 +127,7 @@ function runResultPatch(before: RowContent, run: Run, report: RunReport, asOf: A
   const source = { run: run.id, commit: run.commit, asOf };
   if (status === 'complete' && appliesPlan(kind))
     return { ...applied(before, run, report, source), lastFailed: undefined };
-  if (status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
+  if (status === 'complete' && invalidatesRow(report)) return { ...resetRow, lastRead: source };
   if (status === 'complete' && kind === 'prune') return { lastFailed: undefined, orphans: undefined };
   if (status === 'complete' || status === 'partial') return { lastFailed: undefined };
   // A failed dashboard request does not invalidate the pending changes.
@@ -145,7 +145,7 @@ function applied(
   before: RowContent,
   { id, commit, triggeredBy, options: { ticked } }: Run,
   report: RunReport,
-  source: NonNullable<Row['seen']>,
+  source: NonNullable<Row['lastRead']>,
 ): RowPatch {
   const { finishedAt, drift } = report;
   const by = ticked?.by ?? triggeredBy;
@@ -159,7 +159,7 @@ function applied(
     ...(isRepair && !wroteNothing(report) ? { repaired: done } : {}),
     ...(ticked ? {} : { unsure: undefined, orphans: orphans === 0 ? undefined : orphans }),
     failed: undefined,
-    seen: source,
+    lastRead: source,
     ...(isRepair ? {} : { pending: undefined }),
     // The apply checkbox does not repair drift, so the drift stays in the row.
     drift: ticked?.box === 'apply' ? before.drift : undefined,

@@ -128,9 +128,9 @@ describe('recording a scan', () => {
       first,
       findings('s2', 1, late, [line('a', [], { looked: 'busy' }), line('b', [])]),
     );
-    expect(busy).toMatchObject({ pending: { run: 's1', digest: 'c'.repeat(64) }, seen: { run: 's1' } });
+    expect(busy).toMatchObject({ pending: { run: 's1', digest: 'c'.repeat(64) }, lastRead: { run: 's1' } });
     const seen = await found(harness, findings('s3', 1, late, [line('a', []), line('b', [])]));
-    expect(seen).toMatchObject({ seen: { run: 's3' } });
+    expect(seen).toMatchObject({ lastRead: { run: 's3' } });
     expect(seen.pending).toBeUndefined();
   });
 

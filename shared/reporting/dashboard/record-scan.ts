@@ -36,7 +36,7 @@ export async function recordScanOnDashboard(
   const { repository, plan, environment, lines } = findings;
   const at = { repository, plan, environment };
   const put = (where: RowAddress, of: Findings): Promise<void> =>
-    updateRow(ports, where, (before) => (isOlder(of.asOf, before.seen?.asOf) ? undefined : after(before, of)));
+    updateRow(ports, where, (before) => (isOlder(of.asOf, before.lastRead?.asOf) ? undefined : after(before, of)));
   await put(at, { ...findings, lines: lines.filter(({ stack }) => stack === undefined) });
   for (const line of lines) if (line.stack) await put({ ...at, line: line.id }, findingsForStack(findings, line));
   if (!findings.partial && !findings.problem) await deleteRemovedStacks(ports, at, findings);
@@ -50,7 +50,7 @@ async function deleteRemovedStacks(
 ): Promise<void> {
   const here = new Set(lines.map(({ id }) => id));
   for (const row of await readStackRows(ports.table, at)) {
-    if (!here.has(row.line) && row.open === undefined && !isOlder(asOf, row.seen?.asOf))
+    if (!here.has(row.line) && row.open === undefined && !isOlder(asOf, row.lastRead?.asOf))
       await deleteRow(ports, repository, row);
   }
 }
@@ -93,7 +93,7 @@ function fullScanPatch(before: RowContent, findings: Findings, source: Source, u
     : pendingOf(before.pending, findings, source);
   if (unscanned.size > 0) return { pending };
   const orphans = findings.beside.filter(({ kind }) => kind === 'orphan').length;
-  return { pending, seen: source, unsure: undefined, orphans: orphans === 0 ? undefined : orphans };
+  return { pending, lastRead: source, unsure: undefined, orphans: orphans === 0 ? undefined : orphans };
 }
 
 /**

@@ -61,7 +61,7 @@ describe('a row', () => {
       const [row] = rowsNow(harness);
       expect(row).toMatchObject({
         pending: before?.pending,
-        seen: before?.seen,
+        lastRead: before?.lastRead,
         check: { code: 'PROVIDER_AUTH', times },
       });
       expect(bodyNow(harness)).toContain('### Pending (1)');
@@ -196,7 +196,7 @@ describe('a row', () => {
     harness.clock.advance(60_000);
     await pushed(harness, 'two', released);
     const [row] = rowsNow(harness);
-    expect(row?.seen?.run).not.toBe(before?.seen?.run);
+    expect(row?.lastRead?.run).not.toBe(before?.lastRead?.run);
     expect(row?.applied).toEqual(before?.applied);
   });
 

@@ -28,7 +28,7 @@ const after = (...[one, of = run(), told = report()]: [ReturnType<typeof end> | 
 
 it('a refreshed stack is in sync after an apply', () => {
   expect(after(end('applied'))).toEqual({
-    seen: source,
+    lastRead: source,
     applied: { run: 'r2', commit: 'c2', at: '2026-01-02T00:00:00Z' },
   });
 });
@@ -57,5 +57,5 @@ it('a plan failure is recorded, except for blocked dependencies and dashboard re
 
 it('a stack missing from the report keeps its data, except after a destroy', () => {
   expect(after(undefined)).toEqual(before);
-  expect(after(undefined, run(), report({ kind: 'destroy' }))).toEqual({ seen: source, unsure: true });
+  expect(after(undefined, run(), report({ kind: 'destroy' }))).toEqual({ lastRead: source, unsure: true });
 });

@@ -22,10 +22,11 @@ export function stackResultPatch(
   source: Source,
   end: StackRowResult | undefined,
 ): RowPatch {
-  if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
+  if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow, lastRead: source };
   if (!end || !appliesPlan(report.kind)) return {};
   // What a scan found stays until the tool runs again.
-  if (isSkippedStack(end.line)) return { failed: undefined, lastFailed: undefined, seen: before.seen ?? source };
+  if (isSkippedStack(end.line))
+    return { failed: undefined, lastFailed: undefined, lastRead: before.lastRead ?? source };
   const { status, problem } = end.line;
   const code = problem?.code ?? 'INTERNAL';
   switch (status) {
@@ -64,7 +65,7 @@ function done(
     lastFailed: undefined,
     unsure: undefined,
     pending: undefined,
-    seen: source,
+    lastRead: source,
   };
 }
 

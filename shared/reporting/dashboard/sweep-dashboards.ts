@@ -1,5 +1,6 @@
 import { controlFormat } from '../../../events/control-format.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
+import { openRequestStatus } from '../../store/dashboard/codec.ts';
 import { isoTime } from '../../time/timestamps.ts';
 
 /** Requeues dashboard updates and requests that have been stalled since `before` (epoch ms). */
@@ -9,11 +10,11 @@ export async function sweepDashboards(
 ): Promise<{ readonly dashboards?: number }> {
   const listStalled = async (status: string) =>
     table.list({ index: 'due', partition: status, atMost: isoTime(before) });
-  const [unshown, ticked] = [await listStalled('unshown'), await listStalled('ticked')];
+  const [unshown, requests] = [await listStalled('unshown'), await listStalled(openRequestStatus)];
   for (const { id } of unshown)
     await queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: String(id) });
-  for (const { sk, repository } of ticked)
+  for (const { sk, repository } of requests)
     await queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: sk, group: String(repository) });
-  const dashboards = unshown.length + ticked.length;
+  const dashboards = unshown.length + requests.length;
   return dashboards === 0 ? {} : { dashboards };
 }

@@ -21,7 +21,9 @@ async function unauthorizedEdit(harness: Harness): Promise<void> {
     times += 1
   )
     await harness.sweep();
-  expect(requestsNow(harness)).toMatchObject([{ box: 'rescan', by: { login: 'eve' }, state: 'refused', told: true }]);
+  expect(requestsNow(harness)).toMatchObject([
+    { box: 'rescan', by: { login: 'eve' }, state: 'refused', notified: true },
+  ]);
   expect(issueNow(harness).dirty).toBeUndefined();
   expect(bodyNow(harness).replace('no="1"', 'no="0"')).toBe(before);
   expect(harness.code.issues.kept).toHaveLength(1);

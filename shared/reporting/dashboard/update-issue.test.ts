@@ -465,7 +465,7 @@ describe('a dashboard request', () => {
     harness.code.issues.edit(theIssue(harness).number, 'renovate[bot]', selecting('rescan'), 'Bot');
     await sendIssueEvent(harness, 'renovate[bot]');
     await harness.quiet();
-    expect(requestsNow(harness)).toMatchObject([{ state: 'refused', told: true }]);
+    expect(requestsNow(harness)).toMatchObject([{ state: 'refused', notified: true }]);
     expect(comments(harness)).toEqual([]);
   });
 

@@ -65,7 +65,7 @@ function buildShuffled({ lines, inside, id, at, attempt }: Shuffle) {
       changes: [],
       outputs: {},
       effects: of([effect('one', 'update'), effect('two', 'create'), effect('two', 'update')]),
-      seen: of([effect('three', 'no-op'), effect('four', 'read'), effect('five', 'no-op')]),
+      unchangedEffects: of([effect('three', 'no-op'), effect('four', 'read'), effect('five', 'no-op')]),
       drift: of([drift('three', 'changed'), drift('six', 'unmanaged'), drift('three', 'unmanaged')]),
       notes: Object.fromEntries(
         of(['rotated', 'adopts', 'accepted']).map((note) => [note, `${note} of ${id} at ${at}`]),

@@ -60,13 +60,13 @@ export function buildPlanDocument(
 }
 
 function plannedLine({ spec, result }: RunLine, redeploys: string | undefined): PlannedLine {
-  const { effects = [], seen = [], accepted, ignored = [], drift = [], notes = {} } = result ?? {};
+  const { effects = [], unchangedEffects = [], accepted, ignored = [], drift = [], notes = {} } = result ?? {};
   const { id, adapter, op } = spec;
   return {
     id,
     adapter,
     op,
-    effects: sortEffects([...effects, ...seen]),
+    effects: sortEffects([...effects, ...unchangedEffects]),
     ...(accepted ? { accepted } : {}),
     ...unlessEmpty('drift', drift.map(drifted).sort(byResource)),
     ...(redeploys !== undefined && effects.some(isWrite) ? { redeploys } : {}),

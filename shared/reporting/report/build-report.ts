@@ -102,7 +102,7 @@ export function roundStatus(run: Run, lines: readonly RunLine[]): RunStatus {
   if (run.stopping?.cause === 'superseded' || run.stopping?.cause === 'cancelled') return run.stopping.cause;
   const results = lines.map(mergedResult);
   const failed = results.some(
-    (result) => hasFailed(result) || (isRemoval(run.kind) && result.status === 'skipped' && !result.moved),
+    (result) => hasFailed(result) || (isRemoval(run.kind) && result.status === 'skipped' && !result.planStale),
   );
   if (failed) return 'failed';
   return results.some((result) => result.status === 'waiting') ? 'partial' : 'complete';

@@ -89,11 +89,11 @@ function masked(ports: Pick<Ports, 'redactor'>, result: LineResult): LineResult 
  */
 export function maskedResult(
   ports: Pick<Ports, 'redactor'>,
-  { outputs, problem, effects, seen, scanned, stack, ...rest }: LineResult,
+  { outputs, problem, effects, unchangedEffects, scanned, stack, ...rest }: LineResult,
 ): LineResult {
   const named = {
     ...(effects ? { effects } : {}),
-    ...(seen ? { seen } : {}),
+    ...(unchangedEffects ? { unchangedEffects } : {}),
     ...(scanned ? { scanned: maskScan(ports, scanned) } : {}),
     ...(stack ? { stack } : {}),
   };

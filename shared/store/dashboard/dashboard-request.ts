@@ -1,7 +1,5 @@
 import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
 import { checkboxKey } from '../../model/dashboard/checkbox.ts';
-import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';
 
 /**
  * `asked`: not processed yet. `nameless`: the author is unknown. `working`: the request started or approved a run. The other states are final
@@ -28,27 +26,15 @@ export interface DashboardRequest extends CheckboxMarker {
   /** The result message for the requester, as masked Markdown. */
   readonly say?: string;
   /** Keeps the request in the sweep's index until the dashboard shows its result. */
-  readonly status?: 'ticked';
+  readonly status?: string;
   /** The result comment has been posted. */
-  readonly told?: true;
+  readonly notified?: true;
   readonly version: string;
 }
 
 /** Whether the request is unfinished, so that its checkbox stays checked. */
 export const isActiveRequest = ({ state }: Pick<DashboardRequest, 'state'>): boolean =>
   state === 'asked' || state === 'nameless' || state === 'working';
-
-/** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
-export function parseDashboardRequest(item: Item): DashboardRequest {
-  assertReadableItem(
-    item,
-    `Item ${item.pk} ${item.sk}`,
-    1,
-    ({ box, digest, state, version }) =>
-      isText(box) && isText(digest) && isText(state) && isText(version) && isRecord(item),
-  );
-  return item as unknown as DashboardRequest;
-}
 
 /** The current sequence number (`no`) of each checkbox, by {@link checkboxKey}. */
 export function currentCheckboxNumbers(requests: readonly DashboardRequest[]): ReadonlyMap<string, number> {

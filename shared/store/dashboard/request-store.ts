@@ -4,7 +4,8 @@ import type { Table } from '../../ports/table.ts';
 import { dashboardPartition, dashboardRequestKey, dashboardRequestPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { epochSeconds, isoNow } from '../../time/timestamps.ts';
-import { type DashboardRequest, isActiveRequest, parseDashboardRequest } from './dashboard-request.ts';
+import { openRequestStatus, parseDashboardRequest, requestCodec } from './codec.ts';
+import { type DashboardRequest, isActiveRequest } from './dashboard-request.ts';
 import { type DashboardPorts, markDashboardDirty } from './mark-dirty.ts';
 
 const retentionSeconds = 90 * 24 * 3600;
@@ -34,7 +35,7 @@ export async function recordDashboardRequest(
       ...request,
       ...more,
       state,
-      status: 'ticked',
+      status: openRequestStatus,
       since,
       group: repository,
     };
@@ -107,7 +108,7 @@ export async function updateDashboardRequest(
   change: DashboardRequestChange,
 ): Promise<DashboardRequest | undefined> {
   const since = isoNow(ports.clock);
-  const set = { ...change, status: 'ticked', since };
+  const set = { ...change, status: openRequestStatus, since };
   const result = await write(
     ports,
     dashboardRequestKey(request.repository, checkboxId(request)),
@@ -116,7 +117,7 @@ export async function updateDashboardRequest(
   );
   if (!result.won) return undefined;
   await markDashboardDirty(ports, { id: request.repository });
-  return { ...request, ...change, status: 'ticked', version: result.writeId };
+  return { ...request, ...change, status: openRequestStatus, version: result.writeId };
 }
 
 /** Removes finished requests from the sweep and sets their TTL. Call after updating the issue and notifying the requesters. */
@@ -126,7 +127,7 @@ export async function closeDashboardRequests(
 ): Promise<void> {
   const ttl = epochSeconds(ports.clock.now()) + retentionSeconds;
   for (const request of requests.filter((one) => !isActiveRequest(one) && one.status !== undefined)) {
-    const notified = request.say === undefined ? {} : { told: true };
+    const notified = request.say === undefined ? {} : requestCodec.encode({ notified: true });
     await write(
       ports,
       dashboardRequestKey(request.repository, checkboxId(request)),

@@ -3,10 +3,10 @@ import { absent, equal } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import { dashboardPartition, rowKey, rowPrefix, stackRowPrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { parseRow, rowCodec } from './codec.ts';
 import type { DashboardPorts } from './mark-dirty.ts';
 import { markDashboardDirty } from './mark-dirty.ts';
 import type { Row } from './row.ts';
-import { parseRow } from './row.ts';
 
 export interface RowAddress {
   readonly repository: Repository;
@@ -40,7 +40,12 @@ export async function updateRow(
       ...(at.line === undefined ? {} : { line: at.line }),
     };
     const when = before ? equal('version', before.version) : absent;
-    const result = await write(ports, key, (version) => ({ put: { format: 1, ...names, ...content, version } }), when);
+    const result = await write(
+      ports,
+      key,
+      (version) => ({ put: { format: 1, ...names, ...rowCodec.encode(content), version } }),
+      when,
+    );
     if (result.won) return markDashboardDirty(ports, at.repository);
     found = result.found;
   }

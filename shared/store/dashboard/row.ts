@@ -4,8 +4,6 @@ import type { ShownChange } from '../../model/op/resource.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import type { AsOf } from '../../model/scan/scan-options.ts';
-import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';
 
 /** The run that produced a piece of row data. */
 export interface Source {
@@ -124,7 +122,7 @@ export interface Row {
   /** The last drift repair requested from the dashboard. */
   readonly repaired?: { readonly run: string; readonly at: string; readonly by?: string };
   /** The last run that read the live state. */
-  readonly seen?: Source;
+  readonly lastRead?: Source;
   /** The live state is unknown because a run stopped partway or removed resources since the last scan. */
   readonly unsure?: true;
   /** Number of resources whose lines were removed from the plan. */
@@ -135,26 +133,15 @@ export interface Row {
 export type RowState = 'deploying' | 'preview-failed' | 'pending' | 'drift' | 'in-sync' | 'unknown';
 
 /** The status shown for a row. `unknown` means that it needs a scan. */
-export function rowState(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' | 'seen' | 'unsure'>): RowState {
+export function rowState(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' | 'lastRead' | 'unsure'>): RowState {
   if (row.open && row.open.rests !== 'asking') return 'deploying';
   if (row.failed) return 'preview-failed';
   if (row.pending) return 'pending';
   if (row.drift) return 'drift';
-  return row.seen && !row.unsure ? 'in-sync' : 'unknown';
+  return row.lastRead && !row.unsure ? 'in-sync' : 'unknown';
 }
 
 /** Whether observation `a` predates `b`. See {@link AsOf}. */
 // mutation-point: dashboard.row-order
 export const isOlder = (a: AsOf, b: AsOf | undefined): boolean =>
   b !== undefined && (a.fence < b.fence || (a.fence === b.fence && a.at < b.at));
-
-/** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
-export function parseRow(item: Item): Row {
-  assertReadableItem(
-    item,
-    `Item ${item.pk} ${item.sk}`,
-    1,
-    ({ plan, environment, version }) => isText(plan) && isText(environment) && isText(version) && isRecord(item),
-  );
-  return item as unknown as Row;
-}

@@ -47,14 +47,14 @@ export function keysNeededBy(ledger: readonly Pick<LedgerLine, 'entries'>[]): Ke
 /** Leaves out those of a written value that the plan may no longer supply, since no apply could renew them. */
 function fingerprintsOf({
   fingerprint,
-  foretells,
+  expectedFingerprint,
   wrote,
   copy,
   onceInputs,
   nowKept,
 }: Entry): (Fingerprint | undefined)[] {
   if (nowKept) return [];
-  return [fingerprint, foretells, copy?.of, ...(onceInputs ? Object.values(onceInputs) : [wrote])];
+  return [fingerprint, expectedFingerprint, copy?.of, ...(onceInputs ? Object.values(onceInputs) : [wrote])];
 }
 
 const ciphertextsOf = ({ original, previous, copy, onceOutputs, stack }: Entry): (string | undefined)[] =>

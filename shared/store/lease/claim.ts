@@ -1,3 +1,5 @@
+import { codec } from '../../json/codec.ts';
+import { entryCodec, isEntry } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { absent, all, equal } from '../../ports/condition.ts';
@@ -6,7 +8,7 @@ import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';
 import { claimKey } from '../../table/keys.ts';
 import type { Writer } from '../../table/write.ts';
 import { write } from '../../table/write.ts';
-import { isEntry, readLedgerLine } from '../ledger/ledger-line.ts';
+import { readLedgerLine } from '../ledger/ledger-line.ts';
 import { isLive, type LeasePorts, readLease } from './lease.ts';
 
 /** A line that owns or uses a resource. `scope` is a scope key. */
@@ -24,6 +26,8 @@ export interface Claim extends Holder {
   /** The owner's job may write or delete the resource until `until`, epoch ms. No use starts meanwhile. */
   readonly writing?: { readonly run: string; readonly until: number };
 }
+
+const claimCodec = codec<Claim>({ handed: entryCodec });
 
 export type ClaimResult =
   | { readonly ours: true; readonly writeId: string; readonly users?: readonly Holder[] }
@@ -106,7 +110,7 @@ async function hasEntry(ports: LeasePorts, claim: Claim, identity: Identity): Pr
 export async function saveClaim(
   ports: Writer,
   identity: Identity,
-  seen: Claim | undefined,
+  read: Claim | undefined,
   next: Omit<Claim, 'writeId'>,
 ): Promise<Claim | undefined> {
   const { scope, line, handed, writing } = next;
@@ -122,12 +126,16 @@ export async function saveClaim(
     ...(writing && { writing }),
   };
   const { adapter, account, key } = identity;
-  const put = { ...content, identity: { adapter, account, key }, ...((content.users || handed) && { format: 2 }) };
+  const put = {
+    ...claimCodec.encode(content),
+    identity: { adapter, account, key },
+    ...((content.users || handed) && { format: 2 }),
+  };
   const result = await write(
     ports,
     claimKey(identityHash(identity)),
     { put },
-    seen ? equal('writeId', seen.writeId) : absent,
+    read ? equal('writeId', read.writeId) : absent,
   );
   return result.won ? { ...content, writeId: result.writeId } : undefined;
 }
@@ -135,21 +143,21 @@ export async function saveClaim(
 export const withoutMark = ({ writing: _over, ...claim }: Claim): Claim => claim;
 
 /** Moves a claim to another line of its scope, if it has not changed since it was read. */
-export async function moveClaim(ports: LeasePorts, identity: Identity, seen: Claim, line: string): Promise<boolean> {
-  return (await saveClaim(ports, identity, seen, { ...withoutMark(seen), line })) !== undefined;
+export async function moveClaim(ports: LeasePorts, identity: Identity, read: Claim, line: string): Promise<boolean> {
+  return (await saveClaim(ports, identity, read, { ...withoutMark(read), line })) !== undefined;
 }
 
 /** Deletes a claim if it still has the `writeId` read before its entry was removed. Matching on the owner could delete a later run's claim. */
-export async function dropClaim(ports: LeasePorts, identity: Identity, seen: Claim): Promise<void> {
+export async function dropClaim(ports: LeasePorts, identity: Identity, read: Claim): Promise<void> {
   // mutation-point: claim.drop-condition
-  await write(ports, claimKey(identityHash(identity)), { delete: true }, all(equal('writeId', seen.writeId)));
+  await write(ports, claimKey(identityHash(identity)), { delete: true }, all(equal('writeId', read.writeId)));
 }
 
 function claimOf(item: Item | undefined): Claim | undefined {
   if (!item) return undefined;
   assertReadableItem(item, `The claim ${item.pk}`, 2, isClaim);
   const { pk: _pk, sk: _sk, format: _format, identity: _identity, ...claim } = item;
-  return claim as unknown as Claim;
+  return claimCodec.decode(claim);
 }
 
 const isHolder = (value: unknown): boolean => isRecord(value) && isText(value['scope']) && isText(value['line']);

@@ -1,10 +1,10 @@
 import { together } from '../../async/together.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
+import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import { all, atMost, present } from '../../ports/condition.ts';
 import { type Item, ResponseLost } from '../../ports/table.ts';
 import { bulkWrites, inBatches } from '../../table/in-batches.ts';
 import { headKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
-import { ledgerLineOf } from '../ledger/ledger-line.ts';
 import { type StopJobsPorts, stopRecordedJobs } from '../tool-jobs/stop-recorded-jobs.ts';
 
 /**

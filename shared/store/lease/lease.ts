@@ -165,10 +165,10 @@ export async function waitForLease(
   ports: LeasePorts,
   scope: string,
   run: string,
-  seen: Lease,
+  read: Lease,
 ): Promise<'waiting' | 'free'> {
   // mutation-point: lease.wait-condition
-  const held = all(equal('fence', seen.fence), { is: 'attributeAbsent', attribute: 'released' });
+  const held = all(equal('fence', read.fence), { is: 'attributeAbsent', attribute: 'released' });
   const result = await write(ports, leaseKey(scope), { add: { waiters: [run] } }, held);
   return result.won ? 'waiting' : 'free';
 }

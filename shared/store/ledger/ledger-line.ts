@@ -1,9 +1,9 @@
+import { ledgerLineCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import { absent, all, atMost, equal } from '../../ports/condition.ts';
-import type { Item, Table } from '../../ports/table.ts';
-import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
-import { ledgerKey, ledgerPrefix, scopePartition, scopeText } from '../../table/keys.ts';
+import type { Table } from '../../ports/table.ts';
+import { ledgerKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 
 /** Size limit for a ledger item, with headroom below DynamoDB's 400 KB. */
@@ -34,7 +34,15 @@ export async function createLedgerLine(
   line: Omit<LedgerLine, 'version' | 'fence' | 'lastRun' | 'entries'>,
 ): Promise<void> {
   const put = (writeId: string) => ({
-    put: { ...line, entries: [], format: 1, born: writeId, version: writeId, fence: tenure.fence, lastRun: run },
+    put: {
+      ...ledgerLineCodec.encode(line),
+      entries: [],
+      format: 1,
+      born: writeId,
+      version: writeId,
+      fence: tenure.fence,
+      lastRun: run,
+    },
   });
   await write(writer, ledgerKey(scope, line.line), put, absent);
 }
@@ -47,7 +55,10 @@ export async function saveLedgerLine(
   run: string,
   before: LedgerLine,
   next: Partial<
-    Pick<LedgerLine, 'entries' | 'needs' | 'adapter' | 'op' | 'writes' | 'wrote' | 'protected' | 'told' | 'external'>
+    Pick<
+      LedgerLine,
+      'entries' | 'needs' | 'adapter' | 'op' | 'writes' | 'wrote' | 'protected' | 'undoOutcome' | 'external'
+    >
   > & {
     /** null removes the attribute. */ readonly left?: LedgerLine['left'] | null;
   },
@@ -56,17 +67,17 @@ export async function saveLedgerLine(
   const content = { ...fields, ...(left ? { left } : {}), lastRun: run };
   // mutation-point: ledger.write-condition
   const unchanged = all(equal('version', before.version), atMost('fence', tenure.fence));
-  const { told } = before;
-  const isOutcomeStale = told !== undefined && told.run !== run && next.told === undefined;
-  const remove = [...(isOutcomeStale ? ['told'] : []), ...(left === null ? ['left'] : [])];
+  const { undoOutcome } = before;
+  const isOutcomeStale = undoOutcome !== undefined && undoOutcome.run !== run && next.undoOutcome === undefined;
+  const remove = [...(isOutcomeStale ? ['undoOutcome' as const] : []), ...(left === null ? ['left' as const] : [])];
   const change = (version: string) => ({
-    set: { ...content, fence: tenure.fence, version },
-    ...(remove.length > 0 ? { remove } : {}),
+    set: { ...ledgerLineCodec.encode(content), fence: tenure.fence, version },
+    ...(remove.length > 0 ? { remove: remove.map(ledgerLineCodec.attribute) } : {}),
   });
   const result = await write(writer, ledgerKey(scope, before.line), change, unchanged);
   if (!result.won) throw new LedgerConflict(`ledger line ${before.line} was changed concurrently`);
   const kept = Object.fromEntries(
-    Object.entries(before).filter(([name]) => !remove.includes(name)),
+    Object.entries(before).filter(([name]) => !remove.some((one) => one === name)),
   ) as unknown as LedgerLine;
   return { ...kept, ...content, fence: tenure.fence, version: result.writeId };
 }
@@ -80,33 +91,3 @@ export async function removeLedgerLine(writer: Writer, scope: string, tenure: Te
     all(equal('version', line.version), atMost('fence', tenure.fence)),
   );
 }
-
-/** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
-export function ledgerLineOf(item: Item): LedgerLine {
-  assertReadableItem(item, `Ledger item ${item.sk} of ${scopeText(item.pk)}`, 1, isValidLedgerLine);
-  const { pk: _pk, sk: _sk, format: _format, writeId: _writeId, ...line } = item;
-  return line as unknown as LedgerLine;
-}
-
-/** Checks the required fields of a line from the table or a receipt. */
-export const isValidLedgerLine = ({
-  line,
-  version,
-  fence,
-  needs,
-  entries,
-}: Readonly<Record<string, unknown>>): boolean =>
-  isText(line) &&
-  isText(version) &&
-  isNumber(fence) &&
-  Array.isArray(needs) &&
-  Array.isArray(entries) &&
-  entries.every(isEntry);
-
-export const isEntry = (entry: unknown): boolean =>
-  isRecord(entry) &&
-  isText(entry['adapter']) &&
-  isText(entry['op']) &&
-  isText(entry['key']) &&
-  isText(entry['createdBy']) &&
-  isRecord(entry['account']);

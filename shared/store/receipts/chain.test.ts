@@ -6,7 +6,8 @@ import { memoryTable } from '../../../test/support/ports/memory-table.ts';
 import { reportOf } from '../../../test/support/reports/report.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { grantLease } from '../lease/lease.ts';
-import { latestKey, parseReceipt, receiptKey, storeReceipt } from './chain.ts';
+import { latestKey, receiptKey, storeReceipt } from './chain.ts';
+import { parseReceipt } from './codec.ts';
 import type { Receipt } from './receipt.ts';
 
 const at = { path: '71/main/preview/pr-7', scope: '71#main#preview#pr-7' };

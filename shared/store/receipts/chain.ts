@@ -1,10 +1,8 @@
 import { together } from '../../async/together.ts';
-import { LockkeeperError } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
-import { isRecord, isText } from '../../table/damaged.ts';
 import { isLive, type LeasePorts, readLease } from '../lease/lease.ts';
-import { isValidLedgerLine } from '../ledger/ledger-line.ts';
+import { parseReceipt, receiptCodec, tryParseReceipt } from './codec.ts';
 import type { LatestReceipt, Receipt } from './receipt.ts';
 
 export const receiptKey = (path: string, run: string, round: number): string => `receipts/${path}/${run}-${round}.json`;
@@ -60,7 +58,7 @@ export async function storeReceipt(
     const link: LatestReceipt = { ...own, previous: top ? sha256(top.body) : null };
     const put = await objects.put(
       latestKey(at.path),
-      JSON.stringify(link),
+      JSON.stringify(receiptCodec.encode(link)),
       top ? { ifMatch: top.etag } : { ifAbsent: true },
     );
     if (put.stored) return 'stored';
@@ -72,59 +70,10 @@ export async function storeReceipt(
 
 /** Returns the receipt stored by an interrupted attempt, if there is one, so that the object and the chain agree. */
 async function storeOnce(objects: Objects, key: string, receipt: Receipt): Promise<Receipt> {
-  const put = await objects.put(key, JSON.stringify(receipt), { ifAbsent: true });
+  const put = await objects.put(key, JSON.stringify(receiptCodec.encode(receipt)), { ifAbsent: true });
   const existing = put.stored ? undefined : await objects.get(key);
-  return existing ? (JSON.parse(existing.body) as Receipt) : receipt;
+  return existing ? receiptCodec.decode(JSON.parse(existing.body)) : receipt;
 }
 
 const isRound = (top: LatestReceipt, receipt: Receipt): boolean =>
   top.run === receipt.run && top.round === receipt.round;
-
-/** Returns undefined if the receipt is damaged or has a newer format. */
-export function tryParseReceipt(body: string): LatestReceipt | undefined {
-  try {
-    return parseReceipt(body);
-  } catch (error) {
-    if (error instanceof LockkeeperError) return undefined;
-    throw error;
-  }
-}
-
-/** @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION. An unreadable receipt must never be treated as an empty ledger. */
-export function parseReceipt(body: string): LatestReceipt {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(body);
-  } catch (cause) {
-    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is not JSON.' }, { cause });
-  }
-  const receipt = parsed as Partial<LatestReceipt> | null;
-  if (typeof receipt?.format === 'number' && receipt.format > 1)
-    throw new LockkeeperError({
-      code: 'RECEIPT_VERSION',
-      message: `A stored receipt has format ${String(receipt.format)}; this version reads format 1.`,
-    });
-  if (receipt?.format !== 1 || !hasRequiredFields(receipt)) {
-    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is missing required fields.' });
-  }
-  return receipt as LatestReceipt;
-}
-
-/** Far above any real fence, and safely below 2^53, where incrementing stops working. */
-const maxFence = 2 ** 50;
-
-/** Checks the fields that chain verification and recovery depend on. */
-function hasRequiredFields({ run, fence, ledger, history, previous }: Partial<LatestReceipt>): boolean {
-  const isLinked = previous === null || isText(previous);
-  return (
-    isText(run) &&
-    isFence(fence) &&
-    isLinked &&
-    Array.isArray(history) &&
-    Array.isArray(ledger) &&
-    ledger.every((line) => isRecord(line) && isValidLedgerLine(line))
-  );
-}
-
-const isFence = (fence: unknown): boolean =>
-  Number.isSafeInteger(fence) && Number(fence) >= 0 && Number(fence) < maxFence;

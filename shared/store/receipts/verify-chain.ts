@@ -3,7 +3,8 @@ import { problemOf } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { latestKey, parseReceipt, receiptKey, tryParseReceipt } from './chain.ts';
+import { latestKey, receiptKey } from './chain.ts';
+import { parseReceipt, receiptCodec, tryParseReceipt } from './codec.ts';
 import type { LatestReceipt } from './receipt.ts';
 
 /** The result of verifying a scope's receipts. `broken` describes the fault, if any. */
@@ -78,7 +79,7 @@ export async function findEndFault(
 
 function isCopy({ previous: _previous, ...receipt }: LatestReceipt, body: string): boolean {
   try {
-    return isDeepStrictEqual(receipt, JSON.parse(body));
+    return isDeepStrictEqual(receiptCodec.encode(receipt), JSON.parse(body));
   } catch {
     return false;
   }

@@ -4,6 +4,7 @@ import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
+import { runLineCodec } from '../../model/run/run-line-codec.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { absent, all, equal } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -111,12 +112,8 @@ async function putLine(
   const { round } = run;
   const scope = phase === 'applying' && appliesPlan(run.kind) && !run.gated ? { scope: runScope(run) } : {};
   if (!known) {
-    await write(
-      ports,
-      key,
-      { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl, ...scope } },
-      absent,
-    );
+    const line = runLineCodec.encode({ run: run.id, spec, round, phase, attempt: 0, until: 0 });
+    await write(ports, key, { put: { format: 1, ...line, ttl, ...scope } }, absent);
     return;
   }
   // mutation-point: phase.line-exists
@@ -137,7 +134,7 @@ async function putLine(
     ...(phase === 'rolling-back' ? [] : ['applied']),
   ];
   // mutation-point: phase.reset-line
-  const change = { set: { spec, round, phase, until: 0, ...scope, ...applied }, remove };
+  const change = { set: runLineCodec.encode({ spec, round, phase, until: 0, ...scope, ...applied }), remove };
   await write(ports, key, change, all(equal('round', known.round), equal('phase', known.phase)));
 }
 

@@ -3,7 +3,7 @@ import type { Run } from '../../model/run/run.ts';
 import { parseRun } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
-import { parseRunLine } from '../../model/run/run-line.ts';
+import { parseRunLine, runLineCodec } from '../../model/run/run-line-codec.ts';
 import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -135,7 +135,7 @@ export async function saveLine(
 ): Promise<boolean> {
   // mutation-point: line.result-condition
   const mine = all(equal('attempt', line.attempt), equal('round', line.round), equal('phase', line.phase));
-  return (await write(writer, lineKey(line.run, line.spec.id), { set: change as Record<string, unknown> }, mine)).won;
+  return (await write(writer, lineKey(line.run, line.spec.id), { set: runLineCodec.encode(change) }, mine)).won;
 }
 
 /** Planning makes no external writes and needs no claim, so the first result wins (P1). */
@@ -145,7 +145,7 @@ export async function savePlannedLine(
   change: Pick<RunLine, 'result' | 'deferredSince' | 'notBefore'> & { sealed?: string },
 ): Promise<boolean> {
   const first = all(equal('round', line.round), equal('phase', line.phase), lacks('result'));
-  return (await write(writer, lineKey(line.run, line.spec.id), { set: { ...change } }, first)).won;
+  return (await write(writer, lineKey(line.run, line.spec.id), { set: runLineCodec.encode(change) }, first)).won;
 }
 
 /**

@@ -20,7 +20,7 @@ export function summarizeAbandonedJob(
   const changes = outcome.did === 'applied' ? outcome.changes : (outcome.planned?.changes ?? []);
   const state = {
     ...(outcome.state && { state: outcome.state }),
-    ...(outcome.seen && !isStale && { seen: outcome.seen }),
+    ...(outcome.observed && !isStale && { observed: outcome.observed }),
     ...(hasImports(changes) && { imported: true as const }),
   };
   if (outcome.did === 'applied') {

@@ -1,7 +1,8 @@
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import type { Recovery } from '../../model/run/report.ts';
 import type { Objects } from '../../ports/objects.ts';
-import { latestKey, parseReceipt } from '../../store/receipts/chain.ts';
+import { latestKey } from '../../store/receipts/chain.ts';
+import { parseReceipt } from '../../store/receipts/codec.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { findChainFault } from '../../store/receipts/verify-chain.ts';
 import { isoTime } from '../../time/timestamps.ts';

@@ -1,4 +1,5 @@
 import { ownerText } from '../../engine/inspect/ownership-conflict.ts';
+import { ledgerLineCodec } from '../../model/ledger/codec.ts';
 import { type Entry, entryOf, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Recovery } from '../../model/run/report.ts';
@@ -93,7 +94,7 @@ export async function recoverLine(
     else foreign.push({ label: entry.label, owner: ownerText(claim.owner) });
   }
   guard.beforeWrite(ports.timing.storeTimeout);
-  const content = { ...line, entries, format: 1, fence: tenure.fence, lastRun: run };
+  const content = { ...ledgerLineCodec.encode({ ...line, entries }), format: 1, fence: tenure.fence, lastRun: run };
   await put(job, ledgerKey(scope, line.line), content, found);
   return { line: line.line, does: 'restore', resources: entries.map(({ label }) => label), foreign };
 }

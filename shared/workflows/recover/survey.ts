@@ -1,8 +1,8 @@
 import { problemOf } from '../../errors/error.ts';
+import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { headOf } from '../../store/ledger/head.ts';
-import { ledgerLineOf } from '../../store/ledger/ledger-line.ts';
 import { headKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
 
 export type ItemState<T> =

@@ -41,8 +41,8 @@ export function selectForRemoval(
       isPrune ? { ...line, entries: line.entries.filter((entry) => removes(entry) || restores(entry)) } : line,
     )
     .filter(
-      ({ entries, told }) =>
-        entries.length > 0 || (options.moveTo !== undefined && id !== undefined && told?.run === id),
+      ({ entries, undoOutcome }) =>
+        entries.length > 0 || (options.moveTo !== undefined && id !== undefined && undoOutcome?.run === id),
     );
 }
 

@@ -112,7 +112,7 @@ async function buildFindings(
     : unmatchedResourceNames(
         scannedLines.map(({ spec, result }) => ({
           rules: spec.ignores ?? [],
-          seen: result?.scanned?.looked === 'yes' ? result.scanned.resources : undefined,
+          resources: result?.scanned?.looked === 'yes' ? result.scanned.resources : undefined,
         })),
       );
   const outside = orphanDrift.filter(({ kind }) => kind === 'unmanaged' || kind === 'orphan');

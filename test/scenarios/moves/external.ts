@@ -26,13 +26,13 @@ interface ToolFailure {
 }
 
 function toolFailure(
-  { words }: ScenarioFixture['house']['stacks'],
+  { words: toolOutput }: ScenarioFixture['house']['stacks'],
   { fails, failsPlan, dies }: ToolFailure,
 ): ScenarioFixture['house']['stacks']['instead'] {
   return (work) => {
     const cause = fails ?? (work.do === 'plan' ? failsPlan : undefined);
     if (dies) return 'dies';
-    return cause ? { format: 1, words, ...toolFailed(cause as Parameters<typeof toolFailed>[0]) } : undefined;
+    return cause ? { format: 1, toolOutput, ...toolFailed(cause as Parameters<typeof toolFailed>[0]) } : undefined;
   };
 }
 

@@ -1,4 +1,5 @@
 /** Every provider write must have been requested, approved or pushed. */
+
 import { createHash } from 'node:crypto';
 import type { Effect } from '../../../shared/model/approval/effect.ts';
 import { findEffects } from '../../../shared/model/approval/effects-document.ts';
@@ -6,6 +7,7 @@ import type { PlanDocument } from '../../../shared/model/approval/plan-document.
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { AsOf } from '../../../shared/model/scan/scan-options.ts';
 import { fingerprint } from '../../../shared/secrets/fingerprint.ts';
+import { rowCodec } from '../../../shared/store/dashboard/codec.ts';
 import type { Row } from '../../../shared/store/dashboard/row.ts';
 import { stackKeys } from '../../support/ports/test-keys.ts';
 import { runsOf, type Sent } from './dashboard-fixture.ts';
@@ -61,10 +63,10 @@ const of = (text: string) => fingerprint(stackKeys.fingerprint, createHash('sha2
 
 /** An older observation must never replace a newer one in a row. */
 export function regressedRows({ house: { harness } }: InterleavingState): string[] {
-  const seen = new Map<string, Row['seen']>();
+  const seen = new Map<string, Row['lastRead']>();
   return harness.memory.writes.flatMap(({ key, change, applied }) => {
     if (!applied || !key.sk.startsWith('ROW#') || !('put' in change)) return [];
-    const now = (change.put as unknown as Row).seen;
+    const now = rowCodec.decode(change.put).lastRead;
     const before = seen.get(key.sk);
     seen.set(key.sk, now);
     return before && (!now || isBefore(now.asOf, before.asOf))

@@ -1,7 +1,9 @@
 /** The harness with a log of provider writes, each with its run and the table's state at the time. */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { ProviderHttp, ProviderRequest } from '../../../shared/http/request.ts';
+import { entryCodec } from '../../../shared/model/ledger/codec.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import type { Op, OpRegistry } from '../../../shared/model/op/op.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
@@ -78,7 +80,7 @@ const nameOf = (entry: Entry): string => entry.key.slice('thing:'.length);
 export const entriesIn = (harness: Harness, scope?: string): Entry[] =>
   harness.memory
     .items((item) => item.sk.startsWith('LEDGER#') && (scope === undefined || item.pk === `SCOPE#${scope}`))
-    .flatMap((item) => item['entries'] as Entry[]);
+    .flatMap((item) => (item['entries'] as unknown[]).map(entryCodec.decode));
 
 export function createObservedHarness(
   parts: HarnessOptions = {},

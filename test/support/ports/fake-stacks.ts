@@ -97,7 +97,7 @@ export const toolFailed = (cause: ToolFailure['cause'], more: Partial<ToolFailur
 function run(self: FakeStacks, work: ToolWork): ToolOutcome {
   const state = self.state(stackKey(work.root));
   const answered = (outcome: object): ToolOutcome =>
-    ({ format: 1, words: self.words, seen: factsOf(self, state), ...outcome }) as ToolOutcome;
+    ({ format: 1, toolOutput: self.words, observed: factsOf(self, state), ...outcome }) as ToolOutcome;
   if (isUnexpected(self, work, factsOf(self, state))) return answered(toolFailed('state-unexpected'));
   if (self.lock && work.lock) return answered(toolFailed('busy', { lock: self.lock }));
   if (work.do === 'apply') return answered(applySaved(self, work, state));
@@ -214,7 +214,7 @@ function planOf(self: FakeStacks, work: ToolWork, state: FakeState): StackPlan {
   };
 }
 
-function applySaved(self: FakeStacks, work: ToolWork, state: FakeState): Omit<ToolOutcome, 'format' | 'words'> {
+function applySaved(self: FakeStacks, work: ToolWork, state: FakeState): Omit<ToolOutcome, 'format' | 'toolOutput'> {
   const plan = work.approved?.plan;
   const body = plan && self.bucket.bodies(plan.object).at(-1);
   let bytes: Buffer;
@@ -235,7 +235,7 @@ function applied(
   state: FakeState,
   plan: Pick<StackPlan, 'changes'> & Partial<StackPlan>,
   desired: ReadonlyMap<string, string>,
-): Omit<ToolOutcome, 'format' | 'words'> {
+): Omit<ToolOutcome, 'format' | 'toolOutput'> {
   const done: string[] = [];
   const wanted = plan.changes.map(({ address }) => address);
   for (const address of wanted) {
@@ -269,7 +269,7 @@ function applied(
     outputs,
     ...(state.serial > 0 ? { state: mark(state) } : {}),
     resources: [...state.recorded.keys()],
-  } as Omit<ToolOutcome, 'format' | 'words'>;
+  } as Omit<ToolOutcome, 'format' | 'toolOutput'>;
 }
 
 const mark = ({ lineage, serial }: FakeState) => ({ lineage, serial });

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Objects, PutResult, StoredObject } from '../../../shared/ports/objects.ts';
 import { createFaults, type Faults, unanswered } from '../faults/store-faults.ts';
+import { assertEncoded } from '../invariants/stored-names.ts';
 
 export type ObjectsCall = { readonly op: 'get' | 'put' | 'versions'; readonly key: string };
 
@@ -48,6 +49,7 @@ export function memoryObjects(clock: Pick<Clock, 'now'> = { now: () => 0 }): Mem
       }),
     put: (key, body, when) =>
       call('put', key, () => {
+        assertEncoded(body, key);
         const holds = 'ifAbsent' in when ? latest(key) === undefined : latest(key)?.etag === when.ifMatch;
         return holds ? store(key, body) : { stored: false };
       }),

@@ -4,6 +4,7 @@ import { applyChange } from '../../../shared/table/apply-change.ts';
 import { evaluateCondition } from '../../../shared/table/evaluate-condition.ts';
 import { indexes } from '../../../shared/table/indexes.ts';
 import { createFaults, type Faults } from '../faults/store-faults.ts';
+import { assertEncoded } from '../invariants/stored-names.ts';
 import { copyOf } from './copy.ts';
 import { byBytes, storedItems } from './stored-items.ts';
 
@@ -82,6 +83,7 @@ export function memoryTable(): MemoryTable {
     query: (pk, prefix, limit) => call({ op: 'query', pk, prefix }, () => read(stored.startingWith(pk, prefix, limit))),
     list: (query) => call({ op: 'list', query: { ...query } }, () => read(listed(stored.all(), query))),
     write: (key, change, when) => {
+      assertEncoded(change, key.sk);
       const made: WriteCall = copyOf({ op: 'write', key: { pk: key.pk, sk: key.sk }, change, when });
       return call(made, () => write(made));
     },

@@ -63,9 +63,9 @@ interface Living {
 /** How long a process waits for its work, ms. */
 const longestWait = 300_000;
 
-export const stopped = (work: ToolWork): ToolFailure & { format: 1; words: string } => ({
+export const stopped = (work: ToolWork): ToolFailure & { format: 1; toolOutput: string } => ({
   format: 1,
-  words: '',
+  toolOutput: '',
   did: 'failed',
   cause: 'stopped',
   message: 'The tool was asked to end.',
@@ -75,8 +75,8 @@ export const stopped = (work: ToolWork): ToolFailure & { format: 1; words: strin
 
 export const nothingToDo: FakeTool = (work) =>
   work.do === 'plan'
-    ? { format: 1, words: '', did: 'planned', plan: { changes: [], drift: [], outputs: {}, version: '1.11.4' } }
-    : { format: 1, words: '', did: 'applied', changes: [], differs: [], outputs: {}, resources: [] };
+    ? { format: 1, toolOutput: '', did: 'planned', plan: { changes: [], drift: [], outputs: {}, version: '1.11.4' } }
+    : { format: 1, toolOutput: '', did: 'applied', changes: [], differs: [], outputs: {}, resources: [] };
 
 export function memoryToolRunner(objects: Objects, clock: Pick<Clock, 'now'>): MemoryToolRunner {
   let living: Living[] = [];

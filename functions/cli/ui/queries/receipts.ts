@@ -3,7 +3,7 @@ import { sha256 } from '../../../../shared/json/sha256.ts';
 import { outcomeOf } from '../../../../shared/render/text/outcome.ts';
 import { validateStoredReport } from '../../../../shared/render/text/validate-report.ts';
 import { readReceiptKey } from '../../../../shared/store/ledger/head.ts';
-import { tryParseReceipt } from '../../../../shared/store/receipts/chain.ts';
+import { tryParseReceipt } from '../../../../shared/store/receipts/codec.ts';
 import type { Receipt } from '../../../../shared/store/receipts/receipt.ts';
 import { findChainFault, findEndFault, readChain } from '../../../../shared/store/receipts/verify-chain.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';

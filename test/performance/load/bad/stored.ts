@@ -1,6 +1,7 @@
 /** Feeds corrupt receipts to their readers, and corrupt scope items to the next run. */
+
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import { parseReceipt } from '../../../../shared/store/receipts/chain.ts';
+import { parseReceipt } from '../../../../shared/store/receipts/codec.ts';
 import { findChainFault } from '../../../../shared/store/receipts/verify-chain.ts';
 import { findReadableReceipt } from '../../../../shared/workflows/recover/readable-receipt.ts';
 import { createHarness, type Harness } from '../../../support/harness/harness.ts';

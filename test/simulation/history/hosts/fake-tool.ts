@@ -33,7 +33,7 @@ export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'ru
 
   const failed = (cause: Parameters<typeof toolFailed>[0]): ToolOutcome => ({
     format: 1,
-    words: '',
+    toolOutput: '',
     ...toolFailed(cause),
   });
 

@@ -19,7 +19,7 @@ export function editsOverwritten(stage: Observations): string[] {
         .update(from ?? '')
         .digest('hex'),
     ).mac;
-    return [entry?.fingerprint, entry?.foretells, entry?.original?.of].some((one) => one?.mac === found);
+    return [entry?.fingerprint, entry?.expectedFingerprint, entry?.original?.of].some((one) => one?.mac === found);
   };
   const overwritten = stage.sent.filter(
     (one) =>

@@ -2,8 +2,10 @@
  * Validates a job's outcome. It is untrusted because providers and programs from the commit run in the job, and its contents end up in object
  * names, stored items and messages.
  */
+
 import { z } from 'zod';
 import { statuses } from '../../drift/format/record.ts';
+import { codec } from '../../json/codec.ts';
 import { maxSampled } from '../../model/iac/state-facts.ts';
 import { type ToolOutcome, toolWarnings } from '../../model/iac/tool-work.ts';
 
@@ -13,7 +15,7 @@ const fingerprint = z.object({ key: text, mac: z.string().regex(/^[0-9a-f]{64}$/
 const state = z.object({ lineage: text, serial: z.number() });
 const digest = z.string().regex(/^~?[0-9a-f]{12}$/);
 const sample = z.array(digest).max(maxSampled);
-const seen = z.object({
+const stateFacts = z.object({
   location: digest.optional(),
   lineage: text.optional(),
   serial: z.number().optional(),
@@ -117,7 +119,7 @@ const outcome = z
   .object({
     format: z.literal(1),
     words: z.string(),
-    seen: seen.optional(),
+    seen: stateFacts.optional(),
     warnings: z
       .array(z.object({ code: z.enum(toolWarnings), message: text }))
       .max(10)
@@ -125,11 +127,13 @@ const outcome = z
   })
   .and(z.discriminatedUnion('did', [z.object({ did: z.literal('planned'), plan }), applied, failure]));
 
+export const outcomeCodec = codec<ToolOutcome>({ toolOutput: 'words', observed: 'seen' });
+
 /** Returns undefined for an invalid outcome. */
 export function parseToolOutcome(body: string): ToolOutcome | undefined {
   try {
     const { data } = outcome.safeParse(JSON.parse(body));
-    return data as ToolOutcome | undefined;
+    return data && outcomeCodec.decode(data);
   } catch {
     return undefined;
   }

@@ -1,0 +1,42 @@
+import { codec } from '../../json/codec.ts';
+import type { Item } from '../../ports/table.ts';
+import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
+import { scopeText } from '../../table/keys.ts';
+import type { Entry, LedgerLine } from './entry.ts';
+
+export const entryCodec = codec<Entry>({
+  expectedFingerprint: 'foretells',
+  stack: codec({ observed: 'seen', before: codec({ observed: 'seen' }) }),
+});
+
+export const ledgerLineCodec = codec<LedgerLine>({
+  entries: entryCodec,
+  undoOutcome: 'told',
+  left: codec({ observed: 'seen' }),
+});
+
+/** The bytes that entries take in an item. */
+export const storedSize = (entries: readonly Entry[]): number =>
+  Buffer.byteLength(JSON.stringify(entries.map(entryCodec.encode)));
+
+/** @throws LockkeeperError RECEIPT_VERSION, RECEIPT_CORRUPT. */
+export function ledgerLineOf(item: Item): LedgerLine {
+  assertReadableItem(item, `Ledger item ${item.sk} of ${scopeText(item.pk)}`, 1, isValidLedgerLine);
+  const { pk: _pk, sk: _sk, format: _format, writeId: _writeId, ...line } = item;
+  return ledgerLineCodec.decode(line);
+}
+
+/** Checks the required fields of a line from the table or a receipt. */
+export const isValidLedgerLine = (line: unknown): boolean =>
+  isRecord(line) &&
+  isText(line['line']) &&
+  isText(line['version']) &&
+  isNumber(line['fence']) &&
+  Array.isArray(line['needs']) &&
+  Array.isArray(line['entries']) &&
+  line['entries'].every(isEntry);
+
+export const isEntry = (entry: unknown): boolean =>
+  isRecord(entry) &&
+  ['adapter', 'op', 'key', 'createdBy'].every((name) => isText(entry[name])) &&
+  isRecord(entry['account']);

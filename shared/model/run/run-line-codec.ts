@@ -1,0 +1,28 @@
+import { codec } from '../../json/codec.ts';
+import type { Item } from '../../ports/table.ts';
+import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
+import type { LineResult, LineSpec, RunLine } from './run-line.ts';
+
+const specCodec = codec<LineSpec>({ stack: codec({ observed: 'seen' }) });
+
+const resultCodec = codec<LineResult>({
+  unchangedEffects: 'seen',
+  planStale: 'moved',
+  stack: codec({ observed: 'seen', toolOutput: 'words' }),
+});
+
+export const runLineCodec = codec<RunLine>({ spec: specCodec, result: resultCodec, applied: resultCodec });
+
+/** The bytes that a spec and its result take in the line's item. */
+export const storedLineSize = (spec: LineSpec, result: LineResult): number =>
+  Buffer.byteLength(JSON.stringify([specCodec.encode(spec), resultCodec.encode(result)]));
+
+export function parseRunLine(item: Item): RunLine {
+  assertReadableItem(
+    item,
+    `Item ${item.pk} ${item.sk}`,
+    1,
+    ({ run, phase, spec, attempt }) => isText(run) && isText(phase) && isRecord(spec) && isNumber(attempt),
+  );
+  return runLineCodec.decode(item);
+}

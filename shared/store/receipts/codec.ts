@@ -1,0 +1,56 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import { codec } from '../../json/codec.ts';
+import { isValidLedgerLine, ledgerLineCodec } from '../../model/ledger/codec.ts';
+import { isText } from '../../table/damaged.ts';
+import type { LatestReceipt } from './receipt.ts';
+
+export const receiptCodec = codec<LatestReceipt>({ ledger: ledgerLineCodec });
+
+/** Returns undefined if the receipt is damaged or has a newer format. */
+export function tryParseReceipt(body: string): LatestReceipt | undefined {
+  try {
+    return parseReceipt(body);
+  } catch (error) {
+    if (error instanceof LockkeeperError) return undefined;
+    throw error;
+  }
+}
+
+/** @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION. An unreadable receipt must never be treated as an empty ledger. */
+export function parseReceipt(body: string): LatestReceipt {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(body);
+  } catch (cause) {
+    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is not JSON.' }, { cause });
+  }
+  const receipt = parsed as Partial<LatestReceipt> | null;
+  if (typeof receipt?.format === 'number' && receipt.format > 1)
+    throw new LockkeeperError({
+      code: 'RECEIPT_VERSION',
+      message: `A stored receipt has format ${String(receipt.format)}; this version reads format 1.`,
+    });
+  if (receipt?.format !== 1 || !hasRequiredFields(receipt)) {
+    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is missing required fields.' });
+  }
+  return receiptCodec.decode(receipt);
+}
+
+/** Far above any real fence, and safely below 2^53, where incrementing stops working. */
+const maxFence = 2 ** 50;
+
+/** Checks the fields that chain verification and recovery depend on. */
+function hasRequiredFields({ run, fence, ledger, history, previous }: Partial<LatestReceipt>): boolean {
+  const isLinked = previous === null || isText(previous);
+  return (
+    isText(run) &&
+    isFence(fence) &&
+    isLinked &&
+    Array.isArray(history) &&
+    Array.isArray(ledger) &&
+    ledger.every(isValidLedgerLine)
+  );
+}
+
+const isFence = (fence: unknown): boolean =>
+  Number.isSafeInteger(fence) && Number(fence) >= 0 && Number(fence) < maxFence;
