@@ -45,11 +45,11 @@ export function createCodeHost(environment: Environment): CodeHost {
       write: async (...args) => issuesOf(await host()).write(...args),
       edits: async (...args) => issuesOf(await host()).edits(...args),
     },
-    surfaces: {
-      upsertComment: async (...args) => surfacesOf(await host()).upsertComment(...args),
-      upsertCheck: async (...args) => surfacesOf(await host()).upsertCheck(...args),
-      ownComments: async (...args) => surfacesOf(await host()).ownComments(...args),
-      deleteComment: async (...args) => surfacesOf(await host()).deleteComment(...args),
+    channels: {
+      upsertComment: async (...args) => channelsOf(await host()).upsertComment(...args),
+      upsertCheck: async (...args) => channelsOf(await host()).upsertCheck(...args),
+      ownComments: async (...args) => channelsOf(await host()).ownComments(...args),
+      deleteComment: async (...args) => channelsOf(await host()).deleteComment(...args),
       checkUrl: (repository, id) => checkUrl(apiUrlOf(environment), repository, id),
       repositoryUrl: (repository) => repositoryUrl(apiUrlOf(environment), repository),
     },
@@ -69,7 +69,7 @@ export function createCodeHost(environment: Environment): CodeHost {
 
 // A GitHub App client implements all the optional interfaces.
 const issuesOf = (host: CodeHost) => host.issues as NonNullable<CodeHost['issues']>;
-const surfacesOf = (host: CodeHost) => host.surfaces as NonNullable<CodeHost['surfaces']>;
+const channelsOf = (host: CodeHost) => host.channels as NonNullable<CodeHost['channels']>;
 const inventoryOf = (host: CodeHost) => host.inventory as NonNullable<CodeHost['inventory']>;
 const deliveriesOf = (host: CodeHost) => host.deliveries as NonNullable<CodeHost['deliveries']>;
 

@@ -168,8 +168,8 @@ const rows: Readonly<Record<string, Row>> = {
 };
 
 const codeOf = (who: Person, verdict: Decision['verdict'], among: EligibleApprovers): true | string => {
-  const standing = checkEligibility(who, verdict, among);
-  return standing.allowed || standing.code;
+  const eligibility = checkEligibility(who, verdict, among);
+  return eligibility.allowed || eligibility.code;
 };
 
 describe('approver eligibility [SEC-87] [SEC-109]', () => {
@@ -179,12 +179,12 @@ describe('approver eligibility [SEC-87] [SEC-109]', () => {
   });
 
   test('a refusal lists the approvers', () => {
-    const standing = checkEligibility(
+    const eligibility = checkEligibility(
       person('Mona'),
       'approve',
       eligibleApprovers({ approvers: [listed('ada', 'bob')] }),
     );
-    expect(standing).toMatchObject({ why: 'Mona is not an approver. Approvers: ada, bob.' });
+    expect(eligibility).toMatchObject({ why: 'Mona is not an approver. Approvers: ada, bob.' });
   });
 });
 

@@ -181,11 +181,11 @@ function mostSelfApprovals(
 export function evaluateDecisions(decisions: readonly Decision[], eligible: EligibleApprovers): DecisionOutcome {
   const evaluated = decisions.map((decision) => ({
     decision,
-    standing: checkEligibility(decision.person, decision.verdict, eligible),
+    eligibility: checkEligibility(decision.person, decision.verdict, eligible),
   }));
-  const counted = evaluated.filter(({ standing }) => standing.allowed).map(({ decision }) => decision);
-  const ignored = evaluated.flatMap(({ decision, standing }) =>
-    standing.allowed ? [] : [{ decision, code: standing.code, why: standing.why }],
+  const counted = evaluated.filter(({ eligibility }) => eligibility.allowed).map(({ decision }) => decision);
+  const ignored = evaluated.flatMap(({ decision, eligibility }) =>
+    eligibility.allowed ? [] : [{ decision, code: eligibility.code, why: eligibility.why }],
   );
   const approving = counted.filter(({ verdict }) => verdict === 'approve').map(({ person }) => person);
   // mutation-point: approvers.count-once

@@ -135,7 +135,7 @@ export interface CodeHost {
   /** The commit whose files would result from merging this pull request head into the default branch. Absent without pull requests. */
   mergeResult?(repository: Repository, head: string): Promise<MergeResult>;
   /** Undefined if the code host has no comments or checks, as with local git. */
-  readonly surfaces?: HostChannels;
+  readonly channels?: HostChannels;
   /** Undefined if the code host has no issues. */
   readonly issues?: HostIssues;
   /** Undefined on a host that has no webhooks. */

@@ -14,7 +14,7 @@ import {
   type Pull,
   planOf,
   pushTo,
-  standing,
+  stateOf,
   untilLeaseReleased,
 } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
@@ -78,7 +78,7 @@ describe('a worker killed between a provider write and its response', () => {
     it.each(creates)('is retried, leaving one recorded copy of each resource (%s)', async (name) => {
       const pull = pullOf(name);
       expect((await atRest(pull, 'apply')).outcome).toBe('complete');
-      const after = await standing(harness, pull);
+      const after = await stateOf(harness, pull);
       expect(after).toMatchObject(everything(name));
       expect(after.entries.map((entry) => entry.createdBy)).toEqual([
         'lockkeeper',
@@ -141,7 +141,7 @@ describe('a worker killed between a provider write and its response', () => {
       async (name) => {
         const pull = pullOf(name);
         expect((await atRest(pull, 'destroy')).outcome).toBe('complete');
-        expect(await standing(harness, pull)).toMatchObject({ ...nothing, head: { tombstone: {} } });
+        expect(await stateOf(harness, pull)).toMatchObject({ ...nothing, head: { tombstone: {} } });
         expect((await expectChain(harness, pull)).at(-1)).toMatchObject({ kind: 'destroy', status: 'complete' });
       },
     );
@@ -149,7 +149,7 @@ describe('a worker killed between a provider write and its response', () => {
     it('does not cause its partial update to be reported as drift', async () => {
       const run = await atRest(updated, 'apply');
       expect(run.outcome).toBe('complete');
-      expect(await standing(harness, updated)).toMatchObject({
+      expect(await stateOf(harness, updated)).toMatchObject({
         ...everything('vercel-redeploy'),
         runs: [{ outcome: 'complete' }, { outcome: 'complete' }],
       });
@@ -159,7 +159,7 @@ describe('a worker killed between a provider write and its response', () => {
     it('is retried until the rollback is complete', async () => {
       const pull = pullOf(undone);
       expect((await atRest(pull, 'apply')).outcome).toBe('failed');
-      const after = await standing(harness, pull);
+      const after = await stateOf(harness, pull);
       expect(after).toMatchObject(nothing);
       expect(after.comments[0]?.body).toContain('rolled back');
       await expectChain(harness, pull);

@@ -24,7 +24,7 @@ import {
   openPull,
   planOf,
   pushAndRun,
-  standing,
+  stateOf,
   untilRunsIdle,
 } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
@@ -64,12 +64,12 @@ describe('a dead-lettered message', () => {
     );
     // Kill the second attempt at its first read, or it would find the redirect and finish.
     await killedAt(harness, { provider: 'clerk', on: 'GET /redirect_urls' });
-    expect((await standing(harness, pull)).redirects).toHaveLength(1);
+    expect((await stateOf(harness, pull)).redirects).toHaveLength(1);
 
     const run = await harness.runOf(pull.sha, isPausedOrDone);
 
     expect(run.outcome).toBe('failed');
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({ branches: [], redirects: [], entries: [] });
     expect(after.comments[0]?.body).toContain('**INTERRUPTED**');
     expect(after.checks).toMatchObject([{ conclusion: 'failure' }]);
@@ -94,7 +94,7 @@ describe('a dead-lettered message', () => {
 
     expect(run).toMatchObject({ outcome: 'failed', stopping: { cause: 'died' } });
     expect((await reportOf(harness, run)).problem).toMatchObject({ code: 'INTERRUPTED' });
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after.comments[0]?.body).toContain('**INTERRUPTED**');
     expect(after).toMatchObject({ branches: [], entries: [] });
     expect(errorsSince(from)).toContain('control step was dead-lettered');
@@ -113,7 +113,7 @@ describe('a dead-lettered message', () => {
     const run = await harness.runOf(pull.sha, isPausedOrDone);
 
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'INTERRUPTED' } });
-    expect(await standing(harness, pull)).toMatchObject({
+    expect(await stateOf(harness, pull)).toMatchObject({
       branches: ['unsettled'],
       entries: [{ createdBy: 'lockkeeper' }],
       lease: { holder: run.id, released: true },
@@ -130,7 +130,7 @@ describe('a dead-lettered message', () => {
     );
     const next = await pushAndRun(harness, pull, planOf(db('unsettled')), { 'notes.md': 'mended' });
     expect(next.run.outcome).toBe('complete');
-    expect(await standing(harness, next.pull)).toMatchObject({
+    expect(await stateOf(harness, next.pull)).toMatchObject({
       branches: ['unsettled'],
       entries: [{ createdBy: 'lockkeeper' }],
       lease: { released: true },
@@ -163,7 +163,7 @@ describe('the sweep', () => {
     harness.stack.fire(scheduleOf(harness));
 
     expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
-    expect(await standing(harness, pull)).toMatchObject({
+    expect(await stateOf(harness, pull)).toMatchObject({
       branches: ['lost-line'],
       variables: ['APP_MODE', 'DATABASE_URL'],
     });
@@ -189,16 +189,16 @@ describe('the sweep', () => {
     };
     const ports = { table: harness.table, ids: ulids(), clock: systemClock, queues: { control: dies, lines: dies } };
     await expect(createRun(ports, 'a start that died', asked)).rejects.toThrow('died');
-    const lost = (await standing(harness, pull)).runs.find((one) => one.phase === 'preparing');
+    const lost = (await stateOf(harness, pull)).runs.find((one) => one.phase === 'preparing');
 
     harness.stack.fire(scheduleOf(harness));
     await harness.stack.idle({ ignoreDelayed: true });
-    expect((await standing(harness, pull)).runs).toMatchObject([{ phase: 'preparing' }, { phase: 'done' }]);
+    expect((await stateOf(harness, pull)).runs).toMatchObject([{ phase: 'preparing' }, { phase: 'done' }]);
 
     await harness.table.write(runKey(lost?.id ?? ''), { set: { since: old() } }, present);
     harness.stack.fire(scheduleOf(harness));
     await untilRunsIdle(harness, pull, 2);
-    expect((await standing(harness, pull)).runs).toMatchObject([{ outcome: 'complete' }, { outcome: 'complete' }]);
+    expect((await stateOf(harness, pull)).runs).toMatchObject([{ outcome: 'complete' }, { outcome: 'complete' }]);
   });
 
   it('retries a failed destroy when it is due', async () => {
@@ -206,7 +206,7 @@ describe('the sweep', () => {
     harness.sim.control.rule({ provider: 'neon', on: 'DELETE /projects/*/branches/*', fail: { status: 500 } });
     const failed = await closeAndRun(harness, pull);
     expect(failed.outcome).toBe('failed');
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({
       branches: ['stuck'],
       variables: [],
@@ -218,12 +218,12 @@ describe('the sweep', () => {
 
     harness.stack.fire(scheduleOf(harness));
     await harness.stack.idle({ ignoreDelayed: true });
-    expect((await standing(harness, pull)).branches).toEqual(['stuck']);
+    expect((await stateOf(harness, pull)).branches).toEqual(['stuck']);
 
     await harness.table.write(runKey(failed.id), { set: { since: old(), resumeAt: Date.now() - 1 } }, present);
     harness.stack.fire(scheduleOf(harness));
     await harness.runOf(pull.sha, (run) => run.id === failed.id && run.round === 2 && run.outcome === 'complete');
-    expect(await standing(harness, pull)).toMatchObject({ branches: [], entries: [] });
+    expect(await stateOf(harness, pull)).toMatchObject({ branches: [], entries: [] });
     await expectChain(harness, pull);
   });
 });

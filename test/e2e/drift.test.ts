@@ -20,7 +20,7 @@ import {
   planOf,
   pushAndRun,
   queuesOf,
-  standing,
+  stateOf,
 } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectChain, expectCleanState, expectIdleInvariants, expectNoSecretAnywhere } from './harness/invariants.ts';
@@ -50,7 +50,7 @@ describe('a resource changed outside Lockkeeper', () => {
     expect((await reportOf(harness, run)).drift.filter(isManaged)).toMatchObject([
       { kind: 'changed', line: 'env', resource: { key: 'env:preview:edited:APP_MODE' } },
     ]);
-    const after = await standing(harness, next);
+    const after = await stateOf(harness, next);
     expect(after.comments).toHaveLength(1);
     expect(after.comments[0]?.body).toContain('**DRIFT_CHANGED**');
     expect(after.comments[0]?.body).toContain('APP_MODE (preview, branch edited)');
@@ -77,7 +77,7 @@ describe('a resource changed outside Lockkeeper', () => {
     expect(run.outcome).toBe('complete');
     expect(writes(since)).toEqual([]);
     expect((await reportOf(harness, run)).drift.filter(isManaged)).toEqual([]);
-    expect((await standing(harness, next)).comments[0]?.body).not.toContain('APP_MODE');
+    expect((await stateOf(harness, next)).comments[0]?.body).not.toContain('APP_MODE');
     const third = await pushAndRun(
       harness,
       next,
@@ -98,7 +98,7 @@ describe('a resource changed outside Lockkeeper', () => {
     expect((await reportOf(harness, run)).drift.filter(isManaged)).toMatchObject([
       { kind: 'missing', line: 'callback' },
     ]);
-    const after = await standing(harness, next);
+    const after = await stateOf(harness, next);
     expect(after.redirects).toHaveLength(1);
     expect(after.comments[0]?.body).toContain('was deleted outside Lockkeeper. Applying creates it again');
     expect(after.entries).toHaveLength(4);
@@ -111,7 +111,7 @@ describe('a resource changed outside Lockkeeper', () => {
     const run = await closeAndRun(harness, pull);
 
     expect(run.outcome).toBe('complete');
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({
       branches: [],
       variables: [],
@@ -129,7 +129,7 @@ describe('a resource that the line does not own', () => {
 
     expect(run.outcome).toBe('failed');
     expect(await statuses(run)).toMatchObject({ db: 'rolled_back', callback: 'skipped' });
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({ branches: [], variables: ['APP_MODE'], redirects: [], entries: [] });
     expect(after.comments[0]?.body).toContain('**ADOPT_REQUIRED**');
     expect(after.checks).toMatchObject([{ conclusion: 'failure' }]);
@@ -140,11 +140,11 @@ describe('a resource that the line does not own', () => {
     harness.sim.control.edit('clerk.add', { url: 'https://found.acme.example/cb' });
     const { pull, run } = await openAndRun(harness, 'found', planOf(callback('found')));
     expect(run.outcome).toBe('complete');
-    expect((await standing(harness, pull)).entries).toMatchObject([{ createdBy: 'adopted' }]);
+    expect((await stateOf(harness, pull)).entries).toMatchObject([{ createdBy: 'adopted' }]);
 
     await closeAndRun(harness, pull);
 
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({ redirects: ['https://found.acme.example/cb'], entries: [] });
     expect(after.comments[0]?.body).toContain('existed before Lockkeeper managed it');
   });
@@ -160,12 +160,12 @@ describe('a resource that the line does not own', () => {
     );
 
     expect(second.run.outcome).toBe('failed');
-    const after = await standing(harness, second.pull);
+    const after = await stateOf(harness, second.pull);
     expect(after.comments[0]?.body).toContain('**OWNED_BY_OTHER_SCOPE**');
     expect(after.comments[0]?.body).toContain(`pr-${first.pull.number}`);
     expect(after).toMatchObject({ branches: [], entries: [] });
     expect(writes(since).filter((write) => write.provider === 'vercel')).toEqual([]);
-    expect((await standing(harness, first.pull)).entries).toHaveLength(4);
+    expect((await stateOf(harness, first.pull)).entries).toHaveLength(4);
 
     await closeAndRun(harness, first.pull);
     const again = await pushAndRun(harness, second.pull, planOf(db('wanter'), env('owner', 'other')), {
@@ -187,7 +187,7 @@ describe('a line that fails', () => {
 
     expect(run.outcome).toBe('failed');
     expect(await statuses(run)).toMatchObject({ db: 'rolled_back', env: 'rolled_back' });
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
     expect(after.comments[0]?.body).toContain('rolled back');
     expect(after.comments[0]?.body).toContain('**PROVIDER_TRANSIENT**');
@@ -210,7 +210,7 @@ describe('a line that fails', () => {
 
     expect(run.outcome).toBe('failed');
     expect((await reportOf(harness, run)).notUndone).toEqual(['Vercel variable APP_MODE (preview, branch kept)']);
-    const after = await standing(harness, next);
+    const after = await stateOf(harness, next);
     expect(after).toMatchObject({
       branches: ['kept'],
       variables: ['APP_MODE', 'DATABASE_URL'],
@@ -227,7 +227,7 @@ describe('a line that fails', () => {
       const { pull, run } = await openAndRun(harness, `nonsense-${nonsense}`, chain(`nonsense-${nonsense}`));
 
       expect(run.outcome).toBe('failed');
-      const after = await standing(harness, pull);
+      const after = await stateOf(harness, pull);
       expect(after).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
       expect(after.comments[0]?.body).toContain('**PROVIDER_RESPONSE**');
     },
@@ -239,7 +239,7 @@ describe('a line that fails', () => {
     const { pull, run } = await openAndRun(harness, 'refused', planOf(callback('refused')));
 
     expect(run.outcome).toBe('failed');
-    const body = (await standing(harness, pull)).comments[0]?.body ?? '';
+    const body = (await stateOf(harness, pull)).comments[0]?.body ?? '';
     expect(body).toMatch(/`callback` [^\n]*\*\*PROVIDER_AUTH\*\*[^\n]*Check CLERK_SECRET_KEY\. Create one at https/);
   });
 
@@ -249,7 +249,7 @@ describe('a line that fails', () => {
     const { pull, run } = await openAndRun(harness, 'unset', planOf(db('unset'), secret));
 
     expect(run.outcome).toBe('failed');
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({ branches: [], variables: [], entries: [] });
     expect(after.comments[0]?.body).toMatch(/`pay` [^\n]*\*\*SECRET_UNRESOLVED\*\*[^\n]*NOWHERE\\?_KEY/);
   });
@@ -266,7 +266,7 @@ describe('a rate-limited request', () => {
     const { pull, run } = await openAndRun(harness, 'second', planOf(db('second')));
 
     expect(run.outcome).toBe('complete');
-    expect(await standing(harness, pull)).toMatchObject({
+    expect(await stateOf(harness, pull)).toMatchObject({
       branches: ['second'],
       entries: [{ createdBy: 'lockkeeper' }],
     });
@@ -284,7 +284,7 @@ describe('a rate-limited request', () => {
 
     expect(run.outcome).toBe('complete');
     expect((await linesOf(harness, run)).find((line) => line.spec.id === 'db')?.attempt).toBe(2);
-    expect(await standing(harness, pull)).toMatchObject({
+    expect(await stateOf(harness, pull)).toMatchObject({
       branches: ['longer'],
       variables: ['APP_MODE', 'DATABASE_URL'],
     });
@@ -302,7 +302,7 @@ describe('a run that may not start', () => {
 
     expect(writes(since)).toEqual([]);
     const after = await advanceUntil(harness.stack, 'the approval request on the check', async () => {
-      const seen = await standing(harness, pull);
+      const seen = await stateOf(harness, pull);
       return seen.checks[0]?.conclusion === 'action_required' ? seen : undefined;
     });
     expect(after.comments[0]?.body).toContain(run.question?.digest.slice(0, 12));
@@ -324,7 +324,7 @@ describe('a run that may not start', () => {
 
     expect(run.outcome).toBe('failed');
     expect(writes(since)).toEqual([]);
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     for (const code of ['ADAPTER_UNKNOWN', 'PLAN_INVALID', 'REF_UNKNOWN'])
       expect(after.comments[0]?.body).toContain(`**${code}**`);
     expect(after.comments[0]?.body).toMatch(/release\.plan\.yaml:3:\d+/);
@@ -344,7 +344,7 @@ describe('a plan file with more errors than fit in a table item', () => {
     const { pull, run } = await openAndRun(harness, 'crowd', planOf(...wrong));
 
     expect(run.outcome).toBe('failed');
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after.comments[0]?.body).toContain('Omitted for length:');
     expect(after.checks).toMatchObject([{ conclusion: 'failure' }]);
   });
@@ -353,7 +353,7 @@ describe('a plan file with more errors than fit in a table item', () => {
 describe('a plan', () => {
   it('writes nothing to providers or the ledger, and leaves no encrypted values (I4)', async () => {
     const { pull, run } = await openAndRun(harness, 'asked', chain('asked'));
-    const before = await standing(harness, pull);
+    const before = await stateOf(harness, pull);
     const since = now();
     const { repository, plan, environment, scope, commit, branch, options } = run;
     const asked = {
@@ -383,7 +383,7 @@ describe('a plan', () => {
       'unchanged',
     ]);
     expect(writes(since)).toEqual([]);
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after.entries).toEqual(before.entries);
     expect(after.lease).toEqual(before.lease);
   });
@@ -404,14 +404,14 @@ describe('a GitHub outage', () => {
     const run = await harness.runOf(pull.sha);
 
     expect(run.outcome).toBe('complete');
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({ branches: ['unseen'], comments: [], checks: [] });
     expect((await expectChain(harness, pull)).at(-1)).toMatchObject({ run: run.id, status: 'complete' });
     expect(harness.logs.lines.slice(from).join('\n')).toContain('could not publish to GitHub or Slack');
 
     harness.sim.control.clear();
     const next = await pushAndRun(harness, pull, chain('unseen'), { 'notes.md': 'seen' });
-    expect((await standing(harness, next.pull)).comments).toHaveLength(1);
+    expect((await stateOf(harness, next.pull)).comments).toHaveLength(1);
   });
 });
 
@@ -427,7 +427,7 @@ describe('an installation without provider credentials', () => {
 
     expect(run.outcome).toBe('failed');
     expect(bare.sim.requests({ provider: 'neon' })).toEqual([]);
-    const after = await standing(bare, pull);
+    const after = await stateOf(bare, pull);
     expect(after.comments[0]?.body).toMatch(
       /`db` [^\n]*\*\*PROVIDER_AUTH\*\*[^\n]*NEON_API_KEY[^\n]*console\.neon\.tech/,
     );

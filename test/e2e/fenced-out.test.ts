@@ -19,7 +19,7 @@ import {
   planOf,
   pushAndRun,
   pushTo,
-  standing,
+  stateOf,
   whole,
 } from './harness/actions.ts';
 import { type Frozen, freezable, freezeNext, restore } from './harness/freeze.ts';
@@ -111,14 +111,14 @@ describe('a worker that stalls until another run takes its lease', () => {
 
   it('before a create: it records nothing, and one resource remains, in the ledger of the run that took over', async () => {
     const { pull, first } = stood.create;
-    const before = await standing(harness, pull);
+    const before = await stateOf(harness, pull);
 
     const { status, run } = await goOn(stood.create);
 
     expect(status).toBe(409);
     expect(run).toMatchObject({ outcome: 'fenced-out' });
     expect((await reportOf(harness, run)).problem).toMatchObject({ code: 'LOCK_LOST' });
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject(whole('fenced-create'));
     expect(after.entries).toEqual(before.entries);
     expect(after.entries.some((entry) => entry.run === first.id)).toBe(false);
@@ -127,13 +127,13 @@ describe('a worker that stalls until another run takes its lease', () => {
 
   it('before an update: its late write is not recorded, and the next run reports drift [SEC-56]', async () => {
     const { pull } = stood.update;
-    const before = await standing(harness, pull);
+    const before = await stateOf(harness, pull);
 
     const { status, run } = await goOn(stood.update);
 
     expect(status).toBe(200);
     expect(run).toMatchObject({ outcome: 'fenced-out' });
-    expect((await standing(harness, pull)).entries).toEqual(before.entries);
+    expect((await stateOf(harness, pull)).entries).toEqual(before.entries);
 
     const next = await pushAndRun(
       harness,
@@ -144,19 +144,19 @@ describe('a worker that stalls until another run takes its lease', () => {
       },
     );
     expect(next.run.outcome).toBe('failed');
-    expect((await standing(harness, next.pull)).comments[0]?.body).toContain('**DRIFT_CHANGED**');
+    expect((await stateOf(harness, next.pull)).comments[0]?.body).toContain('**DRIFT_CHANGED**');
   });
 
   it('before a delete: the next run finds the resource missing and recreates it', async () => {
     const { pull } = stood.delete;
-    const before = await standing(harness, pull);
+    const before = await stateOf(harness, pull);
     expect(before).toMatchObject(whole('fenced-delete'));
 
     const { status, run } = await goOn(stood.delete);
 
     expect(status).toBe(200);
     expect(run).toMatchObject({ outcome: 'fenced-out', kind: 'destroy' });
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({ ...whole('fenced-delete'), branches: [] });
     expect(after.entries).toEqual(before.entries);
 
@@ -165,9 +165,9 @@ describe('a worker that stalls until another run takes its lease', () => {
     expect((await reportOf(harness, next.run)).drift.filter(isManaged)).toMatchObject([
       { kind: 'missing', line: 'db' },
     ]);
-    expect(await standing(harness, next.pull)).toMatchObject(whole('fenced-delete'));
+    expect(await stateOf(harness, next.pull)).toMatchObject(whole('fenced-delete'));
     expect((await closeAndRun(harness, next.pull)).outcome).toBe('complete');
-    expect(await standing(harness, next.pull)).toMatchObject({
+    expect(await stateOf(harness, next.pull)).toMatchObject({
       branches: [],
       variables: [],
       redirects: [],
@@ -193,7 +193,7 @@ describe('a worker that stalls until another run takes its lease', () => {
     expect(run).toMatchObject({ outcome: 'fenced-out' });
     const second = await harness.runOf(next.sha);
     expect(second).toMatchObject({ outcome: 'complete', tookOver: first.id });
-    expect(await standing(harness, next)).toMatchObject({
+    expect(await stateOf(harness, next)).toMatchObject({
       branches: ['fenced-early'],
       entries: [{ createdBy: 'lockkeeper', run: second.id, fence: 2 }],
     });

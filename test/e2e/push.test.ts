@@ -9,7 +9,7 @@ import { submitDecision } from '../../shared/approvals/submit-decision.ts';
 import type { Run } from '../../shared/model/run/run.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { chain, openAndRun, openPull, planOf, queuesOf, standing, untilRunsIdle } from './harness/actions.ts';
+import { chain, openAndRun, openPull, planOf, queuesOf, stateOf, untilRunsIdle } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectCleanState } from './harness/invariants.ts';
 
@@ -145,7 +145,7 @@ describe('a failed run of a pull request', () => {
       ).status,
     ).toBe(204);
     await harness.stack.idle({ ignoreDelayed: true });
-    expect((await standing(harness, pull)).runs).toHaveLength(2);
+    expect((await stateOf(harness, pull)).runs).toHaveLength(2);
 
     expect(
       (
@@ -158,7 +158,7 @@ describe('a failed run of a pull request', () => {
     ).toBe(202);
     const [newest] = await untilRunsIdle(harness, pull, 3);
     expect(newest).toMatchObject({ outcome: 'complete', triggeredBy: 'robin' });
-    expect(await standing(harness, pull)).toMatchObject({ branches: ['flaky'], checks: [{ conclusion: 'success' }] });
+    expect(await stateOf(harness, pull)).toMatchObject({ branches: ['flaky'], checks: [{ conclusion: 'success' }] });
   });
 });
 
@@ -191,14 +191,14 @@ describe('a missed webhook', () => {
     const pull = openPull(harness, 'untold', chain('untold'));
     fire();
     await harness.stack.idle({ ignoreDelayed: true });
-    expect((await standing(harness, pull)).runs).toEqual([]);
+    expect((await stateOf(harness, pull)).runs).toEqual([]);
 
     harness.sim.control.edit('github.age', { pull: pull.number, minutes: 20 });
     fire();
     expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
     fire();
     await harness.stack.idle({ ignoreDelayed: true });
-    expect(await standing(harness, pull)).toMatchObject({ branches: ['untold'], runs: [{ outcome: 'complete' }] });
+    expect(await stateOf(harness, pull)).toMatchObject({ branches: ['untold'], runs: [{ outcome: 'complete' }] });
   });
 
   it('does not block the sweep or cause dead letters while GitHub is down', async () => {

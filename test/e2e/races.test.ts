@@ -16,7 +16,7 @@ import {
   planOf,
   pushTo,
   queuesOf,
-  standing,
+  stateOf,
   untilRunsIdle,
   whole,
 } from './harness/actions.ts';
@@ -62,7 +62,7 @@ describe('two events of one pull request', () => {
       'POST /v13/deployments',
     ]);
     await harness.stack.idle({ ignoreDelayed: true });
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject(whole(name));
     expect(after.comments).toHaveLength(1);
     expect(after.checks).toHaveLength(1);
@@ -84,7 +84,7 @@ describe('two events of one pull request', () => {
       [next.sha]: 'complete',
     });
     await harness.stack.idle({ ignoreDelayed: true });
-    const after = await standing(harness, next);
+    const after = await stateOf(harness, next);
     expect(after).toMatchObject(whole(name));
     expect(after.comments).toHaveLength(1);
     expect(
@@ -104,7 +104,7 @@ describe('two events of one pull request', () => {
     const next = pushTo(harness, pull, planOf(db('waits'), env('waits', 'newer'), callback('waits', '[env]')));
     await deliverPush(harness, next, pull.sha);
     await until('the second run to wait', async () =>
-      (await standing(harness, pull)).lease?.waiters.length === 1 ? true : undefined,
+      (await stateOf(harness, pull)).lease?.waiters.length === 1 ? true : undefined,
     );
     harness.sim.control.release();
     const runs = await untilRunsIdle(harness, pull, 2);
@@ -113,7 +113,7 @@ describe('two events of one pull request', () => {
     expect(runs[0]).toMatchObject({ commit: next.sha });
     expect(runs[0]?.tookOver).toBeUndefined();
     await harness.stack.idle({ ignoreDelayed: true });
-    expect(await standing(harness, next)).toMatchObject(whole('waits'));
+    expect(await stateOf(harness, next)).toMatchObject(whole('waits'));
     expect((await expectChain(harness, pull)).map((receipt) => receipt.commit)).toEqual([pull.sha, next.sha]);
   });
 
@@ -126,13 +126,13 @@ describe('two events of one pull request', () => {
     harness.sim.control.edit('github.close', { number: pull.number });
     await deliverPull(harness, pull, 'closed');
     await until('the destroy to wait', async () =>
-      (await standing(harness, pull)).lease?.waiters.length === 1 ? true : undefined,
+      (await stateOf(harness, pull)).lease?.waiters.length === 1 ? true : undefined,
     );
     harness.sim.control.release();
     await untilRunsIdle(harness, pull, 2);
 
     await harness.stack.idle({ ignoreDelayed: true });
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({
       branches: [],
       variables: [],
@@ -162,7 +162,7 @@ describe('two events of one pull request', () => {
 
     const built = harness.sim.control.edit('vercel.finish', { sha: pull.sha });
     await send(harness.sim.control.webhook('deployment_status', { sha: pull.sha, url: `https://${built.url}` }));
-    await until('the note', async () => ((await standing(harness, pull)).head?.notes.length === 1 ? true : undefined));
+    await until('the note', async () => ((await stateOf(harness, pull)).head?.notes.length === 1 ? true : undefined));
     harness.sim.control.release();
     const done = await harness.runOf(pull.sha, (one) => one.phase === 'done');
 
@@ -193,7 +193,7 @@ describe('two events of one pull request', () => {
     await harness.stack.idle({ ignoreDelayed: true });
     expect(writes(since)).toHaveLength(5);
     expect((await linesOf(harness, run)).find((line) => line.spec.id === 'db')?.attempt).toBe(1);
-    expect(await standing(harness, pull)).toMatchObject(whole('copies'));
+    expect(await stateOf(harness, pull)).toMatchObject(whole('copies'));
   });
 
   it('an attempt that outlives its claim records nothing', async () => {
@@ -203,13 +203,13 @@ describe('two events of one pull request', () => {
     await frozen.reached;
 
     const run = await harness.runOf(pull.sha, isPausedOrDone);
-    const before = await standing(harness, pull);
+    const before = await stateOf(harness, pull);
     expect(await frozen.thaw()).toBe(409);
 
     expect(run.outcome).toBe('complete');
     expect((await linesOf(harness, run)).find((line) => line.spec.id === 'db')?.attempt).toBe(2);
     await harness.stack.idle({ ignoreDelayed: true });
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject(whole('thawed'));
     expect(after.entries).toEqual(before.entries);
   });
@@ -230,7 +230,7 @@ describe('two pull requests at the same instant', () => {
     expect(
       harness.sim.state().clerk.redirects.filter((one) => one.url === `https://${name}.acme.example/cb`),
     ).toHaveLength(1);
-    const both = await Promise.all(pulls.map((pull) => standing(harness, pull)));
+    const both = await Promise.all(pulls.map((pull) => stateOf(harness, pull)));
     // The later one is refused, or finds the resource finished and uses it.
     const entries = both.flatMap((one) => one.entries);
     expect(entries.filter(({ use }) => !use)).toMatchObject([{ createdBy: 'lockkeeper' }]);
@@ -248,6 +248,6 @@ describe('two pull requests at the same instant', () => {
     for (const pull of pulls) await untilRunsIdle(harness, pull, 1);
     await harness.stack.idle({ ignoreDelayed: true });
     for (const pull of pulls)
-      expect(await standing(harness, pull)).toMatchObject({ ...whole(pull.branch), runs: [{ outcome: 'complete' }] });
+      expect(await stateOf(harness, pull)).toMatchObject({ ...whole(pull.branch), runs: [{ outcome: 'complete' }] });
   });
 });

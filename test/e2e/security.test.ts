@@ -13,7 +13,7 @@ import {
   type Pull,
   planOf,
   queuesOf,
-  standing,
+  stateOf,
   untilRunsIdle,
 } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
@@ -102,7 +102,7 @@ describe('a holder of the webhook secret', () => {
     ).toBe(202);
     await harness.stack.idle({ ignoreDelayed: true });
     expect(writes(since)).toEqual([]);
-    expect(await standing(harness, pull)).toMatchObject({
+    expect(await stateOf(harness, pull)).toMatchObject({
       runs: [],
       branches: [],
       variables: [],
@@ -133,7 +133,7 @@ describe('a holder of the webhook secret', () => {
     await forge(hook);
     await untilRunsIdle(harness, pull, 2);
     expect(writes(since)).toEqual([]);
-    expect(await standing(harness, pull)).toMatchObject({
+    expect(await stateOf(harness, pull)).toMatchObject({
       branches: ['kept'],
       variables: ['APP_MODE', 'DATABASE_URL'],
     });
@@ -165,7 +165,7 @@ describe('a holder of the webhook secret', () => {
       payload: { ...hook.payload, repository: { ...(hook.payload['repository'] as object), id: 4711 } },
     });
     await harness.stack.idle({ ignoreDelayed: true });
-    expect((await standing(harness, pull)).runs).toEqual([]);
+    expect((await stateOf(harness, pull)).runs).toEqual([]);
     expect(writes(since)).toEqual([]);
   });
 

@@ -17,7 +17,7 @@ import {
   pushAndRun,
   pushTo,
   queuesOf,
-  standing,
+  stateOf,
   untilRunsIdle,
 } from './harness/actions.ts';
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
@@ -137,7 +137,7 @@ describe('a duplicate event (I10)', () => {
     const runs = await untilRunsIdle(harness, pull, 2);
     expect(runs.map((run) => run.outcome)).toEqual(['complete', 'complete']);
     expect(writes(since)).toEqual([]);
-    expect((await standing(harness, pull)).comments).toHaveLength(1);
+    expect((await stateOf(harness, pull)).comments).toHaveLength(1);
     expect(await expectChain(harness, pull)).toHaveLength(2);
   });
 
@@ -162,7 +162,7 @@ describe('a duplicate event (I10)', () => {
     harness.stack.fire(scheduleOf(harness));
 
     expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
-    expect(await standing(harness, pull)).toMatchObject({ branches: ['unqueued'], runs: [{ outcome: 'complete' }] });
+    expect(await stateOf(harness, pull)).toMatchObject({ branches: ['unqueued'], runs: [{ outcome: 'complete' }] });
   });
 });
 
@@ -171,7 +171,7 @@ describe('a pull request', () => {
     const pull = openPull(harness, 'planless', null);
     expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
     await harness.stack.idle({ ignoreDelayed: true });
-    expect(await standing(harness, pull)).toMatchObject({
+    expect(await stateOf(harness, pull)).toMatchObject({
       lease: undefined,
       head: undefined,
       runs: [],
@@ -181,7 +181,7 @@ describe('a pull request', () => {
     harness.sim.control.edit('github.close', { number: pull.number });
     await deliverPull(harness, pull, 'closed');
     await harness.stack.idle({ ignoreDelayed: true });
-    expect(await standing(harness, pull)).toMatchObject({ runs: [], comments: [], checks: [] });
+    expect(await stateOf(harness, pull)).toMatchObject({ runs: [], comments: [], checks: [] });
   });
 
   it('that deletes its plan file keeps its resources, with a check, until it closes', async () => {
@@ -195,18 +195,18 @@ describe('a pull request', () => {
       harness.webhookSecret,
     );
     await advanceUntil(harness.stack, 'a check on the new commit', async () =>
-      (await standing(harness, next)).checks.length > 0 ? true : undefined,
+      (await stateOf(harness, next)).checks.length > 0 ? true : undefined,
     );
 
     expect(writes(since)).toEqual([]);
-    const after = await standing(harness, next);
+    const after = await stateOf(harness, next);
     expect(after.checks).toMatchObject([{ conclusion: 'neutral', title: 'No plan file; 4 resources still managed' }]);
     expect(after.checks[0]?.text).toContain('env:preview:removed:DATABASE_URL');
     expect(after.runs).toHaveLength(1);
     expect(after.entries).toHaveLength(4);
 
     expect((await closeAndRun(harness, next)).outcome).toBe('complete');
-    expect(await standing(harness, next)).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
+    expect(await stateOf(harness, next)).toMatchObject({ branches: [], variables: [], redirects: [], entries: [] });
   });
 
   it('from a fork gets no secret read, no run and no write [SEC-1]', async () => {
@@ -231,7 +231,7 @@ describe('a pull request', () => {
 
     expect((await harness.stack.counts()).functions).not.toHaveProperty(['aws.GetSecretValue']);
     expect(writes(since)).toEqual([]);
-    expect(await standing(harness, pull)).toMatchObject({
+    expect(await stateOf(harness, pull)).toMatchObject({
       runs: [],
       comments: [],
       branches: [],
@@ -252,7 +252,7 @@ describe('a pull request', () => {
 
     expect(runs.map((run) => run.outcome)).toEqual(['complete']);
     expect(writes(since)).toEqual([]);
-    expect(await standing(harness, pull)).toMatchObject({ branches: [], entries: [], comments: [] });
+    expect(await stateOf(harness, pull)).toMatchObject({ branches: [], entries: [], comments: [] });
   });
 
   it('that is closed ignores a repeated opened event, and is recreated on reopening', async () => {
@@ -264,12 +264,12 @@ describe('a pull request', () => {
     await harness.sim.control.deliver(harness.webhookUrl, opened, harness.webhookSecret);
     await untilRunsIdle(harness, pull, 3);
     expect(writes(since)).toEqual([]);
-    expect(await standing(harness, pull)).toMatchObject({ branches: [], entries: [], head: { tombstone: {} } });
+    expect(await stateOf(harness, pull)).toMatchObject({ branches: [], entries: [], head: { tombstone: {} } });
 
     harness.sim.control.edit('github.reopen', { number: pull.number });
     await deliverPull(harness, pull, 'reopened');
     await untilRunsIdle(harness, pull, 4);
-    const after = await standing(harness, pull);
+    const after = await stateOf(harness, pull);
     expect(after).toMatchObject({
       branches: ['back'],
       variables: ['APP_MODE', 'DATABASE_URL'],
@@ -284,7 +284,7 @@ describe('a pull request', () => {
     const { pull } = await openAndRun(harness, 'older', chain('older'));
     const late = harness.sim.control.webhook('pull_request.opened', { number: pull.number });
     const next = await pushAndRun(harness, pull, chain('older').replace('preview', 'newer'), { 'notes.md': 'newer' });
-    const before = (await standing(harness, next.pull)).comments[0]?.body;
+    const before = (await stateOf(harness, next.pull)).comments[0]?.body;
     const since = now();
 
     await harness.sim.control.deliver(harness.webhookUrl, late, harness.webhookSecret);
@@ -292,7 +292,7 @@ describe('a pull request', () => {
 
     expect(runs.map((run) => run.outcome)).toEqual(['superseded', 'complete', 'complete']);
     expect(writes(since)).toEqual([]);
-    expect((await standing(harness, next.pull)).comments.map((comment) => comment.body)).toEqual([before]);
+    expect((await stateOf(harness, next.pull)).comments.map((comment) => comment.body)).toEqual([before]);
     expect(await expectChain(harness, pull)).toHaveLength(2);
   });
 });

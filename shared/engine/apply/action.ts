@@ -155,7 +155,7 @@ async function save(
   evaluation: ActionEvaluation,
   ran: Pick<NonNullable<Entry['action']>, 'at' | 'run'>,
 ): Promise<void> {
-  const { ports, scope, tenure, run } = job;
+  const { ports, scope, lease, run } = job;
   const { identity, change, trigger, undo, outputs, entry, from } = evaluation;
   const action = {
     at: ran.at,
@@ -170,7 +170,7 @@ async function save(
     before: entry,
     action,
   });
-  await recordOneTimeEntry({ writer: ports, scope, tenure, run: run.id }, job.ledger, updated, from);
+  await recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);
 }
 
 /** The undo request is stored unencrypted, so it must not contain a known secret, even if the op allowed it. */

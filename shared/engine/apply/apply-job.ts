@@ -70,19 +70,19 @@ export async function runApplyJob(
 
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours) return leaseLost(entry.lease?.holder);
+  if (!entry.ours) return leaseLost(entry.current?.holder);
   const params = resolveLine(ports, run, line, needs.lines, secrets);
   const refused = checkInputsReady(params, secrets.failures, needs.lines);
   if (refused)
     return { result: readOnly && refused.status !== 'blocked' ? unselectedResult : { ...emptyResult, ...refused } };
 
   // mutation-point: apply.deadline
-  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
+  const guard = deadline(ports.clock, line.until, entry.lease.deadline);
   const paused = await pausedUntil(ports, line.spec);
   if (paused !== undefined) return { later: secondsUntil(paused, ports.clock.now()) };
   const { op, call } = await bindLineOp(ports, run, line, secrets, guard);
   if (readOnly && (op.manual || op.action)) return { result: unselectedResult };
-  const ledger = await ensureLedgerLine(ports, run, line, scope, entry.tenure, guard);
+  const ledger = await ensureLedgerLine(ports, run, line, scope, entry.lease, guard);
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
   const begun = withPendingCreates(call, ledger);
   const job = {
@@ -94,7 +94,7 @@ export async function runApplyJob(
     call: begun,
     params,
     ledger,
-    tenure: entry.tenure,
+    lease: entry.lease,
     guard,
     attempt,
     parent: parentOf(ports, op, params, begun),
@@ -141,7 +141,7 @@ export async function ensureLedgerLine(
   run: Run,
   line: RunLine,
   scope: string,
-  tenure: ApplyContext['tenure'],
+  lease: ApplyContext['lease'],
   guard: ApplyContext['guard'],
 ): Promise<ApplyContext['ledger']> {
   const found = await readLedgerLine(ports.table, scope, line.spec.id);
@@ -151,7 +151,7 @@ export async function ensureLedgerLine(
   const isProtected = environmentsOf(run, written).some((environment) => run.protects?.includes(environment));
   // mutation-point: apply.insert-deadline
   guard.beforeWrite(ports.timing.storeTimeout);
-  await createLedgerLine(ports, scope, tenure, run.id, {
+  await createLedgerLine(ports, scope, lease, run.id, {
     line: id,
     adapter,
     op,

@@ -179,8 +179,8 @@ export const driftOf = (resources: readonly EvaluatedResource[]): DriftItem[] =>
 async function inheritRenamed(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<ApplyContext> {
   let ledger = job.ledger;
   for (const resource of resources) {
-    if (resource.standing.inherited)
-      ledger = await inheritEntry({ ...job, ledger }, resource, resource.standing.inherited);
+    if (resource.ownership.inherited)
+      ledger = await inheritEntry({ ...job, ledger }, resource, resource.ownership.inherited);
   }
   return { ...job, ledger };
 }
@@ -203,7 +203,7 @@ async function claimAll(
       isWrite(resource) ? writing : undefined,
     );
     // mutation-point: use.joined-meanwhile
-    if (claim.ours && isWrite(resource) && claim.users?.some((user) => !isUser(resource.standing.claim, user)))
+    if (claim.ours && isWrite(resource) && claim.users?.some((user) => !isUser(resource.ownership.claim, user)))
       throw new LedgerConflict(`another scope started to use ${resource.change.key}`);
     if (claim.ours) continue;
     if (!isWrite(resource)) {
@@ -247,22 +247,22 @@ function observedEntry(
   resource: EvaluatedResource,
   ownedElsewhere: ReadonlySet<string>,
 ): Entry | undefined {
-  const { verdict, live, standing, change } = resource;
+  const { verdict, live, ownership, change } = resource;
   if (!live || ownedElsewhere.has(change.key)) return undefined;
-  if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.tenure.fence);
-  if (verdict.do === 'own') return entryFor(job, resource, live, 'lockkeeper', job.tenure.fence);
-  if (verdict.do === 'nothing' && standing.entry && hasOutdatedSettings(standing.entry, job.line.spec, live, change))
-    return entryFor(job, resource, live, standing.entry.createdBy, job.tenure.fence);
+  if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.lease.fence);
+  if (verdict.do === 'own') return entryFor(job, resource, live, 'lockkeeper', job.lease.fence);
+  if (verdict.do === 'nothing' && ownership.entry && hasOutdatedSettings(ownership.entry, job.line.spec, live, change))
+    return entryFor(job, resource, live, ownership.entry.createdBy, job.lease.fence);
   const inputs = onceInputs(job);
-  if (verdict.do === 'nothing' && standing.entry && inputs && !hasOnceInputs(standing.entry, inputs))
-    return { ...standing.entry, onceInputs: inputs, onceValues: onceValues(job, standing.entry) };
-  if (verdict.do !== 'refresh' || !standing.entry) return undefined;
-  const replaced = standing.entry.id !== undefined && standing.entry.id !== live.id;
-  return entryFor(job, resource, live, replaced ? 'adopted' : standing.entry.createdBy, job.tenure.fence);
+  if (verdict.do === 'nothing' && ownership.entry && inputs && !hasOnceInputs(ownership.entry, inputs))
+    return { ...ownership.entry, onceInputs: inputs, onceValues: onceValues(job, ownership.entry) };
+  if (verdict.do !== 'refresh' || !ownership.entry) return undefined;
+  const replaced = ownership.entry.id !== undefined && ownership.entry.id !== live.id;
+  return entryFor(job, resource, live, replaced ? 'adopted' : ownership.entry.createdBy, job.lease.fence);
 }
 
 /** Whether an earlier attempt in this run sent the update and crashed before recording it. */
-const isSentUpdate = ({ run }: ApplyContext, { verdict, standing: { entry } }: EvaluatedResource): boolean =>
+const isSentUpdate = ({ run }: ApplyContext, { verdict, ownership: { entry } }: EvaluatedResource): boolean =>
   verdict.do === 'refresh' && entry?.expectedFingerprint !== undefined && entry.updatedBy === run.id;
 
 async function writeAndRecord(
@@ -305,7 +305,7 @@ async function writeAndRecord(
 /** Labels of the resources that this run deleted in order to recreate them. */
 const labelsBeingReplaced = (job: ApplyContext, writes: readonly EvaluatedResource[]): string[] =>
   writes
-    .filter(({ standing, verdict }) => verdict.do === 'create' && pendingReplacement(job, standing.entry))
+    .filter(({ ownership, verdict }) => verdict.do === 'create' && pendingReplacement(job, ownership.entry))
     .map(({ change }) => change.label);
 
 function recordPart(
@@ -359,7 +359,7 @@ async function record(
     if (!now || ownedElsewhere.has(resource.change.key)) return [];
     if (!isWrite(resource)) return observedEntry(job, resource, ownedElsewhere) ?? [];
     // mutation-point: apply.record-entry
-    const entry = entryFor(job, resource, now, creatorOf(resource), job.tenure.fence);
+    const entry = entryFor(job, resource, now, creatorOf(resource), job.lease.fence);
     return [
       resource.verdict.do === 'create'
         ? { ...entry, ...onceOutputFields(job, entry, { id: now.id, outputs: applied.outputs }) }
@@ -370,10 +370,10 @@ async function record(
 }
 
 /** A created resource belongs to Lockkeeper, and an update keeps the recorded creator. A resource that was replaced outside Lockkeeper counts as adopted. */
-function creatorOf({ verdict, standing }: EvaluatedResource): Entry['createdBy'] {
+function creatorOf({ verdict, ownership }: EvaluatedResource): Entry['createdBy'] {
   if (verdict.do === 'create') return 'lockkeeper';
   if (verdict.do === 'update' && (verdict.replaced || verdict.adopts || verdict.pointer)) return 'adopted';
-  return standing.entry?.createdBy === 'adopted' ? 'adopted' : 'lockkeeper';
+  return ownership.entry?.createdBy === 'adopted' ? 'adopted' : 'lockkeeper';
 }
 
 /**

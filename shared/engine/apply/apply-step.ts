@@ -105,7 +105,7 @@ async function save(
   evaluation: StepEvaluation,
   completion: Pick<NonNullable<Entry['manual']>, 'how' | 'by' | 'at'>,
 ): Promise<void> {
-  const { ports, scope, tenure, run, guard } = job;
+  const { ports, scope, lease, run, guard } = job;
   const { step, identity, entry, from, shown, change } = evaluation;
   const undo = undoOf(job, step.undo);
   const manual = {
@@ -117,7 +117,7 @@ async function save(
   };
   const updated = buildOneTimeEntry(job, { identity, label: change.label, fingerprint: shown, before: entry, manual });
   guard.beforeWrite(ports.timing.storeTimeout * (from ? 2 : 1));
-  await recordOneTimeEntry({ writer: ports, scope, tenure, run: run.id }, job.ledger, updated, from);
+  await recordOneTimeEntry({ writer: ports, scope, lease, run: run.id }, job.ledger, updated, from);
 }
 
 const undoOf = ({ ports }: ApplyContext, undo: string | undefined): string | undefined =>

@@ -22,7 +22,7 @@ export async function inheritIdentity(
   identity: Identity,
   inherited: NonNullable<OwnershipState['inherited']>,
 ): Promise<LedgerLine> {
-  const { ports, scope, tenure, run, line, guard } = job;
+  const { ports, scope, lease, run, line, guard } = job;
   const { claim } = inherited;
   const from = await readLedgerLine(ports.table, scope, inherited.from.line); // Reread: another entry may just have moved.
   if (!from) return job.ledger;
@@ -32,13 +32,13 @@ export async function inheritIdentity(
   guard.beforeWrite(3 * ports.timing.storeTimeout);
   const others = (entries: readonly Entry[]) => entries.filter((one) => identityHash(one) !== wanted);
   const copy = { ...entry, takenFrom: from.line };
-  const copied = await saveLedgerLine(ports, scope, tenure, run.id, job.ledger, {
+  const copied = await saveLedgerLine(ports, scope, lease, run.id, job.ledger, {
     entries: [...others(job.ledger.entries), copy],
     ...mergeWrittenEnvironments(job.ledger, from),
   });
   const ours = claim.line === line.spec.id || (await moveClaim(ports, identity, claim, line.spec.id));
   if (!ours) throw new LedgerConflict(`the claim on ${identity.key} was changed concurrently`);
-  await saveLedgerLine(ports, scope, tenure, run.id, from, { entries: others(from.entries) });
+  await saveLedgerLine(ports, scope, lease, run.id, from, { entries: others(from.entries) });
   return copied;
 }
 

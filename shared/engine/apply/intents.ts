@@ -1,6 +1,6 @@
 import { type Entry, isIntent, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Remembered } from '../../model/op/resource.ts';
@@ -20,7 +20,7 @@ export interface LedgerContext {
   readonly ports: WorkerPorts;
   readonly run: Run;
   readonly scope: string;
-  readonly tenure: Tenure;
+  readonly lease: HeldLease;
   readonly guard: Deadline;
   readonly ledger: LedgerLine;
   /** Binds an entry's op to the provider block recorded in the entry. */
@@ -83,15 +83,15 @@ export const toLookupTarget = ({
 
 /** Replaces or removes one entry. Stores `outcome` in the same write, so that it can still be reported after a crash. */
 export async function replaceEntry(
-  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'lease' | 'ledger'>,
   entry: Identity,
   next: Entry | undefined,
   outcome?: UndoOutcome,
 ): Promise<LedgerLine> {
-  const { ports, run, scope, tenure, ledger } = context;
+  const { ports, run, scope, lease, ledger } = context;
   const wanted = identityHash(entry);
   const entries = ledger.entries.flatMap((one) => (identityHash(one) === wanted ? (next ? [next] : []) : [one]));
-  return saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+  return saveLedgerLine(ports, scope, lease, run.id, ledger, {
     entries,
     ...(outcome ? { undoOutcome: { ...outcome, run: run.id } } : {}),
   });
@@ -99,7 +99,7 @@ export async function replaceEntry(
 
 /** Removes the intent of a create that the provider definitely rejected, then releases its claim. */
 export async function dropIntent(
-  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'lease' | 'ledger'>,
   { identity }: EvaluatedResource,
 ): Promise<void> {
   const { ports, scope } = context;

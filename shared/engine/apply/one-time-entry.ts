@@ -1,7 +1,7 @@
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { Writer } from '../../table/write.ts';
@@ -18,7 +18,7 @@ export interface OneTimeRecord extends Pick<Entry, 'manual' | 'action'> {
 }
 
 export function buildOneTimeEntry(
-  { ports, op, line, run, tenure }: ApplyContext,
+  { ports, op, line, run, lease }: ApplyContext,
   { identity, label, fingerprint, before, ...kind }: OneTimeRecord,
 ): Entry {
   return {
@@ -33,7 +33,7 @@ export function buildOneTimeEntry(
     fingerprint,
     createdBy: 'lockkeeper',
     run: run.id,
-    fence: tenure.fence,
+    fence: lease.fence,
     sequence: before?.sequence ?? ports.ids.fresh(),
     cleanAt: isoNow(ports.clock),
     ...kind,
@@ -43,7 +43,7 @@ export function buildOneTimeEntry(
 export interface LedgerWriteContext {
   readonly writer: Writer;
   readonly scope: string;
-  readonly tenure: Tenure;
+  readonly lease: HeldLease;
   readonly run: string;
 }
 
@@ -58,11 +58,11 @@ export async function recordOneTimeEntry(
   updated: Entry,
   from?: LedgerLine,
 ): Promise<LedgerLine> {
-  const saved = await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, line, {
+  const saved = await saveLedgerLine(at.writer, at.scope, at.lease, at.run, line, {
     entries: upsertEntry(line.entries, from ? { ...updated, takenFrom: from.line } : updated),
   });
   if (from)
-    await saveLedgerLine(at.writer, at.scope, at.tenure, at.run, from, {
+    await saveLedgerLine(at.writer, at.scope, at.lease, at.run, from, {
       entries: from.entries.filter((entry) => !isSame(entry, updated)),
     });
   return saved;

@@ -25,10 +25,10 @@ export function captureOriginal(
   { reading }: Pick<Inspection, 'reading'>,
   resource: EvaluatedResource,
 ): Original | undefined {
-  const { live, verdict, identity, change, standing } = resource;
-  if (!live || verdict.do !== 'update' || !takesOver(verdict, standing.entry)) return undefined;
+  const { live, verdict, identity, change, ownership } = resource;
+  if (!live || verdict.do !== 'update' || !takesOver(verdict, ownership.entry)) return undefined;
   // mutation-point: original.keep-first
-  if (standing.entry?.original?.id === live.id) return standing.entry.original;
+  if (ownership.entry?.original?.id === live.id) return ownership.entry.original;
   const found = change.unrestorable ? undefined : job.op.capture?.(change.key, reading, job.params);
   if (found) job.ports.redactor.register(found.secret, `original value of ${change.label}`);
   const of = fingerprint(job.ports.keys.fingerprint, live.hash);

@@ -19,7 +19,7 @@ export async function recordIntents(
   inspection: Inspection,
   writes: readonly EvaluatedResource[],
 ): Promise<ApplyContext> {
-  const { ports, tenure } = job;
+  const { ports, lease } = job;
   // Backdate by the allowed clock skew so that our own create never looks older than its intent.
   const begunAt = ports.clock.now() - ports.timing.skew;
   const intents = writes.map((resource): Entry => {
@@ -27,7 +27,7 @@ export async function recordIntents(
       resource.change.hash === undefined
         ? {}
         : { expectedFingerprint: fingerprint(ports.keys.fingerprint, resource.change.hash) };
-    const known = resource.standing.entry;
+    const known = resource.ownership.entry;
     // mutation-point: original.capture-before-write
     const original = captureOriginal(job, inspection, resource);
     const first = { ...(original && { original }), ...previousToKeep(job, inspection.reading, resource, begunAt) };
@@ -52,7 +52,7 @@ export async function recordIntents(
       fingerprint: _none,
       cleanAt: _never,
       ...entry
-    } = entryFor(job, resource, placeholder, 'intent', tenure.fence);
+    } = entryFor(job, resource, placeholder, 'intent', lease.fence);
     // Keep the first attempt's start time. Its resource may appear only later, with a creation time earlier than this attempt.
     const since = known !== undefined && isIntent(known) ? known.begunAt : undefined;
     return { ...entry, ...expected, begunAt: since ?? begunAt };
@@ -84,7 +84,7 @@ function adoptionEntry(
   live: LiveResource,
 ): Entry {
   const by = lift ? { lift: { by: lift.by.name, at: lift.at } } : {};
-  return { ...entryFor(job, resource, live, 'adopted', job.tenure.fence), ...by };
+  return { ...entryFor(job, resource, live, 'adopted', job.lease.fence), ...by };
 }
 
 /** Space that the id, fingerprint and timestamp add to an intent. */
@@ -104,7 +104,7 @@ export async function saveEntries(job: ApplyContext, entries: readonly Entry[]):
   const changed = new Map(entries.map((entry) => [identityHash(entry), entry]));
   const kept = job.ledger.entries.map((entry) => take(changed, identityHash(entry)) ?? entry);
   const { adapter, op, needs } = job.line.spec;
-  return saveLedgerLine(job.ports, job.scope, job.tenure, job.run.id, job.ledger, {
+  return saveLedgerLine(job.ports, job.scope, job.lease, job.run.id, job.ledger, {
     entries: withinSize([...kept, ...changed.values()], maxLineBytes),
     adapter,
     op,

@@ -28,7 +28,7 @@ export async function recordUses(job: ApplyContext, resources: readonly Evaluate
   for (const resource of resources) {
     const step = stepFor(job, resource);
     if (!step) continue;
-    const { claim } = resource.standing;
+    const { claim } = resource.ownership;
     // mutation-point: use.wait-for-writer
     if (step === join && claim && (await isBeingWritten(job.ports, claim)))
       return { busy: `${holderLabel(claim, job.run)} is changing ${resource.change.label}` };
@@ -43,14 +43,14 @@ type Step = (job: ApplyContext, resource: EvaluatedResource) => Promise<LedgerLi
 const holderOf = ({ scope, line }: ApplyContext): Holder => ({ scope, line: line.spec.id });
 
 function stepFor(job: ApplyContext, resource: EvaluatedResource): Step | undefined {
-  const { verdict, standing, identity, live } = resource;
-  const { claim, owner } = standing;
+  const { verdict, ownership, identity, live } = resource;
+  const { claim, owner } = ownership;
   if (verdict.do === 'take') return join;
   // mutation-point: use.read-again
   if (verdict.do === 'adopt' && owner.by === 'nobody') return claimUnowned;
   if (!claim) return undefined;
   const recorded = entryOf(job.ledger, identity);
-  if (owner.by === 'us') return claim.handed || (recorded?.use && !standing.inherited) ? acceptHandover : undefined;
+  if (owner.by === 'us') return claim.handed || (recorded?.use && !ownership.inherited) ? acceptHandover : undefined;
   if (verdict.do !== 'rely' || claim.scope === job.scope || !live) return undefined;
   if (!isUser(claim, holderOf(job))) return join;
   return recorded && canonicalJson(recorded) === canonicalJson(useEntry(job, resource, live)) ? undefined : saveUse;
@@ -58,11 +58,11 @@ function stepFor(job: ApplyContext, resource: EvaluatedResource): Step | undefin
 
 /** A lost compare-and-swap needs no handling here: the next inspection reads the claim again. */
 async function join(job: ApplyContext, resource: EvaluatedResource): Promise<LedgerLine> {
-  const { verdict, standing, identity } = resource;
-  const claim = standing.claim as Claim;
+  const { verdict, ownership, identity } = resource;
+  const claim = ownership.claim as Claim;
   const ledger = await saveUse(job, resource);
   const [us, users] = [holderOf(job), claim.users ?? []];
-  const taken = { ...us, users: [...users, claim], ...(standing.entry && { handed: standing.entry }) };
+  const taken = { ...us, users: [...users, claim], ...(ownership.entry && { handed: ownership.entry }) };
   await saveClaim(
     job.ports,
     identity,
@@ -88,9 +88,9 @@ export const idleLines =
 
 /** Copies the handed entry to the ledger, then removes it from the claim. A renamed line first inherits the claim. */
 async function acceptHandover(job: ApplyContext, resource: EvaluatedResource): Promise<LedgerLine> {
-  const { entry, inherited } = resource.standing;
+  const { entry, inherited } = resource.ownership;
   if (inherited) return inheritEntry(job, resource, inherited);
-  const claim = resource.standing.claim as Claim;
+  const claim = resource.ownership.claim as Claim;
   const { handed, ...rest } = claim;
   const ledger = await saveEntries(job, [(entry ?? handed) as Entry]);
   await saveClaim(job.ports, resource.identity, claim, rest);
@@ -99,7 +99,7 @@ async function acceptHandover(job: ApplyContext, resource: EvaluatedResource): P
 
 /** Holds what the line needs to find the resource if it becomes the owner, and none of the owner's values. */
 function useEntry(
-  { ports, op, line, run, tenure, ledger, parent }: ApplyContext,
+  { ports, op, line, run, lease, ledger, parent }: ApplyContext,
   { identity }: EvaluatedResource,
   live: LiveResource,
 ): Entry {
@@ -118,7 +118,7 @@ function useEntry(
     createdBy: 'adopted',
     use: true,
     run: before?.run ?? run.id,
-    fence: before?.fence ?? tenure.fence,
+    fence: before?.fence ?? lease.fence,
     sequence: before?.sequence ?? ports.ids.fresh(),
   };
 }

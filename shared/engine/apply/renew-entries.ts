@@ -18,7 +18,7 @@ export function notingFingerprints(ports: WorkerPorts): WorkerPorts {
 }
 
 /** Call after the line's last write, with the ports of {@link notingFingerprints}. Changes what an entry is written with, never what it says. */
-export async function renewEntries({ ports, scope, tenure, run, line }: ApplyContext): Promise<void> {
+export async function renewEntries({ ports, scope, lease, run, line }: ApplyContext): Promise<void> {
   const { renewals } = ports.keys.fingerprint;
   const ledger = renewals && (await readLedgerLine(ports.table, scope, line.spec.id));
   if (!renewals || !ledger) return;
@@ -26,7 +26,7 @@ export async function renewEntries({ ports, scope, tenure, run, line }: ApplyCon
     typeof value?.mac === 'string' ? (renewals.get(value.mac) ?? value) : value;
   const entries = ledger.entries.map((entry) => reencrypt(ports, JSON.parse(JSON.stringify(entry), renew) as Entry));
   if (JSON.stringify(entries) !== JSON.stringify(ledger.entries))
-    await saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries });
+    await saveLedgerLine(ports, scope, lease, run.id, ledger, { entries });
 }
 
 function reencrypt({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry {

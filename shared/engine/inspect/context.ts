@@ -1,7 +1,7 @@
 import type { Problem } from '../../errors/error.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
@@ -21,7 +21,7 @@ export interface EvaluatedResource {
   readonly change: ResourceChange;
   readonly identity: Identity;
   readonly live: LiveResource | undefined;
-  readonly standing: OwnershipState;
+  readonly ownership: OwnershipState;
   readonly verdict: Verdict;
   /** The other scopes that use a resource which the line is about to change. */
   readonly users?: readonly Peer[];
@@ -52,7 +52,7 @@ export interface InspectContext {
 
 /** Context for applying a line while its run holds the lease. */
 export interface ApplyContext extends InspectContext {
-  readonly tenure: Tenure;
+  readonly lease: HeldLease;
   readonly guard: Deadline;
   readonly ledger: LedgerLine;
   readonly attempt: Attempt;

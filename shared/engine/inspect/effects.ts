@@ -22,14 +22,14 @@ export function effectsOf(
   resources: readonly EvaluatedResource[],
 ): Effect[] {
   return sortEffects(
-    resources.map(asApproved).flatMap(({ change, live, verdict, standing, users = [] }) => {
+    resources.map(asApproved).flatMap(({ change, live, verdict, ownership, users = [] }) => {
       if (verdict.do === 'take' && live) return [takeEffect(job, change, live)];
       if (verdict.do === 'replace') {
         const effect = effectOf(job, change, 'replace', live);
         return [{ ...effect, paths: [...effect.paths, ...userPaths(users)] }];
       }
       if (verdict.do !== 'create' && verdict.do !== 'update') return [];
-      const begun = verdict.do === 'create' ? pendingReplacement(job, standing.entry) : undefined;
+      const begun = verdict.do === 'create' ? pendingReplacement(job, ownership.entry) : undefined;
       if (begun) return [{ ...effectOf(job, change, 'replace'), ...(begun.before ? { before: begun.before } : {}) }];
       return [effectOf(job, change, verdict.do === 'update' && verdict.adopts ? 'adopt' : verdict.do, live)];
     }),

@@ -173,7 +173,7 @@ async function gatherEvidence(
     restorable: !change.unrestorable && op.capture?.(change.key, reading, job.params) !== undefined,
     ways: suggestCommands(line.spec.id, run),
   };
-  return { change, identity, live, standing: known, evidence };
+  return { change, identity, live, ownership: known, evidence };
 }
 
 /**
@@ -283,7 +283,7 @@ export function entryFor(
   fence: number,
 ): Entry {
   const { ports, op, line, run, call } = job;
-  const before = resource.standing.entry;
+  const before = resource.ownership.entry;
   const updatedBy = resource.verdict.do === 'update' ? run.id : before?.updatedBy;
   const known = job.ledger?.entries.find((one) => identityHash(one) === identityHash(resource.identity));
   const adoption =

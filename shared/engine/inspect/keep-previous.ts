@@ -20,9 +20,9 @@ export function previousToKeep(
   resource: EvaluatedResource,
   pendingSince: number,
 ): Pick<Entry, 'previous'> {
-  const { ports, run, op, line, call, tenure } = job;
-  const { live, verdict, standing, change } = resource;
-  const known = standing.entry;
+  const { ports, run, op, line, call, lease } = job;
+  const { live, verdict, ownership, change } = resource;
+  const known = ownership.entry;
   if (!live || verdict.do !== 'update' || (known && isIntent(known) && !verdict.adopts)) return {};
   const found = fingerprint(ports.keys.fingerprint, live.hash);
   if (known?.updatedBy === run.id) {
@@ -34,7 +34,7 @@ export function previousToKeep(
   const redeploy = op.redeploy?.group(line.spec.params, call.context);
   const previous: PreviousValue = {
     run: run.id,
-    fence: tenure.fence,
+    fence: lease.fence,
     ...locationOf(job, live),
     before: found,
     ...(sealed !== undefined && { sealed }),
@@ -58,12 +58,12 @@ function locationOf({ ports }: InspectContext, live: LiveResource): Pick<Previou
 function encryptedLiveValue(
   { ports, op, params }: InspectContext,
   reading: Reading<unknown>,
-  { change, identity, live, standing }: EvaluatedResource,
+  { change, identity, live, ownership }: EvaluatedResource,
 ): string | undefined {
   if (!op.restore || !live || change.unrestorable) return undefined;
   const captured = op.capture?.(change.key, reading, params);
   if (captured) return encryptValue(ports, identity, captured);
-  const copy = standing.entry?.copy;
+  const copy = ownership.entry?.copy;
   return copy && compareFingerprints(copy.of, fingerprint(ports.keys.fingerprint, live.hash)) === 'same'
     ? copy.sealed
     : undefined;

@@ -25,9 +25,9 @@ export function withoutOnceOutputs({ op, line }: Pick<InspectContext, 'op' | 'li
 
 /** Fingerprints of the once-only outputs recorded when the resources were created. */
 export const recordedOnceOutputs = (
-  resources: readonly Pick<EvaluatedResource, 'standing'>[],
+  resources: readonly Pick<EvaluatedResource, 'ownership'>[],
 ): Readonly<Record<string, Fingerprint>> =>
-  Object.assign({}, ...resources.map(({ standing }) => standing.entry?.onceFingerprints ?? {})) as Record<
+  Object.assign({}, ...resources.map(({ ownership }) => ownership.entry?.onceFingerprints ?? {})) as Record<
     string,
     Fingerprint
   >;
@@ -162,7 +162,7 @@ function resourcesTaking(
 
 /** Explains how a resource differs from one written with this input; undefined if it matches, or if a lost key hides the answer. */
 function describeMismatch(
-  { live, verdict, standing: { entry } }: EvaluatedResource,
+  { live, verdict, ownership: { entry } }: EvaluatedResource,
   input: Fingerprint,
   key: FingerprintKey,
 ): string | undefined {

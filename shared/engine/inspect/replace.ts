@@ -32,14 +32,14 @@ export function withReplacements(
   if (!recreates && !resources.some((resource) => hasLostOnceOutputs(job, resource))) return [...resources];
   const changes = new Map(freshChanges().map((change) => [change.key, change]));
   return resources.map((resource): EvaluatedResource => {
-    const { live, verdict, change, standing } = resource;
+    const { live, verdict, change, ownership } = resource;
     const isKept = live !== undefined && job.op.retains?.(live) === true;
-    if (!isKept && hasLostOnceOutputs(job, resource) && pendingReplacement(job, standing.entry)?.id !== live?.id)
+    if (!isKept && hasLostOnceOutputs(job, resource) && pendingReplacement(job, ownership.entry)?.id !== live?.id)
       return { ...resource, change: changes.get(change.key) ?? change, verdict: { do: 'replace', again: true } };
     if (!recreates) return resource;
     if (verdict.do === 'create')
-      return pendingReplacement(job, standing.entry) ? { ...resource, verdict: { do: 'create' } } : resource;
-    if (!live || isAlreadyRecreated(job, standing.entry)) return resource;
+      return pendingReplacement(job, ownership.entry) ? { ...resource, verdict: { do: 'create' } } : resource;
+    if (!live || isAlreadyRecreated(job, ownership.entry)) return resource;
     if (mayReplace(job, resource, live)) {
       if (isKept) return { ...resource, verdict: { do: 'refuse', problem: keptByPlan(job, change) } };
       return {
@@ -53,7 +53,7 @@ export function withReplacements(
       ...resource,
       verdict: {
         do: 'refuse',
-        problem: standing.owner.by === 'other' ? ownedElsewhere(job, change, standing.owner) : notOurs(job, change),
+        problem: ownership.owner.by === 'other' ? ownedElsewhere(job, change, ownership.owner) : notOurs(job, change),
       },
     };
   });
@@ -65,7 +65,7 @@ const isAlreadyRecreated = ({ run }: InspectContext, entry: Entry | undefined): 
 /** Whether this line created this exact resource. */
 function mayReplace(
   job: InspectContext,
-  { standing: { entry, owner } }: EvaluatedResource,
+  { ownership: { entry, owner } }: EvaluatedResource,
   live: LiveResource,
 ): boolean {
   if (!entry || owner.by !== 'us') return false;
@@ -116,7 +116,7 @@ export async function removeReplaced(
       onceOutputs: _revoked,
       ...rest
     } = entry;
-    return { ...rest, createdBy: 'intent', run: job.run.id, fence: job.tenure.fence, begunAt: job.ports.clock.now() };
+    return { ...rest, createdBy: 'intent', run: job.run.id, fence: job.lease.fence, begunAt: job.ports.clock.now() };
   });
 }
 
@@ -133,6 +133,6 @@ async function updateEntries(
   job.guard.beforeWrite(job.ports.timing.storeTimeout);
   return {
     ...job,
-    ledger: await saveLedgerLine(job.ports, job.scope, job.tenure, job.run.id, job.ledger, { entries }),
+    ledger: await saveLedgerLine(job.ports, job.scope, job.lease, job.run.id, job.ledger, { entries }),
   };
 }

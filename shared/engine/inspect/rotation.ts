@@ -76,15 +76,15 @@ export function compareWithLastWrite(
 /** Note listing the secrets rotated since the last write, and the run that made that write. */
 export function rotationNote(
   ports: Keyed,
-  resources: readonly { readonly change: ResourceChange; readonly standing: OwnershipState }[],
+  resources: readonly { readonly change: ResourceChange; readonly ownership: OwnershipState }[],
 ): Record<string, string> {
   const rotated = new Map<string, string>();
-  for (const { change, standing } of resources) {
-    if (change.kind !== 'update' || !standing.entry) continue;
+  for (const { change, ownership } of resources) {
+    if (change.kind !== 'update' || !ownership.entry) continue;
     for (const [ref, now] of Object.entries(writtenSecrets(ports, change))) {
-      const then = standing.entry.secretFingerprints?.[ref];
+      const then = ownership.entry.secretFingerprints?.[ref];
       if (then && compareFingerprints(then, now) === 'different')
-        rotated.set(ref, standing.entry.updatedBy ?? standing.entry.run);
+        rotated.set(ref, ownership.entry.updatedBy ?? ownership.entry.run);
     }
   }
   if (rotated.size === 0) return {};

@@ -23,9 +23,9 @@ import { ownerText } from './ownership-conflict.ts';
 /** A protected line takes a preview's resource, and a second repository is refused a default name. */
 export async function withOtherOwner(job: InspectContext, resource: EvaluatedResource): Promise<EvaluatedResource> {
   const { ports, run, scope, line } = job;
-  const { standing, verdict, identity, live } = resource;
-  const { claim } = standing;
-  if (standing.owner.by !== 'other' || !claim || claim.scope === scope) return resource;
+  const { ownership, verdict, identity, live } = resource;
+  const { claim } = ownership;
+  if (ownership.owner.by !== 'other' || !claim || claim.scope === scope) return resource;
   if (line.spec.defaultName && scopeAddress(claim.scope).repository !== run.repository.id)
     return refused(resource, defaultNameTaken(job, resource, claim));
   const rank = ownRank(run, line.spec);
@@ -37,7 +37,7 @@ export async function withOtherOwner(job: InspectContext, resource: EvaluatedRes
   const held = ownedEntry(entryOf(ledger, identity), claim);
   return {
     ...resource,
-    standing: { ...standing, entry: held && handedEntry(held) },
+    ownership: { ...ownership, entry: held && handedEntry(held) },
     verdict: { do: 'take', from: holderLabel(claim, run) },
   };
 }
@@ -45,9 +45,9 @@ export async function withOtherOwner(job: InspectContext, resource: EvaluatedRes
 /** An owner may not change what a higher rank uses, or recreate what its own rank uses. Other users are named in the plan. */
 export async function withUsers(job: InspectContext, resource: EvaluatedResource): Promise<EvaluatedResource> {
   const { ports, run, scope, line } = job;
-  const { standing, verdict, identity, change } = resource;
-  if (!standing.claim?.users || (verdict.do !== 'update' && verdict.do !== 'replace')) return resource;
-  const users = (await readUsers(ports.table, run, identity, standing.claim)).filter((user) => user.scope !== scope);
+  const { ownership, verdict, identity, change } = resource;
+  if (!ownership.claim?.users || (verdict.do !== 'update' && verdict.do !== 'replace')) return resource;
+  const users = (await readUsers(ports.table, run, identity, ownership.claim)).filter((user) => user.scope !== scope);
   const rank = ownRank(run, line.spec);
   const blocking = users.filter((user) => user.rank > rank || (verdict.do === 'replace' && user.rank === rank));
   if (blocking.length === 0) return users.length === 0 ? resource : { ...resource, users };
@@ -115,7 +115,7 @@ export function sharingNotes(
     ),
     ...note(
       'uses',
-      ({ verdict, change, standing: { claim } }) =>
+      ({ verdict, change, ownership: { claim } }) =>
         verdict.do === 'rely' &&
         claim &&
         claim.scope !== scope &&

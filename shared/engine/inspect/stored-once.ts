@@ -64,8 +64,8 @@ export async function storedOnceOutputs(job: Producer, resources: readonly Evalu
   if (job.run.options.afterMerge || onceNames(job).length === 0) return {};
   const found: Outputs[] = [];
   for (const resource of resources.filter(({ verdict }) => verdict.do !== 'replace')) {
-    const entry = resource.verdict.do === 'rely' ? await sharedEntry(job, resource) : resource.standing.entry;
-    found.push(outputsOf(job, { ...resource, standing: { ...resource.standing, entry } }) ?? {});
+    const entry = resource.verdict.do === 'rely' ? await sharedEntry(job, resource) : resource.ownership.entry;
+    found.push(outputsOf(job, { ...resource, ownership: { ...resource.ownership, entry } }) ?? {});
   }
   const outputs = onlyOnce(job, Object.assign({}, ...found));
   for (const [name, value] of Object.entries(outputs))
@@ -76,14 +76,14 @@ export async function storedOnceOutputs(job: Producer, resources: readonly Evalu
 /** The owner's entry of a resource that this line only uses. Using it gives no access to a credential of another environment. */
 async function sharedEntry(
   { ports, run }: Producer,
-  { standing: { claim }, identity }: EvaluatedResource,
+  { ownership: { claim }, identity }: EvaluatedResource,
 ): Promise<Entry | undefined> {
   const entry =
     claim && (claim.handed ?? entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity));
   return entry?.onceOutputs?.environment === run.environment ? entry : undefined;
 }
 
-function outputsOf(job: Producer, { standing: { entry }, live, identity }: EvaluatedResource): Outputs | undefined {
+function outputsOf(job: Producer, { ownership: { entry }, live, identity }: EvaluatedResource): Outputs | undefined {
   if (!entry?.onceOutputs || !live || !holdsOnceOutputs(job, entry)) return undefined;
   const stored = JSON.parse(
     decrypt(job.ports.keys.sealing, entry.onceOutputs.sealed, onceOutputsContext(identity)),
@@ -96,8 +96,8 @@ function outputsOf(job: Producer, { standing: { entry }, live, identity }: Evalu
  * value, so the resource is created again. A create that the line is polling was not lost.
  */
 export function hasLostOnceOutputs(job: Producer, resource: EvaluatedResource): boolean {
-  const { verdict, standing } = resource;
+  const { verdict, ownership } = resource;
   const isOurCreate = verdict.do === 'own' || (verdict.do === 'update' && !verdict.adopts && !verdict.pointer);
-  if (!isOurCreate || standing.entry?.createdBy !== 'intent' || standing.entry.run !== job.run.id) return false;
+  if (!isOurCreate || ownership.entry?.createdBy !== 'intent' || ownership.entry.run !== job.run.id) return false;
   return job.line.spec.givesOnce === true && (job.line as Partial<RunLine>).pollingSince === undefined;
 }

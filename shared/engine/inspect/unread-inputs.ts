@@ -57,7 +57,7 @@ export async function withUnreadInputs(
 /** The entry field that records the inputs. An input that only a create sends keeps its first fingerprint. */
 export function sentInputs(
   { keys }: Keyed,
-  { change, verdict, standing: { entry } }: EvaluatedResource,
+  { change, verdict, ownership: { entry } }: EvaluatedResource,
 ): Pick<Entry, 'sent'> {
   if (!change.unread) return {};
   const before = verdict.do === 'create' ? undefined : entry?.sent;
@@ -75,7 +75,7 @@ export function createOnlyWarnings(
   { ports, op, line }: InspectContext,
   resources: readonly EvaluatedResource[],
 ): Problem[] {
-  return resources.flatMap(({ change: { unread, label }, live, verdict, standing: { entry } }): Problem[] => {
+  return resources.flatMap(({ change: { unread, label }, live, verdict, ownership: { entry } }): Problem[] => {
     if (!unread || !live || entry?.id !== live.id || verdict.do === 'replace') return [];
     const changed = unread
       .filter((input) => !input.updatable && compareInput(ports, input, entry) === 'different')

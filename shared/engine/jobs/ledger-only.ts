@@ -48,8 +48,8 @@ export async function planLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine
 /** The controller has already transferred a moved line, since that takes both plans' leases. The approval check has compared the ledger. */
 export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
   const scope = runScope(run);
-  const lease = await enterLease(ports, scope, run.id);
-  if (!lease.ours) return leaseLost(lease.lease?.holder);
+  const entered = await enterLease(ports, scope, run.id);
+  if (!entered.ours) return leaseLost(entered.current?.holder);
   let ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   if (!ledger) return { result: { ...emptyResult, status: 'destroyed' } };
   if (run.options.moveTo && ledger.entries.length > 0) {
@@ -62,10 +62,10 @@ export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLin
       },
     };
   }
-  const guard = deadline(ports.clock, line.until, lease.tenure.deadline);
+  const guard = deadline(ports.clock, line.until, entered.lease.deadline);
   for (const entry of ledger.entries.filter(pruneFilter(run))) {
     guard.beforeWrite(2 * ports.timing.storeTimeout);
-    ledger = await forgetEntry({ ports, run, scope, tenure: lease.tenure, ledger }, entry);
+    ledger = await forgetEntry({ ports, run, scope, lease: entered.lease, ledger }, entry);
   }
   if (ledger.entries.length === 0) await endAcceptance(ports, scope, run.id, line.spec.id);
   return { result: { ...emptyResult, status: 'destroyed', kept: previousUndoOutcome({ run, ledger }).kept } };
@@ -73,7 +73,7 @@ export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLin
 
 /** A remaining user gets the resource as adopted, so that it is never deleted. */
 async function forgetEntry(
-  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'lease' | 'ledger'>,
   entry: Entry,
 ): Promise<LedgerLine> {
   const hold = isOneTimeEntry(entry) ? undefined : await releaseHold(context, entry, asAdopted);

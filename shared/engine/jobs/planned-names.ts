@@ -85,13 +85,13 @@ function restorePendingField(field: FieldChange, names: readonly Pending[]): Fie
 
 /** The resources that a planned line names, used to detect conflicts between lines. */
 export const namesOf = (resources: readonly EvaluatedResource[]): NamedResource[] =>
-  resources.map(({ change, identity, verdict, standing, live }) => ({
+  resources.map(({ change, identity, verdict, ownership, live }) => ({
     identity: identityHash(identity),
     label: change.label,
     ...(verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace'
       ? { writes: true as const }
       : {}),
-    ...(standing.entry ? { owns: true as const } : {}),
+    ...(ownership.entry ? { owns: true as const } : {}),
     ...(verdict.do === 'rely' && live?.kept ? { keeps: true as const } : {}),
   }));
 

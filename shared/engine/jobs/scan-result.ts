@@ -30,7 +30,7 @@ export const buildScannedLine = (job: InspectContext, { resources }: Inspection)
 
 function buildScannedResource(job: InspectContext, resource: EvaluatedResource): ScannedResource {
   const { ports, op, call } = job;
-  const { change, live, verdict, standing } = resource;
+  const { change, live, verdict, ownership } = resource;
   const found = 'drift' in verdict ? verdict.drift : undefined;
   const id = live && storableIdAndLabel(ports, live).id;
   const named = {
@@ -49,7 +49,7 @@ function buildScannedResource(job: InspectContext, resource: EvaluatedResource):
   const drifted = driftKindOf(verdict);
   const ignored = drifted ? ignoredOf(job, change, drifted) : { reasons: [], left: change.fields, all: false };
   const reported = drifted !== undefined && !ignored.all;
-  const pending = effect !== undefined && (drifted === undefined || planMayHaveChanged(job, change, standing.entry));
+  const pending = effect !== undefined && (drifted === undefined || planMayHaveChanged(job, change, ownership.entry));
   const ignoring = ignored.reasons.length > 0 ? { ignored: ignored.reasons } : {};
   if (!reported && !pending) return { ...named, ...ignoring };
   const [shown] = shownChanges([{ change: { ...change, fields: ignored.left } }]);

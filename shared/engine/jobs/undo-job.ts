@@ -55,17 +55,17 @@ export async function runUndoJob(
     return { result: { ...emptyResult, status: 'waiting', waitingOn: needs.on, waitingFor: needs.event } };
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours) return leaseLost(entry.lease?.holder);
+  if (!entry.ours) return leaseLost(entry.current?.holder);
   const found = await readLedgerLine(ports.table, scope, line.spec.id);
   if (!found) return { result: { ...emptyResult, status: rollingBack ? 'rolled_back' : 'destroyed' } };
 
-  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
+  const guard = deadline(ports.clock, line.until, entry.lease.deadline);
   const { removes, restores } = await selectEntries(ports, run);
   const { removes: taken, kept: spared } = await spareLiveResources(ports, run, found, removes);
   const only = (one: Entry): boolean => taken(one) && !isStackEntry(one);
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
   const callOf = entryCalls(ports, run, line.spec.id, secrets, guard);
-  const context = { ports, run, scope, tenure: entry.tenure, guard, ledger: found, callOf, attempt };
+  const context = { ports, run, scope, lease: entry.lease, guard, ledger: found, callOf, attempt };
   const stacks = rollingBack ? { ledger: found } : await undoStacks({ ...context, line, secrets }, taken);
   if (!('ledger' in stacks)) return stacks;
   const { ledger } = stacks;

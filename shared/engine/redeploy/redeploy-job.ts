@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
@@ -30,7 +30,7 @@ interface RedeployContext {
   readonly line: RunLine;
   readonly op: Op;
   readonly call: OpCall;
-  readonly tenure: Tenure;
+  readonly lease: HeldLease;
   readonly guard: Deadline;
 }
 
@@ -48,10 +48,10 @@ export async function redeployLine(
   if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours) return leaseLost(entry.lease?.holder);
+  if (!entry.ours) return leaseLost(entry.current?.holder);
   const paused = await pausedUntil(ports, line.spec);
   if (paused !== undefined) return { later: secondsUntil(paused, ports.clock.now()) };
-  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
+  const guard = deadline(ports.clock, line.until, entry.lease.deadline);
   try {
     const job = {
       ports,
@@ -59,7 +59,7 @@ export async function redeployLine(
       scope,
       line,
       guard,
-      tenure: entry.tenure,
+      lease: entry.lease,
       ...(await bindLineOp(ports, run, line, secrets, guard)),
     };
     return await redeploy(job);
@@ -106,11 +106,11 @@ async function deploy(
   return { started, status };
 }
 
-async function clearMarks({ ports, scope, tenure, run, guard }: RedeployContext, due: readonly Due[]): Promise<void> {
+async function clearMarks({ ports, scope, lease, run, guard }: RedeployContext, due: readonly Due[]): Promise<void> {
   for (const { ledger, entries } of due) {
     guard.beforeWrite(ports.timing.storeTimeout);
     const next = ledger.entries.map((entry) => (entries.includes(entry) ? withoutMark(entry) : entry));
-    await saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries: next });
+    await saveLedgerLine(ports, scope, lease, run.id, ledger, { entries: next });
   }
 }
 

@@ -67,12 +67,12 @@ export async function applyStackLine(
 
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours) return leaseLost(entry.lease?.holder);
+  if (!entry.ours) return leaseLost(entry.current?.holder);
   const params = resolveLine(ports, run, line, needs.lines, secrets);
   const refused = checkInputsReady(params, secrets.failures, needs.lines);
   if (refused) return { result: readOnly ? unselectedResult : { ...emptyResult, ...refused } };
 
-  const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
+  const guard = deadline(ports.clock, line.until, entry.lease.deadline);
   const { op, call } = await bindLineOp(ports, run, line, secrets, guard);
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
   if (readOnly)
@@ -80,7 +80,7 @@ export async function applyStackLine(
       { ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets },
       op.stack as NonNullable<typeof op.stack>,
     );
-  const ledger = await ensureLedgerLine(ports, run, line, scope, entry.tenure, guard);
+  const ledger = await ensureLedgerLine(ports, run, line, scope, entry.lease, guard);
   const base = {
     ports,
     run,
@@ -90,7 +90,7 @@ export async function applyStackLine(
     call,
     params,
     ledger,
-    tenure: entry.tenure,
+    lease: entry.lease,
     guard,
     attempt,
     parent: undefined,
@@ -155,7 +155,7 @@ async function applyIfAccepted(
   record: ToolRecord | undefined,
 ): Promise<JobOutcome> {
   const { job, problem } = await acceptState(base, found);
-  const { ports, scope, tenure, run, ledger, guard } = job;
+  const { ports, scope, lease, run, ledger, guard } = job;
   if (problem || run.stopping) {
     await recordNoWrites(job, record);
     return {
@@ -170,7 +170,7 @@ async function applyIfAccepted(
   guard.beforeWrite(ports.timing.storeTimeout);
   return pollApply({
     ...job,
-    ledger: await saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+    ledger: await saveLedgerLine(ports, scope, lease, run.id, ledger, {
       external: judgedRecord(record, ports.clock.now()),
     }),
   });

@@ -27,7 +27,7 @@ export function begunEntry(
   before: Entry | undefined,
   isSettled: boolean,
 ): Entry {
-  const { ports, op, line, run, tenure } = job;
+  const { ports, op, line, run, lease } = job;
   const { identity, stack } = resolved;
   const known = before?.stack?.state;
   return {
@@ -41,7 +41,7 @@ export function begunEntry(
     label: stackLabel(stack),
     createdBy: before?.createdBy === 'adopted' ? 'adopted' : 'lockkeeper',
     run: before?.run ?? run.id,
-    fence: before?.fence ?? tenure.fence,
+    fence: before?.fence ?? lease.fence,
     sequence: before?.sequence ?? ports.ids.fresh(),
     ...(before?.updatedBy === undefined ? {} : { updatedBy: before.updatedBy }),
     ...(before?.cleanAt === undefined ? {} : { cleanAt: before.cleanAt }),

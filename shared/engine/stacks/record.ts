@@ -19,11 +19,11 @@ export interface StackApplyContext extends ApplyContext {
 }
 
 export function saveEntry(
-  { ports, scope, tenure, run, ledger, line, hand }: StackApplyContext,
+  { ports, scope, lease, run, ledger, line, hand }: StackApplyContext,
   entry: Entry,
 ): Promise<LedgerLine> {
   const { adapter, op, needs } = line.spec;
-  return saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+  return saveLedgerLine(ports, scope, lease, run.id, ledger, {
     entries: replaced(ledger, hand, entry),
     adapter,
     op,
@@ -51,7 +51,7 @@ export async function recordNoWrites(job: StackApplyContext, record: ToolRecord 
  * @param next returns the new entry, or undefined to remove it.
  */
 export async function recordJobEnd(
-  { ports, scope, tenure, run, ledger, hand }: StackApplyContext,
+  { ports, scope, lease, run, ledger, hand }: StackApplyContext,
   record: ToolRecord | undefined,
   next: (entry: Entry) => Entry | undefined,
 ): Promise<void> {
@@ -59,7 +59,7 @@ export async function recordJobEnd(
   const entries = entry ? { entries: replaced(ledger, hand, next(entry)) } : {};
   const external = record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
   if (Object.keys(entries).length === 0 && Object.keys(external).length === 0 && !ledger.left) return;
-  await saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+  await saveLedgerLine(ports, scope, lease, run.id, ledger, {
     ...entries,
     ...external,
     ...(ledger.left ? { left: null } : {}),

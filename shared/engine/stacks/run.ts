@@ -53,7 +53,7 @@ export function runUnderLease(job: StackContext, at: LeasedLine, request: StackR
     again(record, retried) {
       at.guard.beforeWrite(ports.timing.storeTimeout);
       const external = { ...record, ended: ports.clock.now(), again: retried };
-      return saveLedgerLine(ports, at.scope, at.tenure, run.id, at.ledger, { external });
+      return saveLedgerLine(ports, at.scope, at.lease, run.id, at.ledger, { external });
     },
   });
 }

@@ -123,11 +123,11 @@ async function destroyAccepted(
   record: ToolRecord,
   isRemoved: (entry: Entry) => boolean,
 ): Promise<Undone> {
-  const { ports, scope, tenure, run, ledger, guard } = job;
+  const { ports, scope, lease, run, ledger, guard } = job;
   const next = { ...entry, stack: { ...(entry.stack as StackEntry), observed: unreleasedState(job, entry, found) } };
   const entries = ledger.entries.map((one) => (identityHash(one) === identityHash(entry) ? next : one));
   guard.beforeWrite(ports.timing.storeTimeout);
-  const saved = await saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+  const saved = await saveLedgerLine(ports, scope, lease, run.id, ledger, {
     entries,
     external: judgedRecord(record, ports.clock.now()),
     left: null,
@@ -166,7 +166,7 @@ async function release(
  * can still be destroyed.
  */
 async function transferOwnership(job: StackUndoContext, entry: Entry, heir: StateHolder): Promise<StackUndoContext> {
-  const { ports, scope, tenure, run, ledger, guard } = job;
+  const { ports, scope, lease, run, ledger, guard } = job;
   const isOurs = entry.createdBy === 'lockkeeper' && destroyableAddresses(entry) === undefined;
   const isMove = heir.entry.stack?.state?.lineage === entry.stack?.state?.lineage && !heir.entry.stack?.succeeds;
   if (!isOurs || !isMove || heir.scope !== scope || heir.entry.createdBy === 'lockkeeper') return job;
@@ -176,7 +176,7 @@ async function transferOwnership(job: StackUndoContext, entry: Entry, heir: Stat
   const entries = line.entries.map((one) =>
     one.sequence === heir.entry.sequence ? { ...one, createdBy: 'lockkeeper' as const } : one,
   );
-  const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries });
+  const saved = await saveLedgerLine(ports, scope, lease, run.id, line, { entries });
   return heir.line === ledger.line ? { ...job, ledger: saved } : job;
 }
 
@@ -303,7 +303,7 @@ function destroyProblem(
 }
 
 async function removeEntry(
-  { ports, scope, tenure, run, ledger, guard }: StackUndoContext,
+  { ports, scope, lease, run, ledger, guard }: StackUndoContext,
   entry: Entry,
   outcome: UndoOutcome,
   record?: ToolRecord,
@@ -312,7 +312,7 @@ async function removeEntry(
   if (!record) guard.beforeWrite(ports.timing.storeTimeout);
   const wanted = identityHash(entry);
   const entries = ledger.entries.filter((one) => identityHash(one) !== wanted);
-  return saveLedgerLine(ports, scope, tenure, run.id, ledger, {
+  return saveLedgerLine(ports, scope, lease, run.id, ledger, {
     entries,
     undoOutcome: { ...outcome, run: run.id },
     ...closedRecord(ports, record),
@@ -326,7 +326,7 @@ const closedRecord = (
   record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
 
 async function endRecord(
-  { ports, scope, tenure, run, ledger }: StackUndoContext,
+  { ports, scope, lease, run, ledger }: StackUndoContext,
   record: ToolRecord | undefined,
   entry: Entry | undefined,
 ): Promise<void> {
@@ -334,7 +334,7 @@ async function endRecord(
   if (!ended.external && !entry) return;
   const wanted = entry && identityHash(entry);
   const entries = entry ? { entries: ledger.entries.map((one) => (identityHash(one) === wanted ? entry : one)) } : {};
-  await saveLedgerLine(ports, scope, tenure, run.id, ledger, { ...ended, ...entries });
+  await saveLedgerLine(ports, scope, lease, run.id, ledger, { ...ended, ...entries });
 }
 
 /** The stack's part of a line's removal plan. */
@@ -348,7 +348,7 @@ export type PlannedRemoval = Pick<Removal, 'effects' | 'changes' | 'left'> & {
  * @returns undefined if there is no stack, or the job's result if planning is unfinished or failed.
  */
 export async function planStackRemoval(
-  job: Omit<StackUndoContext, 'tenure' | 'guard' | 'attempt'>,
+  job: Omit<StackUndoContext, 'lease' | 'guard' | 'attempt'>,
   only: (entry: Entry) => boolean,
 ): Promise<PlannedRemoval | JobOutcome | undefined> {
   const { ports, run, line } = job;

@@ -40,7 +40,7 @@ export async function handleComment(
     });
   // Each edit is a new event, but all share one reply.
   const { marker, body } = renderReply(posted === 'edited' ? `comment ${comment.id}` : id, texts);
-  await ports.codeHost.surfaces?.upsertComment(repository, comment.pullRequest, marker, body);
+  await ports.codeHost.channels?.upsertComment(repository, comment.pullRequest, marker, body);
 }
 
 /** Returns the reply, if the command needs one. */

@@ -25,7 +25,7 @@ export async function showStillManaged(ports: OutboxPorts, run: NewRun, policy: 
   const managed = ledger
     .filter((line) => line.entries.length > 0)
     .map((line) => ({ id: line.line, keys: line.entries.map((entry) => entry.key) }));
-  if ((managed.length === 0 && policy.checks !== 'always') || !ports.codeHost.surfaces) return;
+  if ((managed.length === 0 && policy.checks !== 'always') || !ports.codeHost.channels) return;
   const { plan, environment, scope, commit, repository, pullRequest } = run;
   const shown = {
     plan: { name: plan.name, path: plan.path },

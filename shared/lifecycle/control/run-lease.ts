@@ -1,39 +1,29 @@
 import { isUnreadable, problemOf } from '../../errors/error.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import { phaseTraits } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { limitLeaseWait } from '../../runtime/wait-limits.ts';
-import type { Grant, Lease } from '../../store/lease/lease.ts';
+import type { GrantedLease, Lease } from '../../store/lease/lease.ts';
 import { grantLease, releaseLease, waitForLease } from '../../store/lease/lease.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, readRun, saveRun } from '../../store/runs/run-store.ts';
 import { busySeconds } from './busy-provider.ts';
 
-/** `tookOver` names the previous holder if its lease expired. */
-export interface HeldLease {
-  readonly tenure: Tenure;
-  readonly tookOver?: string;
-}
-
 /** Acquires the scope's lease. If another run holds it, schedules a retry and returns undefined. */
 export async function awaitLease(
   ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
   run: Run,
-): Promise<HeldLease | undefined> {
+): Promise<GrantedLease | undefined> {
   for (;;) {
     const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.leaseTtlMs });
-    if (grant.granted) return toHeldLease(grant);
-    if ((await waitForLease(ports, runScope(run), run.id, grant.lease)) === 'free') continue;
-    await scheduleLeaseRetry(ports, run, grant.lease);
+    if (grant.granted) return grant;
+    if ((await waitForLease(ports, runScope(run), run.id, grant.current)) === 'free') continue;
+    await scheduleLeaseRetry(ports, run, grant.current);
     return undefined;
   }
 }
-
-export const toHeldLease = ({ tenure, tookOver }: Extract<Grant, { granted: true }>): HeldLease =>
-  tookOver === undefined ? { tenure } : { tenure, tookOver };
 
 /** Keeps one delayed message queued for the lease's expiry. SQS allows a delay of at most 900 s. */
 async function scheduleLeaseRetry(

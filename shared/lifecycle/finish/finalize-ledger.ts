@@ -5,8 +5,8 @@ import { releaseHold } from '../../engine/remove/release.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
@@ -38,19 +38,19 @@ async function busyTooLong(
 export async function resolveScopeIntents(
   ports: WorkerPorts,
   run: Run,
-  tenure: Tenure,
+  lease: HeldLease,
   secrets: SecretSet,
 ): Promise<{ ledger: LedgerLine[]; unresolved?: Problem }> {
   const scope = runScope(run);
   const ledger = await readLedger(ports.table, scope);
   if (!ledger.some((line) => line.entries.some(isIntent))) return { ledger };
-  const guard = deadline(ports.clock, run.step?.until ?? 0, tenure.deadline);
+  const guard = deadline(ports.clock, run.step?.until ?? 0, lease.deadline);
   let unresolved: Problem | undefined;
   const resolved: LedgerLine[] = [];
   for (const line of ledger) {
     const callOf = entryCalls(ports, run, line.line, secrets, guard);
     try {
-      resolved.push(await resolveIntents({ ports, run, scope, tenure, guard, ledger: line, callOf }));
+      resolved.push(await resolveIntents({ ports, run, scope, lease, guard, ledger: line, callOf }));
     } catch (error) {
       if (
         !(error instanceof LockkeeperError) ||
@@ -69,14 +69,14 @@ export async function resolveScopeIntents(
 export async function markOrphans(
   ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools' | 'registry'>,
   run: Run,
-  tenure: Tenure,
+  lease: HeldLease,
   ledger: readonly LedgerLine[],
   lines: readonly RunLine[],
 ): Promise<{ ledger: LedgerLine[]; drift: readonly DriftItem[] }> {
   const found = findOrphans(ports, run, ledger, lines);
   const settled = await inBatches(ledger, async (line) => {
     const next = found.entries.get(line.line);
-    return next ? replaceEntries(ports, run, tenure, line, next) : line;
+    return next ? replaceEntries(ports, run, lease, line, next) : line;
   });
   return { ledger: settled, drift: findOrphans(ports, run, settled, lines).drift };
 }
@@ -84,7 +84,7 @@ export async function markOrphans(
 async function replaceEntries(
   ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
   run: Run,
-  tenure: Tenure,
+  lease: HeldLease,
   line: LedgerLine,
   next: readonly Entry[],
 ): Promise<LedgerLine> {
@@ -96,7 +96,7 @@ async function replaceEntries(
     (entry) => releaseHold(context, entry),
   );
   const inherited = holds.flatMap(orphansOf);
-  const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries: [...next, ...inherited] });
+  const saved = await saveLedgerLine(ports, scope, lease, run.id, line, { entries: [...next, ...inherited] });
   for (const hold of holds)
     if (hold.claim && hold.owns && !hold.heir && orphansOf(hold).length === 0)
       await dropClaim(ports, hold.entry, hold.claim);
@@ -113,12 +113,12 @@ const orphansOf = ({ owns, heir, entry }: Hold): Entry[] => (owns && !heir ? orp
 export async function clearEmptyLines(
   ports: Pick<Ports, 'table' | 'ids'>,
   run: Run,
-  tenure: Tenure,
+  lease: HeldLease,
   ledger: readonly LedgerLine[],
   report: RunReport,
 ): Promise<void> {
   if (report.status === 'partial') return;
   const planned = new Set(appliesPlan(report.kind) ? report.lines.map((line) => line.id) : []);
   const empty = ledger.filter((line) => line.entries.length === 0 && !planned.has(line.line));
-  await inBatches(empty, (line) => removeLedgerLine(ports, runScope(run), tenure, line), bulkWrites);
+  await inBatches(empty, (line) => removeLedgerLine(ports, runScope(run), lease, line), bulkWrites);
 }

@@ -6,8 +6,8 @@ import { type Problem, problemOf } from '../../errors/error.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -93,18 +93,18 @@ export async function finalizePlan(ports: Ports, run: Run): Promise<void> {
 export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
   const scope = runScope(run);
   const entry = await enterLease(ports, scope, run.id);
-  if (!entry.ours && run.ending === undefined) return endFencedOut(ports, run, entry.lease?.holder ?? 'another run');
+  if (!entry.ours && run.ending === undefined) return endFencedOut(ports, run, entry.current?.holder ?? 'another run');
   // A run that ended while parked released its lease on purpose, so it waits for the lease rather than ending as fenced out.
-  const tenure = entry.ours ? entry.tenure : (await awaitLease(ports, run))?.tenure;
-  if (!tenure) return;
+  const lease = entry.ours ? entry.lease : (await awaitLease(ports, run))?.lease;
+  if (!lease) return;
   const head =
-    run.ending === undefined ? await readHead(ports.table, scope) : await ensureHead(ports, runAddress(run), tenure);
+    run.ending === undefined ? await readHead(ports.table, scope) : await ensureHead(ports, runAddress(run), lease);
   if (!head) return endFencedOut(ports, run, 'no run (the scope’s head record is missing)');
   const { secrets, lines } = await loadMaskedLines(ports, run);
-  const { ledger, unresolved } = await resolveScopeIntents(ports, run, tenure, secrets);
+  const { ledger, unresolved } = await resolveScopeIntents(ports, run, lease, secrets);
   const running = runningToolJobs(run, ledger);
   if (running.length > 0) {
-    await stopRecordedJobs(ports, scope, tenure.fence, running);
+    await stopRecordedJobs(ports, scope, lease.fence, running);
     return finalizeRun(ports, run);
   }
   // Only an apply of the whole plan that was not stopped can orphan resources.
@@ -112,13 +112,13 @@ export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
   // Restored values may point at what the failed plan no longer names, so nothing becomes an orphan.
   const restored = run.rollback === 'restore' && lines.some((line) => isRollingBack(line));
   const orphans =
-    skipsOrphans || restored ? { ledger, drift: [] } : await markOrphans(ports, run, tenure, ledger, lines);
+    skipsOrphans || restored ? { ledger, drift: [] } : await markOrphans(ports, run, lease, ledger, lines);
   const decided = { stops: await readStaleRecords(ports, run.id), ...approvalOf(run) };
   const report = buildFinalReport(ports, run, lines, { ...orphans, ...decided }, unresolved);
   await recordReceiptAndEnd(
     ports,
     run,
-    tenure,
+    lease,
     head,
     orphans.ledger,
     { ...report, notUndone: [...report.notUndone, ...(await supersededUpdates(ports, run, ledger))] },
@@ -244,7 +244,7 @@ function notUndone(run: Run, ledger: readonly LedgerLine[]): string[] {
 async function recordReceiptAndEnd(
   ports: Ports,
   run: Run,
-  tenure: Tenure,
+  lease: HeldLease,
   head: Head,
   ledger: readonly LedgerLine[],
   unmasked: RunReport,
@@ -269,7 +269,7 @@ async function recordReceiptAndEnd(
     {
       ...report,
       ...author,
-      fence: tenure.fence,
+      fence: lease.fence,
       ledger: snapshot,
       history,
       ...(head.tombstone ? { tombstone: head.tombstone } : {}),
@@ -277,12 +277,12 @@ async function recordReceiptAndEnd(
   );
   if (stored === 'lost') return endFencedOut(ports, run, 'another run');
   const key = receiptKey(path, run.id, run.round);
-  const saved = await saveHead(ports, scope, tenure, head, {
+  const saved = await saveHead(ports, scope, lease, head, {
     history,
-    ...finalizedBy(head, run.id, tenure.fence),
+    ...finalizedBy(head, run.id, lease.fence),
     receipt: key,
   });
-  await clearEmptyLines(ports, run, tenure, ledger, report);
+  await clearEmptyLines(ports, run, lease, ledger, report);
   await publish(ports, run, report);
   if (report.status === 'partial') return pauseRun(ports, run, report, key);
   await dropNotes(ports, scope, head.notes);

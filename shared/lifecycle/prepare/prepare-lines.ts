@@ -7,7 +7,7 @@ import type { ActiveLine } from '../../model/config/plan.ts';
 import type { DriftPolicy, Policy } from '../../model/config/policy.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { writtenEnvironments } from '../../model/ledger/entry.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
@@ -37,7 +37,7 @@ import { stackLinks, stackSecrets, withRunSource, withStacks } from './prepare-s
 import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './store-secrets.ts';
 
 /**
- * Resolves secrets and accounts, builds the line specs, and enters `applying` (with `tenure`) or `planning` (without). Returns false if a
+ * Resolves secrets and accounts, builds the line specs, and enters `applying` (with `lease`) or `planning` (without). Returns false if a
  * preflight check ended the run, or if time ran out and another step continues.
  */
 export async function prepareLines(
@@ -68,9 +68,9 @@ export async function prepareLines(
     silent?: true;
     approved?: ReadonlyMap<string, readonly Effect[]>;
   },
-  tenure?: Tenure,
+  lease?: HeldLease,
 ): Promise<boolean> {
-  const ledger = tenure ? await readLedger(ports.table, runScope(run)) : [];
+  const ledger = lease ? await readLedger(ports.table, runScope(run)) : [];
   const entries = ledger.flatMap((line) => line.entries);
   const deferred = deferredLines(ports, run, loaded);
   const inspected = loaded.lines.filter(({ id }) => !deferred.has(id));
@@ -80,7 +80,7 @@ export async function prepareLines(
   const references = loaded.lines.flatMap(({ needs, params }) => (needs.length > 0 ? referencesIn(params) : []));
   const referenced = Map.groupBy(references, ({ line }) => line);
   const places = new Set<string>();
-  const named = await keepDefaultNames(ports, run, loaded.lines, tenure && ledger);
+  const named = await keepDefaultNames(ports, run, loaded.lines, lease && ledger);
   const lines = named.map((line, order): PhaseLine => {
     const why = deferred.get(line.id);
     const shows = shownPaths(environmentPolicy(loaded.policy, run.environment).drift, line);
@@ -106,11 +106,11 @@ export async function prepareLines(
   });
   const checked = await withPreflight(ports, run, orderPromotions(ports, run, lines), loaded.policy, secrets);
   const refusal = checked.find(({ spec }) => spec.refusal)?.spec.refusal;
-  if (refusal && tenure && run.round === 1) {
+  if (refusal && lease && run.round === 1) {
     await closeEarly(ports, run, 'failed', refusal.message, refusal);
     return false;
   }
-  const configured = await withStacks(ports, run, tenure ? withRedeploys(ports, run, checked) : checked, loaded.policy);
+  const configured = await withStacks(ports, run, lease ? withRedeploys(ports, run, checked) : checked, loaded.policy);
   const { lines: all, ...sources } = await withRunSource(ports, run, configured);
   const flags = {
     ...dashboardFlag(ports, run, loaded.policy),
@@ -125,9 +125,9 @@ export async function prepareLines(
     warnings: [...settings.warnings, ...shortSecretWarnings(ports)],
     plan: { ...run.plan, hash: loaded.hash, ...(loaded.recipes !== undefined && { recipes: loaded.recipes }) },
   };
-  const phase = tenure ? 'applying' : 'planning';
-  const ledgers = tenure ? { alsoPut: ledgerLineWriter(ports, run, tenure, ledger, loaded.policy) } : {};
-  const entered = await enterPhase(ports, run, { phase, lines: all, change, fence: tenure?.fence ?? 0, ...ledgers });
+  const phase = lease ? 'applying' : 'planning';
+  const ledgers = lease ? { alsoPut: ledgerLineWriter(ports, run, lease, ledger, loaded.policy) } : {};
+  const entered = await enterPhase(ports, run, { phase, lines: all, change, fence: lease?.fence ?? 0, ...ledgers });
   if (entered) await recordOpenRun(ports, entered);
   if (entered)
     await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', {
@@ -197,7 +197,7 @@ const shortSecretWarnings = (ports: Pick<Ports, 'redactor'>): Problem[] =>
 function ledgerLineWriter(
   ports: Pick<Ports, 'table' | 'ids'>,
   run: Run,
-  tenure: Tenure,
+  lease: HeldLease,
   ledger: readonly LedgerLine[],
   policy: Policy,
 ): (spec: LineSpec) => Promise<void> {
@@ -214,10 +214,10 @@ function ledgerLineWriter(
     const guarded = environmentsOf(run, { ...written, wrote }).some((environment) => isProtected(policy, environment));
     const facts = { adapter, op, needs, ...written, ...(wrote.length > 0 || found?.wrote ? { wrote } : {}) };
     const all = { ...facts, ...(guarded || found?.protected ? { protected: guarded } : {}) };
-    if (!found) return createLedgerLine(ports, scope, tenure, run.id, { line: id, ...all });
+    if (!found) return createLedgerLine(ports, scope, lease, run.id, { line: id, ...all });
     const before = [found.needs, found.writes, found.wrote ?? [], found.protected === true];
     const same = JSON.stringify(before) === JSON.stringify([needs, writes ?? found.writes, wrote, guarded]);
-    if (!same) await saveLedgerLine(ports, scope, tenure, run.id, found, all);
+    if (!same) await saveLedgerLine(ports, scope, lease, run.id, found, all);
   };
 }
 

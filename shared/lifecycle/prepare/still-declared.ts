@@ -36,7 +36,7 @@ export async function refuseStillDeclared(
   if (selected.length === 0 || followsBranch(run) || keepsResources(run) || ports.codeHost.unverified)
     return [...lines];
   // A local run has its plan files in `options.plans`. What is committed may be older than what was applied.
-  if (ports.codeHost.surfaces === undefined && !run.options.plans) return [...lines];
+  if (ports.codeHost.channels === undefined && !run.options.plans) return [...lines];
   const listed = await plansOfRun(ports, run);
   const asked = listed.filter(({ name }) => isPrune || name !== run.plan.name);
   const commit = asked.length === 0 ? undefined : await currentCommit(ports, run);

@@ -17,13 +17,13 @@ const salt = () => harness.memory.items().find(({ sk }) => sk === 'SEALED')?.['s
 const sealing = written('RUN#', 'SEALED');
 
 test("a delayed step is retried instead of replacing the run's key (P1, I1)", async () => {
-  let standing: unknown;
+  let existing: unknown;
   harness.memory.faults.before(sealing, async () => {
     await storeRemovalSecrets(harness.world(), run, [], []);
-    standing = salt();
+    existing = salt();
   });
   await expect(storeRemovalSecrets(harness.world(), run, [], [])).rejects.toThrow(RetryLater);
-  expect(salt()).toBe(standing);
+  expect(salt()).toBe(existing);
 });
 
 test.each(['done', 'never'] as const)('storing secrets survives a lost response (%s)', async (effect) => {

@@ -4,17 +4,17 @@ import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { grantLease, type Lease } from '../../store/lease/lease.ts';
+import { type GrantedLease, grantLease, type Lease } from '../../store/lease/lease.ts';
 import { isoTime } from '../../time/timestamps.ts';
-import { awaitLease, type HeldLease, toHeldLease } from '../control/run-lease.ts';
+import { awaitLease } from '../control/run-lease.ts';
 import { closeEarly } from '../finish/close-early.ts';
 
 /** Acquires the lease. If it is held, the run waits or fails according to its `busy` option, and the result is undefined. */
-export async function takeLease(ports: Ports, run: Run): Promise<HeldLease | undefined> {
+export async function takeLease(ports: Ports, run: Run): Promise<GrantedLease | undefined> {
   if (run.options.busy === 'wait') return awaitLease(ports, run);
   const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.leaseTtlMs });
-  if (grant.granted) return toHeldLease(grant);
-  await closeEarly(ports, run, 'failed', 'Another run holds the lease.', leaseHeld(grant.lease));
+  if (grant.granted) return grant;
+  await closeEarly(ports, run, 'failed', 'Another run holds the lease.', leaseHeld(grant.current));
   return undefined;
 }
 

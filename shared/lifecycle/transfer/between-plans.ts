@@ -5,8 +5,8 @@ import type { Problem } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Run, RunOptions } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
@@ -52,17 +52,17 @@ export async function withOtherPlan(
     const grant = await grantLease(ports, scope, run.id, scope === ours ? { ttl: run.leaseTtlMs } : {});
     if (!grant.granted) {
       for (const one of [ours, theirs]) await releaseAndWake(ports, run, one);
-      return void (await pollForLease(ports, run, grant.lease));
+      return void (await pollForLease(ports, run, grant.current));
     }
-    held.set(scope, { scope, tenure: grant.tenure });
+    held.set(scope, { scope, lease: grant.lease });
   }
   const [own, foreign] = [held.get(ours), held.get(theirs)] as [LeasedScope, LeasedScope];
-  const guard = deadline(ports.clock, run.step?.until ?? 0, own.tenure.deadline, foreign.tenure.deadline);
+  const guard = deadline(ports.clock, run.step?.until ?? 0, own.lease.deadline, foreign.lease.deadline);
   guard.beforeWrite(ports.timing.storeTimeout);
-  await together([ensureHead(ports, runAddress(run), own.tenure), ensureHead(ports, address, foreign.tenure)]);
+  await together([ensureHead(ports, runAddress(run), own.lease), ensureHead(ports, address, foreign.lease)]);
   const job = { ports, run: run.id, guard };
   await work({ toOther: { ...job, from: own, to: foreign }, fromOther: { ...job, from: foreign, to: own } });
-  await recordInOtherPlan(ports, run, address, foreign.tenure, other.path);
+  await recordInOtherPlan(ports, run, address, foreign.lease, other.path);
   await releaseAndWake(ports, run, theirs);
   return saveRunOrRetry(ports, run, {}, ['transferring']);
 }
@@ -72,7 +72,7 @@ async function recordInOtherPlan(
   ports: Ports,
   run: Run,
   address: ScopeAddress,
-  tenure: Tenure,
+  lease: HeldLease,
   listedPath: string | undefined,
 ): Promise<void> {
   const [scope, path] = [scopeKey(address), scopePath(address)];
@@ -94,14 +94,14 @@ async function recordInOtherPlan(
   const snapshot = ledgerForReceipt(ledger);
   const receipt = {
     ...ports.redactor.maskJson(report),
-    fence: tenure.fence,
+    fence: lease.fence,
     ledger: snapshot,
     history: head.history,
     ...(head.tombstone && { tombstone: head.tombstone }),
   };
   if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost')
     throw new RetryLater(`the lease of plan ${address.plan} expired`, 1);
-  await saveHead(ports, scope, tenure, head, { receipt: receiptKey(path, run.id, run.round) });
+  await saveHead(ports, scope, lease, head, { receipt: receiptKey(path, run.id, run.round) });
   // Policy no longer lists the plan, so nothing else would end its paused runs.
   if (listedPath === undefined && countManaged(ledger) === 0) await supersedeOpenRuns(ports, run, head.openRuns, scope);
 }

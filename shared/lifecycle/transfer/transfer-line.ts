@@ -2,8 +2,8 @@ import { mergeWrittenEnvironments } from '../../engine/apply/inherit.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { storedSize } from '../../model/ledger/codec.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { type Claim, isSameHolder, isUser, readClaim, saveClaim, withoutMark } from '../../store/lease/claim.ts';
@@ -19,7 +19,7 @@ import { inBatches } from '../../table/in-batches.ts';
 
 export interface LeasedScope {
   readonly scope: string;
-  readonly tenure: Tenure;
+  readonly lease: HeldLease;
 }
 
 /** An ownership transfer under both scopes' leases. `guard` enforces the earlier deadline. */
@@ -92,7 +92,7 @@ async function copyInto(job: Transfer, old: LedgerLine, items: readonly Transfer
   if (storedSize(entries) > maxLineBytes) return false;
   const places = mergeWrittenEnvironments(line, old);
   guard.beforeWrite(ports.timing.storeTimeout);
-  await saveLedgerLine(ports, to.scope, to.tenure, run, line, { entries, ...places });
+  await saveLedgerLine(ports, to.scope, to.lease, run, line, { entries, ...places });
   return true;
 }
 
@@ -102,7 +102,7 @@ async function ensureTargetLine({ ports, to, run, guard }: Transfer, old: Ledger
   if (found) return found;
   guard.beforeWrite(ports.timing.storeTimeout);
   const { entries: _entries, version: _version, fence: _fence, lastRun: _lastRun, ...facts } = old;
-  await createLedgerLine(ports, to.scope, to.tenure, run, facts);
+  await createLedgerLine(ports, to.scope, to.lease, run, facts);
   const created = await readLedgerLine(ports.table, to.scope, old.line);
   // Another run took the lease and destroyed the scope.
   if (!created) throw new RetryLater(`line ${old.line} was deleted during the ownership transfer`, 0);
@@ -137,5 +137,5 @@ async function removeOriginals(
   guard.beforeWrite(ports.timing.storeTimeout);
   const gone = new Set(items.map(({ entry }) => identityHash(entry)));
   const entries = old.entries.filter((entry) => !gone.has(identityHash(entry)));
-  await saveLedgerLine(ports, from.scope, from.tenure, run, old, { entries, ...(undoOutcome && { undoOutcome }) });
+  await saveLedgerLine(ports, from.scope, from.lease, run, old, { entries, ...(undoOutcome && { undoOutcome }) });
 }

@@ -2,8 +2,8 @@ import { posix } from 'node:path';
 import { together } from '../../async/together.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import type { Item } from '../../ports/table.ts';
@@ -73,7 +73,7 @@ async function underFormerPlanName(
 }
 
 async function isHeadBranch(ports: Ports, { repository, branch }: Run, number: number): Promise<boolean> {
-  if (!ports.codeHost.surfaces) return true;
+  if (!ports.codeHost.channels) return true;
   const pull = await ports.codeHost.pullRequest(repository, number);
   return pull?.open === true && !pull.head.fork && pull.head.branch === branch;
 }
@@ -82,18 +82,18 @@ async function isHeadBranch(ports: Ports, { repository, branch }: Run, number: n
  * Moves the resources of a pull request's branch scope into its own scope, under both leases, its own first (P4). Then ends the old scope's
  * paused runs and writes a receipt there. If the old scope is busy, the next run tries again. Idempotent.
  */
-export async function transferOwnership(ports: Ports, run: Run, tenure: Tenure): Promise<void> {
+export async function transferOwnership(ports: Ports, run: Run, lease: HeldLease): Promise<void> {
   const from = await predecessorOf(ports, run);
   if (!from || !(await isDue(ports, run, from))) return;
   const scope = scopeKey(from);
   const grant = await grantLease(ports, scope, run.id);
   if (!grant.granted)
     return logEvent(ports, run, 'inherited', {
-      detail: `transfer from ${from.scope} postponed: run ${grant.lease.holder} holds its lease`,
+      detail: `transfer from ${from.scope} postponed: run ${grant.current.holder} holds its lease`,
     });
-  const moved = await transferLines(ports, run, { scope: runScope(run), tenure }, { scope, tenure: grant.tenure });
+  const moved = await transferLines(ports, run, { scope: runScope(run), lease }, { scope, lease: grant.lease });
   await supersedeOpenRuns(ports, run, ((await readHead(ports.table, scope)) as Head).openRuns, scope);
-  await recordTransfer(ports, run, from, grant.tenure);
+  await recordTransfer(ports, run, from, grant.lease);
   await releaseAndWake(ports, run, scope);
   await logEvent(ports, run, 'inherited', { detail: `${moved} resources of ${from.scope}` });
 }
@@ -115,7 +115,7 @@ async function isDue(ports: Ports, run: Run, from: ScopeAddress): Promise<boolea
 
 async function transferLines(ports: Ports, run: Run, to: LeasedScope, from: LeasedScope): Promise<number> {
   // mutation-point: transfer.deadline
-  const guard = deadline(ports.clock, run.step?.until ?? 0, to.tenure.deadline, from.tenure.deadline);
+  const guard = deadline(ports.clock, run.step?.until ?? 0, to.lease.deadline, from.lease.deadline);
   const head = (await readHead(ports.table, from.scope)) as Head;
   guard.beforeWrite(ports.timing.storeTimeout);
   const supersededBy = {
@@ -124,7 +124,7 @@ async function transferLines(ports: Ports, run: Run, to: LeasedScope, from: Leas
     round: run.round,
     at: isoNow(ports.clock),
   };
-  await saveHead(ports, from.scope, from.tenure, head, { supersededBy });
+  await saveHead(ports, from.scope, from.lease, head, { supersededBy });
   let moved = 0;
   for (const line of await readLedger(ports.table, from.scope))
     moved += await transferLine({ ports, run: run.id, from, to, guard }, line);
@@ -132,7 +132,7 @@ async function transferLines(ports: Ports, run: Run, to: LeasedScope, from: Leas
 }
 
 /** Writes the old scope's receipt, updates its head and deletes its empty lines. */
-async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure: Tenure): Promise<void> {
+async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, lease: HeldLease): Promise<void> {
   const [scope, path] = [scopeKey(from), scopePath(from)];
   const ledger = await readLedger(ports.table, scope);
   const head = (await readHead(ports.table, scope)) as Head;
@@ -150,7 +150,7 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure
   });
   const receipt = {
     ...ports.redactor.maskJson({ ...report, scope: from.scope }),
-    fence: tenure.fence,
+    fence: lease.fence,
     ledger: ledgerForReceipt(ledger),
     history: head.history,
     supersededBy: run.scope,
@@ -158,14 +158,14 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure
   if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost')
     throw new RetryLater(`the lease of ${from.scope} expired`, 1);
   const supersededBy = { scope: run.scope, run: run.id, round: run.round, at: receipt.finishedAt, told: true } as const;
-  await saveHead(ports, scope, tenure, head, {
-    ...finalizedBy(head, run.id, tenure.fence),
+  await saveHead(ports, scope, lease, head, {
+    ...finalizedBy(head, run.id, lease.fence),
     receipt: receiptKey(path, run.id, run.round),
     supersededBy,
   });
   await inBatches(
     ledger.filter((line) => line.entries.length === 0),
-    (line) => removeLedgerLine(ports, scope, tenure, line),
+    (line) => removeLedgerLine(ports, scope, lease, line),
   );
 }
 
@@ -177,7 +177,7 @@ export async function transferBeforePlanning(ports: Ports, run: Run): Promise<vo
   if (!(await predecessorOf(ports, run))) return;
   const grant = await grantLease(ports, runScope(run), run.id);
   if (!grant.granted) return;
-  await ensureHead(ports, runAddress(run), grant.tenure);
-  if ((await checkBranchState(ports, run)).is === 'apply') await transferOwnership(ports, run, grant.tenure);
+  await ensureHead(ports, runAddress(run), grant.lease);
+  if ((await checkBranchState(ports, run)).is === 'apply') await transferOwnership(ports, run, grant.lease);
   await releaseAndWake(ports, run);
 }

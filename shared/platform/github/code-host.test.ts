@@ -43,9 +43,9 @@ afterEach(() => {
 const hostWith = (more: Partial<Parameters<typeof githubCodeHost>[0]> = {}) =>
   githubCodeHost({ baseUrl: sim.urls.github, clock, credentials: { appId: 1_204_512, privateKey }, ...more });
 
-function surfaces(of: CodeHost = host): HostChannels {
-  if (!of.surfaces) throw new Error('GitHub has surfaces');
-  return of.surfaces;
+function channels(of: CodeHost = host): HostChannels {
+  if (!of.channels) throw new Error('GitHub has channels');
+  return of.channels;
 }
 
 async function problemOf(asked: Promise<unknown>): Promise<LockkeeperError['problem']> {
@@ -176,7 +176,7 @@ describe('reading a repository', () => {
     sim.control.edit('github.rename', { name: 'shop' });
     expect(await host.repository(repository)).toEqual({ ...repository, name: 'shop' });
     expect(await host.pullRequest(repository, number)).toMatchObject({ open: true, head: { sha } });
-    expect(await surfaces().upsertComment(repository, number, marker, `${marker} hello`)).toBeGreaterThan(0);
+    expect(await channels().upsertComment(repository, number, marker, `${marker} hello`)).toBeGreaterThan(0);
     expect(sim.state().github.repositories[0]?.comments.map(({ body }) => body)).toEqual([`${marker} hello`]);
   });
 
@@ -318,56 +318,56 @@ describe('the comment', () => {
 
   it('is created, updated by its id, and found by its marker when the id was lost', async () => {
     const { number } = openPullRequest();
-    const id = await surfaces().upsertComment(repository, number, marker, body('one'));
-    expect(await surfaces().upsertComment(repository, number, marker, body('two'), id)).toBe(id);
-    expect(await surfaces().upsertComment(repository, number, marker, body('three'))).toBe(id);
+    const id = await channels().upsertComment(repository, number, marker, body('one'));
+    expect(await channels().upsertComment(repository, number, marker, body('two'), id)).toBe(id);
+    expect(await channels().upsertComment(repository, number, marker, body('three'))).toBe(id);
     expect(bodies()).toEqual([{ id, author: 'lockkeeper[bot]', body: body('three') }]);
   });
 
   it('is found across pages', async () => {
     const { number } = openPullRequest();
     for (let at = 0; at < 5; at += 1) sim.control.edit('github.comment', { number, body: `comment ${at}` });
-    const id = await surfaces().upsertComment(repository, number, marker, body('one'));
+    const id = await channels().upsertComment(repository, number, marker, body('one'));
     sim.control.set({ github: { pageSize: 2 } });
-    expect(await surfaces().upsertComment(repository, number, marker, body('two'))).toBe(id);
+    expect(await channels().upsertComment(repository, number, marker, body('two'))).toBe(id);
   });
 
   it("is not confused with a user's quote of it [SEC-36]", async () => {
     const { number } = openPullRequest();
     sim.control.edit('github.comment', { number, body: `> ${body('quoted')}`, author: 'kim' });
     sim.control.edit('github.comment', { number, body: body('another app'), author: 'other[bot]' });
-    await surfaces().upsertComment(repository, number, marker, body('one'));
+    await channels().upsertComment(repository, number, marker, body('one'));
     expect(bodies()?.map((comment) => comment.author)).toEqual(['kim', 'other[bot]', 'lockkeeper[bot]']);
   });
 
   it('is listed without those of others, and can be deleted twice', async () => {
     const { number } = openPullRequest();
     sim.control.edit('github.comment', { number, body: body('another app'), author: 'other[bot]' });
-    const id = await surfaces().upsertComment(repository, number, marker, body('one'), undefined, { exact: true });
-    expect(await surfaces().ownComments(repository, number)).toEqual([{ id, body: body('one') }]);
-    for (const _ of [1, 2]) await surfaces().deleteComment(repository, id);
+    const id = await channels().upsertComment(repository, number, marker, body('one'), undefined, { exact: true });
+    expect(await channels().ownComments(repository, number)).toEqual([{ id, body: body('one') }]);
+    for (const _ of [1, 2]) await channels().deleteComment(repository, id);
     expect(bodies()?.map((comment) => comment.author)).toEqual(['other[bot]']);
   });
 
   it('is recreated after deletion', async () => {
     const { number } = openPullRequest();
-    const id = await surfaces().upsertComment(repository, number, marker, body('one'));
+    const id = await channels().upsertComment(repository, number, marker, body('one'));
     sim.control.edit('github.deleteComment', { id });
-    const next = await surfaces().upsertComment(repository, number, marker, body('two'), id);
+    const next = await channels().upsertComment(repository, number, marker, body('two'), id);
     expect(bodies()).toEqual([{ id: next, author: 'lockkeeper[bot]', body: body('two') }]);
   });
 
   it('is not duplicated after a lost create response', async () => {
     const { number } = openPullRequest();
     sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/issues/*/comments', drop: true });
-    const id = await surfaces().upsertComment(repository, number, marker, body('one'));
+    const id = await channels().upsertComment(repository, number, marker, body('one'));
     expect(bodies()).toEqual([{ id, author: 'lockkeeper[bot]', body: body('one') }]);
   });
 
   it('reports the original error if the create never arrived', async () => {
     const { number } = openPullRequest();
     sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/issues/*/comments', reset: true });
-    expect(await problemOf(surfaces().upsertComment(repository, number, marker, body('one')))).toMatchObject({
+    expect(await problemOf(channels().upsertComment(repository, number, marker, body('one')))).toMatchObject({
       code: 'PROVIDER_TRANSIENT',
     });
     expect(bodies()).toEqual([]);
@@ -377,8 +377,8 @@ describe('the comment', () => {
     const withToken = hostWith({ credentials: { token: 'ghs_of_a_workflow' } });
     const { number } = openPullRequest();
     sim.control.edit('github.comment', { number, body: `> ${body('quoted')}`, author: 'kim' });
-    const id = await surfaces(withToken).upsertComment(repository, number, marker, body('one'));
-    expect(await surfaces(withToken).upsertComment(repository, number, marker, body('two'))).toBe(id);
+    const id = await channels(withToken).upsertComment(repository, number, marker, body('one'));
+    expect(await channels(withToken).upsertComment(repository, number, marker, body('two'))).toBe(id);
   });
 });
 
@@ -405,30 +405,30 @@ describe('the check run', () => {
 
   it('is created, then completed by its id', async () => {
     const { sha } = openPullRequest();
-    const id = await surfaces().upsertCheck(repository, open(sha));
+    const id = await channels().upsertCheck(repository, open(sha));
     expect(checks()).toEqual([{ id, status: 'in_progress', conclusion: null, title: 'Applying…' }]);
-    expect(await surfaces().upsertCheck(repository, done(sha), id)).toBe(id);
+    expect(await channels().upsertCheck(repository, done(sha), id)).toBe(id);
     expect(checks()).toEqual([{ id, status: 'completed', conclusion: 'success', title: '1 line applied' }]);
   });
 
   it('lost between create and record is found by name, commit and run, among others of its name', async () => {
     const { sha } = openPullRequest();
-    const id = await surfaces().upsertCheck(repository, open(sha));
-    const other = await surfaces().upsertCheck(repository, { ...open(sha), externalId: 'run-2' });
+    const id = await channels().upsertCheck(repository, open(sha));
+    const other = await channels().upsertCheck(repository, { ...open(sha), externalId: 'run-2' });
     expect(other).not.toBe(id);
-    expect(await surfaces().upsertCheck(repository, done(sha))).toBe(id);
+    expect(await channels().upsertCheck(repository, done(sha))).toBe(id);
   });
 
   it('is recreated if its id no longer exists', async () => {
     const { sha } = openPullRequest();
-    const id = await surfaces().upsertCheck(repository, open(sha), 12345);
+    const id = await channels().upsertCheck(repository, open(sha), 12345);
     expect(checks()?.map((check) => check.id)).toEqual([id]);
   });
 
   it('is not duplicated after a lost create response', async () => {
     const { sha } = openPullRequest();
     sim.control.rule({ provider: 'github', on: 'POST /repos/*/*/check-runs', drop: true });
-    const id = await surfaces().upsertCheck(repository, open(sha));
+    const id = await channels().upsertCheck(repository, open(sha));
     expect(checks()?.map((check) => check.id)).toEqual([id]);
   });
 });
@@ -450,7 +450,7 @@ describe('GitHub failures', () => {
       on: 'POST /repos/*/*/issues/*/comments',
       fail: { status: 403, retryAfter: 2, message: 'You have exceeded a secondary rate limit.' },
     });
-    await surfaces().upsertComment(repository, number, marker, marker);
+    await channels().upsertComment(repository, number, marker, marker);
     expect(clock.slept).toEqual([2_000]);
   });
 
@@ -608,7 +608,7 @@ describe('a completed check run', () => {
     };
     return {
       running,
-      old: await surfaces().upsertCheck(repository, { ...running, status: 'completed', conclusion: 'action_required' }),
+      old: await channels().upsertCheck(repository, { ...running, status: 'completed', conclusion: 'action_required' }),
     };
   }
   const states = () => sim.state().github.repositories[0]?.checks.map(({ status, conclusion }) => conclusion ?? status);
@@ -616,17 +616,17 @@ describe('a completed check run', () => {
   it('is replaced once, even if the answer is lost or a crash loses the new id', async () => {
     const { running, old } = await completed();
     sim.control.rule({ provider: 'github', on: `POST ${base}/check-runs`, drop: true });
-    const id = await surfaces().upsertCheck(repository, running, old);
-    expect(await surfaces().upsertCheck(repository, running, old)).toBe(id);
+    const id = await channels().upsertCheck(repository, running, old);
+    expect(await channels().upsertCheck(repository, running, old)).toBe(id);
     expect(states()).toEqual(['action_required', 'in_progress']);
-    await surfaces().upsertCheck(repository, { ...running, status: 'completed', conclusion: 'success' }, old);
+    await channels().upsertCheck(repository, { ...running, status: 'completed', conclusion: 'success' }, old);
     expect(states()).toEqual(['action_required', 'success']);
   });
 
   it('is not mistaken for a replacement that GitHub failed to create', async () => {
     const { running, old } = await completed();
     sim.control.rule({ provider: 'github', on: `POST ${base}/check-runs`, fail: { status: 500 } });
-    expect(await problemOf(surfaces().upsertCheck(repository, running, old))).toMatchObject({
+    expect(await problemOf(channels().upsertCheck(repository, running, old))).toMatchObject({
       code: 'PROVIDER_TRANSIENT',
     });
   });

@@ -56,7 +56,7 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
       wrote: (repository, author) => identity.isOwnAuthor(repository, author),
       apiUrl: options.baseUrl,
     }),
-    surfaces: {
+    channels: {
       upsertComment: (repository, pullRequest, marker, body, known, how) =>
         upsertComment(
           of(repository),

@@ -77,7 +77,7 @@ describe('an installation token', () => {
 describe('rate limits', () => {
   it('refuse the 81st creation of a minute until the minute ends', async () => {
     const create = (at: number) =>
-      host.surfaces?.upsertCheck(repository, {
+      host.channels?.upsertCheck(repository, {
         name: `${at}`,
         commit: demo.mainCommit,
         externalId: 'a',

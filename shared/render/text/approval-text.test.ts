@@ -97,8 +97,8 @@ This plan requires approval:
 Waiting for approval: 1 to create. 0 resources managed;`);
   });
 
-  it.each(['comment', 'check'] as const)('shows its digest, expiry, approvers and commands in the %s', (surface) => {
-    const text = surface === 'comment' ? renderComment(asks()).body : renderCheck(asks()).summary;
+  it.each(['comment', 'check'] as const)('shows its digest, expiry, approvers and commands in the %s', (channel) => {
+    const text = channel === 'comment' ? renderComment(asks()).body : renderCheck(asks()).summary;
     for (const part of [
       digest,
       '`3f2a9c81e4d0`',

@@ -20,7 +20,7 @@ export async function notifyRequesters(
   for (const [key, theirs] of Map.groupBy(reportable, commentKey)) {
     if (theirs.every((request) => request.notified)) continue;
     const marker = `<!-- lockkeeper ticks: ${key} -->`;
-    await ports.codeHost.surfaces?.upsertComment(repository, number, marker, `${marker}\n${linesOf(theirs)}\n`);
+    await ports.codeHost.channels?.upsertComment(repository, number, marker, `${marker}\n${linesOf(theirs)}\n`);
   }
 }
 

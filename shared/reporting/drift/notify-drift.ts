@@ -84,7 +84,7 @@ async function notifyUsers(
     return sent;
   }
   const issue = issueItemOf(await ports.table.get(issueKey(run.repository.id)))?.number;
-  if (issue === undefined || !ports.codeHost.surfaces) return undefined;
+  if (issue === undefined || !ports.codeHost.channels) return undefined;
   await postComment(ports, run.repository, issue, renderDriftNotice(findings, newDrift, at));
   return true;
 }

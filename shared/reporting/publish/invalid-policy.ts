@@ -27,7 +27,7 @@ export async function reportInvalidPolicy(
   commit: string,
   problem: Problem,
 ): Promise<void> {
-  if (!ports.codeHost.surfaces) return;
+  if (!ports.codeHost.channels) return;
   const request = { type: 'policy' as const, repository, invalid: { commit, problem: maskProblem(ports, problem) } };
   const requestFor = async (known: PolicyItem | undefined) => (known ? undefined : request);
   await submit<PolicyItem>(ports, policyOutboxKey(repository.id, commit), requestFor, (item) =>
@@ -53,7 +53,7 @@ async function post(ports: PolicyPorts, { repository, invalid: { commit, problem
   const owner = { id: `policy-${repository.id}-${commit}` };
   const card = {
     id: blockIdOf(owner, cardPurpose),
-    repositoryUrl: ports.codeHost.surfaces?.repositoryUrl(repository) ?? '',
+    repositoryUrl: ports.codeHost.channels?.repositoryUrl(repository) ?? '',
   };
   await unlessSlackIsOff(ports, owner, () =>
     postOnce(ports, chat, owner, cardPurpose, channel, invalidPolicyCard(repository, commit, problem, card)),

@@ -54,7 +54,7 @@ async function comment(
   told: PublishedIds['told'],
 ): Promise<void> {
   const successor = report.status === 'superseded' ? await newerOpenRun(ports, run) : undefined;
-  const url = ports.codeHost.surfaces?.repositoryUrl(run.repository) ?? '';
+  const url = ports.codeHost.channels?.repositoryUrl(run.repository) ?? '';
   const note = successor
     ? replacedNote(url, successor.commit, told?.commit === successor.commit ? told.pullRequest : undefined)
     : orphansNote(report);

@@ -35,7 +35,7 @@ export async function submitCheck(
   owner: string,
   update: CheckUpdate,
 ): Promise<Problem | undefined> {
-  if (!ports.codeHost.surfaces) return undefined;
+  if (!ports.codeHost.channels) return undefined;
   const key = checkOutboxKey(repository.id, check.commit, check.name, owner);
   const requestFor = async (known: CheckItem | undefined) => {
     const more = await update(known);
@@ -67,7 +67,7 @@ export async function resendCheck(ports: OutboxPorts, item: CheckItem): Promise<
 async function sendCheck({ codeHost }: OutboxPorts, item: CheckItem): Promise<Partial<CheckItem>> {
   const { repository, check, unsure } = item;
   const known = reopens(item) && !unsure ? undefined : item.hostId;
-  const hostId = await codeHost.surfaces?.upsertCheck(repository, check, known, { exact: !unsure });
+  const hostId = await codeHost.channels?.upsertCheck(repository, check, known, { exact: !unsure });
   return hostId === undefined ? {} : { hostId, sent: hashOf(check), completed: check.status === 'completed' };
 }
 

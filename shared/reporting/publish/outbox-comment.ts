@@ -16,7 +16,7 @@ export async function postComment(
   issue: number,
   { marker, body }: Comment,
 ): Promise<void> {
-  if (!ports.codeHost.surfaces) return;
+  if (!ports.codeHost.channels) return;
   const request = { type: 'comment' as const, repository, issue, comment: { marker, body } };
   const requestFor = async (known: CommentItem | undefined) => (isShown(known, sha256(body)) ? undefined : request);
   await submit<CommentItem>(ports, commentOutboxKey(repository.id, issue, marker), requestFor, (item) =>
@@ -28,6 +28,6 @@ export async function sendComment(
   { codeHost }: OutboxPorts,
   { repository, issue, comment, hostId: known }: CommentItem,
 ): Promise<Partial<CommentItem>> {
-  const hostId = await codeHost.surfaces?.upsertComment(repository, issue, comment.marker, comment.body, known);
+  const hostId = await codeHost.channels?.upsertComment(repository, issue, comment.marker, comment.body, known);
   return hostId === undefined ? {} : { hostId, sent: sha256(comment.body) };
 }

@@ -8,13 +8,13 @@ import { postCheck } from './outbox-check.ts';
 import { postComment } from './outbox-comment.ts';
 import {
   cardsOf,
+  channelsOf,
   checkOn,
   commentsOn,
   harnessWith,
   merge,
   outage,
   refuse,
-  surfacesOf,
   things,
 } from './releases.fixture.ts';
 
@@ -43,7 +43,7 @@ describe.each(Object.entries(stories))('after %s', (_name, story) => {
   test('one sweep shows what GitHub refused for hours', async () => {
     const [healthy, harness] = [harnessWith(), harnessWith()];
     await story(healthy);
-    const recover = refuse(harness, outage, (call) => call === 'surfaces' || call === 'mergedPullRequest');
+    const recover = refuse(harness, outage, (call) => call === 'channels' || call === 'mergedPullRequest');
     await story(harness);
     await harness.sweep(180);
     expect(shown(harness)).toEqual({ checks: [], comments: [] });
@@ -93,8 +93,8 @@ describe('the outbox', () => {
 
   test('repairs what a stalled writer overwrote', async () => {
     const harness = harnessWith();
-    const { upsertCheck } = surfacesOf(harness);
-    vi.spyOn(surfacesOf(harness), 'upsertCheck').mockImplementationOnce(async (...call) => {
+    const { upsertCheck } = channelsOf(harness);
+    vi.spyOn(channelsOf(harness), 'upsertCheck').mockImplementationOnce(async (...call) => {
       harness.clock.advance(60_000);
       await postCheck(harness.world(), repository, check('newer'));
       return upsertCheck(...call);
@@ -107,7 +107,7 @@ describe('the outbox', () => {
 
   test('skips unchanged content, and searches GitHub only after a write that may have arrived', async () => {
     const harness = harnessWith();
-    const calls = vi.spyOn(surfacesOf(harness), 'upsertCheck');
+    const calls = vi.spyOn(channelsOf(harness), 'upsertCheck');
     for (const title of ['one', 'one']) await postCheck(harness.world(), repository, check(title));
     const recover = refuse(harness, outage);
     await postCheck(harness.world(), repository, check('two'));

@@ -4,7 +4,7 @@ import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import { commentMarker, renderComment } from '../../render/github/comment.ts';
 import { renderPlanSection, renderPlansComment } from '../../render/github/plans-comment.ts';
 import { showSection } from './plans-comment.ts';
-import { commentsOn, harnessWith, outage, policyOf, refuse, surfacesOf } from './releases.fixture.ts';
+import { channelsOf, commentsOn, harnessWith, outage, policyOf, refuse } from './releases.fixture.ts';
 
 const names = (n: number) => Array.from({ length: n }, (_, at) => `service-${at}`);
 const reportFor = (name: string, more: object = {}) =>
@@ -36,7 +36,7 @@ describe('the plans of an environment share one comment', () => {
 
   test.each([0, 1, 10, 60])('in few writes, when thirty finish %d seconds apart', async (seconds) => {
     const harness = harnessWith();
-    const writes = vi.spyOn(surfacesOf(harness), 'upsertComment');
+    const writes = vi.spyOn(channelsOf(harness), 'upsertComment');
     if (seconds === 0) await Promise.all(names(30).map((name) => show(harness, name)));
     for (const name of seconds === 0 ? [] : names(30)) {
       harness.clock.advance(seconds * 1000);
@@ -70,7 +70,7 @@ describe('the plans of an environment share one comment', () => {
     harness.code.comments.set(`7 ${other.marker}`, other.body);
     let calls = 0;
     // The first deletion is refused.
-    refuse(harness, outage, (call) => call === 'surfaces' && ++calls === 3);
+    refuse(harness, outage, (call) => call === 'channels' && ++calls === 3);
     await show(harness, 'web');
     await harness.quiet();
     const [shared, ...more] = commentsOn(harness, 7).filter((body) => body !== other.body);

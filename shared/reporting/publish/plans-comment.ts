@@ -114,7 +114,7 @@ async function sendSections(
   item: PlansItem,
   stored: readonly PlanSection[],
 ): Promise<Partial<PlansItem>> {
-  const host = ports.codeHost.surfaces;
+  const host = ports.codeHost.channels;
   if (!host) return {};
   const { repository, place, latest } = item;
   const found =

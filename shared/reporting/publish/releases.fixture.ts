@@ -53,7 +53,7 @@ export const cardsOf = ({ slack }: Harness): string[] => slack.cards().map(({ bl
 export function refuse(
   harness: Harness,
   problem: Problem,
-  matches: (call: string) => boolean = (call) => call === 'surfaces',
+  matches: (call: string) => boolean = (call) => call === 'channels',
 ): () => void {
   harness.code.onAsk = (call) => {
     if (matches(call)) throw new LockkeeperError(problem);
@@ -64,4 +64,4 @@ export function refuse(
 }
 
 export const outage: Problem = { code: 'PROVIDER_TRANSIENT', message: 'GitHub returned 502' };
-export const surfacesOf = ({ code }: Harness): HostChannels => code.host.surfaces as HostChannels;
+export const channelsOf = ({ code }: Harness): HostChannels => code.host.channels as HostChannels;

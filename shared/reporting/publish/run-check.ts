@@ -18,7 +18,7 @@ export type ShownCheck = Omit<CheckRun, 'name' | 'commit' | 'externalId'>;
 
 /** Plans, recoveries, scans and runs of uncommitted plan files are not published to GitHub. */
 export const isPublished = (ports: Pick<Ports, 'codeHost'>, run: Run): boolean =>
-  ports.codeHost.surfaces !== undefined &&
+  ports.codeHost.channels !== undefined &&
   kindTraits[initialKind(run.intent)].check !== 'none' &&
   run.plan.object === undefined;
 
@@ -93,7 +93,7 @@ export async function noteOnFormerCheck(
     externalId: run.id,
   };
   if (id !== item.hostId && check.status === 'completed')
-    await ports.codeHost.surfaces?.upsertCheck(run.repository, check, id, { exact: true });
+    await ports.codeHost.channels?.upsertCheck(run.repository, check, id, { exact: true });
   return true;
 }
 
@@ -102,7 +102,7 @@ export async function checkUrlOf(ports: Pick<Ports, 'codeHost' | 'table'>, run: 
     | CheckItem
     | undefined;
   const id = item ? item.hostId : (await checkOfOlderVersion(ports, run))?.id;
-  return id === undefined ? undefined : ports.codeHost.surfaces?.checkUrl(run.repository, id);
+  return id === undefined ? undefined : ports.codeHost.channels?.checkUrl(run.repository, id);
 }
 
 /** Older versions kept the id of a scope's latest check on the scope. */

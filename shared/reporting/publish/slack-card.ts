@@ -236,7 +236,7 @@ const locateCard = async (ports: Pick<Ports, 'timing'>, chat: Chat, run: Run, kn
 
 async function loadCardFacts(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run): Promise<CardContext> {
   const checkUrl = await checkUrlOf(ports, run);
-  const repositoryUrl = ports.codeHost.surfaces?.repositoryUrl(run.repository);
+  const repositoryUrl = ports.codeHost.channels?.repositoryUrl(run.repository);
   return {
     id: blockIdOf(run, cardPurpose),
     ...(repositoryUrl === undefined ? {} : { repositoryUrl }),

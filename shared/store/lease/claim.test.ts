@@ -4,8 +4,8 @@ import { countingIds } from '../../../test/support/ports/counting-ids.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryTable, type TableCall, written } from '../../../test/support/ports/memory-table.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import { createLedgerLine, readLedgerLine, saveLedgerLine } from '../ledger/ledger-line.ts';
 import { type Claim, dropClaim, moveClaim, readClaim, takeClaim } from './claim.ts';
 import { grantLease, releaseLease } from './lease.ts';
@@ -36,14 +36,14 @@ function harness() {
     return found && `${found.scope} ${found.line}`;
   };
   const take = (scope: string, line = 'a') => takeClaim(world, thing, scope, line);
-  async function hold(scope: string, run: string): Promise<Tenure> {
+  async function hold(scope: string, run: string): Promise<HeldLease> {
     const granted = await grantLease(world, scope, run);
     if (!granted.granted) throw new Error('not granted');
-    return granted.tenure;
+    return granted.lease;
   }
-  async function record(scope: string, tenure: Tenure): Promise<void> {
-    await createLedgerLine(world, scope, tenure, 'one', { line: 'a', adapter: 'example', op: 'things', needs: [] });
-    await saveLedgerLine(world, scope, tenure, 'one', (await readLedgerLine(memory.table, scope, 'a')) as LedgerLine, {
+  async function record(scope: string, lease: HeldLease): Promise<void> {
+    await createLedgerLine(world, scope, lease, 'one', { line: 'a', adapter: 'example', op: 'things', needs: [] });
+    await saveLedgerLine(world, scope, lease, 'one', (await readLedgerLine(memory.table, scope, 'a')) as LedgerLine, {
       entries: [entry],
     });
   }
@@ -120,12 +120,12 @@ describe('taking a claim (P4)', () => {
 
   test('from an owner that records its entry between our reading of lease and ledger finds the entry', async () => {
     const { take, hold, record, memory, clock, owner } = harness();
-    const tenure = await hold(here, 'one');
+    const lease = await hold(here, 'one');
     await take(here);
     clock.advance(900_001);
     memory.faults.before(
       (call) => call.op === 'get' && call.key.sk === 'LEDGER#a',
-      () => record(here, tenure),
+      () => record(here, lease),
     );
     expect(await take(there)).toMatchObject({ ours: false });
     expect(await owner()).toBe(`${here} a`);

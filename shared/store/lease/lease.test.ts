@@ -33,7 +33,7 @@ function harness() {
 describe('a grant (P3)', () => {
   test('of a new lease has fence 1', async () => {
     const { grant, lease } = harness();
-    expect(await grant('one')).toMatchObject({ granted: true, tenure: { fence: 1 } });
+    expect(await grant('one')).toMatchObject({ granted: true, lease: { fence: 1 } });
     expect(await lease()).toMatchObject({ holder: 'one', fence: 1, sealedAt: 1, released: false });
   });
 
@@ -54,7 +54,7 @@ describe('a grant (P3)', () => {
     const { grant, clock } = harness();
     await grant('one');
     clock.advance(ttl + 1);
-    expect(await grant('two')).toMatchObject({ granted: true, tenure: { fence: 2 }, tookOver: 'one' });
+    expect(await grant('two')).toMatchObject({ granted: true, lease: { fence: 2 }, tookOver: 'one' });
   });
 
   test('of a released lease raises the fence and took nothing over', async () => {
@@ -62,21 +62,21 @@ describe('a grant (P3)', () => {
     await grant('one');
     await releaseLease(world, scope, 'one');
     const granted = await grant('two');
-    expect(granted).toMatchObject({ granted: true, tenure: { fence: 2 } });
+    expect(granted).toMatchObject({ granted: true, lease: { fence: 2 } });
     expect(granted).not.toHaveProperty('tookOver');
   });
 
   test('of our own live lease has the same fence, so that a duplicate does not fence the run out', async () => {
     const { grant } = harness();
     await grant('one');
-    expect(await grant('one')).toMatchObject({ granted: true, tenure: { fence: 1 } });
+    expect(await grant('one')).toMatchObject({ granted: true, lease: { fence: 1 } });
   });
 
   test("of another run's live lease is refused and names the holder", async () => {
     const { grant, clock } = harness();
     await grant('one');
     clock.advance(ttl);
-    expect(await grant('two')).toMatchObject({ granted: false, lease: { holder: 'one', fence: 1 } });
+    expect(await grant('two')).toMatchObject({ granted: false, current: { holder: 'one', fence: 1 } });
   });
 
   test('has one winner in a race', async () => {
@@ -91,7 +91,7 @@ describe('the deadline is two clock skews before another run may start (P1.2, P3
   test('from when the grant was sent', async () => {
     const { grant, clock } = harness();
     const sent = clock.now();
-    expect(await grant('one')).toMatchObject({ tenure: { deadline: sent + ttl - 2 * skew } });
+    expect(await grant('one')).toMatchObject({ lease: { deadline: sent + ttl - 2 * skew } });
   });
 
   test('and never after the lease ends', async () => {
@@ -99,7 +99,7 @@ describe('the deadline is two clock skews before another run may start (P1.2, P3
     const sent = clock.now();
     await grant('one');
     clock.advance(ttl / 4);
-    expect(await enter('one')).toMatchObject({ tenure: { deadline: sent + ttl - 2 * skew } });
+    expect(await enter('one')).toMatchObject({ lease: { deadline: sent + ttl - 2 * skew } });
   });
 });
 
@@ -120,7 +120,7 @@ describe('entering (P3)', () => {
     const { grant, enter, clock } = harness();
     await grant('one');
     clock.advance(ttl + 1);
-    expect(await enter('one')).toMatchObject({ ours: true, tenure: { fence: 2 } });
+    expect(await enter('one')).toMatchObject({ ours: true, lease: { fence: 2 } });
   });
 
   test('fails if another run holds it, whether live, expired or released', async () => {
@@ -128,7 +128,7 @@ describe('entering (P3)', () => {
     await grant('one');
     clock.advance(ttl + 1);
     await grant('two');
-    expect(await enter('one')).toMatchObject({ ours: false, lease: { holder: 'two' } });
+    expect(await enter('one')).toMatchObject({ ours: false, current: { holder: 'two' } });
     clock.advance(ttl + 1);
     expect(await enter('one')).toMatchObject({ ours: false });
     await releaseLease(world, scope, 'two');
@@ -136,7 +136,7 @@ describe('entering (P3)', () => {
   });
 
   test('fails if there is no lease', async () => {
-    expect(await harness().enter('one')).toEqual({ ours: false, lease: undefined });
+    expect(await harness().enter('one')).toEqual({ ours: false, current: undefined });
   });
 
   test('loses against another run that takes the lease between the reading and the grant', async () => {
@@ -144,7 +144,7 @@ describe('entering (P3)', () => {
     await grant('one');
     clock.advance(ttl + 1);
     memory.faults.before(isLease, () => grant('two'));
-    expect(await enter('one')).toMatchObject({ ours: false, lease: { holder: 'two', fence: 2 } });
+    expect(await enter('one')).toMatchObject({ ours: false, current: { holder: 'two', fence: 2 } });
   });
 });
 
@@ -152,8 +152,8 @@ describe('fencing (P3)', () => {
   async function withLine(b: ReturnType<typeof harness>) {
     const granted = await b.grant('one');
     if (!granted.granted) throw new Error('not granted');
-    await createLedgerLine(b.world, scope, granted.tenure, 'one', { line: 'a', adapter: 'x', op: 'y', needs: [] });
-    return granted.tenure;
+    await createLedgerLine(b.world, scope, granted.lease, 'one', { line: 'a', adapter: 'x', op: 'y', needs: [] });
+    return granted.lease;
   }
 
   test('raises the fence of every ledger line and leaves version and content, so that a late worker is refused (I9)', async () => {
@@ -260,7 +260,7 @@ describe.each<Effect>(['done', 'never'])('every lease write survives a lost resp
   test('the grant of a new lease', async () => {
     const { grant, memory, lease } = harness();
     memory.faults.loseResponse(isLease, effect);
-    expect(await grant('one')).toMatchObject({ granted: true, tenure: { fence: 1 } });
+    expect(await grant('one')).toMatchObject({ granted: true, lease: { fence: 1 } });
     expect(await lease()).toMatchObject({ fence: 1, sealedAt: 1 });
   });
 
@@ -277,15 +277,15 @@ describe.each<Effect>(['done', 'never'])('every lease write survives a lost resp
     await grant('one');
     clock.advance(ttl + 1);
     memory.faults.loseResponse(isLease, effect);
-    expect(await grant('two')).toMatchObject({ granted: true, tenure: { fence: 2 }, tookOver: 'one' });
+    expect(await grant('two')).toMatchObject({ granted: true, lease: { fence: 2 }, tookOver: 'one' });
     clock.advance(ttl + 1);
     memory.faults.loseResponse(isLease, effect);
-    expect(await enter('two')).toMatchObject({ ours: true, tenure: { fence: 3 } });
+    expect(await enter('two')).toMatchObject({ ours: true, lease: { fence: 3 } });
     clock.advance(ttl / 2);
     memory.faults.loseResponse(isLease, effect);
     expect(await enter('two')).toMatchObject({
       ours: true,
-      tenure: { fence: 3, deadline: clock.now() + ttl - 2 * skew },
+      lease: { fence: 3, deadline: clock.now() + ttl - 2 * skew },
     });
     expect((await lease()).expiresAt).toBe(clock.now() + ttl);
   });
@@ -294,7 +294,7 @@ describe.each<Effect>(['done', 'never'])('every lease write survives a lost resp
     const b = harness();
     const granted = await b.grant('one');
     if (!granted.granted) throw new Error('not granted');
-    await createLedgerLine(b.world, scope, granted.tenure, 'one', { line: 'a', adapter: 'x', op: 'y', needs: [] });
+    await createLedgerLine(b.world, scope, granted.lease, 'one', { line: 'a', adapter: 'x', op: 'y', needs: [] });
     b.clock.advance(ttl + 1);
     b.memory.faults.loseResponse(written(pk, 'LEDGER#'), effect);
     await b.grant('two');
@@ -319,17 +319,17 @@ describe('a lease TTL from policy (P3)', () => {
   test('is used by workers that do not know the policy', async () => {
     const { world, clock, lease, enter } = harness();
     const granted = await grantLease(world, scope, 'one', { ttl: own });
-    expect(granted).toMatchObject({ granted: true, tenure: { deadline: clock.now() + own - 2 * skew } });
+    expect(granted).toMatchObject({ granted: true, lease: { deadline: clock.now() + own - 2 * skew } });
     expect(await lease()).toMatchObject({ ttl: own, expiresAt: clock.now() + own });
     clock.advance(own / 2);
     expect(await enter('one')).toMatchObject({
       ours: true,
-      tenure: { fence: 1, deadline: clock.now() + own - 2 * skew },
+      lease: { fence: 1, deadline: clock.now() + own - 2 * skew },
     });
     clock.advance(own + 1);
     expect(await enter('one')).toMatchObject({
       ours: true,
-      tenure: { fence: 2, deadline: clock.now() + own - 2 * skew },
+      lease: { fence: 2, deadline: clock.now() + own - 2 * skew },
     });
     expect(await lease()).toMatchObject({ expiresAt: clock.now() + own });
   });

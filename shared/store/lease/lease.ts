@@ -1,4 +1,4 @@
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { absent, all, any, atMost, below, equal, has, present } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
@@ -37,17 +37,18 @@ export interface GrantOptions {
   readonly ttl?: number | undefined;
 }
 
-export type Grant =
-  | {
-      readonly granted: true;
-      readonly tenure: Tenure /** The previous holder, if its lease expired. */;
-      readonly tookOver?: string;
-    }
-  | { readonly granted: false; readonly lease: Lease };
+export interface GrantedLease {
+  readonly granted: true;
+  readonly lease: HeldLease;
+  /** The previous holder, if its lease expired. */
+  readonly tookOver?: string;
+}
+
+export type Grant = GrantedLease | { readonly granted: false; readonly current: Lease };
 
 export type LeaseEntry =
-  | { readonly ours: true; readonly tenure: Tenure }
-  | { readonly ours: false; readonly lease: Lease | undefined };
+  | { readonly ours: true; readonly lease: HeldLease }
+  | { readonly ours: false; readonly current: Lease | undefined };
 
 export async function readLease(ports: LeasePorts, scope: string): Promise<Lease | undefined> {
   return parseLease(await ports.table.get(leaseKey(scope)));
@@ -70,7 +71,7 @@ export async function grantLease(
   const sent = ports.clock.now();
   const lease = await readLease(ports, scope);
   if (lease && isLive(lease, sent)) {
-    if (lease.holder !== run) return { granted: false, lease };
+    if (lease.holder !== run) return { granted: false, current: lease };
     // mutation-point: lease.reuse-own
     return refreshLease(ports, scope, run, lease, sent);
   }
@@ -93,7 +94,7 @@ export async function grantLease(
   const tookOver = lease && !lease.released && lease.holder !== run ? { tookOver: lease.holder } : {};
   return {
     granted: true,
-    tenure: tenureOf(ports, { fence, expiresAt: next.expiresAt, ...options }, sent),
+    lease: heldLeaseOf(ports, { fence, expiresAt: next.expiresAt, ...options }, sent),
     ...tookOver,
   };
 }
@@ -106,8 +107,8 @@ export async function enterLease(ports: LeasePorts, scope: string, run: string):
   const sent = ports.clock.now();
   const lease = await readLease(ports, scope);
   // mutation-point: lease.check-holder
-  if (lease?.holder !== run) return { ours: false, lease };
-  if (isLive(lease, sent)) return { ours: true, tenure: (await refreshLease(ports, scope, run, lease, sent)).tenure };
+  if (lease?.holder !== run) return { ours: false, current: lease };
+  if (isLive(lease, sent)) return { ours: true, lease: (await refreshLease(ports, scope, run, lease, sent)).lease };
   const fence = lease.fence + 1;
   const expiresAt = sent + ttlOf(ports, lease);
   // mutation-point: lease.regrant-change
@@ -116,7 +117,7 @@ export async function enterLease(ports: LeasePorts, scope: string, run: string):
   const result = await write(ports, leaseKey(scope), again, all(equal('holder', run), equal('fence', lease.fence)));
   if (!result.won) return enterLease(ports, scope, run);
   await applyFence(ports, scope, run, fence);
-  return { ours: true, tenure: tenureOf(ports, { ...lease, fence, expiresAt }, sent) };
+  return { ours: true, lease: heldLeaseOf(ports, { ...lease, fence, expiresAt }, sent) };
 }
 
 /** Completes fencing that a crash interrupted, and renews the lease when less than two thirds of it remain. */
@@ -126,15 +127,15 @@ async function refreshLease(
   run: string,
   lease: Lease,
   sent: number,
-): Promise<{ granted: true; tenure: Tenure }> {
+): Promise<GrantedLease> {
   // mutation-point: lease.fence-after-crash
   if (lease.sealedAt !== lease.fence) await applyFence(ports, scope, run, lease.fence);
   const left = lease.expiresAt - sent;
-  if (left >= (ttlOf(ports, lease) * 2) / 3) return { granted: true, tenure: tenureOf(ports, lease, sent) };
+  if (left >= (ttlOf(ports, lease) * 2) / 3) return { granted: true, lease: heldLeaseOf(ports, lease, sent) };
   const expiresAt = sent + ttlOf(ports, lease);
   const longer = all(equal('holder', run), equal('fence', lease.fence), below('expiresAt', expiresAt));
   const result = await write(ports, leaseKey(scope), { set: { expiresAt } }, longer);
-  return { granted: true, tenure: tenureOf(ports, result.won ? { ...lease, expiresAt } : lease, sent) };
+  return { granted: true, lease: heldLeaseOf(ports, result.won ? { ...lease, expiresAt } : lease, sent) };
 }
 
 async function applyFence(ports: LeasePorts, scope: string, run: string, fence: number): Promise<void> {
@@ -144,11 +145,11 @@ async function applyFence(ports: LeasePorts, scope: string, run: string, fence: 
 }
 
 /** Subtracts twice the clock skew, so the holder stops before another run can start. */
-function tenureOf(
+function heldLeaseOf(
   ports: LeasePorts,
   lease: { fence: number; expiresAt: number; ttl?: number | undefined },
   sent: number,
-): Tenure {
+): HeldLease {
   // mutation-point: lease.clock-skew
   return {
     fence: lease.fence,

@@ -18,21 +18,21 @@ import { LedgerConflict } from './ledger-line.ts';
 
 const address = { repository: '71', plan: 'main', environment: 'preview', scope: 'pr-7' };
 const scope = scopeKey(address);
-const tenure = (fence: number) => ({ fence, deadline: Number.MAX_SAFE_INTEGER });
+const lease = (fence: number) => ({ fence, deadline: Number.MAX_SAFE_INTEGER });
 const isHead = written('SCOPE#', 'HEAD');
 
 async function harness() {
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds() };
   const read = async () => (await readHead(memory.table, scope)) as Head;
-  await ensureHead(writer, address, tenure(1));
+  await ensureHead(writer, address, lease(1));
   return { memory, writer, read };
 }
 
 test('a head is created once and indexed by repository', async () => {
   const { memory, writer, read } = await harness();
   const before = await read();
-  expect(await ensureHead(writer, address, tenure(2))).toEqual(before);
+  expect(await ensureHead(writer, address, lease(2))).toEqual(before);
   const listed = await memory.table.list({ index: 'repo', partition: '71', prefix: 'scope#pr-7#' });
   expect(listed.map((item) => item['address'])).toEqual([address]);
 });
@@ -43,7 +43,7 @@ test('notes and open runs come and go without touching version or fence (P5)', a
   await noteEvent(writer, scope, 'deployed');
   await addOpenRun(writer, scope, 'one');
   expect(await read()).toEqual({ ...before, notes: ['deployed'], openRuns: ['one'] });
-  await saveHead(writer, scope, tenure(1), before, { settled: { run: 'one', fence: 1 } });
+  await saveHead(writer, scope, lease(1), before, { settled: { run: 'one', fence: 1 } });
   expect(await read()).toMatchObject({ notes: ['deployed'], openRuns: ['one'] });
 });
 
@@ -69,17 +69,17 @@ test('an event for a scope without a head creates nothing', async () => {
 test('saving a head requires its version and a current fence (I9)', async () => {
   const { writer, read } = await harness();
   const stale = await read();
-  await saveHead(writer, scope, tenure(2), stale, { receipt: 'r' });
-  await expect(saveHead(writer, scope, tenure(2), stale, {})).rejects.toBeInstanceOf(LedgerConflict);
-  await expect(saveHead(writer, scope, tenure(1), await read(), {})).rejects.toBeInstanceOf(LedgerConflict);
+  await saveHead(writer, scope, lease(2), stale, { receipt: 'r' });
+  await expect(saveHead(writer, scope, lease(2), stale, {})).rejects.toBeInstanceOf(LedgerConflict);
+  await expect(saveHead(writer, scope, lease(1), await read(), {})).rejects.toBeInstanceOf(LedgerConflict);
 });
 
 test('a tombstone stays until explicitly removed', async () => {
   const { writer, read } = await harness();
-  await saveHead(writer, scope, tenure(1), await read(), { tombstone: { run: 'one', at: 'now' } });
-  await saveHead(writer, scope, tenure(1), await read(), { settled: { run: 'one', fence: 1 } });
+  await saveHead(writer, scope, lease(1), await read(), { tombstone: { run: 'one', at: 'now' } });
+  await saveHead(writer, scope, lease(1), await read(), { settled: { run: 'one', fence: 1 } });
   expect((await read()).tombstone).toEqual({ run: 'one', at: 'now' });
-  await saveHead(writer, scope, tenure(1), await read(), {}, ['tombstone']);
+  await saveHead(writer, scope, lease(1), await read(), {}, ['tombstone']);
   expect(await read()).not.toHaveProperty('tombstone');
 });
 
@@ -97,13 +97,13 @@ test.each<Effect>(['done', 'never'])('every head write survives a lost response 
   const writer = { table: memory.table, ids: countingIds() };
   const read = async () => (await readHead(memory.table, scope)) as Head;
   memory.faults.loseResponse(isHead, effect);
-  await ensureHead(writer, address, tenure(1));
+  await ensureHead(writer, address, lease(1));
   memory.faults.loseResponse(isHead, effect);
   expect(await noteEvent(writer, scope, 'deployed')).toBe(true);
   memory.faults.loseResponse(isHead, effect);
   await addOpenRun(writer, scope, 'one');
   memory.faults.loseResponse(isHead, effect);
-  const saved = await saveHead(writer, scope, tenure(2), await read(), { receipt: 'r' });
+  const saved = await saveHead(writer, scope, lease(2), await read(), { receipt: 'r' });
   expect(await read()).toEqual({ ...saved, notes: ['deployed'], openRuns: ['one'] });
   memory.faults.loseResponse(isHead, effect);
   await dropNotes(writer, scope, ['deployed']);

@@ -1,5 +1,5 @@
 import { together } from '../../async/together.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { absent, all, atMost, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
@@ -104,7 +104,7 @@ export async function readReceiptKey(table: Table, scope: string): Promise<strin
 }
 
 /** Creates the scope's head if it is missing, which also adds the scope to the repository's index. Requires the lease. */
-export async function ensureHead(writer: Writer, at: ScopeAddress, tenure: Tenure): Promise<Head> {
+export async function ensureHead(writer: Writer, at: ScopeAddress, lease: HeldLease): Promise<Head> {
   const scope = scopeKey(at);
   const found = await readHead(writer.table, scope);
   if (found) return found;
@@ -112,7 +112,7 @@ export async function ensureHead(writer: Writer, at: ScopeAddress, tenure: Tenur
   await write(
     writer,
     headKey(scope),
-    (writeId) => ({ put: { ...listed, format: 1, history: [], version: writeId, fence: tenure.fence } }),
+    (writeId) => ({ put: { ...listed, format: 1, history: [], version: writeId, fence: lease.fence } }),
     absent,
   );
   return (await readHead(writer.table, scope)) as Head;
@@ -122,23 +122,23 @@ export async function ensureHead(writer: Writer, at: ScopeAddress, tenure: Tenur
 export async function saveHead(
   writer: Writer,
   scope: string,
-  tenure: Tenure,
+  lease: HeldLease,
   before: Head,
   next: Partial<Pick<Head, 'history' | 'tombstone' | 'settled' | 'settledBefore' | 'receipt' | 'supersededBy'>>,
   remove: readonly 'tombstone'[] = [],
 ): Promise<Head> {
   const set = { ...next, order: orderOf('scope', scopeAddress(scope)) };
   // mutation-point: head.write-condition
-  const unchanged = all(equal('version', before.version), atMost('fence', tenure.fence));
+  const unchanged = all(equal('version', before.version), atMost('fence', lease.fence));
   // mutation-point: head.write
   const result = await write(
     writer,
     headKey(scope),
-    (writeId) => ({ set: { ...set, fence: tenure.fence, version: writeId }, remove }),
+    (writeId) => ({ set: { ...set, fence: lease.fence, version: writeId }, remove }),
     unchanged,
   );
   if (!result.won) throw new LedgerConflict('the scope head was changed concurrently');
-  return { ...before, ...next, fence: tenure.fence, version: result.writeId };
+  return { ...before, ...next, fence: lease.fence, version: result.writeId };
 }
 
 /** Records an external event. Call this before looking for waiting runs. Returns false if the scope has no head. */

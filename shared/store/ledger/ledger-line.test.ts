@@ -16,7 +16,7 @@ import {
 } from './ledger-line.ts';
 
 const scope = 'repo#main#preview#pr-7';
-const tenure = (fence: number) => ({ fence, deadline: Number.MAX_SAFE_INTEGER });
+const lease = (fence: number) => ({ fence, deadline: Number.MAX_SAFE_INTEGER });
 const entryOf = (key: string, label = key): Entry => ({
   adapter: 'example',
   op: 'things',
@@ -35,7 +35,7 @@ async function harness() {
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds() };
   const make = (run = 'one', fence = 1) =>
-    createLedgerLine(writer, scope, tenure(fence), run, { line: 'a', adapter: 'example', op: 'things', needs: [] });
+    createLedgerLine(writer, scope, lease(fence), run, { line: 'a', adapter: 'example', op: 'things', needs: [] });
   const read = async () => (await readLedgerLine(memory.table, scope, 'a')) as LedgerLine;
   await make();
   return { memory, writer, make, read };
@@ -45,7 +45,7 @@ const ledgerLine = written('SCOPE#', 'LEDGER#');
 
 test('a ledger line is created once: doing it again overwrites nothing (P4)', async () => {
   const { writer, make, read } = await harness();
-  await saveLedgerLine(writer, scope, tenure(1), 'one', await read(), { entries: [entryOf('k')] });
+  await saveLedgerLine(writer, scope, lease(1), 'one', await read(), { entries: [entryOf('k')] });
   const before = await read();
   await make('two', 2);
   expect(await read()).toEqual(before);
@@ -53,17 +53,17 @@ test('a ledger line is created once: doing it again overwrites nothing (P4)', as
 
 test('a save returns the line for the next save', async () => {
   const { writer, read } = await harness();
-  const first = await saveLedgerLine(writer, scope, tenure(1), 'one', await read(), { entries: [entryOf('k')] });
+  const first = await saveLedgerLine(writer, scope, lease(1), 'one', await read(), { entries: [entryOf('k')] });
   expect(await read()).toEqual(first);
-  const second = await saveLedgerLine(writer, scope, tenure(1), 'one', first, { entries: [] });
+  const second = await saveLedgerLine(writer, scope, lease(1), 'one', first, { entries: [] });
   expect(await read()).toEqual(second);
 });
 
 test('a save with a stale version is refused (P4)', async () => {
   const { writer, read } = await harness();
   const stale = await read();
-  await saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [entryOf('k')] });
-  await expect(saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [] })).rejects.toBeInstanceOf(
+  await saveLedgerLine(writer, scope, lease(1), 'one', stale, { entries: [entryOf('k')] });
+  await expect(saveLedgerLine(writer, scope, lease(1), 'one', stale, { entries: [] })).rejects.toBeInstanceOf(
     LedgerConflict,
   );
   expect((await read()).entries).toHaveLength(1);
@@ -74,7 +74,7 @@ test('a save with an older fence is refused (I9)', async () => {
   const before = await read();
   await memory.table.write(ledgerKey(scope, 'a'), { set: { fence: 2 } }, present);
   await expect(
-    saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] }),
+    saveLedgerLine(writer, scope, lease(1), 'one', before, { entries: [entryOf('k')] }),
   ).rejects.toBeInstanceOf(LedgerConflict);
   expect(await read()).toMatchObject({ entries: [], fence: 2 });
 });
@@ -82,18 +82,18 @@ test('a save with an older fence is refused (I9)', async () => {
 test('a recreated line has a new version', async () => {
   const { writer, make, read } = await harness();
   const before = await read();
-  await removeLedgerLine(writer, scope, tenure(1), before);
+  await removeLedgerLine(writer, scope, lease(1), before);
   await make();
   await expect(
-    saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] }),
+    saveLedgerLine(writer, scope, lease(1), 'one', before, { entries: [entryOf('k')] }),
   ).rejects.toBeInstanceOf(LedgerConflict);
 });
 
 test('a line is removed only as it was read', async () => {
   const { writer, read } = await harness();
   const stale = await read();
-  await saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [entryOf('k')] });
-  await removeLedgerLine(writer, scope, tenure(1), stale);
+  await saveLedgerLine(writer, scope, lease(1), 'one', stale, { entries: [entryOf('k')] });
+  await removeLedgerLine(writer, scope, lease(1), stale);
   expect((await read()).entries).toHaveLength(1);
 });
 
@@ -107,15 +107,15 @@ test('an item of a newer format is refused, never taken for "nothing managed"', 
 describe.each<Effect>(['done', 'never'])('with a lost response (%s)', (effect) => {
   test('a create, a save and a removal are recognised (P4)', async () => {
     const { memory, writer, make, read } = await harness();
-    await removeLedgerLine(writer, scope, tenure(1), await read());
+    await removeLedgerLine(writer, scope, lease(1), await read());
     memory.faults.loseResponse(ledgerLine, effect);
     await make('three', 3);
     expect(await read()).toMatchObject({ lastRun: 'three', fence: 3 });
     memory.faults.loseResponse(ledgerLine, effect);
-    const saved = await saveLedgerLine(writer, scope, tenure(3), 'three', await read(), { entries: [entryOf('k')] });
+    const saved = await saveLedgerLine(writer, scope, lease(3), 'three', await read(), { entries: [entryOf('k')] });
     expect(await read()).toEqual(saved);
     memory.faults.loseResponse(ledgerLine, effect);
-    await removeLedgerLine(writer, scope, tenure(3), saved);
+    await removeLedgerLine(writer, scope, lease(3), saved);
     expect(await readLedgerLine(memory.table, scope, 'a')).toBeUndefined();
   });
 
@@ -127,7 +127,7 @@ describe.each<Effect>(['done', 'never'])('with a lost response (%s)', (effect) =
       (call) => call.op === 'get',
       () => write(writer, ledgerKey(scope, 'a'), { set: { fence: effect === 'done' ? 2 : 1 } }, present),
     );
-    expect(await saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).toMatchObject({
+    expect(await saveLedgerLine(writer, scope, lease(1), 'one', before, { entries: [entryOf('k')] })).toMatchObject({
       entries: [{ key: 'k' }],
     });
     expect((await read()).entries).toHaveLength(1);

@@ -1,6 +1,6 @@
 import { ledgerLineCodec, ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { absent, all, atMost, equal } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import { ledgerKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
@@ -29,7 +29,7 @@ export async function readLedger(table: Table, scope: string): Promise<LedgerLin
 export async function createLedgerLine(
   writer: Writer,
   scope: string,
-  tenure: Tenure,
+  lease: HeldLease,
   run: string,
   line: Omit<LedgerLine, 'version' | 'fence' | 'lastRun' | 'entries'>,
 ): Promise<void> {
@@ -40,7 +40,7 @@ export async function createLedgerLine(
       format: 1,
       born: writeId,
       version: writeId,
-      fence: tenure.fence,
+      fence: lease.fence,
       lastRun: run,
     },
   });
@@ -51,7 +51,7 @@ export async function createLedgerLine(
 export async function saveLedgerLine(
   writer: Writer,
   scope: string,
-  tenure: Tenure,
+  lease: HeldLease,
   run: string,
   before: LedgerLine,
   next: Partial<
@@ -66,12 +66,12 @@ export async function saveLedgerLine(
   const { left, ...fields } = next;
   const content = { ...fields, ...(left ? { left } : {}), lastRun: run };
   // mutation-point: ledger.write-condition
-  const unchanged = all(equal('version', before.version), atMost('fence', tenure.fence));
+  const unchanged = all(equal('version', before.version), atMost('fence', lease.fence));
   const { undoOutcome } = before;
   const isOutcomeStale = undoOutcome !== undefined && undoOutcome.run !== run && next.undoOutcome === undefined;
   const remove = [...(isOutcomeStale ? ['undoOutcome' as const] : []), ...(left === null ? ['left' as const] : [])];
   const change = (version: string) => ({
-    set: { ...ledgerLineCodec.encode(content), fence: tenure.fence, version },
+    set: { ...ledgerLineCodec.encode(content), fence: lease.fence, version },
     ...(remove.length > 0 ? { remove: remove.map(ledgerLineCodec.attribute) } : {}),
   });
   const result = await write(writer, ledgerKey(scope, before.line), change, unchanged);
@@ -79,15 +79,20 @@ export async function saveLedgerLine(
   const kept = Object.fromEntries(
     Object.entries(before).filter(([name]) => !remove.some((one) => one === name)),
   ) as unknown as LedgerLine;
-  return { ...kept, ...content, fence: tenure.fence, version: result.writeId };
+  return { ...kept, ...content, fence: lease.fence, version: result.writeId };
 }
 
 /** Deletes an empty line's item, unless it has been written since it was read. */
-export async function removeLedgerLine(writer: Writer, scope: string, tenure: Tenure, line: LedgerLine): Promise<void> {
+export async function removeLedgerLine(
+  writer: Writer,
+  scope: string,
+  lease: HeldLease,
+  line: LedgerLine,
+): Promise<void> {
   await write(
     writer,
     ledgerKey(scope, line.line),
     { delete: true },
-    all(equal('version', line.version), atMost('fence', tenure.fence)),
+    all(equal('version', line.version), atMost('fence', lease.fence)),
   );
 }

@@ -59,7 +59,7 @@ export function watchCodeHost(ports: Ports): WatchedHost {
       Object.entries(part).map(([name, one]) => {
         if (typeof one === 'function')
           return [name, (...asked: unknown[]) => watch(() => (one as (...args: unknown[]) => unknown)(...asked))];
-        return [name, name === 'surfaces' ? wrapped(one as object) : one];
+        return [name, name === 'channels' ? wrapped(one as object) : one];
       }),
     );
   const watched = wrapped({ ...ports.codeHost, ...readsPolicy(ports.codeHost) });

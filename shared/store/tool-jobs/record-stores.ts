@@ -4,7 +4,7 @@ import type { ObjectStorePorts } from '../../iac/jobs/stored-object.ts';
 import type { ToolRecordStore } from '../../iac/jobs/tool-job.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { all, equal, has, lacks } from '../../ports/condition.ts';
@@ -23,7 +23,7 @@ interface RecordStorePorts extends Writer {
 export interface LeasedLine {
   readonly scope: string;
   readonly line: Pick<RunLine, 'run' | 'round' | 'phase' | 'spec' | 'lockWait'>;
-  readonly tenure: Tenure;
+  readonly lease: HeldLease;
   readonly guard: WriteGuard;
   readonly ledger: LedgerLine;
   /** Identity hash of the stack, because a line may own several. */
@@ -32,12 +32,12 @@ export interface LeasedLine {
 
 /** Stores an apply job's record on the ledger line, conditional on the fence and version (P4). */
 export function ledgerRecordStore(ports: RecordStorePorts & ObjectStorePorts, leased: LeasedLine): ToolRecordStore {
-  const { scope, line, tenure, guard, ledger, stack } = leased;
+  const { scope, line, lease, guard, ledger, stack } = leased;
   async function put(change: Parameters<typeof saveLedgerLine>[5]): Promise<ToolRecordStore> {
     await guard.beforeWrite(ports.timing.storeTimeout);
     return ledgerRecordStore(ports, {
       ...leased,
-      ledger: await saveLedgerLine(ports, scope, tenure, line.run, ledger, change),
+      ledger: await saveLedgerLine(ports, scope, lease, line.run, ledger, change),
     });
   }
   return {
@@ -46,7 +46,7 @@ export function ledgerRecordStore(ports: RecordStorePorts & ObjectStorePorts, le
       run: line.run,
       round: line.round,
       phase: line.phase,
-      fence: tenure.fence,
+      fence: lease.fence,
       ...(stack === undefined ? {} : { stack }),
     },
     order: line.spec.order,

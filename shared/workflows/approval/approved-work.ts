@@ -7,7 +7,7 @@ import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import { followsBranch, isDashboardRun } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
@@ -31,9 +31,9 @@ export interface ApprovedWork {
   /** Plans every line again for a recheck. */
   plan(run: Run, protects: readonly string[]): Promise<void>;
   /** Supersedes older runs and updates the tombstone before the first write. */
-  takeScope(held: { readonly tenure: Tenure; readonly head: Head; readonly decided: boolean }): Promise<void>;
+  takeScope(held: { readonly lease: HeldLease; readonly head: Head; readonly decided: boolean }): Promise<void>;
   /** Stores the approved effects on the lines. Returns false if the step ran out of time; the next step continues. */
-  prepare(run: Run, tenure: Tenure, approved: ReadonlyMap<string, readonly Effect[]>): Promise<boolean>;
+  prepare(run: Run, lease: HeldLease, approved: ReadonlyMap<string, readonly Effect[]>): Promise<boolean>;
 }
 
 /** Ends the run and returns undefined if its plan or policy cannot be read. */
@@ -51,17 +51,17 @@ async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork |
     recipes: loaded.recipes,
     plan: (again, protects) =>
       planForApproval(ports, again, loaded, protects, requestedPlan && effectsByLine(requestedPlan.effects)),
-    async takeScope({ tenure, head, decided }) {
+    async takeScope({ lease, head, decided }) {
       // A manual run with no changes supersedes nothing. An event-driven run always defines the scope's desired state.
       if (decided || followsBranch(run)) await supersedeOlderRuns(ports, run);
-      if (head.tombstone) await saveHead(ports, runScope(run), tenure, head, {}, ['tombstone']);
+      if (head.tombstone) await saveHead(ports, runScope(run), lease, head, {}, ['tombstone']);
     },
-    prepare(saved, tenure, approved) {
+    prepare(saved, lease, approved) {
       const warnings = [
         ...loaded.warnings,
         ...(saved.warnings ?? []).filter(({ code }) => code === 'DRIFT_GONE' || code === 'PLAN_LEFT_BEHIND'),
       ];
-      return prepareLines(ports, saved, loaded, { kind: 'apply', warnings, gated: true, approved }, tenure);
+      return prepareLines(ports, saved, loaded, { kind: 'apply', warnings, gated: true, approved }, lease);
     },
   };
 }
@@ -86,13 +86,13 @@ async function loadApprovedRemoval(ports: Ports, run: Run): Promise<ApprovedWork
     policy: gate.policy,
     protects: gate.protects,
     plan: (again, protects) => planRemoval(ports, again, ledger, { ...gate, protects }),
-    async takeScope({ tenure, head }) {
+    async takeScope({ lease, head }) {
       if (run.kind !== 'destroy') return;
       await supersedeOpenRuns(ports, run, head.openRuns);
-      await saveHead(ports, runScope(run), tenure, head, {
+      await saveHead(ports, runScope(run), lease, head, {
         tombstone: { run: run.id, at: isoNow(ports.clock) },
       });
     },
-    prepare: (saved, tenure, approved) => startRemoval(ports, saved, ledger, tenure, approved),
+    prepare: (saved, lease, approved) => startRemoval(ports, saved, ledger, lease, approved),
   };
 }

@@ -3,7 +3,7 @@ import { checkStillCurrent } from '../../lifecycle/prepare/check-commit.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import { findPlanDocument, isLedgerUnchanged, type PlanDocument } from '../../model/approval/plan-document.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { publishStart } from '../../reporting/publish/publish.ts';
@@ -31,12 +31,12 @@ export async function checkApproval(ports: Ports, run: Run): Promise<void> {
   if (!held) return;
   // mutation-point: approval.stale-check
   if (await isStale(ports, run)) return replan(ports, run);
-  const head = await ensureHead(ports, runAddress(run), held.tenure);
+  const head = await ensureHead(ports, runAddress(run), held.lease);
   const outdated = await checkStillCurrent(ports, run, head);
   if (outdated) return closeEarly(ports, run, outdated.is, outdated.why);
   const approvedWork = await loadApprovedWork(ports, run);
   if (!approvedWork) return;
-  const consumed = await consumeApproval(ports, run, held.tenure, approvedWork);
+  const consumed = await consumeApproval(ports, run, held.lease, approvedWork);
   if (!consumed) return;
   const plan = await findPlanDocument(ports.objects, consumed.digest, approvedWork.hash);
   if (!plan.document) return closeEarly(ports, run, 'failed', plan.problem.message, plan.problem);
@@ -51,13 +51,13 @@ export async function checkApproval(ports: Ports, run: Run): Promise<void> {
     // mutation-point: approval.replan
     return replan(ports, run);
   }
-  if (needsRecheck(run, approvedWork, consumed, held.tenure))
-    return beginRecheck(ports, run, consumed, held.tenure, approvedWork);
+  if (needsRecheck(run, approvedWork, consumed, held.lease))
+    return beginRecheck(ports, run, consumed, held.lease, approvedWork);
   await startApprovedLines(ports, run, { ...held, head, going: approvedWork }, consumed, plan.document);
 }
 
 interface CheckedScope {
-  readonly tenure: Tenure;
+  readonly lease: HeldLease;
   readonly tookOver?: string;
   readonly head: Head;
   readonly going: ApprovedWork;
@@ -67,11 +67,11 @@ interface CheckedScope {
 async function startApprovedLines(
   ports: Ports,
   run: Run,
-  { tenure, tookOver, head, going: approvedWork }: CheckedScope,
+  { lease, tookOver, head, going: approvedWork }: CheckedScope,
   consumed: ConsumedApproval,
   document: PlanDocument,
 ): Promise<void> {
-  await approvedWork.takeScope({ tenure, head, decided: consumed.decisions.length > 0 });
+  await approvedWork.takeScope({ lease, head, decided: consumed.decisions.length > 0 });
   await dropNotes(ports, runScope(run), head.notes);
   await closeApprovalRequest(ports, { ...consumed, run: run.id });
   await publishStart(ports, run);
@@ -87,6 +87,6 @@ async function startApprovedLines(
     consumed.decisions.map(({ person }) => person.name),
   );
   const approved = new Map(document.lines.map((line) => [line.id, line.effects.filter(isWrite)]));
-  const entered = await approvedWork.prepare(saved, tenure, approved);
+  const entered = await approvedWork.prepare(saved, lease, approved);
   if (entered && saved.guard) await ports.machine.succeed(saved.guard.token, { next: 'done' });
 }

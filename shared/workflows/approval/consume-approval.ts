@@ -4,7 +4,7 @@ import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { requestApprovalOutput } from '../../lifecycle/control/task-tokens.ts';
 import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/end-awaiting.ts';
 import type { Policy } from '../../model/config/policy.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { approvalRequestOf, isDashboardRun, type Run } from '../../model/run/run.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
@@ -25,7 +25,7 @@ export type ConsumedApproval = NonNullable<Run['honoured']>;
 export async function consumeApproval(
   ports: Ports,
   run: Run,
-  tenure: Tenure,
+  lease: HeldLease,
   { policy, protects: protectedNow }: { readonly policy: Policy; readonly protects: readonly string[] },
 ): Promise<ConsumedApproval | undefined> {
   const question = approvalRequestOf(run);
@@ -46,7 +46,7 @@ export async function consumeApproval(
   // mutation-point: approval.expiry
   const stillValid =
     consumed && (consumed.round === run.round || consumed.decisions.length === 0 || consumed.expiresAt > now);
-  if (stillValid) return { ...consumed, fence: tenure.fence, round: run.round, ...(begun && { begun }) };
+  if (stillValid) return { ...consumed, fence: lease.fence, round: run.round, ...(begun && { begun }) };
   // A consumed approval cannot be withdrawn, but it can expire.
   if (consumed) return end(ports, run, 'expired', consumed.decisions, approvalExpiredProblem(run));
   const { verdict, counted } = await evaluateApprovalRequest(ports, { ...run, protects }, policy);
@@ -67,7 +67,7 @@ export async function consumeApproval(
   return {
     ...question,
     decisions: await lockCountedDecisions(ports, run, counted),
-    fence: tenure.fence,
+    fence: lease.fence,
     round: run.round,
     ...head,
   };

@@ -3,7 +3,7 @@ import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { findChangedValues } from '../../model/approval/differences.ts';
 import { findPlanDocument, ledgerVersions, type PlanDocument } from '../../model/approval/plan-document.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { requiresRecheck } from '../../policy/policy.ts';
@@ -29,11 +29,11 @@ export function needsRecheck(
   run: Run,
   { policy }: Pick<ApprovedWork, 'policy'>,
   { decisions, q }: ConsumedApproval,
-  tenure: Tenure,
+  lease: HeldLease,
 ): boolean {
   const { recheck } = run;
   const done =
-    recheck?.q === q && recheck.holds === true && (recheck.round < run.round || recheck.fence === tenure.fence);
+    recheck?.q === q && recheck.holds === true && (recheck.round < run.round || recheck.fence === lease.fence);
   // mutation-point: approval.recheck
   return decisions.length > 0 && !done && requiresRecheck(policy, run.protects ?? [run.environment]);
 }
@@ -43,12 +43,12 @@ export async function beginRecheck(
   ports: Ports,
   run: Run,
   honoured: ConsumedApproval,
-  tenure: Tenure,
+  lease: HeldLease,
   approvedWork: ApprovedWork,
 ): Promise<void> {
   await closeApprovalRequest(ports, { ...honoured, run: run.id });
   const round = run.round + 1;
-  const recheck = { q: honoured.q, round, fence: tenure.fence };
+  const recheck = { q: honoured.q, round, fence: lease.fence };
   await logBreakGlass(ports, run, honoured);
   const begun = await saveRunOrRetry(
     ports,
@@ -65,7 +65,7 @@ export async function beginRecheck(
 export async function resumeRecheck(ports: Ports, run: Run): Promise<void> {
   const held = await takeLease(ports, run);
   if (!held) return;
-  if (held.tenure.fence !== run.recheck?.fence) return returnToApprovalCheck(ports, run, {});
+  if (held.lease.fence !== run.recheck?.fence) return returnToApprovalCheck(ports, run, {});
   const approvedWork = await loadApprovedWork(ports, run);
   if (approvedWork) await inspectAgain(ports, run, approvedWork);
 }

@@ -1,7 +1,7 @@
 import { ownerText } from '../../engine/inspect/ownership-conflict.ts';
 import { ledgerLineCodec } from '../../model/ledger/codec.ts';
 import { type Entry, entryOf, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Recovery } from '../../model/run/report.ts';
 import { absent, all, type Condition, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Key } from '../../ports/table.ts';
@@ -22,7 +22,7 @@ export interface RecoveryContext {
   readonly ports: Ports;
   readonly run: string;
   readonly at: ScopeAddress;
-  readonly tenure: Tenure;
+  readonly lease: HeldLease;
   readonly guard: Deadline;
 }
 
@@ -75,7 +75,7 @@ export async function recoverLine(
   found: ItemState<LedgerLine>,
 ): Promise<Outcome> {
   if (found.is === 'there') return previewLineRecovery(job, line, found, job.run);
-  const { ports, run, at, tenure, guard } = job;
+  const { ports, run, at, lease, guard } = job;
   const scope = scopeKey(at);
   const entries: Entry[] = [];
   const foreign: Outcome['foreign'][number][] = [];
@@ -94,7 +94,7 @@ export async function recoverLine(
     else foreign.push({ label: entry.label, owner: ownerText(claim.owner) });
   }
   guard.beforeWrite(ports.timing.storeTimeout);
-  const content = { ...ledgerLineCodec.encode({ ...line, entries }), format: 1, fence: tenure.fence, lastRun: run };
+  const content = { ...ledgerLineCodec.encode({ ...line, entries }), format: 1, fence: lease.fence, lastRun: run };
   await put(job, ledgerKey(scope, line.line), content, found);
   return { line: line.line, does: 'restore', resources: entries.map(({ label }) => label), foreign };
 }
@@ -135,7 +135,7 @@ export async function recoverHead(
 ): Promise<void> {
   const { history, kind, run, finishedAt, supersededBy } = receipt;
   if (found.is === 'there') return;
-  const { ports, at, tenure, guard } = job;
+  const { ports, at, lease, guard } = job;
   const listed = { repo: at.repository, order: `scope#${at.scope}#${at.plan}#${at.environment}`, address: { ...at } };
   const destroyed = receipt.tombstone ?? (kind === 'destroy' ? { run, at: finishedAt } : undefined);
   const tombstone = destroyed ? { tombstone: destroyed } : {};
@@ -147,7 +147,7 @@ export async function recoverHead(
   await put(
     job,
     headKey(scopeKey(at)),
-    { ...listed, format: 1, history, fence: tenure.fence, ...tombstone, ...superseded },
+    { ...listed, format: 1, history, fence: lease.fence, ...tombstone, ...superseded },
     found,
   );
 }

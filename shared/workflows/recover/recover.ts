@@ -4,8 +4,8 @@ import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { leaseHeld } from '../../lifecycle/prepare/take-lease.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Recovery } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -73,10 +73,10 @@ async function rebuild(ports: Ports, run: Run, good: ReadableReceipt): Promise<v
   const { fence } = await surveyScope(ports.table, scope);
   const grant = await grantLease(ports, scope, run.id, { floor: Math.max(good.receipt.fence, fence) });
   if (!grant.granted)
-    return closeEarly(ports, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.lease));
+    return closeEarly(ports, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.current));
   const surviving = await surveyScope(ports.table, scope);
-  const guard = deadline(ports.clock, run.step?.until ?? 0, grant.tenure.deadline);
-  const job: RecoveryContext = { ports, run: run.id, at: runAddress(run), tenure: grant.tenure, guard };
+  const guard = deadline(ports.clock, run.step?.until ?? 0, grant.lease.deadline);
+  const job: RecoveryContext = { ports, run: run.id, at: runAddress(run), lease: grant.lease, guard };
   await recoverHead(job, good.receipt, surviving.head);
   const lines: Recovery['lines'][number][] = [];
   for (const line of linesToRecover(good, surviving))
@@ -86,7 +86,7 @@ async function rebuild(ports: Ports, run: Run, good: ReadableReceipt): Promise<v
     ...recoveryOf(good, surviving),
     lines: [...lines, ...linesNotInReceipt(good, surviving)],
   };
-  await record(ports, run, good, grant.tenure, recovery);
+  await record(ports, run, good, grant.lease, recovery);
 }
 
 /** Links the recovery's receipt to the newest version, even a damaged one. Throws without a receipt if the ledger is still unreadable. */
@@ -94,7 +94,7 @@ async function record(
   ports: Ports,
   run: Run,
   good: ReadableReceipt,
-  tenure: Tenure,
+  lease: HeldLease,
   recovery: Recovery,
 ): Promise<void> {
   const [scope, path] = [runScope(run), scopePath(runAddress(run))];
@@ -114,11 +114,11 @@ async function record(
   const stored = await storeReceipt(
     ports,
     { path, scope, overDamaged: true },
-    { ...report, fence: tenure.fence, ledger, ...headFieldsOf(head) },
+    { ...report, fence: lease.fence, ledger, ...headFieldsOf(head) },
   );
   if (stored === 'lost') throw new RetryLater('the lease expired', 1);
   const key = receiptKey(path, run.id, run.round);
-  await saveHead(ports, scope, tenure, head, { ...finalizedBy(head, run.id, tenure.fence), receipt: key });
+  await saveHead(ports, scope, lease, head, { ...finalizedBy(head, run.id, lease.fence), receipt: key });
   await logEvent(ports, run, 'settled', { detail: `recovered from the receipt of run ${good.receipt.run}` });
   await endRun(ports, run, report, key);
 }

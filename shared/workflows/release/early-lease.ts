@@ -16,6 +16,6 @@ export async function takeLeaseEarly(ports: Ports, run: Run): Promise<number | u
   if (lease && !lease.released && lease.holder !== run.id) return undefined;
   const grant = await grantLease(ports, runScope(run), run.id);
   if (!grant.granted) return undefined;
-  await ensureHead(ports, runAddress(run), grant.tenure);
-  return grant.tenure.fence;
+  await ensureHead(ports, runAddress(run), grant.lease);
+  return grant.lease.fence;
 }

@@ -12,7 +12,7 @@ import { takeLease, withLeaseTtl } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { followMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf, transferOwnership } from '../../lifecycle/transfer/transfer-ownership.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -83,7 +83,7 @@ async function applyWithoutApproval(base: Ports, initial: Run, loaded: LoadedPla
   if (!held) return;
   // All three follow the fencing, and only the first writes. An incomplete ledger matters only if the run goes on to apply.
   const [{ head, verdict, freeze }, [verified], table] = await together([
-    checkUnderLease(base, initial, held.tenure, earlyFence),
+    checkUnderLease(base, initial, held.lease, earlyFence),
     Promise.allSettled([verifyLedgerComplete(base, initial)]),
     readForPrepare(base, initial),
   ]);
@@ -98,8 +98,8 @@ async function applyWithoutApproval(base: Ports, initial: Run, loaded: LoadedPla
     setRunKind(ports, initial, 'apply', held.tookOver),
     predecessorOf(ports, initial),
   ]);
-  await takeScope(ports, run, held.tenure, head);
-  if (predecessor) await transferOwnership(ports, run, held.tenure);
+  await takeScope(ports, run, held.lease, head);
+  if (predecessor) await transferOwnership(ports, run, held.lease);
   const { leaseTtlMs } = leased;
   // The lines need not wait for GitHub: a late start never replaces the run's result on the check.
   await together([
@@ -109,7 +109,7 @@ async function applyWithoutApproval(base: Ports, initial: Run, loaded: LoadedPla
       run,
       loaded,
       { kind: 'apply', warnings: loaded.warnings, ...(leaseTtlMs !== undefined && { leaseTtlMs }) },
-      held.tenure,
+      held.lease,
     ),
   ]);
 }
@@ -121,13 +121,13 @@ interface ScopeChecks {
 }
 
 /** The head is created before GitHub is queried, so if the pull request closes afterwards, that event finds the scope and destroys it. */
-async function checkUnderLease(ports: Ports, run: Run, tenure: Tenure, earlyFence?: number): Promise<ScopeChecks> {
+async function checkUnderLease(ports: Ports, run: Run, lease: HeldLease, earlyFence?: number): Promise<ScopeChecks> {
   // The freeze has to be read under the lease, but does not depend on the head or on GitHub. If they are slow, it is read again.
   const [head, table] = await together([
-    ensureHead(ports, runAddress(run), tenure),
+    ensureHead(ports, runAddress(run), lease),
     readAhead(ports, [freezeKey(run.repository.id, run.environment)]),
   ]);
-  if (tenure.fence === earlyFence) return checkScope(ports, run, head, table);
+  if (lease.fence === earlyFence) return checkScope(ports, run, head, table);
   const verdict = await checkBranchState(ports, run);
   if (verdict.is !== 'apply') return { head, verdict };
   return checkScope(ports, run, head, table);
@@ -155,9 +155,9 @@ function readForPrepare(ports: Ports, run: Run): Promise<Ports['table']> {
 }
 
 /** Supersedes other open runs, consumes event notes and clears the tombstone. */
-async function takeScope(ports: Ports, run: Run, tenure: Tenure, head: Head): Promise<void> {
+async function takeScope(ports: Ports, run: Run, lease: HeldLease, head: Head): Promise<void> {
   const scope = runScope(run);
   await supersedeOpenRuns(ports, run, head.openRuns);
   await dropNotes(ports, scope, head.notes);
-  if (head.tombstone) await saveHead(ports, scope, tenure, head, {}, ['tombstone']);
+  if (head.tombstone) await saveHead(ports, scope, lease, head, {}, ['tombstone']);
 }

@@ -38,10 +38,10 @@ export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> 
   const head = (await readHead(ports.table, scope)) as Head;
   await supersedeOpenRuns(ports, run, head.openRuns);
   await dropNotes(ports, scope, head.notes);
-  await saveHead(ports, scope, held.tenure, head, {
+  await saveHead(ports, scope, held.lease, head, {
     tombstone: { run: run.id, at: isoNow(ports.clock) },
   });
-  await startRemoval(ports, run, ledger, held.tenure);
+  await startRemoval(ports, run, ledger, held.lease);
 }
 
 /** The pull request was reopened, so the run is prepared again as an apply. */

@@ -51,7 +51,7 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   if (problem) return closeEarly(ports, initial, 'failed', problem.message, problem);
   const run = await setRunKind(ports, initial, 'prune', held.tookOver);
   await dropNotes(ports, scope, (await readHead(ports.table, scope))?.notes ?? []);
-  await startRemoval(ports, run, ledger, held.tenure);
+  await startRemoval(ports, run, ledger, held.lease);
 }
 
 /** Read-only, so no lease is needed. */

@@ -12,7 +12,7 @@ import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Run } from '../../model/run/run.ts';
 import { keepsResources } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -117,7 +117,7 @@ export async function startRemoval(
   ports: Ports,
   initial: Run,
   ledger: readonly LedgerLine[],
-  { fence }: Tenure,
+  { fence }: HeldLease,
   approved?: ReadonlyMap<string, readonly Effect[]>,
 ): Promise<boolean> {
   const selected = selectForRemoval(initial, ledger);

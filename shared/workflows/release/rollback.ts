@@ -60,5 +60,5 @@ async function stopOwnToolJobs(
   const running = runningToolJobs(run, ledger);
   if (running.length === 0) return;
   const entry = await enterLease(ports, runScope(run), run.id);
-  if (entry.ours) await stopRecordedJobs(ports, runScope(run), entry.tenure.fence, running);
+  if (entry.ours) await stopRecordedJobs(ports, runScope(run), entry.lease.fence, running);
 }

@@ -51,7 +51,7 @@ export async function sendGithubRequests(baseUrl: string, comment: number, merge
     title: 'Applying',
     summary: 'Applying',
   };
-  await host.surfaces?.upsertCheck(repository, { ...check, status: 'in_progress' });
-  await host.surfaces?.deleteComment(repository, comment);
+  await host.channels?.upsertCheck(repository, { ...check, status: 'in_progress' });
+  await host.channels?.deleteComment(repository, comment);
   await host.archive(repository, demo.mainCommit);
 }

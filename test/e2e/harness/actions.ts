@@ -149,7 +149,7 @@ export interface PullState {
   readonly checks: readonly CheckRun[];
 }
 
-export async function standing(harness: EmulatorHarness, pull: Pull): Promise<PullState> {
+export async function stateOf(harness: EmulatorHarness, pull: Pull): Promise<PullState> {
   const scope = scopeOf(pull);
   const ports = leasePorts(harness);
   const state = harness.sim.state();

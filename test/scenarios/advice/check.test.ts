@@ -15,7 +15,7 @@ const fixture = { scenario: { host: 'stack' }, house: { runs: () => [run] } } as
 function faultsOf(command: string): string[] {
   const text = `Run \`${command}\`.`;
   return wrongAdvice(fixture, {
-    surface: 'comment',
+    channel: 'comment',
     text,
     suggestions: suggestionsIn(text),
     run,

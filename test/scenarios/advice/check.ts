@@ -18,7 +18,7 @@ export const wrongAdvice = (fixture: ScenarioFixture, message: Message): string[
       : wrongCommand(fixture, message, suggestion);
     return why === undefined
       ? []
-      : [`advice (${message.surface}): \`${suggestion.command}\` ${why}. It is suggested in: ${suggestion.sentence}`];
+      : [`advice (${message.channel}): \`${suggestion.command}\` ${why}. It is suggested in: ${suggestion.sentence}`];
   });
 
 function wrongComment({ pull }: Message, { command }: Suggestion): string | undefined {

@@ -36,7 +36,7 @@ async function* printedBy(scenario: Scenario): AsyncGenerator<Printed> {
   }
 }
 
-/** Suggestions of one kind differ only in names, and in the surface that shows the same command. */
+/** Suggestions of one kind differ only in names, and in the channel that shows the same command. */
 function kindOf({ fixture, message: { run, pull }, suggestion: { command, argv, sentence } }: Printed): string {
   const report = run && fixture.house.report(run.id);
   const problems = new Set(

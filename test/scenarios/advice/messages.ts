@@ -1,4 +1,4 @@
-/** Collects what each step newly shows to users, on every surface. */
+/** Collects what each step newly shows to users, on every channel. */
 import type { Invocation } from '../../../functions/cli/model/input.ts';
 import { buildEnvelope, failureEnvelope } from '../../../functions/cli/output/envelope.ts';
 import { envelopeWithFlags, problemWithFlags } from '../../../functions/cli/output/next-command.ts';
@@ -10,7 +10,7 @@ import { hintFlagsOf, type Outcome, type ScenarioFixture } from '../fixture.ts';
 import { asRead, type Suggestion, suggestionsIn } from './suggestions.ts';
 
 export interface Message {
-  readonly surface: 'terminal' | 'JSON' | 'comment' | 'check' | 'Slack' | 'dashboard';
+  readonly channel: 'terminal' | 'JSON' | 'comment' | 'check' | 'Slack' | 'dashboard';
   readonly text: string;
   readonly suggestions: readonly Suggestion[];
   /** The run that it reports. */
@@ -43,8 +43,8 @@ function printed(fixture: ScenarioFixture, { answer, problem }: Outcome): Shown[
   const both = (text: string, json: unknown): Shown[] => {
     const about = { typed, run: fixture.house.runs().find((run) => run.id === id) };
     return [
-      { surface: 'terminal', text: text.replaceAll(/^ *│.*$/gm, ''), ...about },
-      { surface: 'JSON', text: stringsIn(json).join('\n'), ...about },
+      { channel: 'terminal', text: text.replaceAll(/^ *│.*$/gm, ''), ...about },
+      { channel: 'JSON', text: stringsIn(json).join('\n'), ...about },
     ];
   };
   if (answer) {
@@ -67,18 +67,18 @@ function published({ house }: ScenarioFixture, isNew: (key: string, text: string
   const { github, slack } = house.sim.state();
   const found: Shown[] = [];
   function add(
-    surface: Shown['surface'],
+    channel: Shown['channel'],
     key: string,
     markup: string,
     pullOf: (run?: Run) => Shown['pull'] = () => undefined,
   ): void {
-    if (!isNew(`${surface} ${key}`, markup)) return;
+    if (!isNew(`${channel} ${key}`, markup)) return;
     const text = asRead(markup);
     // The footer names the run. A check names it first.
     const id = /(?:[·;] (?:run|scan)|^run) `([0-9a-z]{12})/m.exec(text)?.[1];
     const run =
-      surface === 'dashboard' || id === undefined ? undefined : house.runs().find((one) => one.id.startsWith(id));
-    found.push({ surface, text, run, pull: pullOf(run) });
+      channel === 'dashboard' || id === undefined ? undefined : house.runs().find((one) => one.id.startsWith(id));
+    found.push({ channel, text, run, pull: pullOf(run) });
   }
   for (const { id: repository, comments, checks, issues = [], pulls } of github.repositories) {
     const pull = (number: number | undefined) => pulls.find((one) => one.number === number);

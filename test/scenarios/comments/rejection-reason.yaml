@@ -1,4 +1,4 @@
-name: A rejection with a reason counts, and every surface shows the reason
+name: A rejection with a reason counts, and every channel shows the reason
 rules: [P7]
 policy:
   version: 1

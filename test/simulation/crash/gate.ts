@@ -31,7 +31,7 @@ export const isWriteToProvider = ({ port, about }: Call): boolean =>
 export interface GatedInvocation {
   readonly number: number;
   /** Held calls, in arrival order. */
-  readonly standing: readonly Call[];
+  readonly stalled: readonly Call[];
   /** Releases the first held call. */
   let(fault?: Exclude<Fault, Stall>): void;
   /** Crashes the invocation, so that its later calls have no effect. */
@@ -68,7 +68,7 @@ export function openGate(): Gate {
 
     visitors.push({
       number,
-      get standing() {
+      get stalled() {
         return held.map(({ call }) => call);
       },
       let(fault) {

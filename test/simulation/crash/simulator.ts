@@ -92,7 +92,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
   const { harness } = house;
   const { clock, queues } = harness;
   const handlers = handlersOf(harness);
-  const standing: Worker[] = [];
+  const stalled: Worker[] = [];
   /** Events to redeliver because they got no successful response. */
   const unanswered: (() => Promise<Worker>)[] = [];
   const resends: (() => Promise<Worker>)[] = [];
@@ -116,9 +116,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     void work().then(end, end);
     while (!over && gate.count() === before) await new Promise((resolve) => setImmediate(resolve));
     const visitor =
-      gate.count() === before
-        ? { number: -1, standing: [], let: () => undefined, die: () => undefined }
-        : gate.newest();
+      gate.count() === before ? { number: -1, stalled: [], let: () => undefined, die: () => undefined } : gate.newest();
     const worker = workerOf(what, visitor, () => over, {
       fate: (call) => simulator.fate(call, simulator.trace.length),
       hasLeft: (call) => isWriteToProvider(call) || simulator.guardedByTime(call),
@@ -128,7 +126,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
         died();
       },
       async paused(how) {
-        standing.push(worker);
+        stalled.push(worker);
         // The sender times out and redelivers the message or event.
         died();
         if (how !== 'overtaken') return;
@@ -137,7 +135,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
         await simulator.meanwhile?.();
       },
     });
-    while (!over && visitor.standing.length === 0) await new Promise((resolve) => setImmediate(resolve));
+    while (!over && visitor.stalled.length === 0) await new Promise((resolve) => setImmediate(resolve));
     return worker;
   }
 
@@ -203,7 +201,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     start(`schedule ${which}`, () => handlers.schedule(which), { ended: () => undefined, died: () => undefined });
 
   const isAtRest = (): boolean =>
-    queues.nextAt() === undefined && standing.length === 0 && unanswered.length === 0 && isIdle(harness);
+    queues.nextAt() === undefined && stalled.length === 0 && unanswered.length === 0 && isIdle(harness);
 
   const simulator: Simulator = {
     ...house,
@@ -277,10 +275,10 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
           );
         if (queues.waiting().some((mail) => !simulator.hold?.(mail)))
           await (await simulator.take((mail) => !simulator.hold?.(mail))).run();
-        else if (standing.length > 0) {
+        else if (stalled.length > 0) {
           // Expire every lease, even with maximum clock skew.
           clock.advance(deployedTiming.leaseTtl + 3 * deployedTiming.skew);
-          await standing.shift()?.run();
+          await stalled.shift()?.run();
         } else if (simulator.hold) simulator.hold = undefined;
         else if (unanswered.length > 0) await (await unanswered.shift()?.())?.run();
         else return;

@@ -45,11 +45,11 @@ export function workerOf(
   let dead = false;
   let pendingStall: Stall | undefined;
 
-  const stands = (): boolean => visitor.standing.length > 0;
+  const isStalled = (): boolean => visitor.stalled.length > 0;
 
   /** Spins the event loop until the function reaches a call or ends. */
   async function settled(): Promise<void> {
-    for (let turns = 0; !stands() && !ended(); turns += 1) {
+    for (let turns = 0; !isStalled() && !ended(); turns += 1) {
       if (turns > 20_000) throw new Error(`${what} waits for nothing`);
       await new Promise((resolve) => setImmediate(resolve));
     }
@@ -65,11 +65,11 @@ export function workerOf(
   const worker: Worker = {
     what,
     get at() {
-      return dead ? undefined : visitor.standing[0];
+      return dead ? undefined : visitor.stalled[0];
     },
     async step(fault) {
       const call = worker.at;
-      if (!call) throw new Error(`${what} stands at no call`);
+      if (!call) throw new Error(`${what} isStalled at no call`);
       saw(call, fault);
       visitor.let(fault);
       if (fault === 'before' || fault === 'after') {

@@ -23,7 +23,7 @@ export interface CheckboxSelection {
   /** The edit's webhook was not lost. */
   readonly heard: boolean;
   /** The stored request for this checkbox at that time: none, active or finished. */
-  readonly before: { readonly is: 'nothing' | 'standing' | 'answered'; readonly by?: string };
+  readonly before: { readonly is: 'nothing' | 'active' | 'answered'; readonly by?: string };
 }
 
 export interface CheckboxDeselection {
@@ -129,7 +129,7 @@ export function itemOf(
 function knownOf(stage: InterleavingState, marker: CheckboxMarker): CheckboxSelection['before'] {
   const item = itemOf(stage, marker);
   if (!item || item.state === 'withdrawn') return { is: 'nothing' };
-  return { is: isActiveRequest(item) ? 'standing' : 'answered', ...(item.by ? { by: item.by.login } : {}) };
+  return { is: isActiveRequest(item) ? 'active' : 'answered', ...(item.by ? { by: item.by.login } : {}) };
 }
 
 export function note(stage: InterleavingState, what: string): void {

@@ -249,7 +249,7 @@ function records({ harness }: ModelState): Move[] {
         const world = stage.harness.world();
         const grant = await grantLease(world, scope, 'another');
         if (!grant.granted) throw new Error('the lease was free');
-        const set = { version: world.ids.fresh(), fence: grant.tenure.fence, lastRun: 'another' };
+        const set = { version: world.ids.fresh(), fence: grant.lease.fence, lastRun: 'another' };
         await stage.harness.memory.table.write({ pk: line.pk, sk: line.sk }, { set }, { is: 'always' });
         await releaseLease(world, scope, 'another');
         stage.past = { ...stage.past, moved: true };

@@ -16,7 +16,7 @@ export async function deliverOne(stage: PropertyState, message: Queued, twice = 
   const stood = await Promise.race([work.then(() => false), frozen.then(() => true)]);
   if (!stood) return;
   stage.marks.add('frozen');
-  stage.standing.push(work);
+  stage.stalled.push(work);
   harness.queues.deliver(message, visibilityTimeout);
 }
 
@@ -51,5 +51,5 @@ export async function quiet(stage: PropertyState): Promise<void> {
 
 export async function resumeStalled(stage: PropertyState): Promise<void> {
   stage.harness.fates.thaw();
-  await Promise.all(stage.standing.splice(0));
+  await Promise.all(stage.stalled.splice(0));
 }

@@ -44,7 +44,7 @@ export interface PropertyState extends ObservedHarness {
   /** Runs whose messages are held back. */
   readonly held: Set<string>;
   /** Stalled deliveries. */
-  readonly standing: Promise<void>[];
+  readonly stalled: Promise<void>[];
   readonly answers: Answer[];
   readonly marks: Set<Mark>;
   /** Ids of resources renamed by hand. */
@@ -83,7 +83,7 @@ export function createPropertyState(story: PropertyScenario): PropertyState {
     commit: '',
     otherCommit: undefined,
     held: new Set(),
-    standing: [],
+    stalled: [],
     answers: [],
     marks: new Set(story.where === 'protected' ? ['protected'] : []),
     moved: new Set(),
@@ -193,7 +193,7 @@ export function makeOutside(stage: PropertyState, name: string, value: string): 
   const made = harness.provider.edit(name, value);
   if (known) return;
   const intended = entriesIn(harness).some((entry) => entry.createdBy === 'intent' && entry.key === `thing:${name}`);
-  if (intended || stage.standing.length > 0) stage.ambiguous.add(made.id);
+  if (intended || stage.stalled.length > 0) stage.ambiguous.add(made.id);
 }
 
 export const shaOf = (stage: PropertyState): string => commitOf(stage.commit);

@@ -8,21 +8,21 @@ export const unansweredHost = (): Error =>
 /** Routes code host requests through fault injection. Pure methods such as URL builders are not wrapped. */
 export function wrappedHost(life: Invocation, host: CodeHost): CodeHost {
   const asked = life.wrap('codeHost', host, unansweredHost);
-  const { deliveries, inventory, surfaces, ...more } = host;
+  const { deliveries, inventory, channels, ...more } = host;
   const questions = Object.fromEntries(
     Object.keys(more).map((name) => [name, Reflect.get(asked, name)]),
   ) as unknown as CodeHost;
   return {
     ...questions,
     ...(inventory ? { inventory: life.wrap('codeHost', inventory, unansweredHost) } : {}),
-    ...(surfaces ? { surfaces: surfacesOf(life, surfaces) } : {}),
+    ...(channels ? { channels: channelsOf(life, channels) } : {}),
     ...(deliveries ? { deliveries: deliveriesOf(life, deliveries) } : {}),
   };
 }
 
-function surfacesOf(life: Invocation, surfaces: HostChannels): HostChannels {
-  const { upsertComment, upsertCheck, ownComments, deleteComment } = life.wrap('codeHost', surfaces, unansweredHost);
-  return { ...surfaces, upsertComment, upsertCheck, ownComments, deleteComment };
+function channelsOf(life: Invocation, channels: HostChannels): HostChannels {
+  const { upsertComment, upsertCheck, ownComments, deleteComment } = life.wrap('codeHost', channels, unansweredHost);
+  return { ...channels, upsertComment, upsertCheck, ownComments, deleteComment };
 }
 
 function deliveriesOf(life: Invocation, deliveries: HostDeliveries): HostDeliveries {

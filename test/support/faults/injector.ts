@@ -37,12 +37,12 @@ export function createFaultInjector(): FaultInjector {
   let lives = 0;
   let planned: { left: number; readonly fate: PortFault; readonly of: (name: string) => boolean } | undefined;
   let met: string | undefined;
-  const standing: (() => void)[] = [];
+  const stalled: (() => void)[] = [];
   const watching: (() => void)[] = [];
 
   function stall(): Promise<void> {
     for (const seen of watching.splice(0)) seen();
-    return new Promise((resolve) => void standing.push(resolve));
+    return new Promise((resolve) => void stalled.push(resolve));
   }
 
   function takeFault(name: string, about: unknown): PortFault | undefined {
@@ -98,7 +98,7 @@ export function createFaultInjector(): FaultInjector {
     },
     met: () => met,
     thaw() {
-      for (const go of standing.splice(0)) go();
+      for (const go of stalled.splice(0)) go();
     },
     frozen: () => new Promise((resolve) => void watching.push(resolve)),
     life() {

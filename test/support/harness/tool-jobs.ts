@@ -102,7 +102,7 @@ export function createToolJobFixture(): ToolJobFixture {
     const here = world();
     const granted = await grantLease(here, jobScope, run);
     if (granted.granted)
-      await createLedgerLine(here, jobScope, granted.tenure, run, {
+      await createLedgerLine(here, jobScope, granted.lease, run, {
         line: 'vpc',
         adapter: 'terraform',
         op: 'root',
@@ -124,7 +124,7 @@ export function createToolJobFixture(): ToolJobFixture {
     const place = ledgerRecordStore(here, {
       scope: jobScope,
       line,
-      tenure: entry.tenure,
+      lease: entry.lease,
       guard: { beforeWrite: () => undefined },
       ledger,
     });
@@ -135,7 +135,7 @@ export function createToolJobFixture(): ToolJobFixture {
       ends,
     });
     if ('later' in answer || !answer.record || answer.record.ended !== undefined) return answer;
-    await saveLedgerLine(here, jobScope, entry.tenure, run, ledger, {
+    await saveLedgerLine(here, jobScope, entry.lease, run, ledger, {
       external: { ...answer.record, ended: clock.now() },
     });
     return answer;

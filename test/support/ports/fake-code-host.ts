@@ -170,24 +170,24 @@ export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
         },
         redeliver: async (id) => void fake.askedAgain.push(id),
       },
-      surfaces: {
+      channels: {
         async upsertComment(_repository, pull, marker, body) {
-          fake.onAsk?.('surfaces');
+          fake.onAsk?.('channels');
           fake.comments.set(`${pull} ${marker}`, body);
           return commentId(`${pull} ${marker}`);
         },
         async ownComments(_repository, pull) {
-          fake.onAsk?.('surfaces');
+          fake.onAsk?.('channels');
           return [...fake.comments]
             .filter(([key]) => key.startsWith(`${pull} `))
             .map(([key, body]) => ({ id: commentId(key), body }));
         },
         async deleteComment(_repository, id) {
-          fake.onAsk?.('surfaces');
+          fake.onAsk?.('channels');
           fake.comments.delete(commentKeys[id - 1] ?? '');
         },
         async upsertCheck(_repository, check) {
-          fake.onAsk?.('surfaces');
+          fake.onAsk?.('channels');
           const name = `${check.commit} ${check.name}`;
           fake.checks.set(name, check);
           return [...fake.checks.keys()].indexOf(name) + 1;

@@ -75,7 +75,7 @@ const followed = (
     const simulator = await released();
     const { harness } = simulator;
     harness.clock.advance(1_000);
-    const [said, before] = [harness.logged.length, standingOf(simulator)];
+    const [said, before] = [harness.logged.length, statesOf(simulator)];
     const what = await accepted(simulator, random, send);
     await simulator.runUntilIdle();
     const [outcome, silent] = outcomeOf(simulator, said, before, recorded);
@@ -102,7 +102,7 @@ export const followedHooks = followed('accepted webhook', 400, hook, ['event rec
 export const followedClicks = followed('accepted click', 150, click, ['slack click recorded and queued', 'delivery']);
 
 /** Each run's outcome or phase. */
-const standingOf = ({ harness }: Simulator): ReadonlyMap<string, string> =>
+const statesOf = ({ harness }: Simulator): ReadonlyMap<string, string> =>
   new Map(runsOf(harness).map(({ id, phase, outcome }) => [id, outcome ?? phase]));
 
 /** Categorizes the outcome and reports events or failures that went unexplained. */
