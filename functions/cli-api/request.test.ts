@@ -26,7 +26,7 @@ let harness: Harness;
 let run: Run;
 let question: { run: string; q: number; digest: string };
 beforeEach(async () => {
-  harness = createHarness('deployed');
+  harness = createHarness('installation');
   harness.code.repository = { id: repository.id, defaultBranch: 'main' };
   configureApprovers(harness, ['ada', 'bob'], ['ada', 'bob'], 2);
   run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]);

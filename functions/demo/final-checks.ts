@@ -18,7 +18,7 @@ export async function checkFinalState(context: DemoContext): Promise<string[]> {
     check(holds, sentence, instead);
     proven.push(sentence);
   };
-  const depths = await context.harness.stack.queueDepths();
+  const depths = await context.harness.emulator.queueDepths();
   const dead = Object.entries(depths).reduce(
     (sum, [id, { visible, inFlight }]) => sum + (id.includes('Dead') ? visible + inFlight : 0),
     0,
@@ -69,8 +69,8 @@ export async function checkFinalState(context: DemoContext): Promise<string[]> {
     'every approval in a receipt comes from a verified person other than the author',
     unverified,
   );
-  const denied = context.harness.stack.judged().filter(({ allowed }) => !allowed);
-  if (context.harness.stack.judged().length > 0)
+  const denied = context.harness.emulator.judged().filter(({ allowed }) => !allowed);
+  if (context.harness.emulator.judged().length > 0)
     prove(denied.length === 0, 'every AWS call was allowed by the caller’s IAM role', denied);
   const leaks = leaksIn(context, await everySink(context));
   prove(

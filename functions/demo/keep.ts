@@ -26,7 +26,7 @@ const branch = 'playground';
 
 /** Opens a pull request and an approval request for the user to experiment with. */
 export async function playground(context: DemoContext, consoleUrl: string): Promise<Kept> {
-  const { stack, sim, webhookUrl, webhookSecret } = context.harness;
+  const { emulator, sim, webhookUrl, webhookSecret } = context.harness;
   await requestApproval(context);
   const { pull } = await push(context, branch, 'Playground', { 'release.plan.yaml': checkoutPlan('preview') });
   await runOf(context, pull.sha);
@@ -34,14 +34,14 @@ export async function playground(context: DemoContext, consoleUrl: string): Prom
   const body = JSON.stringify(hook.payload);
   const file = join(context.folder, 'pull_request.opened.json');
   writeFileSync(file, body);
-  const names = stack.functionEnvironment('run-controller');
+  const names = emulator.functionEnvironment('run-controller');
   return {
     console: consoleUrl,
     webhook: webhookUrl,
     fakes: sim.urls,
     control: sim.controlUrl,
     aws: {
-      ...stack.environment,
+      ...emulator.environment,
       TABLE_NAME: String(names['TABLE_NAME']),
       BUCKET_NAME: String(names['BUCKET_NAME']),
       LINES_QUEUE_URL: context.linesQueue.url,
@@ -102,7 +102,7 @@ export async function keepOpen(
   print: ((text: string) => void) | undefined,
   stopped: Promise<void>,
 ): Promise<void> {
-  const alive = setInterval(() => harness.stack.fire(scheduleOf(harness)), 60_000);
+  const alive = setInterval(() => harness.emulator.fire(scheduleOf(harness)), 60_000);
   print?.(`${keptText(kept).join('\n')}\n`);
   await stopped;
   clearInterval(alive);

@@ -100,14 +100,14 @@ async function ending(context: DemoContext): Promise<{ proven: string[]; problem
 }
 
 async function reading(context: DemoContext): Promise<Meter> {
-  const counts = await context.harness.stack.counts();
+  const counts = await context.harness.emulator.counts();
   const invocations = context.journal.invocations();
   return {
     counts,
     invocations: invocations.length,
     webhooks: invocations.filter(({ entry }) => ['github-webhook', 'slack-interaction', 'cli-api'].includes(entry))
       .length,
-    transitions: context.harness.stack.transitions(),
+    transitions: context.harness.emulator.transitions(),
   };
 }
 

@@ -108,7 +108,7 @@ export async function createControllerPorts(environment: Environment, logging?: 
     secrets: createSecretSource(environment, ports),
     bus: eventBus(eventBridge(environment), requireVariable(environment, 'EVENT_BUS_NAME')),
     machine: stepFunctions(sfn(environment), requireVariable(environment, 'STATE_MACHINE_ARN')),
-    stack: 'deployed',
+    mode: 'installation',
     ...(environment['STACK_NAME'] ? { stackName: environment['STACK_NAME'] } : {}),
     serves: allowList(environment['REPOSITORIES'] ?? ''),
     variable: (name) => environment[name],

@@ -55,7 +55,7 @@ function start(box: Mailbox, folder: string, bin: string, node: readonly string[
   const env = {
     PATH: `${bin}:/usr/bin:/bin`,
     TMPDIR: folder,
-    EMBEDDED_STACK: 'yes',
+    LOCAL_EMULATOR: 'yes',
     AWS_ENDPOINT_URL_S3: bucket.url,
     ...credentials,
     ...own,

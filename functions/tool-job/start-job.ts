@@ -25,7 +25,7 @@ export async function startJob(openBucket: OpenBucket, times?: RunJobOptions['ti
       clock: systemClock,
       path: environment['PATH'] ?? '/usr/local/bin:/usr/bin:/bin',
       // The local emulator uses the tools installed on the machine. The CodeBuild image has none.
-      fetchesTool: environment['EMBEDDED_STACK'] !== 'yes',
+      fetchesTool: environment['LOCAL_EMULATOR'] !== 'yes',
       tmp,
       cacheFolder: environment[cacheFolderVariable],
       ...(times ? { times } : {}),

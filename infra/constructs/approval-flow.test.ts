@@ -5,8 +5,8 @@ import { controlMessage } from '../../events/control-message.ts';
 import { idOf, propertiesOf } from '../../test/support/template/reading.ts';
 import { definitionProblems } from '../../test/support/template/states-language.ts';
 import { kindsByType } from '../local/resources/kinds.ts';
-import { modelOf } from '../local/template/stack-model.ts';
 import { templateSchema } from '../local/template/template.ts';
+import { modelOf } from '../local/template/template-model.ts';
 import { synthesizeTemplate } from '../template.ts';
 import { awsTiming } from './timing.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { kindsByType } from '../local/resources/kinds.ts';
 import type { Endpoints } from '../local/template/endpoints.ts';
-import { modelOf } from '../local/template/stack-model.ts';
 import { templateSchema } from '../local/template/template.ts';
+import { modelOf } from '../local/template/template-model.ts';
 import { synthesizeTemplate } from '../template.ts';
 import { awsTiming } from './timing.ts';
 

@@ -4,7 +4,7 @@ import { awsTiming, checkTiming, localTiming, shortTiming, type Timing, visibili
 describe('timing settings', () => {
   it.each([
     ['a deployed stack', awsTiming],
-    ['the embedded stack', localTiming],
+    ['the local emulator', localTiming],
     ['story and tests', shortTiming],
   ])('are valid for %s', (_, timing: Timing) => {
     expect(() => checkTiming(timing)).not.toThrow();

@@ -18,7 +18,7 @@ export interface ActivitySources {
   readonly machines: Pick<Machines, 'active'>;
   readonly builds: Pick<Builds, 'running'>;
   readonly mappings: Pick<Mappings, 'fed'>;
-  readonly emulators: { readonly dataPlane: Pick<DataPlane, 'depths' | 'nextDue'> };
+  readonly services: { readonly dataPlane: Pick<DataPlane, 'depths' | 'nextDue'> };
   /** Receipt handles of messages awaiting redelivery. Set only with `skipWaits`. */
   readonly failedReceipts: ReadonlySet<string> | undefined;
 }
@@ -52,14 +52,14 @@ export async function waitUntilIdle(
   }
 }
 
-/** See `LocalStack.nextDue`. */
+/** See `Emulator.nextDue`. */
 export async function nextDue(
-  { functions, machines, builds, mappings, emulators, failedReceipts }: ActivitySources,
+  { functions, machines, builds, mappings, services, failedReceipts }: ActivitySources,
   hungBuilds = 0,
 ): Promise<number | undefined> {
   const working = (): boolean => functions.running() + machines.active() > 0 || builds.running() > hungBuilds;
   if (!failedReceipts || working()) return undefined;
-  const due = await emulators.dataPlane.nextDue(mappings.fed(), failedReceipts);
+  const due = await services.dataPlane.nextDue(mappings.fed(), failedReceipts);
   return working() ? undefined : due;
 }
 
@@ -68,8 +68,8 @@ export function skipTo(due: number | undefined): void {
   if (due !== undefined && due < Infinity) advanceClock(due - Date.now());
 }
 
-async function queuesWithMessages({ mappings, emulators }: ActivitySources, ignoreDelayed: boolean): Promise<string[]> {
-  const depths = await emulators.dataPlane.depths();
+async function queuesWithMessages({ mappings, services }: ActivitySources, ignoreDelayed: boolean): Promise<string[]> {
+  const depths = await services.dataPlane.depths();
   return mappings.fed().filter((name) => {
     const depth = depths[name];
     return depth !== undefined && depth.visible + depth.inFlight + (ignoreDelayed ? 0 : depth.delayed) > 0;

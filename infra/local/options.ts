@@ -12,7 +12,7 @@ export interface LocalPorts {
   readonly http?: number;
 }
 
-export interface LocalStackOptions {
+export interface EmulatorOptions {
   /** CloudFormation template as CDK v2 synthesizes it; it is checked at the start. */
   readonly template: SynthesizedTemplate;
   /** Handlers by entry name: the value of `lockkeeper:entry` in a function's metadata. */

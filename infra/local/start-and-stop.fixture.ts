@@ -1,9 +1,9 @@
+import { startEmulator } from './emulator.ts';
 import { sendTo } from './sample-clients.ts';
 import { bucket, functionNamed, jobsFor, table, templateOf } from './sample-template.ts';
-import { startLocalStack } from './stack.ts';
 
 /** Starts the emulator, processes one message and stops. */
-const stack = await startLocalStack({
+const emulator = await startEmulator({
   template: templateOf(functionNamed('Worker'), jobsFor('Worker'), table, bucket, {
     Every: {
       Type: 'AWS::Scheduler::Schedule',
@@ -12,6 +12,6 @@ const stack = await startLocalStack({
   }),
   handlers: { worker: async () => async () => undefined },
 });
-await sendTo(stack, 'Jobs', 'one');
-await stack.idle();
-await stack.stop();
+await sendTo(emulator, 'Jobs', 'one');
+await emulator.idle();
+await emulator.stop();

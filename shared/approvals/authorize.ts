@@ -18,7 +18,7 @@ export interface AuthorizationTarget {
   readonly environments: readonly string[];
 }
 
-type AuthorizationPorts = Pick<ApproverPorts, 'stack'> & {
+type AuthorizationPorts = Pick<ApproverPorts, 'mode'> & {
   readonly codeHost: Omit<ApproverPorts['codeHost'], 'authorsOf'>;
 };
 

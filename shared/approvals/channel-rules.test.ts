@@ -27,7 +27,7 @@ const policyText = (production: object, others: object = {}): string =>
   JSON.stringify({ version: 1, environments: { production: { approvers, ...production }, ...others } });
 
 async function pending(production: object): Promise<{ harness: Harness; run: Run }> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   putPolicy(harness, policyText(production));
   harness.code.people.set('ada', 'write').set('bob', 'write');
   return { harness, run: await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]) };

@@ -8,7 +8,7 @@ import type { ApproverList, EligibleApprovers, Team } from './evaluate-decisions
 
 export interface ApproverPorts {
   readonly codeHost: Pick<CodeHost, 'permission' | 'isPerson' | 'inTeam' | 'authorsOf'>;
-  readonly stack: EligibleApprovers['stack'];
+  readonly mode: EligibleApprovers['mode'];
 }
 
 /** The fields of a run that determine who may approve it. */
@@ -58,7 +58,7 @@ const hasGitHubIdentity = (policy: Policy, { through, principal }: Person): bool
 
 /** Loads approver rules and the users' permissions for these environments, independent of any run. */
 export async function loadEnvironmentApprovers(
-  ports: Pick<ApproverPorts, 'stack'> & { readonly codeHost: Omit<ApproverPorts['codeHost'], 'authorsOf'> },
+  ports: Pick<ApproverPorts, 'mode'> & { readonly codeHost: Omit<ApproverPorts['codeHost'], 'authorsOf'> },
   policy: Policy,
   repository: Repository,
   environments: readonly string[],
@@ -84,7 +84,7 @@ export async function loadEnvironmentApprovers(
   const persons = new Set<string>();
   for (const login of lowered(onHost)) if (await ports.codeHost.isPerson(repository, login)) persons.add(login);
   return {
-    stack: ports.stack,
+    mode: ports.mode,
     approvers,
     ...quorumOf(policy, environments),
     personBehind: behind,

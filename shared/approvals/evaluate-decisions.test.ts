@@ -20,7 +20,7 @@ const permissions = new Map<string, Permission>([
 ]);
 
 const eligibleApprovers = (more: Partial<EligibleApprovers> = {}): EligibleApprovers => ({
-  stack: 'deployed',
+  mode: 'installation',
   approvers: [undefined],
   required: 1,
   allowSelf: false,
@@ -152,17 +152,17 @@ const rows: Readonly<Record<string, Row>> = {
   },
   'a local user, on the local emulator': {
     who: machine,
-    among: { stack: 'embedded', approvers: [listed()], own: ['root'] },
+    among: { mode: 'local', approvers: [listed()], own: ['root'] },
     approve: true,
   },
   'an unmapped principal, on the local emulator': {
     who: person('ada', arn('x')),
-    among: { stack: 'embedded' },
+    among: { mode: 'local' },
     approve: 'APPROVER_NOT_A_PERSON',
   },
   'a user with write access, on the local emulator': {
     who: person('bob'),
-    among: { stack: 'embedded' },
+    among: { mode: 'local' },
     approve: 'NOT_AN_APPROVER',
   },
 };

@@ -4,8 +4,8 @@ import type { Permission } from '../ports/code-host.ts';
 
 /** The configuration, policy and GitHub data needed to evaluate a run's decisions. */
 export interface EligibleApprovers {
-  /** Only the local emulator (`embedded`) trusts unverified users. This comes from configuration, never from a decision. */
-  readonly stack: 'embedded' | 'deployed';
+  /** Only a local run trusts unverified users. This comes from configuration, never from a decision. */
+  readonly mode: 'local' | 'installation';
   /** One list per protected environment that the run changes. Undefined means any repository maintainer. */
   readonly approvers: readonly (ApproverList | undefined)[];
   /** The highest number of approvals that any of the environments requires. */
@@ -67,7 +67,7 @@ export function checkEligibility(
 ): Eligibility {
   if (person.through === 'machine') {
     // mutation-point: approvers.local-only
-    if (eligible.stack === 'embedded') return { allowed: true };
+    if (eligible.mode === 'local') return { allowed: true };
     return notAPerson('The decision came from an unverified local user.');
   }
   const unknown = checkIdentity(person, eligible);

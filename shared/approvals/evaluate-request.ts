@@ -28,7 +28,7 @@ export const reportedDecisions = (decisions: readonly Decision[]): ReportedDecis
  * @param policy the default branch's policy, if already loaded.
  */
 export async function evaluateApprovalRequest(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   run: Run,
   policy?: Policy,
 ): Promise<DecisionOutcome> {
@@ -72,7 +72,7 @@ function breakGlassDecisions(recordedDecisions: readonly Decision[]): Decision[]
 
 /** Explains to a user why their decision does not count, or returns undefined if it does. Stores nothing. */
 export async function whyIgnored(
-  ports: Pick<Ports, 'codeHost' | 'stack' | 'log' | 'timing'>,
+  ports: Pick<Ports, 'codeHost' | 'mode' | 'log' | 'timing'>,
   run: Run,
   decision: Decision,
 ): Promise<Problem | undefined> {
@@ -87,7 +87,7 @@ export async function whyIgnored(
 }
 
 async function findIgnoreReason(
-  ports: Pick<Ports, 'codeHost' | 'stack'>,
+  ports: Pick<Ports, 'codeHost' | 'mode'>,
   policy: Policy,
   run: Run,
   decision: Decision,
@@ -97,7 +97,7 @@ async function findIgnoreReason(
 
 /** Marks an ineligible decision as ignored, so a valid one can replace it. Returns whether it is ignored. */
 export async function markIfIgnored(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   run: Run,
   decision: Decision,
 ): Promise<boolean> {

@@ -69,8 +69,8 @@ export interface Ports extends WorkerPorts {
   readonly machine: StateMachine;
   /** Absent if Slack is not available. */
   readonly chat?: Chat;
-  /** The local emulator or an AWS installation. Determines whose decisions count. */
-  readonly stack: 'embedded' | 'deployed';
+  /** A local CLI run or an AWS installation. Determines whose decisions count. */
+  readonly mode: 'local' | 'installation';
   /** The installation's name, shown in suggested commands. */
   readonly stackName?: string;
   /** Whether a repository is on the installation's allow-list. */

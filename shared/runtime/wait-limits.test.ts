@@ -34,7 +34,7 @@ function outage(): never {
 test.each(['plan', 'apply', 'destroy'] as const)(
   '%s: a line that is rate-limited for an hour fails',
   async (intent) => {
-    const harness = createHarness('deployed', { timing });
+    const harness = createHarness('installation', { timing });
     harness.pull(7, 'one', changes);
     if (intent === 'destroy') await harness.command({ commit: 'one' }).then(() => harness.quiet());
     rateLimitForEver(harness);
@@ -49,7 +49,7 @@ test.each(['plan', 'apply', 'destroy'] as const)(
 test.each<PortFault>(['before', 'after', 'lost'])(
   'a planning line keeps its deadline despite a duplicate message and a fault at that write: %s',
   async (fate) => {
-    const harness = createHarness('deployed', { timing });
+    const harness = createHarness('installation', { timing });
     harness.pull(7, 'one', changes);
     rateLimitForEver(harness);
     const id = await harness.command({ commit: 'one', intent: 'plan' });
@@ -79,7 +79,7 @@ test('a line whose tool job cannot be stopped fails after 24 hours, and not befo
 });
 
 test('a run stops waiting for a lease after 48 hours', async () => {
-  const harness = createHarness('deployed', { timing });
+  const harness = createHarness('installation', { timing });
   await grantLease(harness.world(), scopeOf('branch-x'), 'other', { ttl: 1000 * HOUR });
   harness.pull(7, 'one', changes);
   const id = await harness.command({ commit: 'one', options: { busy: 'wait' } });
@@ -92,7 +92,7 @@ test('a run stops waiting for a lease after 48 hours', async () => {
 });
 
 test('a run that cannot request approval because GitHub is down fails when the request would expire', async () => {
-  const harness = createHarness('deployed', { timing });
+  const harness = createHarness('installation', { timing });
   const id = await harness.push('one', changes);
   harness.code.onAsk = () => {
     if (harness.memory.peek(`RUN#${id}`, 'META')?.['question']) outage();
@@ -102,7 +102,7 @@ test('a run that cannot request approval because GitHub is down fails when the r
 });
 
 test('an approved run stops waiting for GitHub after 24 hours', async () => {
-  const harness = createHarness('deployed', { timing });
+  const harness = createHarness('installation', { timing });
   configureApprovers(harness, ['ada'], ['ada'], 1);
   harness.code.people.set('ada', 'write');
   const run = await runAwaitingApproval(harness, changes);

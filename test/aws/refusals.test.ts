@@ -26,7 +26,7 @@ async function denying(
   denied: Denied,
   environment = 'preview',
 ): Promise<{ harness: Harness; id: string; jobs: Jobs }> {
-  const harness = createHarness('deployed', { timing });
+  const harness = createHarness('installation', { timing });
   harness.pull(7, 'one', [
     { id: 'a', things: { x: '1' } },
     { id: 'b', things: { y: { from: 'a.id' } } },

@@ -12,7 +12,7 @@ test('a 1,000-line run completes with an account concurrency of 10 and the defau
   const pull = openPull(harness, 'large', resourcePlan('large', 1000));
 
   await deliverPull(harness, pull, 'opened');
-  await harness.stack.idle({ withinMs: 590_000 });
+  await harness.emulator.idle({ withinMs: 590_000 });
 
   const run = await harness.runOf(pull.sha);
   expect([run.outcome, run.problem]).toEqual(['complete', undefined]);

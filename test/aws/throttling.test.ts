@@ -64,7 +64,7 @@ test('a 1,000-line run completes against a table that throttles at the partition
   const now = (): number => harness.clock.now();
   const waits = simulatedWaits(now);
   const provider = itemProvider({ now }, async () => undefined);
-  const harness: Harness = createHarness('deployed', { timing, registry: itemRegistry, provider: provider.http });
+  const harness: Harness = createHarness('installation', { timing, registry: itemRegistry, provider: provider.http });
   const admits = partitionLimit(now);
   let throttled = 0;
   // The product's DynamoDB port retries against this client; the table in memory then stores what was admitted.
@@ -112,7 +112,7 @@ test.each([
 ])(
   'a minute of throttling in the %s job (%s writes) is logged and delays the run by less than the visibility time-out',
   async (job, writes) => {
-    const harness = createHarness('deployed', { timing });
+    const harness = createHarness('installation', { timing });
     harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
     const id = await harness.event('opened', 7, 'one');
     const until = harness.clock.now() + 60_000;

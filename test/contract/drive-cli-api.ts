@@ -22,11 +22,21 @@ export async function throughCliApi(harness: EmulatorHarness): Promise<void> {
   await deliverPull(harness, pull, 'opened');
   const run = await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting');
   const { q, digest } = await until('the approval request', () => openRequestOf(harness, run));
-  const stack = installationFromOutputs('Lockkeeper', harness.stack.outputs, await signedIn(harness, 'robin'));
-  await stack.api.decide({ action: 'approve', requestId: stack.store.ids.fresh(), run: run.id, q, digest });
-  await stack.api.decide({ action: 'withdraw', run: run.id, q, digest });
+  const installation = installationFromOutputs(
+    'Lockkeeper',
+    harness.emulator.outputs,
+    await signedIn(harness, 'robin'),
+  );
+  await installation.api.decide({
+    action: 'approve',
+    requestId: installation.store.ids.fresh(),
+    run: run.id,
+    q,
+    digest,
+  });
+  await installation.api.decide({ action: 'withdraw', run: run.id, q, digest });
   const { repository, plan, environment, branch, commit } = run;
-  await sendCommand(stack, {
+  await sendCommand(installation, {
     intent: 'cancel',
     again: run.id,
     owner: repository.owner,

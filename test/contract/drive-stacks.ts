@@ -52,15 +52,15 @@ async function begun(harness: EmulatorHarness, tool: Tool, branch: string, call:
 }
 
 async function cancelled(harness: EmulatorHarness, pull: Pull): Promise<void> {
-  const [build] = harness.stack.buildPids();
+  const [build] = harness.emulator.buildPids();
   await cancel(harness, await harness.runOf(pull.sha, () => true));
-  await advanceUntilStopped(harness.stack, build);
+  await advanceUntilStopped(harness.emulator, build);
   await harness.runOf(pull.sha);
 }
 
 /** The lease expires during an apply. The next commit's run takes it and stops the old job. */
 async function takenOver(harness: EmulatorHarness, pull: Pull): Promise<void> {
-  const [build] = harness.stack.buildPids();
+  const [build] = harness.emulator.buildPids();
   const first = await harness.runOf(pull.sha, () => true);
   const next = pushStack(harness, pull);
   await deliverPush(harness, next, pull.sha);
@@ -72,7 +72,7 @@ async function takenOver(harness: EmulatorHarness, pull: Pull): Promise<void> {
   });
   const waiting = await harness.runOf(next.sha, (run) => run.waitsUntil !== undefined);
   const ranOut = async () => {
-    if ((await harness.stack.nextDue(1)) === undefined) return undefined;
+    if ((await harness.emulator.nextDue(1)) === undefined) return undefined;
     await harness.table.write(leaseKey(scope), { set: { expiresAt: 1 } }, equal('holder', first.id));
     const lease = await harness.table.get(leaseKey(scope));
     if (lease?.['holder'] !== first.id) return true;
@@ -80,6 +80,6 @@ async function takenOver(harness: EmulatorHarness, pull: Pull): Promise<void> {
     return undefined;
   };
   await until('the lease is the next run’s', ranOut);
-  await advanceUntilStopped(harness.stack, build);
+  await advanceUntilStopped(harness.emulator, build);
   await harness.runOf(next.sha);
 }

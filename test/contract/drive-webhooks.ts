@@ -65,7 +65,7 @@ export async function unheard(harness: EmulatorHarness): Promise<void> {
   );
   const untold = openPull(harness, 'untold', redirect('untold'));
   control.edit('github.age', { delivery: guid, pull: untold.number, minutes: 30 });
-  harness.stack.fire(scheduleOf(harness));
+  harness.emulator.fire(scheduleOf(harness));
   await harness.runOf(untold.sha);
   await until('GitHub is asked for the delivery', () => harness.sim.state().github.askedAgain?.at(0));
   await control.tellAgain();

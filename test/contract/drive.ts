@@ -59,7 +59,7 @@ export async function drive(harness: EmulatorHarness): Promise<void> {
   await unlisted(harness);
   await outsideTheRules(harness);
   await drivePromotion(harness.sim);
-  await harness.stack.idle({ ignoreDelayed: true });
+  await harness.emulator.idle({ ignoreDelayed: true });
 }
 
 /** Applied, unchanged, refused for an edit, destroyed. */
@@ -96,7 +96,7 @@ async function recovery(harness: EmulatorHarness, pull: Pull): Promise<void> {
 async function night(harness: EmulatorHarness): Promise<void> {
   const { pull } = await openAndRun(harness, 'left', planOf(db('left').replace(' }', ', role: neondb_owner }')));
   harness.sim.control.edit('github.close', { number: pull.number });
-  harness.stack.fire(nightlyScheduleOf(harness));
+  harness.emulator.fire(nightlyScheduleOf(harness));
   await harness.runOf(pull.sha, (run) => run.options.cleanUp === true && run.phase === 'done');
 }
 
@@ -169,7 +169,7 @@ async function scan(harness: EmulatorHarness): Promise<void> {
   );
   await harness.runOf(sha, (run) => run.kind === 'apply' && run.phase === 'done');
   harness.sim.control.edit('neon.delete', { branch: 'scanned' });
-  harness.stack.fire(scheduleOf(harness));
+  harness.emulator.fire(scheduleOf(harness));
   await until('the scan', async () =>
     (await latestScans(harness, String(demo.repositoryId))).find(({ phase }) => phase === 'done'),
   );
@@ -198,7 +198,7 @@ async function lostDelivery(harness: EmulatorHarness): Promise<void> {
     ids: ulids(),
   };
   await recordAndQueue(ports, randomUUID(), happening);
-  harness.stack.fire(scheduleOf(harness));
+  harness.emulator.fire(scheduleOf(harness));
   await harness.runOf(pull.sha);
 }
 
@@ -236,7 +236,7 @@ async function stepTwice(harness: EmulatorHarness): Promise<void> {
   const run = await harness.runOf(pull.sha, () => true);
   await send(harness, 'ControlQueueUrl', stepMessage(run));
   await send(harness, 'ControlDeadLetterQueueUrl', stepMessage(run));
-  const taken = (id: string) => async () => ((await harness.stack.queueDepths())[id]?.inFlight ? true : undefined);
+  const taken = (id: string) => async () => ((await harness.emulator.queueDepths())[id]?.inFlight ? true : undefined);
   await until('the dead step is handed back', taken(queueOf(harness, 'ControlDeadLetterQueueUrl')));
   await until('a second delivery is handed back', taken(queueOf(harness, 'ControlQueueUrl')));
   harness.sim.control.clear();
@@ -305,7 +305,7 @@ async function gated(harness: EmulatorHarness): Promise<void> {
   const pull = openPull(harness, 'gated', live('first'));
   await deliverPull(harness, pull, 'opened');
   const first = await harness.runOf(pull.sha, asks);
-  await harness.stack.invoke('schedule', {});
+  await harness.emulator.invoke('schedule', {});
   await decideOn(harness, first, 'approve', robin);
   await harness.runOf(pull.sha);
   const next = pushTo(harness, pull, live('second'));
@@ -360,7 +360,7 @@ async function outsideTheRules(harness: EmulatorHarness): Promise<void> {
 }
 
 const queueOf = (harness: EmulatorHarness, output: string): string =>
-  Object.keys(harness.template.Resources).find((id) => harness.stack.outputs[output]?.endsWith(id)) ?? '';
+  Object.keys(harness.template.Resources).find((id) => harness.emulator.outputs[output]?.endsWith(id)) ?? '';
 
 const stepMessage = (run: Run) => ({ format: 1, run: run.id, group: run.repository.id });
 
@@ -375,7 +375,7 @@ const lineMessage = (run: Run, line: string) => ({
 
 /** Sends a message as the test, so that it is not attributed to a function. */
 async function send(harness: EmulatorHarness, output: string, body: object): Promise<void> {
-  await sqs(harness.stack.environment).send(
-    new SendMessageCommand({ QueueUrl: String(harness.stack.outputs[output]), MessageBody: JSON.stringify(body) }),
+  await sqs(harness.emulator.environment).send(
+    new SendMessageCommand({ QueueUrl: String(harness.emulator.outputs[output]), MessageBody: JSON.stringify(body) }),
   );
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { embeddedMachineUnkept, fauxqsUnkept, machineUnkeptBy, memoryQueuesUnkept } from './known-differences.ts';
+import { emulatedMachineUnkept, fauxqsUnkept, machineUnkeptBy, memoryQueuesUnkept } from './known-differences.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/reference/reliability.md'), 'utf8');
 const tables = page.match(/(?:^\|.*\n)+/gm) ?? [];
@@ -9,7 +9,7 @@ const tables = page.match(/(?:^\|.*\n)+/gm) ?? [];
 test('docs/reference/reliability.md lists exactly the known emulator differences', () => {
   const lists = {
     MiniStack: machineUnkeptBy('MiniStack 1.5.33'),
-    'local emulator': embeddedMachineUnkept,
+    'local emulator': emulatedMachineUnkept,
     fauxqs: fauxqsUnkept,
     memory: memoryQueuesUnkept,
   };

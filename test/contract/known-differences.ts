@@ -2,7 +2,7 @@ import type { Unkept } from './guarantees.ts';
 import type { QueuePromise } from './queues-contract.ts';
 import type { MachinePromise } from './state-machine-contract.ts';
 
-export const embeddedMachineUnkept: Unkept<MachinePromise> = {
+export const emulatedMachineUnkept: Unkept<MachinePromise> = {
   'task messages are grouped by repository': 'sends no group',
 };
 

@@ -10,7 +10,7 @@ objectsContract('memory', async () => {
   return { objects, loseNextPut, afterLoss: 'STORE_UNREACHABLE', stop: async () => {} };
 });
 
-s3Contract('the embedded stack', async () => {
+s3Contract('the local emulator', async () => {
   const bucket = await startBucket();
   return { ...bucket, ...emulatorAt(bucket.url) };
 });

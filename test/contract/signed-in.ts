@@ -5,14 +5,14 @@ import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 
 /** The emulator's variables, with the credentials of a session of this person's own role. */
 export async function signedIn(
-  { stack }: Pick<EmulatorHarness, 'stack'>,
+  { emulator }: Pick<EmulatorHarness, 'emulator'>,
   login: string,
 ): Promise<Record<string, string>> {
-  const { Credentials } = await sts(stack.environment).send(
+  const { Credentials } = await sts(emulator.environment).send(
     new AssumeRoleCommand({ RoleArn: roleOf(login), RoleSessionName: 'laptop' }),
   );
   return {
-    ...stack.environment,
+    ...emulator.environment,
     AWS_ACCESS_KEY_ID: String(Credentials?.AccessKeyId),
     AWS_SECRET_ACCESS_KEY: String(Credentials?.SecretAccessKey),
     AWS_SESSION_TOKEN: String(Credentials?.SessionToken),

@@ -1,12 +1,12 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { ControlMessage } from '../../events/control-message.ts';
 import { localStateMachine } from '../../functions/cli/backends/local/workers/state-machine.ts';
-import { startLocalStack } from '../../infra/local/stack.ts';
+import { startEmulator } from '../../infra/local/emulator.ts';
 import { createFaultInjector } from '../support/faults/injector.ts';
 import { unanswered } from '../support/faults/store-faults.ts';
 import { manualClock } from '../support/ports/manual-clock.ts';
 import { memoryStateMachine, type SendState } from '../support/ports/memory-state-machine.ts';
-import { embeddedMachineUnkept } from './known-differences.ts';
+import { emulatedMachineUnkept } from './known-differences.ts';
 import { flows, machineBehind } from './machine-at.ts';
 import { stateMachineContract } from './state-machine-contract.ts';
 
@@ -49,7 +49,7 @@ stateMachineContract('memory', async () => {
 });
 
 stateMachineContract(
-  'the embedded stack',
+  'the local emulator',
   async () => {
     const machine = (definition: string) => {
       const parts = definition
@@ -66,16 +66,16 @@ stateMachineContract(
       Approvals: machine(patient),
       Impatient: machine(impatient),
     };
-    const stack = await startLocalStack({ template: { Resources }, handlers: {} });
+    const emulator = await startEmulator({ template: { Resources }, handlers: {} });
     const place = {
-      queueUrl: stack.physical('Control'),
-      patient: stack.physical('Approvals'),
-      impatient: stack.physical('Impatient'),
+      queueUrl: emulator.physical('Control'),
+      patient: emulator.physical('Approvals'),
+      impatient: emulator.physical('Impatient'),
     };
-    const behind = await machineBehind(stack.environment, place);
-    return { ...behind, stop: () => behind.stop().then(stack.stop) };
+    const behind = await machineBehind(emulator.environment, place);
+    return { ...behind, stop: () => behind.stop().then(emulator.stop) };
   },
-  embeddedMachineUnkept,
+  emulatedMachineUnkept,
 );
 
 stateMachineContract('the CLI', async () => {

@@ -153,14 +153,14 @@ describe('the sweep', () => {
     await until('the line to be put off', async () =>
       (await linesOf(harness, run)).some((line) => line.attempt === 1 && line.until === 0) ? true : undefined,
     );
-    await harness.stack.idle({ ignoreDelayed: true });
-    await sqs(harness.stack.environment).send(
-      new PurgeQueueCommand({ QueueUrl: harness.stack.functionEnvironment('line-worker')['LINES_QUEUE_URL'] }),
+    await harness.emulator.idle({ ignoreDelayed: true });
+    await sqs(harness.emulator.environment).send(
+      new PurgeQueueCommand({ QueueUrl: harness.emulator.functionEnvironment('line-worker')['LINES_QUEUE_URL'] }),
     );
 
     // Backdate the run, because the sweep ignores runs younger than a minute.
     await harness.table.write(runKey(run.id), { set: { since: old() } }, present);
-    harness.stack.fire(scheduleOf(harness));
+    harness.emulator.fire(scheduleOf(harness));
 
     expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
     expect(await stateOf(harness, pull)).toMatchObject({
@@ -191,12 +191,12 @@ describe('the sweep', () => {
     await expect(createRun(ports, 'a start that died', asked)).rejects.toThrow('died');
     const lost = (await stateOf(harness, pull)).runs.find((one) => one.phase === 'preparing');
 
-    harness.stack.fire(scheduleOf(harness));
-    await harness.stack.idle({ ignoreDelayed: true });
+    harness.emulator.fire(scheduleOf(harness));
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect((await stateOf(harness, pull)).runs).toMatchObject([{ phase: 'preparing' }, { phase: 'done' }]);
 
     await harness.table.write(runKey(lost?.id ?? ''), { set: { since: old() } }, present);
-    harness.stack.fire(scheduleOf(harness));
+    harness.emulator.fire(scheduleOf(harness));
     await untilRunsIdle(harness, pull, 2);
     expect((await stateOf(harness, pull)).runs).toMatchObject([{ outcome: 'complete' }, { outcome: 'complete' }]);
   });
@@ -216,12 +216,12 @@ describe('the sweep', () => {
     });
     expect(after.comments[0]?.body).toContain('**DESTROY_FAILED**');
 
-    harness.stack.fire(scheduleOf(harness));
-    await harness.stack.idle({ ignoreDelayed: true });
+    harness.emulator.fire(scheduleOf(harness));
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect((await stateOf(harness, pull)).branches).toEqual(['stuck']);
 
     await harness.table.write(runKey(failed.id), { set: { since: old(), resumeAt: Date.now() - 1 } }, present);
-    harness.stack.fire(scheduleOf(harness));
+    harness.emulator.fire(scheduleOf(harness));
     await harness.runOf(pull.sha, (run) => run.id === failed.id && run.round === 2 && run.outcome === 'complete');
     expect(await stateOf(harness, pull)).toMatchObject({ branches: [], entries: [] });
     await expectChain(harness, pull);

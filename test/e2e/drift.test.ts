@@ -301,7 +301,7 @@ describe('a run that may not start', () => {
     const run = await harness.runOf(pull.sha, (one) => one.phase === 'awaiting');
 
     expect(writes(since)).toEqual([]);
-    const after = await advanceUntil(harness.stack, 'the approval request on the check', async () => {
+    const after = await advanceUntil(harness.emulator, 'the approval request on the check', async () => {
       const seen = await stateOf(harness, pull);
       return seen.checks[0]?.conclusion === 'action_required' ? seen : undefined;
     });
@@ -310,7 +310,7 @@ describe('a run that may not start', () => {
 
     harness.sim.control.edit('github.close', { number: pull.number });
     await deliverPull(harness, pull, 'closed');
-    await advanceUntil(harness.stack, 'the end of the run that asked', async () =>
+    await advanceUntil(harness.emulator, 'the end of the run that asked', async () =>
       (await harness.runs()).find((one) => one.id === run.id && one.outcome === 'superseded'),
     );
   });
@@ -372,7 +372,7 @@ describe('a plan', () => {
       'a person asks',
       asked,
     );
-    const planned = await advanceUntil(harness.stack, 'the plan', async () =>
+    const planned = await advanceUntil(harness.emulator, 'the plan', async () =>
       (await harness.runs()).find((one) => one.id === id && isPausedOrDone(one)),
     );
 

@@ -102,10 +102,10 @@ describe('a worker that stalls until another run takes its lease', () => {
   ): Promise<{ status: number; run: Run }> {
     const status = await frozen.thaw();
     then();
-    const run = await advanceUntil(harness.stack, 'the end of the fenced-out run', async () =>
+    const run = await advanceUntil(harness.emulator, 'the end of the fenced-out run', async () =>
       (await harness.runs()).find((one) => one.id === first.id && one.phase === 'done'),
     );
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     return { status, run };
   }
 
@@ -186,7 +186,7 @@ describe('a worker that stalls until another run takes its lease', () => {
     await deliverPush(harness, next, pull.sha);
 
     // The new holder has fenced the scope but not yet written, so the ledger line still has the version that the old holder read.
-    await advanceUntil(harness.stack, 'the takeover', () => harness.sim.control.held() || undefined);
+    await advanceUntil(harness.emulator, 'the takeover', () => harness.sim.control.held() || undefined);
     const { status, run } = await goOn({ frozen, first }, () => harness.sim.control.release());
 
     expect(status).toBe(201);

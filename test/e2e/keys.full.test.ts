@@ -57,8 +57,8 @@ it('rotates and retires the keys of a state folder, and continues after their lo
 });
 
 /** The emulator has no CloudFormation, so a loopback server describes its stack. Every other AWS request also stays on loopback. */
-async function operatorOf({ stack }: EmulatorHarness): Promise<Caller> {
-  const members = Object.entries(stack.outputs).map(
+async function operatorOf({ emulator }: EmulatorHarness): Promise<Caller> {
+  const members = Object.entries(emulator.outputs).map(
     ([key, value]) => `<member><OutputKey>${key}</OutputKey><OutputValue>${value}</OutputValue></member>`,
   );
   const body = `<DescribeStacksResponse><DescribeStacksResult><Stacks><member><Outputs>${members.join('')}</Outputs></member></Stacks></DescribeStacksResult></DescribeStacksResponse>`;
@@ -67,7 +67,7 @@ async function operatorOf({ stack }: EmulatorHarness): Promise<Caller> {
   onTestFinished(() => void server.close());
   const me = newCaller();
   const account = { AWS_ACCESS_KEY_ID: 'local', AWS_SECRET_ACCESS_KEY: 'local', AWS_EC2_METADATA_DISABLED: 'true' };
-  Object.assign(me.environment, account, stack.environment, {
+  Object.assign(me.environment, account, emulator.environment, {
     AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
   });
   return me;
@@ -104,7 +104,7 @@ it('rotates the keys of an installation whose functions are warm, and stops its 
   expect(await push('three')).toBe('complete');
 
   const { AWS_REGION: region = '', AWS_ENDPOINT_URL_SECRETS_MANAGER: endpoint = 'http://127.0.0.1:1' } =
-    harness.stack.environment;
+    harness.emulator.environment;
   const client = new SecretsManagerClient({
     region,
     endpoint,

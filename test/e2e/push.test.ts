@@ -68,7 +68,7 @@ describe('a merge to the default branch', () => {
     const asked = await harness.runOf(sha, awaitsApproval);
     expect(asked).toMatchObject({ environment: 'production', scope: 'main', triggeredBy: 'kim' });
     expect(providerWrites(harness, since)).toEqual([]);
-    await advanceUntil(harness.stack, 'the approval request on the commit', () =>
+    await advanceUntil(harness.emulator, 'the approval request on the commit', () =>
       checksOf(sha).find(({ conclusion }) => conclusion !== null),
     );
     expect(commentsOn(number)).toEqual([expect.stringContaining('Waiting for approval')]);
@@ -85,7 +85,7 @@ describe('a merge to the default branch', () => {
     // A redelivery and a late close event must not change production.
     expect((await harness.sim.control.redeliver())?.status).toBe(202);
     await sendWebhook('pull_request.closed', { number });
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(providerWrites(harness, since)).toHaveLength(written);
     expect(checksOf(sha)).toHaveLength(1);
   });
@@ -94,7 +94,7 @@ describe('a merge to the default branch', () => {
     const since = now();
     const { sha, before = '' } = merged('planless', null);
     await sendWebhook('push', { before });
-    const [check] = await advanceUntil(harness.stack, 'a check', () =>
+    const [check] = await advanceUntil(harness.emulator, 'a check', () =>
       checksOf(sha).length > 0 ? checksOf(sha) : undefined,
     );
     expect(check).toMatchObject({ conclusion: 'neutral', title: 'No plan file; 1 resource still managed' });
@@ -144,7 +144,7 @@ describe('a failed run of a pull request', () => {
         })
       ).status,
     ).toBe(204);
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect((await stateOf(harness, pull)).runs).toHaveLength(2);
 
     expect(
@@ -163,7 +163,7 @@ describe('a failed run of a pull request', () => {
 });
 
 describe('a missed webhook', () => {
-  const fire = () => harness.stack.fire(scheduleOf(harness));
+  const fire = () => harness.emulator.fire(scheduleOf(harness));
 
   it('is redelivered at the schedule’s request if its delivery failed', async () => {
     const pull = openPull(harness, 'undelivered', chain('undelivered'));
@@ -173,41 +173,41 @@ describe('a missed webhook', () => {
       harness.webhookSecret,
     );
     fire();
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(await harness.sim.control.tellAgain()).toEqual([]); // it may still be on its way
 
     harness.sim.control.edit('github.age', { delivery: guid, minutes: 20 });
     fire();
-    await advanceUntil(harness.stack, 'GitHub is asked', () => harness.sim.state().github.askedAgain?.at(0));
+    await advanceUntil(harness.emulator, 'GitHub is asked', () => harness.sim.state().github.askedAgain?.at(0));
     expect(await harness.sim.control.tellAgain()).toMatchObject([{ id: guid, status: 202 }]);
     expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
 
     fire();
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(await harness.sim.control.tellAgain()).toEqual([]);
   });
 
   it('is detected from an open pull request whose head has no run', async () => {
     const pull = openPull(harness, 'untold', chain('untold'));
     fire();
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect((await stateOf(harness, pull)).runs).toEqual([]);
 
     harness.sim.control.edit('github.age', { pull: pull.number, minutes: 20 });
     fire();
     expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
     fire();
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(await stateOf(harness, pull)).toMatchObject({ branches: ['untold'], runs: [{ outcome: 'complete' }] });
   });
 
   it('does not block the sweep or cause dead letters while GitHub is down', async () => {
     harness.sim.control.rule({ provider: 'github', on: 'GET /**', fail: { status: 503 }, times: 100 });
     fire();
-    await advanceUntil(harness.stack, 'the poll to give up', () =>
+    await advanceUntil(harness.emulator, 'the poll to give up', () =>
       harness.logs.lines.find((line) => line.includes('could not check')),
     );
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(harness.logs.lines.some((line) => line.includes('"swept"'))).toBe(true);
   });
 });

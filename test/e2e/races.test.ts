@@ -61,7 +61,7 @@ describe('two events of one pull request', () => {
       'POST /redirect_urls',
       'POST /v13/deployments',
     ]);
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     const after = await stateOf(harness, pull);
     expect(after).toMatchObject(whole(name));
     expect(after.comments).toHaveLength(1);
@@ -83,7 +83,7 @@ describe('two events of one pull request', () => {
       [pull.sha]: 'superseded',
       [next.sha]: 'complete',
     });
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     const after = await stateOf(harness, next);
     expect(after).toMatchObject(whole(name));
     expect(after.comments).toHaveLength(1);
@@ -112,7 +112,7 @@ describe('two events of one pull request', () => {
     expect(outcomes(runs)).toEqual(['complete', 'complete']);
     expect(runs[0]).toMatchObject({ commit: next.sha });
     expect(runs[0]?.tookOver).toBeUndefined();
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(await stateOf(harness, next)).toMatchObject(whole('waits'));
     expect((await expectChain(harness, pull)).map((receipt) => receipt.commit)).toEqual([pull.sha, next.sha]);
   });
@@ -131,7 +131,7 @@ describe('two events of one pull request', () => {
     harness.sim.control.release();
     await untilRunsIdle(harness, pull, 2);
 
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     const after = await stateOf(harness, pull);
     expect(after).toMatchObject({
       branches: [],
@@ -180,7 +180,7 @@ describe('two events of one pull request', () => {
     const run = await harness.runOf(pull.sha, (one) => one.phase === 'applying');
     const copy = { format: 1, run: run.id, round: 1, phase: 'applying', line: 'db', group: run.repository.id } as const;
 
-    const handedBack = async () => (await harness.stack.counts()).functions['sqs.ChangeMessageVisibility'] ?? 0;
+    const handedBack = async () => (await harness.emulator.counts()).functions['sqs.ChangeMessageVisibility'] ?? 0;
     const before = await handedBack();
     await queuesOf(harness).lines(Array.from({ length: 5 }, () => copy));
     await until('the copies to meet the claim', async () => (await handedBack()) >= before + 5 || undefined);
@@ -190,7 +190,7 @@ describe('two events of one pull request', () => {
     expect(done.outcome).toBe('complete');
     expect(writes(since)).toHaveLength(5);
     // A copy that finds the job claimed is redelivered when the claim expires.
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(writes(since)).toHaveLength(5);
     expect((await linesOf(harness, run)).find((line) => line.spec.id === 'db')?.attempt).toBe(1);
     expect(await stateOf(harness, pull)).toMatchObject(whole('copies'));
@@ -208,7 +208,7 @@ describe('two events of one pull request', () => {
 
     expect(run.outcome).toBe('complete');
     expect((await linesOf(harness, run)).find((line) => line.spec.id === 'db')?.attempt).toBe(2);
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     const after = await stateOf(harness, pull);
     expect(after).toMatchObject(whole('thawed'));
     expect(after.entries).toEqual(before.entries);
@@ -226,7 +226,7 @@ describe('two pull requests at the same instant', () => {
     await Promise.all(pulls.map((pull) => deliverPull(harness, pull, 'opened')));
     for (const pull of pulls) await untilRunsIdle(harness, pull, 1);
 
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(
       harness.sim.state().clerk.redirects.filter((one) => one.url === `https://${name}.acme.example/cb`),
     ).toHaveLength(1);
@@ -246,7 +246,7 @@ describe('two pull requests at the same instant', () => {
     const pulls = Array.from({ length: 6 }, (_, at) => openPull(harness, `own-${at}`, chain(`own-${at}`)));
     await Promise.all(pulls.map((pull) => deliverPull(harness, pull, 'opened')));
     for (const pull of pulls) await untilRunsIdle(harness, pull, 1);
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     for (const pull of pulls)
       expect(await stateOf(harness, pull)).toMatchObject({ ...whole(pull.branch), runs: [{ outcome: 'complete' }] });
   });

@@ -100,7 +100,7 @@ describe('a holder of the webhook secret', () => {
         })
       ).status,
     ).toBe(202);
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(writes(since)).toEqual([]);
     expect(await stateOf(harness, pull)).toMatchObject({
       runs: [],
@@ -164,7 +164,7 @@ describe('a holder of the webhook secret', () => {
       ...hook,
       payload: { ...hook.payload, repository: { ...(hook.payload['repository'] as object), id: 4711 } },
     });
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect((await stateOf(harness, pull)).runs).toEqual([]);
     expect(writes(since)).toEqual([]);
   });
@@ -206,7 +206,7 @@ describe('a caller who can record decisions', () => {
   });
 
   it('cannot pose as a local user whatever the functions’ variables say', async () => {
-    const deployed = await openEmulatorHarness({ environment: { EMBEDDED_STACK: 'yes' } });
+    const deployed = await openEmulatorHarness({ environment: { LOCAL_EMULATOR: 'yes' } });
     try {
       const pull = openPull(deployed, 'asked', live('ASKED'));
       await deliverPull(deployed, pull, 'opened');
@@ -240,7 +240,7 @@ async function refusalOf(at: EmulatorHarness, run: Run, person: Person): Promise
     at: new Date().toISOString(),
   });
   await queuesOf(at).control({ format: 1, run: run.id, group: run.repository.id });
-  return advanceUntil(at.stack, `the decision of ${person.name} is evaluated`, async () => {
+  return advanceUntil(at.emulator, `the decision of ${person.name} is evaluated`, async () => {
     const [mine] = (await readDecisions(at.table, question)).filter(
       (one) => JSON.stringify(one.person) === JSON.stringify(person),
     );

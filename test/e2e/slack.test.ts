@@ -42,7 +42,7 @@ describe('a Slack approval request', () => {
     expect(textOf(card.blocks)).toContain(`FIRST_MODE`);
     expect(await press(harness, { user: 'U0000ROBIN', button: 'Approve' })).toBe(200);
     expect((await harness.runOf(run.commit, (one) => one.phase === 'done')).outcome).toBe('complete');
-    const shown = await advanceUntil(harness.stack, 'the end on the card', () =>
+    const shown = await advanceUntil(harness.emulator, 'the end on the card', () =>
       buttonsOf(cardsIn(harness)[0]?.blocks ?? []).length === 0 &&
       textOf(cardsIn(harness)[0]?.blocks).includes('applied')
         ? cardsIn(harness)[0]
@@ -56,7 +56,7 @@ describe('a Slack approval request', () => {
     const run = await asked('second');
     await newestCard(harness, 2);
     expect(await press(harness, { user: 'U0STRANGER', button: 'Approve' })).toBe(200);
-    const reply = await advanceUntil(harness.stack, 'the reply to the unmapped user', () =>
+    const reply = await advanceUntil(harness.emulator, 'the reply to the unmapped user', () =>
       harness.sim.state().slack.whispers.find(({ user }) => user === 'U0STRANGER'),
     );
     expect(reply.text).toContain('slack: U0STRANGER');
@@ -74,7 +74,7 @@ describe('a Slack approval request', () => {
   });
 
   it('leaks neither plan secrets nor Slack credentials (I1) [SEC-66]', async () => {
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     const seen = JSON.stringify(
       [harness.sim.state().slack, await everyItem(harness), await everyVersion(harness), harness.logs.lines],
       (_key, value: unknown) => (value instanceof Set ? [...value] : value),

@@ -62,7 +62,7 @@ const rolesOf = (calls: ReturnType<typeof tool.calls>): string[] =>
 async function showFull(digest: string): Promise<unknown> {
   const clone = cloned({ 'README.md': '' });
   onTestFinished(clone.remove);
-  vi.spyOn(outputs, 'outputsOf').mockResolvedValueOnce(harness.stack.outputs as Record<string, string>);
+  vi.spyOn(outputs, 'outputsOf').mockResolvedValueOnce(harness.emulator.outputs as Record<string, string>);
   const { invocation } = parseCommandLine(['show', digest, '--full', '--stack', 'Lockkeeper'], '1') as {
     invocation: Invocation;
   };
@@ -70,7 +70,7 @@ async function showFull(digest: string): Promise<unknown> {
   const answer = await execute('show', invocation, {
     reporter,
     cwd: clone.folder,
-    environment: harness.stack.environment,
+    environment: harness.emulator.environment,
   } as Context);
   return answer.document['diffs'];
 }
@@ -111,13 +111,13 @@ describe('a stack of a pull request', () => {
     await deliverPull(harness, pull, 'opened');
     await approve(harness, await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting'));
     const deaf = await until('the tool is running', () => tool.calls().filter(({ call }) => call === 'apply')[1]);
-    const [job] = harness.stack.buildPids();
+    const [job] = harness.emulator.buildPids();
     await cancel(harness, await harness.runOf(pull.sha, () => true));
-    await advanceUntilStopped(harness.stack, job);
+    await advanceUntilStopped(harness.emulator, job);
     const run = await harness.runOf(pull.sha);
     expect(run.outcome).toBe('cancelled');
     expect([job, deaf.pid].map(isThere)).toEqual([false, false]);
-    expect(harness.stack.buildPids()).toEqual([]);
+    expect(harness.emulator.buildPids()).toEqual([]);
   });
 
   it('never stores role credentials or saved plans in plain text', async () => {

@@ -37,7 +37,7 @@ const now = () => harness.sim.requests().at(-1)?.at ?? 0;
 
 /** Everything that is stored or shown, for a comparison of before and after. */
 async function snapshot(): Promise<unknown> {
-  await harness.stack.idle({ ignoreDelayed: true });
+  await harness.emulator.idle({ ignoreDelayed: true });
   const { neon, vercel, clerk, github } = harness.sim.state();
   const { comments = [], checks = [] } = github.repositories[0] ?? {};
   // Each sweep records how far it has compared GitHub's state.
@@ -83,26 +83,26 @@ describe('webhook responses', () => {
     ['400 for a delivery without a proper id', 400, () => post(payload(), { 'x-github-delivery': 'a b' })],
     ['403 for a repository that is not on the allow-list', 403, () => post(elsewhere())],
   ])('are %s; nothing is stored and nothing queued [SEC-57]', async (_, status, send) => {
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     const before = await everyItem(harness);
-    await harness.stack.resetCounts();
+    await harness.emulator.resetCounts();
 
     const answer = await send();
 
     expect(answer.status).toBe(status);
     // Before a 403, the handler looks up the repository's former names.
-    expect((await harness.stack.counts()).functions).toEqual(status === 403 ? { 'dynamodb.GetItem': 1 } : {});
+    expect((await harness.emulator.counts()).functions).toEqual(status === 403 ? { 'dynamodb.GetItem': 1 } : {});
     expect(await everyItem(harness)).toEqual(before);
   });
 
   it('are 202 for what starts a run, with one write and one message', async () => {
-    await harness.stack.idle({ ignoreDelayed: true });
-    await harness.stack.resetCounts();
+    await harness.emulator.idle({ ignoreDelayed: true });
+    await harness.emulator.resetCounts();
     const pull = openPull(harness, 'accepted', null);
     expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     // The other requests come from processing the inbound event.
-    expect((await harness.stack.counts()).functions).toEqual({
+    expect((await harness.emulator.counts()).functions).toEqual({
       'dynamodb.PutItem': 1,
       'sqs.SendMessage': 1,
       'dynamodb.GetItem': expect.any(Number),
@@ -124,7 +124,7 @@ describe('a duplicate event (I10)', () => {
     await lines(
       ['db', 'env', 'callback'].map((line) => ({ format: 1, run: run.id, round: 1, phase: 'applying', line, group })),
     );
-    harness.stack.fire(scheduleOf(harness));
+    harness.emulator.fire(scheduleOf(harness));
 
     expect(await snapshot()).toEqual(before);
     await expectChain(harness, pull);
@@ -159,7 +159,7 @@ describe('a duplicate event (I10)', () => {
     ).rejects.toThrow('died');
     expect(await harness.runs()).not.toContainEqual(expect.objectContaining({ commit: pull.sha }));
 
-    harness.stack.fire(scheduleOf(harness));
+    harness.emulator.fire(scheduleOf(harness));
 
     expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
     expect(await stateOf(harness, pull)).toMatchObject({ branches: ['unqueued'], runs: [{ outcome: 'complete' }] });
@@ -170,7 +170,7 @@ describe('a pull request', () => {
   it('without a plan file gets no run, no comment and no check', async () => {
     const pull = openPull(harness, 'planless', null);
     expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(await stateOf(harness, pull)).toMatchObject({
       lease: undefined,
       head: undefined,
@@ -180,7 +180,7 @@ describe('a pull request', () => {
     });
     harness.sim.control.edit('github.close', { number: pull.number });
     await deliverPull(harness, pull, 'closed');
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
     expect(await stateOf(harness, pull)).toMatchObject({ runs: [], comments: [], checks: [] });
   });
 
@@ -194,7 +194,7 @@ describe('a pull request', () => {
       harness.sim.control.webhook('pull_request.synchronize', { number: pull.number, before: pull.sha }),
       harness.webhookSecret,
     );
-    await advanceUntil(harness.stack, 'a check on the new commit', async () =>
+    await advanceUntil(harness.emulator, 'a check on the new commit', async () =>
       (await stateOf(harness, next)).checks.length > 0 ? true : undefined,
     );
 
@@ -210,10 +210,10 @@ describe('a pull request', () => {
   });
 
   it('from a fork gets no secret read, no run and no write [SEC-1]', async () => {
-    await harness.stack.resetCounts();
+    await harness.emulator.resetCounts();
     await openAndRun(harness, 'member', chain('member'));
-    await harness.stack.idle({ ignoreDelayed: true });
-    expect((await harness.stack.counts()).functions).toHaveProperty(['aws.GetSecretValue']);
+    await harness.emulator.idle({ ignoreDelayed: true });
+    expect((await harness.emulator.counts()).functions).toHaveProperty(['aws.GetSecretValue']);
 
     const fork = { owner: 'stranger', name: 'storefront' };
     const { sha } = harness.sim.control.edit('github.forkPush', {
@@ -224,12 +224,12 @@ describe('a pull request', () => {
     const { number } = harness.sim.control.edit('github.open', { branch: 'gift', fork, sha });
     const pull = { number, branch: 'gift', sha };
     const since = now();
-    await harness.stack.resetCounts();
+    await harness.emulator.resetCounts();
 
     expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
-    await harness.stack.idle({ ignoreDelayed: true });
+    await harness.emulator.idle({ ignoreDelayed: true });
 
-    expect((await harness.stack.counts()).functions).not.toHaveProperty(['aws.GetSecretValue']);
+    expect((await harness.emulator.counts()).functions).not.toHaveProperty(['aws.GetSecretValue']);
     expect(writes(since)).toEqual([]);
     expect(await stateOf(harness, pull)).toMatchObject({
       runs: [],

@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { webhookAddress } from '../../functions/cli/backends/remote/webhook-address.ts';
 import { attachHarness, type InstallationHarness } from '../../functions/demo/harness/harness.ts';
-import type { LocalStack } from '../../infra/local/stack.ts';
+import type { Emulator } from '../../infra/local/emulator.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
 import type { Deployed } from './cdk.ts';
 import type { Clients } from './clients.ts';
@@ -20,14 +20,14 @@ export interface DeployedParts {
 
 export function deployedHarness(parts: DeployedParts): InstallationHarness {
   const harness = attachHarness(
-    { stack: stackOf(parts), sim: parts.sim, template: parts.deployed.template },
+    { emulator: emulatorOf(parts), sim: parts.sim, template: parts.deployed.template },
     parts.clients,
   );
   return { ...harness, webhookUrl: webhookAddress(harness.webhookUrl, parts.endpoint.url) };
 }
 
 /** Implements the emulator's interface for a deployment. Emulator-only operations throw. */
-function stackOf({ endpoint, clients, deployed, functions }: DeployedParts): LocalStack {
+function emulatorOf({ endpoint, clients, deployed, functions }: DeployedParts): Emulator {
   const byEntry = (entry: string): DeployedFunction => {
     const found = functions.find((one) => one.entry === entry);
     if (!found) throw new Error(`there is no deployed function ${entry}`);

@@ -81,7 +81,7 @@ function textOf(content: Scenario['plan']): string {
 }
 
 export function createFixture(cloud: ClockedCloud, scenario: Scenario): ScenarioFixture {
-  const house = createCloudHarness(cloud, { stack: scenario.host === 'machine' ? 'embedded' : 'deployed' });
+  const house = createCloudHarness(cloud, { mode: scenario.host === 'machine' ? 'local' : 'installation' });
   const { control } = house.sim;
   const fixture: ScenarioFixture = {
     scenario,

@@ -97,8 +97,8 @@ export const scenarioSchema = z.strictObject({
   name: z.string().min(10),
   /** The invariants and protocol rules that it shows, such as `I2` or `P4`. */
   rules: z.array(z.string().regex(/^(I\d+|P\d)$/)).default([]),
-  /** `stack` is an installation. `machine` is a local run, with no webhooks and a plan file from the working tree. */
-  host: z.enum(['stack', 'machine']).default('stack'),
+  /** `machine` is a local run, with no webhooks and a plan file from the working tree. */
+  host: z.enum(['installation', 'machine']).default('installation'),
   plan: fileSchema.default([]),
   /** `lockkeeper.yaml` on the default branch, or `none`. By default kim, robin and alex approve production. */
   policy: fileSchema.optional(),

@@ -17,7 +17,7 @@ export async function restore(
   from: Fixture,
   { machine = true }: { readonly machine?: boolean } = {},
 ): Promise<Harness> {
-  const harness = createHarness('embedded', fixtureOptions);
+  const harness = createHarness('local', fixtureOptions);
   await loadStores(harness, from);
   if (machine) await restoreExecutions(harness, from);
   queueAgain(harness, from);

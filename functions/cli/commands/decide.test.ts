@@ -10,7 +10,7 @@ const kim = { name: 'kim', through: 'machine' as const };
 
 let harness: Harness;
 beforeEach(() => {
-  harness = createHarness('embedded');
+  harness = createHarness('local');
 });
 
 async function decided(id: string, verdict: 'approve' | 'reject'): Promise<Run> {

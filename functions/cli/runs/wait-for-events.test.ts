@@ -10,7 +10,7 @@ let harness: Harness;
 let waiting: Run;
 let shown: string[];
 beforeEach(async () => {
-  harness = createHarness('embedded');
+  harness = createHarness('local');
   shown = [];
   waiting = await harness.release(7, 'one', [
     { id: 'a', things: { x: '1' } },

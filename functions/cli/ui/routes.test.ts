@@ -19,7 +19,7 @@ import { resourceHistories } from './queries/resource-history.ts';
 let harness: Harness;
 let ui: UiClient;
 beforeEach(async () => {
-  harness = createHarness('embedded');
+  harness = createHarness('local');
   ui = await serveUi(harness);
 });
 
@@ -83,7 +83,7 @@ test('a failed run shows its error, dependencies and rollback', async () => {
 
 describe('an approval', () => {
   test('lists deletions first, and stays readable without a complete diff', async () => {
-    const stacks = createStackHarness({}, 'embedded');
+    const stacks = createStackHarness({}, 'local');
     const { harness } = stacks;
     await answer(harness, await runAwaitingApproval(harness, [stackLine('net', { b: '1', c: '1', z: '1' })]));
     const run = await runAwaitingApproval(harness, [stackLine('net', { a: '1', b: '2', c: 'new:2' })], 'two');
@@ -142,7 +142,7 @@ describe('receipts', () => {
   });
 
   test('include what a stack changed before it failed', async () => {
-    const stacks = createStackHarness({}, 'embedded');
+    const stacks = createStackHarness({}, 'local');
     await stacks.harness.release(7, 'one', [stackLine('net', { a: '1', b: '1', c: '1' })]);
     stacks.breaksAfter = 2;
     await stacks.harness.release(7, 'two', [stackLine('net', { a: '2', b: '2', c: '2' })]);

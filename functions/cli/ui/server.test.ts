@@ -13,7 +13,7 @@ async function statusOf(method: string, url: string, headers: Record<string, str
 }
 
 test('reads and decisions need the token, host and origin of this launch [SEC-160]', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const { digest } = approvalRequestOf(await runAwaitingApproval(harness, [{ id: 'a', things: { a: '1' } }]));
   const [{ origin, authorization }, other] = [await serveUi(harness), await serveUi(harness)];
   const approve = `${origin}/api/approve?digest=${digest}`;
@@ -37,14 +37,14 @@ test('reads and decisions need the token, host and origin of this launch [SEC-16
 });
 
 test('the page has a strict content security policy', async () => {
-  const { origin } = await serveUi(createHarness('embedded'));
+  const { origin } = await serveUi(createHarness('local'));
   const policy = (await fetch(origin)).headers.get('content-security-policy');
   expect(policy).toMatch(/default-src 'none'.*frame-ancestors 'none'/);
   expect(policy).not.toMatch(/unsafe|\*|https?:/);
 });
 
 test('no response holds a secret, ciphertext, fingerprint or task token [SEC-161]', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   harness.secrets.set('PIN', 'CANARY-resolved');
   const run = await runAwaitingApproval(harness, [
     { id: 'a', things: { pin: { secret: 'env://PIN' }, pasted: shellSecret } },

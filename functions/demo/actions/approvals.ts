@@ -46,10 +46,10 @@ export async function approveByCli(context: DemoContext, login: Login, run: Run)
 }
 
 /** Opens the installation as the CLI does, with a session of this person's role. */
-export function installationFor({ harness: { stack } }: DemoContext, login: Login): Installation {
+export function installationFor({ harness: { emulator } }: DemoContext, login: Login): Installation {
   const session = {
     AWS_ACCESS_KEY_ID: login,
     AWS_SESSION_TOKEN: sessionTokenOf(login, `arn:aws:sts::${account}:assumed-role/${login}/laptop`),
   };
-  return installationFromOutputs('lockkeeper', stack.outputs, { ...stack.environment, ...session });
+  return installationFromOutputs('lockkeeper', emulator.outputs, { ...emulator.environment, ...session });
 }

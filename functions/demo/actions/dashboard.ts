@@ -11,7 +11,7 @@ import { advanceUntil } from '../harness/until.ts';
 export function dashboardOf({ harness }: DemoContext, says: string): Promise<Issue> {
   let issue: Issue | undefined;
   const what = (): string => `the dashboard to show “${says}”: ${issue?.body ?? 'no dashboard'}`;
-  return advanceUntil(harness.stack, what, (working) => {
+  return advanceUntil(harness.emulator, what, (working) => {
     if (working) return undefined;
     const issues = (harness.sim.state().github.repositories[0]?.issues ?? []).filter(({ open }) => open);
     check(issues.length <= 1, 'there is one dashboard', issues.length);
@@ -23,7 +23,7 @@ export function dashboardOf({ harness }: DemoContext, says: string): Promise<Iss
 /** Invokes the schedule and waits for the scan that it starts. */
 export async function scheduledScan(context: DemoContext): Promise<Run> {
   const before = new Set((await context.harness.runs({ list: 'scan' })).map(({ id }) => id));
-  await context.harness.stack.invoke('schedule', { scheduledAt: new Date().toISOString() });
+  await context.harness.emulator.invoke('schedule', { scheduledAt: new Date().toISOString() });
   return newRun(context, 'scan', (run) => run.options.scan?.by === 'schedule' && !before.has(run.id));
 }
 
@@ -55,7 +55,7 @@ async function tick(context: DemoContext, number: number, box: string, author: s
 }
 
 function newRun({ harness }: DemoContext, list: 'run' | 'scan', which: (run: Run) => boolean): Promise<Run> {
-  return advanceUntil(harness.stack, `the new ${list} to end`, async (working) => {
+  return advanceUntil(harness.emulator, `the new ${list} to end`, async (working) => {
     const run = working ? undefined : (await harness.runs({ list })).find(which);
     return run && isPausedOrDone(run) ? run : undefined;
   });

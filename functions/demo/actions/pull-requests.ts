@@ -47,7 +47,7 @@ export const runOf = (context: DemoContext, commit: string, when?: (run: Run) =>
 
 /** Resolves when a fake provider holds a request. */
 export async function untilHeld({ harness }: DemoContext, what: string): Promise<void> {
-  await advanceUntil(harness.stack, what, () => harness.sim.control.held() || undefined);
+  await advanceUntil(harness.emulator, what, () => harness.sim.control.held() || undefined);
 }
 
 export const reportOf = (context: DemoContext, run: Run): Promise<RunReport> => storedReport(context.harness, run);

@@ -76,7 +76,7 @@ async function killTwoWorkers(context: DemoContext, page: Page): Promise<{ dead:
     untilHeld(context, 'the request for Neon’s branches').then(() => killedByNeon(context)),
     until('a worker’s last ledger write', () => stuck),
   ]);
-  await untilWaiting(context.harness.stack);
+  await untilWaiting(context.harness.emulator);
   check(![first.pid, second.pid].some(isAlive), 'both workers are dead');
   await context.linesQueue.client.send(new PurgeQueueCommand({ QueueUrl: context.linesQueue.url }));
 

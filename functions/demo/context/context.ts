@@ -60,10 +60,10 @@ export async function openDemo(build?: string): Promise<DemoContext> {
     handlers: Object.fromEntries(entries.map((entry) => [entry, loaderOf(entry)])),
     log: log.note,
   });
-  proxy.setTarget(String(harness.stack.environment['AWS_ENDPOINT_URL_DYNAMODB']));
+  proxy.setTarget(String(harness.emulator.environment['AWS_ENDPOINT_URL_DYNAMODB']));
   const client = new SQSClient({
-    endpoint: String(harness.stack.environment['AWS_ENDPOINT_URL_SQS']),
-    region: String(harness.stack.environment['AWS_REGION']),
+    endpoint: String(harness.emulator.environment['AWS_ENDPOINT_URL_SQS']),
+    region: String(harness.emulator.environment['AWS_REGION']),
     credentials: { accessKeyId: 'local', secretAccessKey: 'local' },
     customUserAgent: pollerAgent,
   });
@@ -73,7 +73,7 @@ export async function openDemo(build?: string): Promise<DemoContext> {
     log,
     journal,
     proxy,
-    linesQueue: { url: String(harness.stack.functionEnvironment('run-controller')['LINES_QUEUE_URL']), client },
+    linesQueue: { url: String(harness.emulator.functionEnvironment('run-controller')['LINES_QUEUE_URL']), client },
     pulls: new Map(),
     async close(keepNotes) {
       client.destroy();
@@ -86,4 +86,5 @@ export async function openDemo(build?: string): Promise<DemoContext> {
 }
 
 /** Resolves when nothing is running and only delayed messages are queued. */
-export const untilIdle = (context: DemoContext): Promise<void> => context.harness.stack.idle({ ignoreDelayed: true });
+export const untilIdle = (context: DemoContext): Promise<void> =>
+  context.harness.emulator.idle({ ignoreDelayed: true });

@@ -5,8 +5,8 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { S3Client } from '@aws-sdk/client-s3';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import { awsTiming, type Timing } from '../../../infra/constructs/timing.ts';
+import { type Emulator, type EmulatorOptions, startEmulator } from '../../../infra/local/emulator.ts';
 import { assertNoneDenied } from '../../../infra/local/iam/roles.ts';
-import { type LocalStack, type LocalStackOptions, startLocalStack } from '../../../infra/local/stack.ts';
 import { pollerAgent } from '../../../infra/local/wire/request-counts.ts';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
 import { synthesizeTemplate, type Template } from '../../../infra/template.ts';
@@ -31,7 +31,7 @@ export const canaries = {
 } as const;
 
 export interface InstallationHarness {
-  readonly stack: LocalStack;
+  readonly emulator: Emulator;
   readonly sim: Sim;
   readonly table: Table;
   readonly objects: Objects;
@@ -55,14 +55,14 @@ export interface HarnessOptions {
   readonly template?: (template: Template) => Template;
   /** Runs the line worker from this module, in a process of its own. */
   readonly workerModule?: string;
-  readonly handlers: LocalStackOptions['handlers'];
+  readonly handlers: EmulatorOptions['handlers'];
   /** Extra environment variables for every function. */
   readonly environment?: Readonly<Record<string, string>>;
   /** The tool job's entry point. */
   readonly toolProgram: string;
   /** The `PATH` of tool jobs. */
   readonly toolPath?: string;
-  readonly log?: LocalStackOptions['log'];
+  readonly log?: EmulatorOptions['log'];
   readonly accountConcurrency?: number;
   readonly folder?: string;
   readonly sim?: Sim;
@@ -80,8 +80,8 @@ export async function startHarness(options: HarnessOptions): Promise<Installatio
   });
   const synthesized = synthesizeTemplate({ timing: options.timing ?? awsTiming });
   const template = options.template?.(synthesized) ?? synthesized;
-  const stack = await startLocalStack({
-    template: template as unknown as LocalStackOptions['template'],
+  const emulator = await startEmulator({
+    template: template as unknown as EmulatorOptions['template'],
     handlers: options.handlers,
     programs: { 'tool-job': { file: options.toolProgram } },
     ...(options.toolPath === undefined ? {} : { buildPath: options.toolPath }),
@@ -96,25 +96,25 @@ export async function startHarness(options: HarnessOptions): Promise<Installatio
     ...(options.workerModule ? { isolated: [{ entry: 'line-worker', module: options.workerModule }] } : {}),
   });
   // Loading a module blocks this process, so it must not happen while another function's request is timed.
-  for (const entry of Object.keys(options.handlers)) await stack.initialize(entry);
-  const clients = observerClients(stack.environment);
+  for (const entry of Object.keys(options.handlers)) await emulator.initialize(entry);
+  const clients = observerClients(emulator.environment);
   async function stop(): Promise<void> {
     clients.dynamo.destroy();
     clients.s3.destroy();
-    await stack.stop();
+    await emulator.stop();
     if (!options.sim) await sim.stop();
-    assertNoneDenied(stack.judged());
+    assertNoneDenied(emulator.judged());
   }
-  return { ...attachHarness({ stack, sim, template }, clients), stop };
+  return { ...attachHarness({ emulator, sim, template }, clients), stop };
 }
 
 /** Builds a harness for an installation that is already running. The caller stops the installation. */
 export function attachHarness(
-  parts: Pick<InstallationHarness, 'stack' | 'sim' | 'template'>,
+  parts: Pick<InstallationHarness, 'emulator' | 'sim' | 'template'>,
   { dynamo, s3 }: InstallationHarness['clients'],
 ): InstallationHarness {
-  const { stack } = parts;
-  const names = stack.functionEnvironment('run-controller');
+  const { emulator } = parts;
+  const names = emulator.functionEnvironment('run-controller');
   const table = dynamoTable({
     name: String(names['TABLE_NAME']),
     writes: dynamo,
@@ -126,7 +126,7 @@ export function attachHarness(
     table,
     objects: s3Objects({ bucket: String(names['BUCKET_NAME']), writes: s3, reads: s3, clock: systemClock }),
     clients: { dynamo, s3 },
-    webhookUrl: String(stack.outputs['WebhookUrl']),
+    webhookUrl: String(emulator.outputs['WebhookUrl']),
     webhookSecret: canaries.WEBHOOK,
     runs: (of) => readRuns(table, of),
     runOf(commit, when = isPausedOrDone, withinMs) {
@@ -137,7 +137,7 @@ export function attachHarness(
         return run && when(run) && !(working && isPausedOrDone(run)) ? run : undefined;
       };
       return advanceUntil(
-        stack,
+        emulator,
         () => `the run of ${commit.slice(0, 7)}: ${JSON.stringify(run ?? 'no run')}`,
         find,
         withinMs,

@@ -18,7 +18,11 @@ export const press = (harness: InstallationHarness, press: Press): Promise<numbe
   deliverTo(harness, signed(pressed(harness.sim.state().slack, press), canaries.SLACK_SIGNING, Date.now()));
 
 export async function deliverTo(harness: InstallationHarness, { headers, body }: SlackRequest): Promise<number> {
-  const answer = await fetch(String(harness.stack.outputs['SlackInteractionsUrl']), { method: 'POST', headers, body });
+  const answer = await fetch(String(harness.emulator.outputs['SlackInteractionsUrl']), {
+    method: 'POST',
+    headers,
+    body,
+  });
   await answer.arrayBuffer();
   return answer.status;
 }

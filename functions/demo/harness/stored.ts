@@ -6,7 +6,7 @@ import type { InstallationHarness } from './harness.ts';
 /** Scans the table directly. */
 export async function everyItem(harness: InstallationHarness): Promise<Item[]> {
   const client = harness.clients.dynamo;
-  const name = harness.stack.functionEnvironment('run-controller')['TABLE_NAME'] as string;
+  const name = harness.emulator.functionEnvironment('run-controller')['TABLE_NAME'] as string;
   const items: Item[] = [];
   for await (const page of paginateScan({ client }, { TableName: name, ConsistentRead: true }))
     items.push(...((page.Items ?? []) as Item[]));
@@ -22,7 +22,7 @@ export async function everyVersion(
   prefix = '',
 ): Promise<{ key: string; body: string }[]> {
   const client = harness.clients.s3;
-  const bucket = harness.stack.functionEnvironment('run-controller')['BUCKET_NAME'] as string;
+  const bucket = harness.emulator.functionEnvironment('run-controller')['BUCKET_NAME'] as string;
   const found: { key: string; version: string }[] = [];
   let markers: { KeyMarker?: string; VersionIdMarker?: string } = {};
   for (;;) {

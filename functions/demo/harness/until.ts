@@ -1,9 +1,9 @@
 /** Waits for emulator states without depending on machine speed. */
 
 import { setTimeout } from 'node:timers/promises';
+import type { Emulator } from '../../../infra/local/emulator.ts';
 import { assertNoneDenied } from '../../../infra/local/iam/roles.ts';
 import { skipTo } from '../../../infra/local/idle.ts';
-import type { LocalStack } from '../../../infra/local/stack.ts';
 
 /** Real milliseconds after which a wait counts as hung. */
 const hangMs = 300_000;
@@ -28,15 +28,15 @@ export async function until<T>(what: Awaiting, find: () => Found<T>, withinMs = 
  * idle state is skipped. Its argument is true while the emulator is busy.
  */
 export function advanceUntil<T>(
-  stack: LocalStack,
+  emulator: Emulator,
   what: Awaiting,
   find: (working: boolean) => Found<T>,
   withinMs?: number,
 ): Promise<T> {
   const step = async (): Promise<T | undefined> => {
-    assertNoneDenied(stack.judged());
-    const due = await stack.nextDue();
-    const found = await find(stack.skipsWaits && due === undefined);
+    assertNoneDenied(emulator.judged());
+    const due = await emulator.nextDue();
+    const found = await find(emulator.skipsWaits && due === undefined);
     if (found === undefined) skipTo(due);
     return found;
   };
@@ -44,6 +44,6 @@ export function advanceUntil<T>(
 }
 
 /** Resolves when the emulator can do no more without time passing. */
-export async function untilWaiting(stack: LocalStack): Promise<void> {
-  await until('running invocations to end', () => stack.nextDue());
+export async function untilWaiting(emulator: Emulator): Promise<void> {
+  await until('running invocations to end', () => emulator.nextDue());
 }

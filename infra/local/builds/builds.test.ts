@@ -8,7 +8,7 @@ import { codebuild, sts } from '../../../shared/platform/aws/aws-clients.ts';
 import { codebuildRunner } from '../../../shared/platform/aws/codebuild-runner.ts';
 import type { ToolJobState, ToolRunner } from '../../../shared/ports/tool-runner.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
-import { type LocalStack, startLocalStack } from '../stack.ts';
+import { type Emulator, startEmulator } from '../emulator.ts';
 
 /** Records its environment, then behaves according to the first letter of its token. */
 const program = `
@@ -22,7 +22,7 @@ if (/^[hc]/.test(token)) setInterval(() => {}, 1000);
 `;
 
 let folder: string;
-let stack: LocalStack;
+let emulator: Emulator;
 let tools: ToolRunner;
 const clock = manualClock(Date.now());
 
@@ -63,7 +63,7 @@ beforeEach(async () => {
     Ends: { Type: 'AWS::SQS::Queue', Properties: {} },
     Rule: { Type: 'AWS::Events::Rule', Properties: rule },
   };
-  stack = await startLocalStack({
+  emulator = await startEmulator({
     template: { Resources },
     handlers: {},
     programs: { job: { file: join(folder, 'program.mjs') } },
@@ -71,13 +71,13 @@ beforeEach(async () => {
     stopWithinMs: 50,
   });
   tools = codebuildRunner({
-    client: codebuild(stack.environment),
-    projects: { plan: stack.physical('Plan'), apply: stack.physical('Apply') },
+    client: codebuild(emulator.environment),
+    projects: { plan: emulator.physical('Plan'), apply: emulator.physical('Apply') },
     clock,
   });
 });
 afterEach(async () => {
-  await stack.stop();
+  await emulator.stop();
   rmSync(folder, { recursive: true, force: true });
 });
 
@@ -110,7 +110,7 @@ describe('emulated CodeBuild builds', () => {
     const { SEEN: _seen, AWS_ENDPOINT_URL_S3, AWS_SECRET_ACCESS_KEY, CODEBUILD_BUILD_ARN, ...rest } = environment ?? {};
     expect(rest).toEqual({
       PATH: '/only/these',
-      EMBEDDED_STACK: 'yes',
+      LOCAL_EMULATOR: 'yes',
       PURPOSE: 'plan',
       LOCKKEEPER_TOOL_TOKEN: 'ok',
       AWS_REGION: 'us-east-1',
@@ -118,13 +118,13 @@ describe('emulated CodeBuild builds', () => {
       CODEBUILD_BUILD_ID: job,
       CI: 'true',
     });
-    expect(AWS_ENDPOINT_URL_S3).toBe(stack.environment['AWS_ENDPOINT_URL_S3']);
+    expect(AWS_ENDPOINT_URL_S3).toBe(emulator.environment['AWS_ENDPOINT_URL_S3']);
   });
 
   it('start once per idempotency token (P9)', async () => {
     const [first, second] = await Promise.all([start('hold'), start('hold')]);
     expect(second).toBe(first);
-    expect(stack.buildPids()).toHaveLength(1);
+    expect(emulator.buildPids()).toHaveLength(1);
   });
 
   it('report failed, stopped and unknown builds, and stop child processes', async () => {
@@ -132,37 +132,37 @@ describe('emulated CodeBuild builds', () => {
     const job = await start('child');
     expect(await tools.state(job)).toBe('running');
     await seen(2);
-    const [pid] = stack.buildPids();
+    const [pid] = emulator.buildPids();
     await tools.stop(job);
     await until(job, 'stopped');
     expect(isThere(pid)).toBe(false);
     await tools.stop(job);
-    await tools.stop(`${stack.physical('Plan')}:never`);
-    expect(await tools.state(`${stack.physical('Plan')}:never`)).toBe('unknown');
+    await tools.stop(`${emulator.physical('Plan')}:never`);
+    expect(await tools.state(`${emulator.physical('Plan')}:never`)).toBe('unknown');
     expect(await tools.state('no build at all')).toBe('unknown');
   });
 
   it('send completion events only for projects that match the rule', async () => {
     await tools.start({ token: 'elsewhere', purpose: 'apply', timeoutMs: 1 });
     await until(await start('fail'), 'failed');
-    await stack.idle();
-    const depth = async () => (await stack.queueDepths())['Ends']?.visible;
+    await emulator.idle();
+    const depth = async () => (await emulator.queueDepths())['Ends']?.visible;
     await expect.poll(depth).toBe(1);
   });
 
-  it('do not outlive the stack', async () => {
+  it('do not outlive the emulator', async () => {
     await start('hold');
     await seen(1);
-    const [pid] = stack.buildPids();
+    const [pid] = emulator.buildPids();
     expect(isThere(pid)).toBe(true);
-    await stack.stop();
+    await emulator.stop();
     expect(isThere(pid)).toBe(false);
   });
 });
 
 describe('emulated STS roles', () => {
   it('can be assumed only in the emulated account', async () => {
-    const roles = assumedRoles(sts(stack.environment));
+    const roles = assumedRoles(sts(emulator.environment));
     const own = await roles.assume('arn:aws:iam::000000000000:role/lockkeeper-stack-preview', 'run 1/line');
     expect(Object.keys(own)).toEqual(['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN']);
     await expect(roles.assume('arn:aws:iam::123456789012:role/lockkeeper-stack-preview', 'run')).rejects.toMatchObject({
@@ -170,7 +170,7 @@ describe('emulated STS roles', () => {
       message: 'The role arn:aws:iam::123456789012:role/lockkeeper-stack-preview cannot be assumed: AccessDenied.',
     });
     await expect(
-      sts(stack.environment).send(
+      sts(emulator.environment).send(
         new AssumeRoleCommand({ RoleArn: 'arn:aws:iam::000000000000:role/x', RoleSessionName: 'ok' }),
       ),
     ).resolves.toBeDefined();

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { DataPlane } from '../data-plane/data-plane.ts';
 import type { FunctionHost } from '../lambda/function-host.ts';
 import type { Resource } from '../template/resource.ts';
-import type { StackModel } from '../template/stack-model.ts';
+import type { TemplateModel } from '../template/template-model.ts';
 import { unsupported } from '../template/unsupported.ts';
 import { transformInput } from './input-transformer.ts';
 
@@ -25,7 +25,7 @@ export interface Targets {
 
 type Deliver = (resource: Resource, event: unknown) => void;
 
-export function createTargets(find: StackModel['find'], functions: FunctionHost, dataPlane: DataPlane): Targets {
+export function createTargets(find: TemplateModel['find'], functions: FunctionHost, dataPlane: DataPlane): Targets {
   const deliveries: Readonly<Record<string, Deliver>> = {
     'AWS::Lambda::Function': (resource, event) => functions.invokeLater(resource.id, event),
     'AWS::SQS::Queue': (resource, event) => void dataPlane.send(resource.identity.name, JSON.stringify(event)),

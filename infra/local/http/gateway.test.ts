@@ -1,13 +1,13 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { type Emulator, startEmulator } from '../emulator.ts';
 import { functionNamed, templateOf } from '../sample-template.ts';
-import { type LocalStack, startLocalStack } from '../stack.ts';
 
-let stack: LocalStack;
+let emulator: Emulator;
 let respond: (event: APIGatewayProxyEventV2) => unknown = () => ({ statusCode: 204 });
 
 beforeAll(async () => {
-  stack = await startLocalStack({
+  emulator = await startEmulator({
     template: {
       ...templateOf(functionNamed('Hook'), {
         Url: {
@@ -36,7 +36,7 @@ beforeAll(async () => {
     handlers: { hook: async () => async (event: APIGatewayProxyEventV2) => respond(event) },
   });
 });
-afterAll(() => stack.stop());
+afterAll(() => emulator.stop());
 
 /** Posts, and returns the event the function got. */
 async function eventFor(
@@ -48,7 +48,7 @@ async function eventFor(
     got.resolve(event);
     return { statusCode: 204 };
   };
-  await fetch(`${stack.httpUrl}/hook/7?a=1&a=2&b=x%20y`, { method: 'POST', body, headers });
+  await fetch(`${emulator.httpUrl}/hook/7?a=1&a=2&b=x%20y`, { method: 'POST', body, headers });
   return got.promise;
 }
 
@@ -80,7 +80,7 @@ describe('the event of a route', () => {
 });
 
 describe("a function's response", () => {
-  const answered = async (answer: unknown, url = `${stack.httpUrl}/hook/7`) => {
+  const answered = async (answer: unknown, url = `${emulator.httpUrl}/hook/7`) => {
     respond = () => answer;
     return fetch(url, { method: 'POST' });
   };
@@ -108,11 +108,11 @@ describe("a function's response", () => {
     respond = () => {
       throw new Error('no');
     };
-    expect((await fetch(`${stack.httpUrl}/hook/7`, { method: 'POST' })).status).toBe(500);
-    expect((await fetch(stack.outputs['Url'] ?? '')).status).toBe(502);
+    expect((await fetch(`${emulator.httpUrl}/hook/7`, { method: 'POST' })).status).toBe(500);
+    expect((await fetch(emulator.outputs['Url'] ?? '')).status).toBe(502);
   });
 });
 
 test('a path without a route is 404', async () => {
-  expect((await fetch(`${stack.httpUrl}/nowhere`)).status).toBe(404);
+  expect((await fetch(`${emulator.httpUrl}/nowhere`)).status).toBe(404);
 });

@@ -8,25 +8,25 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { dynamoReads, s3Reads, secretsManager, sfn, sqs, sts } from '../../../shared/platform/aws/aws-clients.ts';
 import { awsTiming } from '../../constructs/timing.ts';
 import { synthesizeTemplate } from '../../template.ts';
-import { type LocalStack, startLocalStack } from '../stack.ts';
+import { type Emulator, startEmulator } from '../emulator.ts';
 import { assertNoneDenied } from './roles.ts';
 
-let stack: LocalStack;
+let emulator: Emulator;
 /** The variables of the webhook function, whose role may put run items, queue a step and read one secret. */
 let webhook: Record<string, string>;
 /** Names of the resources. */
 let names: Record<string, string>;
 
 beforeAll(async () => {
-  stack = await startLocalStack({
+  emulator = await startEmulator({
     template: synthesizeTemplate({ timing: awsTiming }),
     handlers: {},
     schedules: false,
   });
-  webhook = stack.functionEnvironment('github-webhook');
-  names = stack.functionEnvironment('run-controller');
+  webhook = emulator.functionEnvironment('github-webhook');
+  names = emulator.functionEnvironment('run-controller');
 });
-afterAll(() => stack?.stop());
+afterAll(() => emulator?.stop());
 
 const put = (pk: string) =>
   dynamoReads(webhook).send(
@@ -34,7 +34,7 @@ const put = (pk: string) =>
   );
 const get = async (pk: string) =>
   (
-    await dynamoReads(stack.environment).send(
+    await dynamoReads(emulator.environment).send(
       new GetCommand({ TableName: names['TABLE_NAME'], Key: { pk, sk: 'META' } }),
     )
   ).Item;
@@ -46,8 +46,8 @@ test('an allowed write arrives whole, and a denied one does not arrive and is re
     /assumed-role\/\w+\/github-webhook is not authorized to perform: dynamodb:PutItem/,
   );
   expect(await get('SCOPE#1')).toBeUndefined();
-  await stack.counts(); // reports of the table's thread arrive before this answer
-  expect(() => assertNoneDenied(stack.judged())).toThrow(/github-webhook dynamodb:PutItem \S+ SCOPE#1/);
+  await emulator.counts(); // reports of the table's thread arrive before this answer
+  expect(() => assertNoneDenied(emulator.judged())).toThrow(/github-webhook dynamodb:PutItem \S+ SCOPE#1/);
 });
 
 test.each<[string, string, number, () => Promise<unknown>]>([
@@ -94,7 +94,7 @@ test.each<[string, string, number, () => Promise<unknown>]>([
 
 test('a missing object is reported as missing only to a role that may list the bucket', async () => {
   const read = (entry: string) =>
-    s3Reads(stack.functionEnvironment(entry)).send(
+    s3Reads(emulator.functionEnvironment(entry)).send(
       new GetObjectCommand({ Bucket: names['BUCKET_NAME'], Key: 'runs/1/seen-1' }),
     );
   await expect(read('run-controller')).rejects.toMatchObject({ name: 'NoSuchKey' });

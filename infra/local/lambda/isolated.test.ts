@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Listening, listenOnLoopback } from '../../../shared/platform/loopback.ts';
+import { type Emulator, startEmulator } from '../emulator.ts';
 import { advanceClock } from '../process/clock.ts';
 import { sendTo } from '../sample-clients.ts';
 import { functionNamed, jobsFor, templateOf } from '../sample-template.ts';
-import { type LocalStack, startLocalStack } from '../stack.ts';
 
 interface Work {
   readonly pid: number;
@@ -19,12 +19,12 @@ interface Work {
 let works: Work[];
 let meet: (work: Work) => void | Promise<void>;
 let provider: Listening;
-let stack: LocalStack;
+let emulator: Emulator;
 
 const timeoutSeconds = 300;
 
 async function start(module = 'isolated.fixture.ts'): Promise<void> {
-  stack = await startLocalStack({
+  emulator = await startEmulator({
     template: templateOf(
       functionNamed('Worker', { timeoutSeconds, variables: { PROVIDER: provider.url } }),
       jobsFor('Worker'),
@@ -47,7 +47,7 @@ beforeEach(async () => {
   provider = await listenOnLoopback(server);
 });
 afterEach(async () => {
-  await stack.stop();
+  await emulator.stop();
   await provider.close();
 });
 
@@ -61,12 +61,12 @@ const isRunning = (pid: number): boolean => {
 
 test('an isolated function runs in a process of its own, with its variables, and that process is used again', async () => {
   await start();
-  await sendTo(stack, 'Jobs', 'one');
-  await stack.idle();
-  await sendTo(stack, 'Jobs', 'two');
-  await stack.idle();
+  await sendTo(emulator, 'Jobs', 'one');
+  await emulator.idle();
+  await sendTo(emulator, 'Jobs', 'two');
+  await emulator.idle();
   expect(works.map(({ body }) => body)).toEqual(['one', 'two']);
-  expect(works[0]).toMatchObject({ function: 'lockkeeper-Worker', pid: stack.pid('worker') });
+  expect(works[0]).toMatchObject({ function: 'lockkeeper-Worker', pid: emulator.pid('worker') });
   expect(works[0]?.pid).not.toBe(process.pid);
   expect(works[1]?.pid).toBe(works[0]?.pid);
 });
@@ -74,10 +74,10 @@ test('an isolated function runs in a process of its own, with its variables, and
 test('killing a running function redelivers its message to a new process', async () => {
   await start();
   meet = ({ attempt }) => {
-    if (attempt === '1') process.kill(stack.pid('worker') ?? 0, 'SIGKILL');
+    if (attempt === '1') process.kill(emulator.pid('worker') ?? 0, 'SIGKILL');
   };
-  await sendTo(stack, 'Jobs', 'job');
-  await stack.idle();
+  await sendTo(emulator, 'Jobs', 'job');
+  await emulator.idle();
   expect(works.map(({ body, attempt }) => [body, attempt])).toEqual([
     ['job', '1'],
     ['job', '2'],
@@ -93,8 +93,8 @@ test('a function that exceeds its timeout is killed', async () => {
     advanceClock(timeoutSeconds * 1000);
     return held.promise;
   };
-  await sendTo(stack, 'Jobs', 'slow');
-  await stack.idle();
+  await sendTo(emulator, 'Jobs', 'slow');
+  await emulator.idle();
   expect(works).toHaveLength(2);
   await expect.poll(() => isRunning(works[0]?.pid ?? 0)).toBe(false);
   held.resolve();
@@ -105,12 +105,12 @@ test('a cold start that outlasts the time-out does not fail the invocation, whic
   const initMs = 2 * timeoutSeconds * 1000;
   const afterInit = Date.now() + initMs;
   meet = () => advanceClock(initMs);
-  expect(await stack.invoke('worker', {})).toBeGreaterThanOrEqual(afterInit);
-  expect(works).toEqual([{ pid: stack.pid('worker'), body: 'init' }]);
+  expect(await emulator.invoke('worker', {})).toBeGreaterThanOrEqual(afterInit);
+  expect(works).toEqual([{ pid: emulator.pid('worker'), body: 'init' }]);
 });
 
 test('a module that cannot be loaded fails the invocation, and its process is not used again', async () => {
   await start('missing.ts');
-  await expect(stack.invoke('worker', {})).rejects.toThrow('missing.ts');
-  expect(stack.pid('worker')).toBeUndefined();
+  await expect(emulator.invoke('worker', {})).rejects.toThrow('missing.ts');
+  expect(emulator.pid('worker')).toBeUndefined();
 });

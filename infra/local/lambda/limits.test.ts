@@ -1,10 +1,10 @@
 import { afterEach, expect, test } from 'vitest';
+import { type Emulator, startEmulator } from '../emulator.ts';
 import { sendTo } from '../sample-clients.ts';
 import { functionNamed, jobsFor, templateOf } from '../sample-template.ts';
-import { type LocalStack, startLocalStack } from '../stack.ts';
 
-let stack: LocalStack;
-afterEach(() => stack.stop());
+let emulator: Emulator;
+afterEach(() => emulator.stop());
 
 test.each([
   { properties: {}, invocations: 16, dead: 1 },
@@ -20,31 +20,31 @@ test.each([
     };
     let count = 0;
     const worker = async (): Promise<void> => {
-      if (++count < 20) await sendTo(stack, 'Jobs', 'next');
+      if (++count < 20) await sendTo(emulator, 'Jobs', 'next');
     };
-    stack = await startLocalStack({
+    emulator = await startEmulator({
       template: templateOf({ Worker }, jobsFor('Worker')),
       handlers: { worker: async () => worker },
       skipWaits: true,
     });
-    await sendTo(stack, 'Jobs', 'first');
-    await stack.idle();
+    await sendTo(emulator, 'Jobs', 'first');
+    await emulator.idle();
     expect(count).toBe(invocations);
-    expect((await stack.queueDepths())['JobsDead']?.visible).toBe(dead);
+    expect((await emulator.queueDepths())['JobsDead']?.visible).toBe(dead);
   },
 );
 
 test('an invocation above the account’s concurrency is throttled and costs its message a receive', async () => {
   const throttled = Promise.withResolvers<unknown>();
-  stack = await startLocalStack({
+  emulator = await startEmulator({
     template: templateOf(functionNamed('Worker'), jobsFor('Worker', { batchSize: 1, maxReceiveCount: 1 })),
     handlers: { worker: async () => async () => void (await throttled.promise) },
     accountConcurrency: 2,
     skipWaits: true,
     log: (_text, error) => throttled.resolve(error),
   });
-  for (const body of ['a', 'b', 'c']) await sendTo(stack, 'Jobs', body);
-  await stack.idle();
+  for (const body of ['a', 'b', 'c']) await sendTo(emulator, 'Jobs', body);
+  await emulator.idle();
   expect(await throttled.promise).toMatchObject({ name: 'TooManyRequestsException' });
-  expect((await stack.queueDepths())['JobsDead']?.visible).toBe(1);
+  expect((await emulator.queueDepths())['JobsDead']?.visible).toBe(1);
 });

@@ -1,13 +1,13 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { type Emulator, startEmulator } from '../emulator.ts';
 import { sendTo } from '../sample-clients.ts';
 import { functionNamed, jobsFor, templateOf } from '../sample-template.ts';
-import { type LocalStack, startLocalStack } from '../stack.ts';
 import { advanceClock, offsetMs, setAlarm } from './clock.ts';
 
 const day = 86_400_000;
 
-let stack: LocalStack | undefined;
-afterEach(() => stack?.stop());
+let emulator: Emulator | undefined;
+afterEach(() => emulator?.stop());
 
 test('advancing the clock moves the current date forward only, and leaves given dates alone', () => {
   const tomorrow = Date.now() + day;
@@ -31,8 +31,8 @@ test('an alarm rings once when the clock passes its time, unless it was cancelle
 test('idle skips to a redelivery, but never moves the clock while messages are being delivered', async () => {
   const worker = vi.fn(async (): Promise<void> => undefined);
   const template = templateOf(functionNamed('Worker'), jobsFor('Worker', { batchSize: 1 }));
-  const running = await startLocalStack({ template, handlers: { worker: async () => worker }, skipWaits: true });
-  stack = running;
+  const running = await startEmulator({ template, handlers: { worker: async () => worker }, skipWaits: true });
+  emulator = running;
   const offset = offsetMs();
   for (let sent = 0; sent < 20; sent++) await sendTo(running, 'Jobs', 'job').then(() => running.idle());
   expect([worker.mock.calls.length, offsetMs(), await running.nextDue()]).toEqual([20, offset, Infinity]);

@@ -1,7 +1,7 @@
 import { stackName } from '../template/endpoints.ts';
 import type { Declared, Identity } from '../template/resource.ts';
 
-/** The name the template gives in `property`, else one made of stack and logical id. */
+/** The name the template gives in `property`, else one made of the installation’s name and the logical id. */
 export function physicalName(declared: Declared, property: string): string {
   const given = declared.property(property);
   return typeof given === 'string' ? given : `${stackName}-${declared.id}`;

@@ -27,7 +27,7 @@ let client: S3Client;
 /** How each request's body was encoded. */
 let encodings: (string | undefined)[];
 
-/** Opens the folder as a start of the stack does. */
+/** Opens the folder as a start of the emulator does. */
 async function open(): Promise<void> {
   encodings = [];
   const store = openObjectStore(folderJournal(folder));

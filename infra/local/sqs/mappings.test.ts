@@ -1,22 +1,22 @@
 import type { SQSEvent } from 'aws-lambda';
 import { afterEach, expect, test } from 'vitest';
+import { type Emulator, startEmulator } from '../emulator.ts';
 import { advanceClock } from '../process/clock.ts';
 import { sendTo } from '../sample-clients.ts';
 import { functionNamed, jobsFor, type QueueParts, templateOf } from '../sample-template.ts';
-import { type LocalStack, startLocalStack } from '../stack.ts';
 
-let stack: LocalStack | undefined;
-afterEach(() => stack?.stop());
+let emulator: Emulator | undefined;
+afterEach(() => emulator?.stop());
 
 type Worker = (event: SQSEvent) => Promise<unknown>;
 
-async function startWith(worker: Worker, queue: QueueParts = {}): Promise<LocalStack> {
-  stack = await startLocalStack({
+async function startWith(worker: Worker, queue: QueueParts = {}): Promise<Emulator> {
+  emulator = await startEmulator({
     template: templateOf(functionNamed('Worker'), jobsFor('Worker', queue)),
     handlers: { worker: async () => worker },
     skipWaits: true,
   });
-  return stack;
+  return emulator;
 }
 
 /** A worker that records message bodies and fails those matching `fails`. */
@@ -145,7 +145,7 @@ test('a delayed message is not delivered before it is due, and idle waits for it
 test('stop gives up an invocation that does not end', async () => {
   const began = Promise.withResolvers<void>();
   const errors: string[] = [];
-  const own = await startLocalStack({
+  const own = await startEmulator({
     template: templateOf(functionNamed('Worker'), jobsFor('Worker')),
     handlers: {
       worker: async () => () => {

@@ -9,9 +9,9 @@ import {
 import { ReceiveMessageCommand } from '@aws-sdk/client-sqs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { approvalStates } from '../../constructs/approval-states.ts';
+import { type Emulator, startEmulator } from '../emulator.ts';
 import { sqsOf } from '../sample-clients.ts';
 import { templateOf } from '../sample-template.ts';
-import { type LocalStack, startLocalStack } from '../stack.ts';
 import type { Declaration, Template } from '../template/template.ts';
 
 /** The definition as CDK writes it: text with references in it. */
@@ -29,34 +29,34 @@ const template = (): Template =>
   });
 const input = { enter: 'ask', run: 'run-1', group: '4711', expiresSeconds: 86_400 };
 
-let stack: LocalStack | undefined;
+let emulator: Emulator | undefined;
 let client: SFNClient;
 const logged: string[] = [];
 
-async function start(from: Template = template()): Promise<LocalStack> {
-  stack = await startLocalStack({
+async function start(from: Template = template()): Promise<Emulator> {
+  emulator = await startEmulator({
     template: from,
     handlers: {},
     log: (message, error) => void logged.push(`${message}: ${error}`),
   });
   client = new SFNClient({
-    endpoint: stack.environment['AWS_ENDPOINT_URL_SFN'] ?? '',
+    endpoint: emulator.environment['AWS_ENDPOINT_URL_SFN'] ?? '',
     region: 'us-east-1',
     maxAttempts: 1,
     credentials,
   });
-  return stack;
+  return emulator;
 }
 const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 
 beforeEach(() => void logged.splice(0));
 afterEach(async () => {
   client.destroy();
-  await stack?.stop();
+  await emulator?.stop();
 });
 
 async function startExecution(name: string, more: object = {}, machine = 'Approvals'): Promise<string> {
-  const stateMachineArn = stack?.physical(machine);
+  const stateMachineArn = emulator?.physical(machine);
   const { executionArn = '' } = await client.send(
     new StartExecutionCommand({ stateMachineArn, name, input: JSON.stringify({ ...input, ...more }) }),
   );
@@ -65,10 +65,10 @@ async function startExecution(name: string, more: object = {}, machine = 'Approv
 
 /** Waits until the emulator is idle, then receives the next message. */
 async function next(queueId = 'Control'): Promise<{ step: string; token: string }> {
-  await stack?.idle();
-  const queue = sqsOf(stack as LocalStack);
+  await emulator?.idle();
+  const queue = sqsOf(emulator as Emulator);
   const { Messages = [] } = await queue.send(
-    new ReceiveMessageCommand({ QueueUrl: stack?.physical(queueId), VisibilityTimeout: 600 }),
+    new ReceiveMessageCommand({ QueueUrl: emulator?.physical(queueId), VisibilityTimeout: 600 }),
   );
   queue.destroy();
   return JSON.parse(Messages[0]?.Body ?? '{}');
@@ -110,7 +110,7 @@ describe('a state machine of the template', () => {
     await startExecution('run-1-1');
     for (const more of [{}, { group: 'other' }])
       await expect(startExecution('run-1-1', more)).rejects.toMatchObject({ name: 'ExecutionAlreadyExists' });
-    expect((await stack?.queueDepths())?.['Control']).toMatchObject({ visible: 1 });
+    expect((await emulator?.queueDepths())?.['Control']).toMatchObject({ visible: 1 });
   });
 
   test('has execution names independent of other state machines', async () => {
@@ -125,7 +125,7 @@ describe('a state machine of the template', () => {
   test('rejects invalid names, invalid JSON and unknown ARNs', async () => {
     await start();
     const send = (more: object) =>
-      client.send(new StartExecutionCommand({ stateMachineArn: stack?.physical('Approvals'), ...more }));
+      client.send(new StartExecutionCommand({ stateMachineArn: emulator?.physical('Approvals'), ...more }));
     await expect(send({ name: 'a b' })).rejects.toMatchObject({ name: 'InvalidName' });
     await expect(send({ name: 'a'.repeat(81) })).rejects.toMatchObject({ name: 'InvalidName' });
     await expect(send({ input: '{' })).rejects.toMatchObject({ name: 'InvalidExecutionInput' });
@@ -154,7 +154,7 @@ describe('a state machine of the template', () => {
       Type: 'AWS::StepFunctions::StateMachine',
       Properties: { DefinitionString: JSON.stringify(definition) },
     };
-    await expect(startLocalStack({ template: foreign, handlers: {} })).rejects.toMatchObject({
+    await expect(startEmulator({ template: foreign, handlers: {} })).rejects.toMatchObject({
       code: 'TEMPLATE_UNSUPPORTED',
       message: expect.stringMatching(/^Foreign: .*Call.*lambda:invoke/),
     });
@@ -222,7 +222,7 @@ describe('an execution', () => {
     await expect(client.send(new StopExecutionCommand(none))).rejects.toMatchObject({ name: 'ExecutionDoesNotExist' });
   });
 
-  test('that waits does not keep the stack from being idle or from stopping', async () => {
+  test('that waits does not keep the emulator from being idle or from stopping', async () => {
     const running = await start();
     await startExecution('run-1-1');
     await running.idle();

@@ -203,7 +203,7 @@ test('a slow create without a hash is recognized by the time of its first attemp
     diff: (...given: Parameters<typeof things.diff>) =>
       things.diff(...given).map(({ hash: _hash, ...change }) => change),
   };
-  const harness = createHarness('deployed', { registry: { ...exampleRegistry, find: () => withoutHash as Op } });
+  const harness = createHarness('installation', { registry: { ...exampleRegistry, find: () => withoutHash as Op } });
   const run = await harness.release(7, 'one', [{ id: 'a', things: { x: '1' }, busy: 2 }]);
   expect(run.outcome).toBe('complete');
   expect((await entries(harness))[0]?.createdBy).toBe('lockkeeper');

@@ -46,7 +46,7 @@ const item = (id: string, origin: string) => ({
 
 function openBench() {
   const { state, http } = shared();
-  const harness = createHarness('deployed', { registry: createRegistry([listItem as Op]), provider: http });
+  const harness = createHarness('installation', { registry: createRegistry([listItem as Op]), provider: http });
   const tip = '9'.repeat(40);
   harness.code.commit(tip, 'lockkeeper.yaml', policy);
   harness.code.tips.set('main', tip);

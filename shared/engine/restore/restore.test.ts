@@ -18,7 +18,7 @@ async function undo(harness: Harness, run: Run): Promise<RunReport> {
 }
 
 it('names a value that a later run changed, and redeploys the latest commit', async () => {
-  const harness = createHarness('deployed', { registry });
+  const harness = createHarness('installation', { registry });
   await release(harness, 'one', { a: '1', b: '1' });
   const second = await release(harness, 'two', { a: '2', b: '2' });
   const third = await release(harness, 'three', { a: '3', b: '2' });

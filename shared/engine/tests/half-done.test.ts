@@ -56,7 +56,7 @@ async function goesOnWith(harness: Harness, commit: string, value: string): Prom
 
 test('a recovered resource stays ours after a crash during its next update (P4, I8)', async () => {
   const harness = createHarness(
-    'deployed',
+    'installation',
     showing(({ createdAt: _untold, ...rest }) => rest),
   );
   await crashBeforeRecord(harness, 'one', '1');
@@ -95,7 +95,7 @@ test('a create is recognized by its time even with maximum clock skew (P1, P4, I
   const behind = showing((resource) => ({ ...resource, createdAt: (resource.createdAt as number) - skew }), {
     diff: (...given) => things.diff(...given).map(({ hash: _untold, ...change }) => change),
   });
-  const harness = createHarness('deployed', { ...behind, timing: { skew, leaseTtl: 900_000 } });
+  const harness = createHarness('installation', { ...behind, timing: { skew, leaseTtl: 900_000 } });
   harness.pull(7, 'one', line('1'));
   const id = await harness.event('opened', 7, 'one');
   harness.memory.faults.fail((call) => isRecord(call) && harness.provider.writes.length > 0, died('recorded'));

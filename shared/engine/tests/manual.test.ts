@@ -20,7 +20,7 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { writeOverride } from '../../store/overrides/override.ts';
 
 const registry = createRegistry([things as Op, step as Op]);
-const harness = (): Harness => createHarness('deployed', { registry });
+const harness = (): Harness => createHarness('installation', { registry });
 
 const manual = {
   id: 'invite',

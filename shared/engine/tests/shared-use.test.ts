@@ -97,7 +97,7 @@ test('the new owner can change and recreate what it was handed, also under a new
 
 test('a resource that its owner retains is not deleted by the next owner', async () => {
   let isRetained = true;
-  const harness = createHarness('deployed', {
+  const harness = createHarness('installation', {
     registry: createRegistry([{ ...things, retains: () => isRetained } as Op]),
   });
   await harness.release(7, 'one', x);
@@ -203,7 +203,7 @@ describe('a second repository', () => {
   });
 
   test('is refused a default name, and may share a name that it writes out', async () => {
-    const harness = createHarness('deployed', { registry: createRegistry([named]) });
+    const harness = createHarness('installation', { registry: createRegistry([named]) });
     await harness.release(5, 'one', [{ id: 'db' }]);
     const refused = await run(harness, 'one', undefined, { ...ofPull(5), repository: other });
     expect((await lineOf(harness, refused))?.problem).toMatchObject({

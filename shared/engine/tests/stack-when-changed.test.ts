@@ -198,7 +198,7 @@ async function scan({ harness }: StackHarness): Promise<void> {
 }
 
 test('a scan finds drift in a skipped stack, a release leaves the finding, and a repair runs the tool', async () => {
-  const self = createStackHarness({}, 'deployed');
+  const self = createStackHarness({}, 'installation');
   const { harness } = self;
   enableDashboard(harness, '{drift: {enabled: true}, stacks: {}}');
   harness.code.people.set('mona', 'write');

@@ -20,7 +20,7 @@ function api() {
       return request.answer.parse({ member: { state: shown.state } });
     },
   };
-  return { shown, harness: createHarness('deployed', { registry: createRegistry([step as Op]), provider: http }) };
+  return { shown, harness: createHarness('installation', { registry: createRegistry([step as Op]), provider: http }) };
 }
 
 const providers = { manual: { chat: { base_url: 'https://chat.example' } } };

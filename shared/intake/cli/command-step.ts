@@ -101,7 +101,7 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
 
 /** Resumes the run waiting on a manual step, even if its pull request is closed or its branch is deleted. */
 async function confirmManualStep(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'objects'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'objects'>,
   repository: Repository,
   policy: Policy,
   command: CommandRecord,
@@ -114,7 +114,7 @@ async function confirmManualStep(
 
 /** Requires an approver in a protected environment, and write access elsewhere. */
 async function changeFreeze(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   repository: Repository,
   policy: Policy,
   { id, environment, person, receivedAt, freeze }: CommandRecord,
@@ -141,7 +141,7 @@ async function changeFreeze(
 
 /** Authorizes removal of protected resources before the run is created. The run still requires approval. */
 async function authorizeRunRemoval(
-  ports: Pick<Ports, 'codeHost' | 'stack' | 'table'>,
+  ports: Pick<Ports, 'codeHost' | 'mode' | 'table'>,
   policy: Policy,
   run: NewRun,
   by: Actor,

@@ -34,5 +34,5 @@ sweepFaults(
       if (!mayFail(harness)) expect(harness.provider.names()).toEqual([]);
     },
   },
-  { stack: 'deployed', first },
+  { mode: 'installation', first },
 );

@@ -14,7 +14,7 @@ const successor = { ...repository, id: '9000' };
 
 /** Releases a preview. The repository is then deleted, and a new one takes its name. */
 async function replaced(): Promise<Harness> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await harness.release(7, 'one', lines);
   harness.code.repository = successor;
   await recordRepository(harness.world(), successor);

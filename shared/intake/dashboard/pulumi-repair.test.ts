@@ -41,7 +41,7 @@ async function scanned({ harness }: PulumiHarness): Promise<void> {
 }
 
 async function released(): Promise<PulumiHarness> {
-  const self = createPulumiHarness({}, 'deployed');
+  const self = createPulumiHarness({}, 'installation');
   enableDashboard(self.harness, policyOf(self.environment));
   self.harness.code.people.set('mona', 'write');
   self.program('one', 'net', program);

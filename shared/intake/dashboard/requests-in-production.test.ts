@@ -22,7 +22,7 @@ const policyOf = (production: object = {}, push = ['production']) => ({
 
 /** Sets up a production row with drift. */
 async function drifted(production: object = {}): Promise<{ readonly harness: Harness; readonly box: ShownCheckbox }> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   onMain(harness, 'one', plan, policyOf(production));
   for (const login of ['kim', 'robin', 'alex']) harness.code.people.set(login, 'write');
   harness.code.authors.set(commitOf('one'), ['alex']);

@@ -24,7 +24,7 @@ const plan = [
 async function drifted(
   more: object = {},
 ): Promise<{ readonly harness: Harness; readonly boxes: Readonly<Record<'apply' | 'repair', ShownCheckbox>> }> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   onMain(harness, 'one', plan, { events: { push: ['preview'] }, ...more });
   await released(harness, 'one');
   harness.clock.advance(60_000);
@@ -263,7 +263,7 @@ describe('when GitHub is unavailable', () => {
 });
 
 test('a repair uses the outputs of a dependency without applying it', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   const chain = (y: string) => [
     { id: 'a', things: { x: '1', z: y } },
     { id: 'b', things: { w: { from: 'a.value' } } },
@@ -285,7 +285,7 @@ test('a repair uses the outputs of a dependency without applying it', async () =
 });
 
 test('a repair changes only the drifted resource of a line', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   onMain(harness, 'one', [{ id: 'a', things: { x: '1', y: '2' } }]);
   await released(harness, 'one');
   harness.provider.edit('x', 'by hand');
@@ -329,7 +329,7 @@ test('selecting a checkbox again after its run ends starts a new run', async () 
 });
 
 test('a repair leaves removed lines for the next release to mark as orphans', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   onMain(harness, 'one', plan);
   await released(harness, 'one');
   harness.provider.edit('x', 'by hand');
@@ -344,7 +344,7 @@ test('a repair leaves removed lines for the next release to mark as orphans', as
 });
 
 test('a request during an active run is refused and can be repeated', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   onMain(harness, 'one', [
     { id: 'a', things: { x: '1' } },
     { id: 'b', things: { w: { from: 'a.url' } } },

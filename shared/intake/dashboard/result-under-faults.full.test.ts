@@ -84,5 +84,5 @@ async function answered(harness: Harness): Promise<void> {
 sweepFaults(
   'answered once, wherever one fault falls (I7, I10, I11)',
   { 'a tick of what a run asks about': answered },
-  { first, stack: 'deployed' },
+  { first, mode: 'installation' },
 );

@@ -40,7 +40,7 @@ async function scanned({ harness }: StackHarness): Promise<string> {
 }
 
 async function released(policy = watched): Promise<StackHarness> {
-  const self = createStackHarness({}, 'deployed');
+  const self = createStackHarness({}, 'installation');
   enableDashboard(self.harness, policy);
   self.harness.code.people.set('mona', 'write').set('sam', 'read');
   await pushed(self.harness, 'one', plan());
@@ -136,7 +136,7 @@ test('requests for a stack and for the other lines do not affect each other', as
 });
 
 test('a request for a dependent line reads stack outputs without applying the stack', async () => {
-  const self = createStackHarness({}, 'deployed');
+  const self = createStackHarness({}, 'installation');
   enableDashboard(self.harness, watched);
   self.harness.code.people.set('mona', 'write').set('sam', 'read');
   const taking = [
@@ -355,7 +355,7 @@ test('removing a stack line deletes its row', async () => {
 });
 
 test('no row or drift is stored when scans and the dashboard are off', async () => {
-  const self = createStackHarness({}, 'deployed');
+  const self = createStackHarness({}, 'installation');
   setPolicy(self.harness, '{stacks: {}}', '{enabled: false}');
   await pushed(self.harness, 'one', plan());
   self.state().live.set('thing.a', 'by hand');

@@ -63,7 +63,7 @@ export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, r
 
 /** A button is valid only for the approval request it was shown with, and only while that request is pending. */
 async function decide(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   event: CheckButtonEvent,
   run: Run,
   { verb, digest, question: tag }: Exclude<CheckButton, { verb: 'reconcile' }>,

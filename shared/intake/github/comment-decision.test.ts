@@ -18,7 +18,7 @@ const changes = [{ id: 'a', things: { x: '1' } }];
 
 /** A production run awaiting approval on its merged pull request. ada is an approver without write access, and lou is the opposite. */
 async function awaitingApproval(required = 1): Promise<{ harness: Harness; run: Run }> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   configureApprovers(harness, ['ada', 'bob'], ['ada', 'bob'], required);
   harness.code.people.set('ada', 'read').set('lou', 'write');
   const run = await runAwaitingApproval(harness, changes);

@@ -28,7 +28,7 @@ export async function handleDecisionComment(
 }
 
 async function decide(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   { event, repository, posted, canPush }: CommentRequest,
   { verdict, digest }: CommentDecision,
 ): Promise<Problem | undefined> {

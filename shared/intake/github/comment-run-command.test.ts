@@ -18,7 +18,7 @@ async function partlyApproved(): Promise<{
   run: Run;
   decision: () => Record<string, unknown> | undefined;
 }> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   const approvers = ['ada', 'kim'].map((github) => ({ github, aws: principalOf(github) }));
   putPolicy(harness, JSON.stringify({ version: 1, environments: { production: { required: 2, approvers } } }));
   for (const login of ['ada', 'kim']) harness.code.people.set(login, 'write');

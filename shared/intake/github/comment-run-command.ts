@@ -29,7 +29,7 @@ export async function handleRunComment(
 }
 
 async function withdraw(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode'>,
   { event, repository, posted }: CommentRequest,
   digest: string,
 ): Promise<void> {
@@ -41,7 +41,7 @@ async function withdraw(
 
 /** The author must be authorized in the run's environments. Undoing protected changes still requires approval. */
 async function actOnRun(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode'>,
   { id, sender, comment }: CommentEvent,
   verb: 'cancel' | 'undo' | 'retry',
   of: string,

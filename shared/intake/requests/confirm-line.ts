@@ -112,7 +112,7 @@ export async function confirmStep(
  * @throws LockkeeperError USAGE, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a code host error.
  */
 export async function confirmLine(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode'>,
   scope: string,
   line: string,
   confirmation: Confirmation,

@@ -18,7 +18,7 @@ import { isTransientProblem } from './transient.ts';
  * @returns the user's current decision, which may still not count, or the reason for refusal.
  */
 export async function submitChannelDecision(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   run: Run,
   { digest, q }: Pick<PendingApproval, 'digest' | 'q'>,
   decision: Pick<Decision, 'verdict' | 'person' | 'told' | 'at' | 'reason'>,
@@ -56,7 +56,7 @@ async function refusedReplacement(
  * @returns the reason if the decision was refused or does not count.
  */
 export async function recordGitHubDecision(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   { sender, id, receivedAt }: Pick<InboundEvent, 'sender' | 'id' | 'receivedAt'>,
   run: Run,
   request: Pick<PendingApproval, 'digest' | 'q'>,

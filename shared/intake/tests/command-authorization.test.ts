@@ -20,7 +20,7 @@ const lines = (prefix: string) => [
 
 /** An installation with resources in production and a preview. kim and ada approve production. bob approves staging and has write access. */
 async function setUp(): Promise<Harness> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   const listed = (...logins: string[]) => logins.map((github) => ({ github, aws: principalOf(github) }));
   const policy = {
     version: 1,

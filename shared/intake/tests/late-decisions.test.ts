@@ -10,7 +10,7 @@ import { readDecisions } from '../../store/approvals/decision.ts';
 
 /** A request for two approvals, published in Slack and on the commit. */
 async function awaitingApproval(): Promise<{ harness: Harness; run: Run }> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   enableSlackApprovals(harness, { required: 2 });
   return { harness, run: await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]) };
 }

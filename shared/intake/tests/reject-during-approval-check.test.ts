@@ -13,7 +13,7 @@ import { grantLease } from '../../store/lease/lease.ts';
 
 /** A run approved by robin, whose approval check waits for another run's lease. */
 async function waitingForLease(): Promise<{ harness: Harness; run: Run; goOn: () => Promise<Run> }> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   enableSlackApprovals(harness);
   const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }], 'one', {
     options: { busy: 'wait' },

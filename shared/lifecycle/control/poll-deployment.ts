@@ -21,7 +21,7 @@ export const readOnlyGuard: WriteGuard = {
 export async function isWaitOver(ports: Ports, run: Run): Promise<boolean> {
   const hasWaited = (ms: number): boolean => awaitedFor(run, ms, ports.clock.now()).length > 0;
   if (hasWaited(longestDeployWait)) return true;
-  return (ports.stack === 'embedded' || hasWaited(firstPollAfter)) && eventHappened(ports, run);
+  return (ports.mode === 'local' || hasWaited(firstPollAfter)) && eventHappened(ports, run);
 }
 
 /** Binds a line's op for polling, outside any round. */

@@ -131,7 +131,7 @@ function nextRetryAt(ports: Pick<Ports, 'clock'>, run: Run, report: RunReport): 
 
 /** Keeps a complete apply in the sweep's index until a build has picked up its values. */
 function redeployWatchFields(
-  ports: Pick<Ports, 'stack' | 'clock'>,
+  ports: Pick<Ports, 'mode' | 'clock'>,
   run: Run,
   report: RunReport,
   lines: readonly RunLine[],
@@ -141,7 +141,7 @@ function redeployWatchFields(
     report.status === 'complete' &&
     !isDashboardRun(run) &&
     run.honoured?.head === undefined;
-  if (!retriable || ports.stack === 'embedded' || !lines.some(({ result }) => result?.buildPending)) return {};
+  if (!retriable || ports.mode === 'local' || !lines.some(({ result }) => result?.buildPending)) return {};
   const now = ports.clock.now();
   return {
     status: 'deploying',

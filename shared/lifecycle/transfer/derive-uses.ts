@@ -133,7 +133,7 @@ async function reliancesOf(ports: Ports, scope: string): Promise<Reliance[]> {
       if (!isHeld && !found.has(line.id)) found.set(line.id, { receipt, line });
     }
     if (receipt.status !== 'complete' || receipt.ticked) continue;
-    if (ports.stack === 'deployed') break;
+    if (ports.mode === 'installation') break;
     complete.add(receipt.plan.path);
   }
   return [...found.values()];

@@ -93,7 +93,7 @@ const planAt = ({ listed }: ScopePlans, path: string): PlanSource | undefined =>
 
 const isListed = ({ plans }: MoveSearch, plan: string): boolean => plans.listed.some(({ name }) => name === plan);
 
-const mayBeShared = ({ ports }: MoveSearch, plan: string): boolean => ports.stack === 'embedded' && plan === 'main';
+const mayBeShared = ({ ports }: MoveSearch, plan: string): boolean => ports.mode === 'local' && plan === 'main';
 
 const followsFile = (search: MoveSearch, plan: string): boolean => !isListed(search, plan) || mayBeShared(search, plan);
 

@@ -133,7 +133,7 @@ describe('a pull request whose head branch had a scope of its own', () => {
   });
 
   test('ends the waiting run of the branch (P4, I11)', async () => {
-    const harness = createHarness('deployed', { registry: createRegistry([things as Op, step as Op]) });
+    const harness = createHarness('installation', { registry: createRegistry([things as Op, step as Op]) });
     const waiting = [
       ...lines,
       { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.' },

@@ -65,7 +65,7 @@ async function underFormerPlanName(
     for await (const { plan } of receiptsOf(ports.objects, scopePath(other))) {
       paths.add(posix.normalize(plan.path));
       // A local ledger may hold the entries of several files.
-      if (ports.stack === 'deployed') break;
+      if (ports.mode === 'installation') break;
     }
     if (paths.size === 1 && paths.has(posix.normalize(run.plan.path))) return other;
   }

@@ -14,7 +14,7 @@ import type { Row } from '../../store/dashboard/row.ts';
 
 /** A harness with a dashboard. Pushes deploy to `production` and to the unprotected `staging`. */
 export function harnessWithDashboard(staging = '{}'): Harness {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   enableDashboard(harness, staging);
   return harness;
 }

@@ -28,7 +28,7 @@ const changes = [{ id: 'a', things: { x: '1' } }];
 
 describe('the dashboard issue', () => {
   it('is not created unless policy enables it', async () => {
-    const harness = createHarness('deployed');
+    const harness = createHarness('installation');
     await harness.push('one', changes);
     await harness.quiet();
     expect(harness.code.issues.kept).toEqual([]);

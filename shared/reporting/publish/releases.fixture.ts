@@ -17,7 +17,7 @@ export const policyOf = (more: object = {}): string =>
   JSON.stringify({ version: 1, environments: { production, staging: {} }, ...more });
 
 export function harnessWith(policy = policyOf(), options: HarnessOptions = {}): Harness {
-  const harness = createHarness('deployed', options);
+  const harness = createHarness('installation', options);
   harness.code.commit(commitOf('base'), 'lockkeeper.yaml', policy);
   harness.code.tips.set('main', commitOf('base'));
   return harness;

@@ -30,7 +30,7 @@ const changes = [{ id: 'a', things: { x: '1' } }];
 let harness: Harness;
 
 beforeEach(() => {
-  harness = createHarness('deployed');
+  harness = createHarness('installation');
   enableSlackApprovals(harness);
 });
 
@@ -601,12 +601,12 @@ describe('a fault at any call of a Slack approval (I10, I11)', () => {
   test.each(['before', 'after', 'lost', 'unsent'] as const)(
     '%s: one card, one decision, one apply, and the end is shown',
     async (fate) => {
-      const untouched = createHarness('deployed');
+      const untouched = createHarness('installation');
       await story(untouched);
       const count = untouched.fates.calls.filter(({ name }) => speaks(name)).length;
       expect(count).toBeGreaterThan(4);
       for (let at = 0; at < count; at += 1) {
-        const faulty = createHarness('deployed');
+        const faulty = createHarness('installation');
         faulty.fates.plan(at, fate, speaks);
         expect([fate, at, (await story(faulty)).outcome]).toEqual([fate, at, 'complete']);
         expect([fate, at, faulty.slack.cards().length, buttonsOfCard().length, decisions().length]).toEqual([

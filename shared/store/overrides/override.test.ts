@@ -162,9 +162,9 @@ describe('permission to override', () => {
   const judged = (
     by: Parameters<typeof authorizeActor>[1],
     environments: readonly string[],
-    stack: 'embedded' | 'deployed' = 'deployed',
+    mode: 'local' | 'installation' = 'installation',
   ) => {
-    const harness = createHarness(stack);
+    const harness = createHarness(mode);
     for (const [login, permission] of [
       ['ada', 'read'],
       ['bob', 'write'],
@@ -179,13 +179,13 @@ describe('permission to override', () => {
   const through = (name: string) => ({ name, through: 'github' }) as const;
 
   test.each([
-    ['a local user, on the local emulator', kim, ['production'], 'embedded'],
-    ['a user with write access, in an unprotected environment', through('bob'), ['preview'], 'deployed'],
-    ['an approver, where policy names them', through('ada'), ['production'], 'deployed'],
-    ['an approver by their principal', { name: 'ada', through: 'aws', principal }, ['production'], 'deployed'],
-    ['a maintainer, if the policy lists no approvers', through('cyd'), ['live'], 'deployed'],
-  ] as const)('%s', async (_, by, environments, stack) => {
-    await expect(judged(by, environments, stack)).resolves.toBeUndefined();
+    ['a local user, in a local run', kim, ['production'], 'local'],
+    ['a user with write access, in an unprotected environment', through('bob'), ['preview'], 'installation'],
+    ['an approver, where policy names them', through('ada'), ['production'], 'installation'],
+    ['an approver by their principal', { name: 'ada', through: 'aws', principal }, ['production'], 'installation'],
+    ['a maintainer, if the policy lists no approvers', through('cyd'), ['live'], 'installation'],
+  ] as const)('%s', async (_, by, environments, mode) => {
+    await expect(judged(by, environments, mode)).resolves.toBeUndefined();
   });
 
   test.each([

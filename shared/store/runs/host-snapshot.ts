@@ -23,11 +23,11 @@ type HostSnapshot = z.infer<typeof seen>;
  * secrets are rejected earlier.
  */
 export async function storeHostSnapshot(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'stack'>,
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'mode'>,
   run: Run,
   source: Pick<HostSnapshot, 'plan' | 'policy'>,
 ): Promise<Pick<Run, 'seen'>> {
-  if (ports.stack === 'embedded' || run.plan.object !== undefined) return {};
+  if (ports.mode === 'local' || run.plan.object !== undefined) return {};
   const authors = [...(await ports.codeHost.authorsOf(run.repository, run.commit))];
   const body = JSON.stringify({ format: 1, ...source, authors } satisfies HostSnapshot);
   const object = `runs/${run.id}/seen-${run.round}-${run.step?.attempt ?? 0}.json`;

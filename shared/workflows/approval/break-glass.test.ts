@@ -18,7 +18,7 @@ const minute = 60_000;
 
 /** An installation with a run that ada and bob can approve through AWS. */
 async function asked(required = 1): Promise<{ harness: Harness; run: Run }> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   configureApprovers(harness, ['ada', 'bob'], ['ada', 'bob'], required);
   harness.code.people.set('ada', 'write').set('bob', 'write').set('cleo', 'admin');
   return { harness, run: await runAwaitingApproval(harness, changes) };
@@ -221,7 +221,7 @@ describe('while GitHub is unavailable', () => {
   });
 
   test('the commit author still cannot approve (I7)', async () => {
-    const harness = createHarness('deployed');
+    const harness = createHarness('installation');
     configureApprovers(harness, ['ada'], ['ada']);
     const run = await runAwaitingApproval(harness, changes, 'one', { triggeredBy: 'ada' });
     startOutage(harness, 60);

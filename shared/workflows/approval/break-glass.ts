@@ -22,7 +22,7 @@ import { checkApproval } from './check-approval.ts';
  * Local runs read from git and report its errors directly.
  */
 export async function checkApprovalOrBreakGlass(ports: Ports, run: Run): Promise<void> {
-  if (ports.stack === 'embedded') return checkApproval(ports, run);
+  if (ports.mode === 'local') return checkApproval(ports, run);
   const watched = watchCodeHost(ports);
   try {
     await checkApproval(watched.ports, run);

@@ -72,7 +72,7 @@ async function checkOutdatedOrOutage(ports: Ports, run: Run): Promise<OutdatedVe
   try {
     return await checkOutdated(watched.ports, run);
   } catch (error) {
-    if (ports.stack === 'embedded' || !watched.isOutage(error)) throw error;
+    if (ports.mode === 'local' || !watched.isOutage(error)) throw error;
     ports.log.warn('approval request delayed because GitHub is unavailable', {
       run: run.id,
       code: problemOf(error).code,

@@ -112,7 +112,7 @@ async function evaluateOrTrackOutage(
   );
   const run = await updateSnapshotPolicy(ports, parked, watched.policy());
   if (evaluation) return { run, ...evaluation };
-  if (outageError === undefined || ports.stack === 'embedded') return { run, counted: [] };
+  if (outageError === undefined || ports.mode === 'local') return { run, counted: [] };
   const now = ports.clock.now();
   const away = extendOutage(run, now);
   const noted = await saveRunOrRetry(ports, run, { away });

@@ -19,7 +19,7 @@ export async function recheckDashboardRequest(ports: Ports, run: Run, policy: Po
 }
 
 async function refusal(
-  ports: Pick<Ports, 'codeHost' | 'stack' | 'table' | 'clock'>,
+  ports: Pick<Ports, 'codeHost' | 'mode' | 'table' | 'clock'>,
   run: Run,
   policy: Policy,
 ): Promise<Problem | undefined> {

@@ -248,7 +248,7 @@ describe('a recovery', () => {
   });
 
   test('restores manual steps per scope without claiming them', async () => {
-    const harness = createHarness('deployed', { registry: createRegistry([things as Op, step as Op]) });
+    const harness = createHarness('installation', { registry: createRegistry([things as Op, step as Op]) });
     const steps = [
       { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.' },
     ];

@@ -58,7 +58,7 @@ export async function planForApproval(
 
 /** Combines the approval settings of the protected environments; the shortest expiry wins. Local runs need only one approval. */
 export function approvalSettings(
-  { stack }: Pick<Ports, 'stack'>,
+  { mode }: Pick<Ports, 'mode'>,
   policy: Policy,
   protects: readonly string[],
   run: Pick<Run, 'environment' | 'leaseTtlMs'>,
@@ -80,6 +80,6 @@ export function approvalSettings(
     ...optional,
     ...(channels && { channels }),
     ...quorumOf(policy, protects),
-    ...(stack === 'embedded' && { required: 1 }),
+    ...(mode === 'local' && { required: 1 }),
   };
 }

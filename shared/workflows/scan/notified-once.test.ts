@@ -17,7 +17,7 @@ async function start(harness: Harness, slot: string): Promise<void> {
 
 /** Pauses a scan just before it stores its findings, and runs `meanwhile`. */
 async function late(meanwhile: (harness: Harness) => Promise<void>): Promise<Harness> {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   harness.provider.edit('a', 'by hand');
   await start(harness, 'first');

@@ -23,7 +23,7 @@ const found = (harness: ReturnType<typeof createHarness>, run: string | undefine
   JSON.parse(harness.bucket.bodies(`runs/${run}/findings.json`).at(-1) as string) as Findings;
 
 test('disabled scans cause no items, messages, requests or output', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   const off = { version: 1, events: { push: ['preview'] }, environments: { preview: { http_hosts: [] } } };
   await released(harness, 'c1', off);
   const before = JSON.stringify(harness.memory.items());
@@ -37,7 +37,7 @@ test('disabled scans cause no items, messages, requests or output', async () => 
 });
 
 test('the first scan starts at the next poll, then once per interval', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   await fire(harness);
   expect(scans(harness)).toMatchObject([
@@ -57,7 +57,7 @@ test('the first scan starts at the next poll, then once per interval', async () 
 });
 
 test('missed intervals produce a single scan', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   await fire(harness);
   const { next } = scanItem(harness) as unknown as { next: string };
@@ -69,7 +69,7 @@ test('missed intervals produce a single scan', async () => {
 });
 
 test('duplicate events and messages start one scan (I10, P6)', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   const at = harness.clock.now();
   await Promise.all([queueDueScans(harness.world(), at), queueDueScans(harness.world(), at)]);
@@ -88,7 +88,7 @@ test('duplicate events and messages start one scan (I10, P6)', async () => {
 });
 
 test('a message more than one interval late is dropped', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   await queueDueScans(harness.world(), harness.clock.now());
   harness.clock.advance(3 * hour);
@@ -101,7 +101,7 @@ test('a message more than one interval late is dropped', async () => {
 });
 
 test('a scan takes no lease and changes neither ledger nor provider (I4)', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   harness.provider.edit('a', 'by hand');
   const kept = () =>
@@ -121,7 +121,7 @@ test('a scan takes no lease and changes neither ledger nor provider (I4)', async
 });
 
 test('a scan uses only read-only credentials if configured', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   const reading = { enabled: true, schedule: '1h' };
   await released(harness, 'c1', {
     version: 1,
@@ -137,7 +137,7 @@ test('a scan uses only read-only credentials if configured', async () => {
 });
 
 test('a manual scan reads everything and stores only the run when scans are off', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness, 'c1', { version: 1, events: { push: ['preview'] } });
   harness.provider.edit('b', 'by hand');
   const asked = {
@@ -163,7 +163,7 @@ test('a manual scan reads everything and stores only the run when scans are off'
 });
 
 test('drift that could not be published is published by the next scan', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   harness.provider.edit('a', 'by hand');
   harness.bus.refuses = 100;
@@ -181,7 +181,7 @@ test.each([
   ['repair', [], true],
   ['apply', ['thing:x'], false],
 ] as const)('after a dashboard %s the remaining drift is %j', async (box, left, isClean) => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   harness.code.people.set('kim', 'write');
   const things = (y: string) => [{ id: 'a', things: { x: 'one', y } }];
   const push = async (commit: string, y: string) => {
@@ -207,7 +207,7 @@ test.each([
 });
 
 test('without Slack, new drift is one dashboard comment with no values (I1)', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness, 'c1', { ...scanned, dashboard: { enabled: true } });
   await fire(harness);
   harness.provider.edit('a', 'a-value-by-hand');
@@ -233,7 +233,7 @@ test('without Slack, new drift is one dashboard comment with no values (I1)', as
 });
 
 test('with Slack, new drift is one message in the configured channel (I1)', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   const preview = { ...scanned.environments.preview, slack: { channel: harness.slack.state.channels[0]?.id } };
   await released(harness, 'c1', { ...scanned, environments: { preview } });
   harness.provider.edit('a', 'a-value-by-hand');
@@ -247,7 +247,7 @@ test('with Slack, new drift is one message in the configured channel (I1)', asyn
 });
 
 test('disabled notices are neither sent nor left pending', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness, 'c1', {
     ...scanned,
     environments: { preview: { drift: { enabled: true, schedule: '1h', notify: false } } },
@@ -259,7 +259,7 @@ test('disabled notices are neither sent nor left pending', async () => {
 });
 
 test('an older scan that finishes late has no effect', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   const asked = (slot: string) =>
     ({
@@ -286,7 +286,7 @@ test('an older scan that finishes late has no effect', async () => {
 });
 
 test('only a full scan forgets drift of removed lines', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   await fire(harness);
   expect(itemsOf(harness, 'DRIFT#').map(({ sk }) => sk)).toEqual(['DRIFT#a', 'DRIFT#b']);
@@ -309,7 +309,7 @@ test('only a full scan forgets drift of removed lines', async () => {
 });
 
 test('overdue scans count towards the alarm after three intervals', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   await fire(harness);
   harness.clock.advance(3 * hour - 60_000);
@@ -335,7 +335,7 @@ test('overdue scans count towards the alarm after three intervals', async () => 
 });
 
 test('an invalid policy starts no scan but keeps the schedule', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   harness.code.commit(commitOf('c1'), 'lockkeeper.yaml', 'version: one');
   await fire(harness);
@@ -347,7 +347,7 @@ test('an invalid policy starts no scan but keeps the schedule', async () => {
 });
 
 test('a scan stays due while GitHub is unavailable', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   await released(harness);
   harness.code.onAsk = () => {
     throw new Error('GitHub is unavailable');

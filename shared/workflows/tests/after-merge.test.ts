@@ -9,7 +9,7 @@ function harness(production: object = { read_credentials: { EXAMPLE_TOKEN: 'READ
   made: Harness;
   asked: () => string[];
 } {
-  const made = createHarness('deployed');
+  const made = createHarness('installation');
   putPolicy(made, JSON.stringify({ version: 1, events: { pull_request: [] }, environments: { production } }));
   made.secrets.set('READ_TOKEN', 'token-that-can-only-read').set('CANARY', canary);
   const spied = vi.spyOn(made.secrets, 'get');

@@ -43,7 +43,7 @@ sweepFaults(
     },
   },
   {
-    stack: 'deployed',
+    mode: 'installation',
     async first(harness) {
       enableSlackApprovals(harness);
       await runAwaitingApproval(harness, changes);

@@ -28,10 +28,10 @@ beforeAll(async () => {
   await drive(harness);
   await driveStacks(harness, tool);
   // The state machine's role also holds what AWS needs for its logs and traces, which the emulator does not write.
-  grants = harness.stack
+  grants = harness.emulator
     .grants()
     .filter(({ entry, action }) => entry !== 'state-machine' || !/^(logs|xray):/.test(action));
-  calls = harness.stack.judged();
+  calls = harness.emulator.judged();
 }, 420_000);
 afterAll(async () => {
   await harness?.stop();

@@ -54,7 +54,7 @@ let showMissing: () => Promise<unknown>;
 beforeAll(async () => {
   recorder = await openRecorder(people, (request) => callsOf(request).every((call) => judge(grants, call).allowed));
   harness = await openEmulatorHarness();
-  recorder.sendTo({ ...harness.stack.environment, AWS_ENDPOINT_URL_EXECUTE_API: harness.stack.httpUrl });
+  recorder.sendTo({ ...harness.emulator.environment, AWS_ENDPOINT_URL_EXECUTE_API: harness.emulator.httpUrl });
   grants = people.flatMap(grantsFor);
   await looks();
   await asks();
@@ -121,7 +121,7 @@ describe('user access to AWS through --stack', () => {
   });
 
   it.each(['run', 'decide', 'retire'])('is refused on /cli/%s without a signature', async (route) => {
-    const response = await fetch(`${harness.stack.outputs['CliApiUrl']}/${route}`, { method: 'POST', body: '{}' });
+    const response = await fetch(`${harness.emulator.outputs['CliApiUrl']}/${route}`, { method: 'POST', body: '{}' });
     expect([response.status, await response.json()]).toEqual([403, { message: 'Forbidden' }]);
   });
 
@@ -135,12 +135,12 @@ describe('user access to AWS through --stack', () => {
   });
 });
 
-const tableName = (): string => String(harness.stack.outputs['TableName']);
+const tableName = (): string => String(harness.emulator.outputs['TableName']);
 
 /** Opens the installation as the CLI does, recording requests per caller. */
-async function stackFor(caller: (typeof people)[number]): Promise<Installation> {
+async function installationFor(caller: (typeof people)[number]): Promise<Installation> {
   const endpoints = recorder.variablesOf(caller);
-  const outputs = { ...harness.stack.outputs, CliApiUrl: `${endpoints['AWS_ENDPOINT_URL_EXECUTE_API']}/cli` };
+  const outputs = { ...harness.emulator.outputs, CliApiUrl: `${endpoints['AWS_ENDPOINT_URL_EXECUTE_API']}/cli` };
   return installationFromOutputs(stackName, outputs, { ...(await signedIn(harness, caller)), ...endpoints });
 }
 
@@ -159,9 +159,9 @@ async function browse(view: View, names: readonly string[], params: Record<strin
 
 async function looks(): Promise<void> {
   const { pull, run } = await openAndRun(harness, 'looked-at', chain('looked-at'));
-  const { store } = await stackFor('reader');
+  const { store } = await installationFor('reader');
   const repository = await knownRepository(store.table, demo.owner, demo.repository);
-  if (!repository) throw new Error('the stack does not know the repository by its name');
+  if (!repository) throw new Error('the installation does not know the repository by its name');
   const address = { repository: repository.id, plan: 'main', environment: 'preview', scope: `pr-${pull.number}` };
   const at = (scope: string) => ({ key: scopeKey({ ...address, scope }), path: scopePath({ ...address, scope }) });
   const place = {
@@ -184,8 +184,8 @@ async function looks(): Promise<void> {
 }
 
 async function asks(): Promise<void> {
-  const stack = await stackFor('operator');
-  const { store } = stack;
+  const installation = await installationFor('operator');
+  const { store } = installation;
   const branch = 'asked-for';
   const { sha } = harness.sim.control.edit('github.push', { branch, files: { 'release.plan.yaml': planOf('') } });
   const asked = {
@@ -197,13 +197,13 @@ async function asks(): Promise<void> {
     commit: sha,
     reconcile: false,
   };
-  const command = await sendCommand(stack, { ...asked, intent: 'plan' });
+  const command = await sendCommand(installation, { ...asked, intent: 'plan' });
   const id = await waitForRunId(store, command, patience);
-  await loadRunReport(store, await pollRun(remoteSession(stack), id, patience));
+  await loadRunReport(store, await pollRun(remoteSession(installation), id, patience));
   const main = harness.sim.control.edit('github.push', { branch: 'main', files: { 'release.plan.yaml': planOf('') } });
   const scanId = await waitForRunId(
     store,
-    await sendCommand(stack, {
+    await sendCommand(installation, {
       ...asked,
       branch: 'main',
       commit: main.sha,
@@ -212,9 +212,11 @@ async function asks(): Promise<void> {
     }),
     patience,
   );
-  const { repository } = await pollRun(remoteSession(stack), scanId, patience);
+  const { repository } = await pollRun(remoteSession(installation), scanId, patience);
   const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName };
-  await browse({ store: (await stackFor('reader')).store, repository, flags }, ['scans', 'drift'], { run: scanId });
+  await browse({ store: (await installationFor('reader')).store, repository, flags }, ['scans', 'drift'], {
+    run: scanId,
+  });
 }
 
 async function decides(): Promise<void> {
@@ -230,8 +232,8 @@ async function decides(): Promise<void> {
   );
   await deliverPull(harness, pull, 'opened');
   const run = await harness.runOf(pull.sha, ({ phase }: Run) => phase === 'awaiting');
-  const stack = await stackFor('approver');
-  const { store } = stack;
+  const installation = await installationFor('approver');
+  const { store } = installation;
   const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
   await until('the approval request', () => openRequestOf(store, run));
   const seen = {
@@ -243,18 +245,21 @@ async function decides(): Promise<void> {
   };
   for (const look of [showPlan, diffPlans]) await look(seen);
   await browse(seen, ['overview', 'approval'], { digest: question.digest });
-  await decideThroughApi(stack)(store, run, question, { verdict: 'approve', person: { name: 'alex', through: 'aws' } });
-  await stack.api.decide({ action: 'wake', run: run.id, q: question.q, digest: question.digest });
-  decidedRun = await sendWithdrawal(stack, run.repository.id, question.digest, 'robin');
+  await decideThroughApi(installation)(store, run, question, {
+    verdict: 'approve',
+    person: { name: 'alex', through: 'aws' },
+  });
+  await installation.api.decide({ action: 'wake', run: run.id, q: question.q, digest: question.digest });
+  decidedRun = await sendWithdrawal(installation, run.repository.id, question.digest, 'robin');
 }
 
 async function retires(): Promise<void> {
-  const stack = await stackFor('administrator');
+  const installation = await installationFor('administrator');
   harness.sim.control.edit('github.install', { installed: false });
   harness.sim.control.rule({ provider: 'github', on: 'GET /repos/*/*', fail: { status: 404 }, times: 1000 });
   const { runs: started } = await awaitRetirement(
-    stack,
-    await sendRetirement(stack, `${demo.owner}/${demo.repository}`, 'destroy'),
+    installation,
+    await sendRetirement(installation, `${demo.owner}/${demo.repository}`, 'destroy'),
     patience,
   );
   expect(started.map(({ outcome }) => outcome)).toEqual(['complete']);
@@ -270,7 +275,7 @@ interface Statement {
 function policyUnder(heading: string): readonly Statement[] {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/guides/deploy.md'), 'utf8');
   const [, text] = new RegExp(`### ${heading}\\n[\\s\\S]*?\`\`\`json\\n([\\s\\S]*?)\`\`\``).exec(page) ?? [];
-  const { outputs } = harness.stack;
+  const { outputs } = harness.emulator;
   const names = {
     TABLE: tableName(),
     BUCKET: String(outputs['BucketName']),

@@ -52,7 +52,7 @@ const observed =
 
 /** The controller passes through `guarding` and `settling` within one invocation, so it is made to crash after the write that enters them. */
 function crashOnEntering(): void {
-  dynamoWrites(harness.stack.functionEnvironment('run-controller')).middlewareStack.add(
+  dynamoWrites(harness.emulator.functionEnvironment('run-controller')).middlewareStack.add(
     (next) => async (request) => {
       const answer = await next(request);
       if ((heldIn !== 'guarding' && heldIn !== 'settling') || (await currentRun())?.phase !== heldIn) return answer;
@@ -82,7 +82,7 @@ const phases = [...new Set<Phase>(['awaiting', ...(Object.keys(phaseTraits) as P
 
 test.each(phases)('the roles allow every function its calls while a run is in the phase %s', async (phase) => {
   await everyFunctionActsOn(await runHeldIn(phase));
-  expect(harness.stack.judged().filter(({ allowed }) => !allowed)).toEqual([]);
+  expect(harness.emulator.judged().filter(({ allowed }) => !allowed)).toEqual([]);
   expect(entries.filter((entry) => !invoked.has(`${phase} ${entry}`))).toEqual([]);
 });
 
@@ -103,7 +103,7 @@ async function runHeldIn(phase: Phase): Promise<Run> {
   // An awaiting run needs one more step to publish its request, and then stays where it is.
   if (phase === 'awaiting') heldIn = undefined;
   await deliverPull(harness, pull, 'opened');
-  return advanceUntil(harness.stack, `a run in the phase ${phase}`, async (working) => {
+  return advanceUntil(harness.emulator, `a run in the phase ${phase}`, async (working) => {
     const run = working ? undefined : await currentRun();
     if (run?.phase === phase) return run;
     if (run?.phase === 'done') throw new Error(`the run ended without stopping in the phase ${phase}`);
@@ -112,7 +112,8 @@ async function runHeldIn(phase: Phase): Promise<Run> {
   });
 }
 
-const cli = async () => installationFromOutputs('Lockkeeper', harness.stack.outputs, await signedIn(harness, 'robin'));
+const cli = async () =>
+  installationFromOutputs('Lockkeeper', harness.emulator.outputs, await signedIn(harness, 'robin'));
 
 async function approve({ id, question = { q: 1, digest: 'f'.repeat(64), expiresAt: 0 } }: Run): Promise<void> {
   const { api, store } = await cli();
@@ -123,11 +124,11 @@ async function approve({ id, question = { q: 1, digest: 'f'.repeat(64), expiresA
     q: question.q,
     digest: question.digest,
   });
-  await untilWaiting(harness.stack);
+  await untilWaiting(harness.emulator);
 }
 
 async function everyFunctionActsOn(run: Run): Promise<void> {
-  const { stack, sim } = harness;
+  const { emulator, sim } = harness;
   const { id, repository, plan, environment, branch, commit, round, phase } = run;
   const step = { format: 1, run: id, group: repository.id };
   const line = {
@@ -137,10 +138,10 @@ async function everyFunctionActsOn(run: Run): Promise<void> {
     line: 'env',
   };
   const send = async (queue: string, body: object) => {
-    await sqs(stack.environment).send(
-      new SendMessageCommand({ QueueUrl: String(stack.outputs[queue]), MessageBody: JSON.stringify(body) }),
+    await sqs(emulator.environment).send(
+      new SendMessageCommand({ QueueUrl: String(emulator.outputs[queue]), MessageBody: JSON.stringify(body) }),
     );
-    await untilWaiting(stack);
+    await untilWaiting(emulator);
   };
   heldIn = phase;
   const comment = sim.control.webhook('issue_comment.created', {
@@ -174,11 +175,11 @@ async function everyFunctionActsOn(run: Run): Promise<void> {
   await send('LinesQueueUrl', line);
   // The sweep acts only on a run that has made no progress for a while.
   advanceClock(16 * 60_000);
-  for (const event of [{}, { tick: 'clean-up' }]) await stack.invoke('schedule', event);
+  for (const event of [{}, { tick: 'clean-up' }]) await emulator.invoke('schedule', event);
   await send('LinesDeadLetterQueueUrl', line);
   await send('ControlDeadLetterQueueUrl', step);
   heldIn = undefined;
   await send('ControlQueueUrl', step);
   await harness.runOf(commit, (one) => one.phase === 'done');
-  await stack.idle();
+  await emulator.idle();
 }

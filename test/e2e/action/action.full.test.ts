@@ -34,7 +34,7 @@ let services: Listening;
 
 beforeAll(async () => {
   harness = await openEmulatorHarness();
-  services = await startIdentityServices(harness.stack.outputs);
+  services = await startIdentityServices(harness.emulator.outputs);
   const environments = {
     preview: { protected: false, approvers: [{ github: 'acme-ci', aws: roleOf('ci-apply') }] },
     production: { approvers: [{ github: 'robin', aws: roleOf('robin') }] },
@@ -71,7 +71,7 @@ function startJob(ref: string, event: object): Job {
     ...machine,
     NODE_COMPILE_CACHE: join(temp, 'compiled'),
     ...Object.fromEntries(
-      Object.entries(harness.stack.environment).filter(([name]) => name.startsWith('AWS_ENDPOINT_URL')),
+      Object.entries(harness.emulator.environment).filter(([name]) => name.startsWith('AWS_ENDPOINT_URL')),
     ),
     AWS_ENDPOINT_URL_STS: services.url,
     AWS_ENDPOINT_URL_CLOUDFORMATION: services.url,
@@ -102,7 +102,7 @@ async function run(job: Job, inputs: Texts): Promise<StepResult> {
   const installation = {
     stack: 'Lockkeeper',
     'role-to-assume': roleOf('ci-apply'),
-    'aws-region': harness.stack.environment['AWS_REGION'],
+    'aws-region': harness.emulator.environment['AWS_REGION'],
   };
   const step = await runAction(job, { ...installation, 'working-directory': 'src/apps/web', ...inputs });
   expect(Object.keys(step.outputs), step.log).toEqual(Object.keys(manifest.outputs));
@@ -200,7 +200,7 @@ it('waits for approval until the timeout, a cancellation or the approval', async
     const { q, digest } = approvalRequestOf(awaiting);
     const { api, store } = installationFromOutputs(
       'Lockkeeper',
-      harness.stack.outputs,
+      harness.emulator.outputs,
       await signedIn(harness, 'robin'),
     );
     await api.decide({ action: 'approve', requestId: store.ids.fresh(), run: awaiting.id, q, digest });

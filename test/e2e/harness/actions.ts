@@ -132,7 +132,7 @@ export function untilLeaseReleased(harness: EmulatorHarness, pull: Pull, run: Ru
     const lease = await readLease(leasePorts(harness), scopeOf(pull));
     return lease?.holder === run.id && !lease.released ? undefined : run;
   };
-  return advanceUntil(harness.stack, `the release by run ${run.id}`, find);
+  return advanceUntil(harness.emulator, `the release by run ${run.id}`, find);
 }
 
 /** A pull request's recorded and live state. */
@@ -182,8 +182,8 @@ export const whole = (name: string) => ({
 
 export function queuesOf(harness: EmulatorHarness) {
   const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } =
-    harness.stack.functionEnvironment('run-controller');
-  return sqsQueues({ client: sqs(harness.stack.environment), control, lines, clock: systemClock });
+    harness.emulator.functionEnvironment('run-controller');
+  return sqsQueues({ client: sqs(harness.emulator.environment), control, lines, clock: systemClock });
 }
 
 /** Leaves out the resources that the fake cloud is seeded with, which a run reports as unmanaged. */
@@ -200,12 +200,12 @@ export async function killedAt(
   at: Pick<RuleInput, 'provider' | 'on'>,
   start: () => Promise<unknown> = async () => undefined,
 ): Promise<void> {
-  await untilWaiting(harness.stack);
-  await harness.stack.initialize('line-worker');
-  const pid = harness.stack.pid('line-worker') as number;
+  await untilWaiting(harness.emulator);
+  await harness.emulator.initialize('line-worker');
+  const pid = harness.emulator.pid('line-worker') as number;
   harness.sim.control.rule({ ...at, kill: pid });
   await start();
-  await advanceUntil(harness.stack, `the death of the worker at ${at.on}`, () => !isAlive(pid) || undefined);
+  await advanceUntil(harness.emulator, `the death of the worker at ${at.on}`, () => !isAlive(pid) || undefined);
 }
 
 /** Waits until a pull request has at least `count` runs, all paused or finished. */
@@ -216,7 +216,7 @@ export const untilRunsIdle = (
   withinMs?: number,
 ): Promise<readonly Run[]> =>
   advanceUntil(
-    harness.stack,
+    harness.emulator,
     `${count} runs of pull request ${pull.number} to pause or finish`,
     async (working) => {
       if (working) return undefined;

@@ -57,7 +57,7 @@ export async function expectCleanState(harness: EmulatorHarness): Promise<void> 
  * to ledger entries.
  */
 export async function expectIdleInvariants(harness: EmulatorHarness): Promise<void> {
-  await harness.stack.idle({ ignoreDelayed: true });
+  await harness.emulator.idle({ ignoreDelayed: true });
   const items = await everyItem(harness);
   const runs = items.filter((item) => item['item'] === 'run') as unknown as Run[];
   const done = new Set(runs.filter((run) => run.phase === 'done').map((run) => `RUN#${run.id}`));
@@ -71,7 +71,7 @@ export async function expectIdleInvariants(harness: EmulatorHarness): Promise<vo
     openIntakes: items.filter((item) => item['kind'] === 'intake' && item['status'] !== 'done'),
     leftovers: items.filter((item) => done.has(item.pk) && (item.sk === 'SEALED' || item.sk.startsWith('OPEN#'))),
     intents: ledger.flatMap(entriesOf).filter((entry) => entry.createdBy === 'intent'),
-    dead: Object.entries(await harness.stack.queueDepths()).filter(
+    dead: Object.entries(await harness.emulator.queueDepths()).filter(
       ([id, depth]) => id.includes('Dead') && depth.visible + depth.inFlight > 0,
     ),
   }).toEqual({ heldLeases: [], movingRuns: [], openIntakes: [], leftovers: [], intents: [], dead: [] });

@@ -1,6 +1,6 @@
 import { until } from '../../../functions/demo/harness/until.ts';
+import type { Emulator } from '../../../infra/local/emulator.ts';
 import { skipTo } from '../../../infra/local/idle.ts';
-import type { LocalStack } from '../../../infra/local/stack.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { sqs } from '../../../shared/platform/aws/aws-clients.ts';
@@ -70,12 +70,12 @@ export async function approve(harness: EmulatorHarness, run: Run): Promise<void>
 export const cancel = (harness: EmulatorHarness, run: Run) => cancelRun(watcher(harness), run, { name: 'kim' });
 
 /** Ports for calling domain functions directly from a test. */
-function watcher({ stack, table }: EmulatorHarness): BasePorts {
-  const control = String(stack.outputs['ControlQueueUrl']);
+function watcher({ emulator, table }: EmulatorHarness): BasePorts {
+  const control = String(emulator.outputs['ControlQueueUrl']);
   const queues = sqsQueues({
-    client: sqs(stack.environment),
+    client: sqs(emulator.environment),
     control,
-    lines: String(stack.outputs['LinesQueueUrl']),
+    lines: String(emulator.outputs['LinesQueueUrl']),
     clock: systemClock,
   });
   const log = { info: () => undefined, warn: () => undefined, error: () => undefined };
@@ -84,10 +84,10 @@ function watcher({ stack, table }: EmulatorHarness): BasePorts {
 }
 
 /** Advances the clock until the hanging build with this process id is stopped. */
-export async function advanceUntilStopped(stack: LocalStack, build: number | undefined): Promise<void> {
+export async function advanceUntilStopped(emulator: Emulator, build: number | undefined): Promise<void> {
   await until('the hanging build to be stopped', async () => {
-    const due = await stack.nextDue(1);
-    if (!stack.buildPids().some((pid) => pid === build)) return true;
+    const due = await emulator.nextDue(1);
+    if (!emulator.buildPids().some((pid) => pid === build)) return true;
     skipTo(due);
     return undefined;
   });

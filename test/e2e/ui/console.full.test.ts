@@ -147,7 +147,7 @@ test('a console follows a run in another process, and both say when Ctrl-C inter
 });
 
 test('markup in a plan stays text, and the plan can be rejected [SEC-162]', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const markup = '<img src=x onerror=alert(1)>';
   const run = await runAwaitingApproval(harness, [{ id: 'a', things: { [markup]: markup } }]);
   await page.goto((await serveUi(harness)).url);
@@ -161,7 +161,7 @@ test('markup in a plan stays text, and the plan can be rejected [SEC-162]', asyn
 });
 
 test('a missing token or run is explained, and the chosen theme is kept', async () => {
-  const { origin, url } = await serveUi(createHarness('embedded'));
+  const { origin, url } = await serveUi(createHarness('local'));
   await page.goto(origin);
   await audit('The access token is missing');
   await page.getByLabel('Theme').selectOption('light');
@@ -171,7 +171,7 @@ test('a missing token or run is explained, and the chosen theme is kept', async 
 });
 
 test('a run of 1,000 lines opens at a linked line, updates live and can be filtered', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const lines = Array.from({ length: 1000 }, (_, at) => ({
     id: `l${at}`,
     things: { [`t${at}`]: '1' },

@@ -21,7 +21,7 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
   title: 'lockkeeper doctor checks the installation',
   after: [],
   async run(context, page) {
-    const webhookUrl = String(context.harness.stack.outputs['WebhookUrl']);
+    const webhookUrl = String(context.harness.emulator.outputs['WebhookUrl']);
     const { sim } = context.harness;
     const sendTo = (url: string) => sim.control.edit('github.hook', { url });
     const ask = async (stack: string) => {

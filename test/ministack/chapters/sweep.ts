@@ -10,7 +10,7 @@ export const sweep: Chapter = {
   async run(context, page) {
     const before = mark(context);
     const runs = await context.harness.runs();
-    await context.harness.stack.invoke('schedule', {});
+    await context.harness.emulator.invoke('schedule', {});
     await untilIdle(context);
     const now = await context.harness.runs();
     check(

@@ -61,7 +61,7 @@ export async function withOrganisation<T>(
     githubCodeHost({ baseUrl: sim.urls.github, credentials: { appId: state.github.app.id, privateKey }, clock });
   const warm = connect();
   const overridePorts = () => ({ codeHost: cold ? connect() : warm });
-  const harness: Harness = createHarness('deployed', {
+  const harness: Harness = createHarness('installation', {
     clock,
     timing,
     overridePorts,

@@ -242,9 +242,9 @@ async function throttle(harness: EmulatorHarness, tell: (line: string) => void):
   const freed = await Promise.all(free.map((sha) => harness.runOf(sha)));
   const early = sim.requests({ provider: 'neon' }).length - requestsBefore;
   tell(`runs of another provider have ended; skipping the pause of ${seconds} s`);
-  await harness.stack.idle({ ignoreDelayed: true });
+  await harness.emulator.idle({ ignoreDelayed: true });
   advanceClock((seconds + 1) * 1000);
-  await harness.stack.invoke('schedule', {});
+  await harness.emulator.invoke('schedule', {});
   const waited = await harness.runOf(held, ({ phase }) => phase === 'done');
   return [
     atMost('429: runs that did not end complete', 0, {
@@ -255,7 +255,7 @@ async function throttle(harness: EmulatorHarness, tell: (line: string) => void):
 }
 
 async function attributesOf(harness: EmulatorHarness, url: string): Promise<number> {
-  const client = sqs(harness.stack.environment);
+  const client = sqs(harness.emulator.environment);
   const { Attributes } = await client.send(
     new GetQueueAttributesCommand({
       QueueUrl: url,
@@ -271,7 +271,7 @@ async function attributesOf(harness: EmulatorHarness, url: string): Promise<numb
 
 async function depthOf(harness: EmulatorHarness): Promise<number> {
   const { CONTROL_QUEUE_URL: control = '', LINES_QUEUE_URL: lines = '' } =
-    harness.stack.functionEnvironment('run-controller');
+    harness.emulator.functionEnvironment('run-controller');
   return (await attributesOf(harness, control)) + (await attributesOf(harness, lines));
 }
 

@@ -56,7 +56,7 @@ function chained(harness: Harness, broken: () => keyof Jobs | undefined = () => 
 }
 
 async function deadLetter(of: 'control' | 'lines'): Promise<void> {
-  const harness = createHarness('deployed', { timing });
+  const harness = createHarness('installation', { timing });
   harness.pull(7, 'one', changes);
   const id = await harness.command({ commit: 'one' });
   const jobs = chained(harness, () => (harness.memory.peek(`RUN#${id}`, 'META')?.['stopping'] ? undefined : of));
@@ -66,7 +66,7 @@ async function deadLetter(of: 'control' | 'lines'): Promise<void> {
 }
 
 async function breakGlass(): Promise<void> {
-  const harness = createHarness('deployed', { timing });
+  const harness = createHarness('installation', { timing });
   configureApprovers(harness, ['ada'], ['ada'], 1);
   harness.code.people.set('ada', 'write');
   const run = await runAwaitingApproval(harness, changes);

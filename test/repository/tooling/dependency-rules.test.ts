@@ -128,7 +128,7 @@ describe('the dependency rules', () => {
       'shared/reporting/publish/publish.ts': 'shared/render/github/check.ts',
       'shared/store/lease/lease.test.ts': 'test/support/ports/memory-table.ts',
       'functions/cli/sim.ts': 'infra/simulator/cloud.ts',
-      'functions/cli/stack.ts': 'infra/local/stack.ts',
+      'functions/cli/stack.ts': 'infra/local/emulator.ts',
       'functions/line-worker/handler.ts': 'shared/adapters/registry.ts',
       'functions/github-webhook/handler.ts': 'shared/platform/table.ts',
       'test/e2e/production.ts': 'infra/local/start.ts',

@@ -10,7 +10,7 @@ const run = {
   scope: 'main',
   plan: { name: 'data', path: 'data.yaml' },
 } as Run;
-const fixture = { scenario: { host: 'stack' }, house: { runs: () => [run] } } as unknown as ScenarioFixture;
+const fixture = { scenario: { host: 'installation' }, house: { runs: () => [run] } } as unknown as ScenarioFixture;
 
 function faultsOf(command: string): string[] {
   const text = `Run \`${command}\`.`;

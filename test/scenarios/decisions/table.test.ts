@@ -31,7 +31,7 @@ const decisionSchema = z.strictObject({
 });
 const row = z.strictObject({
   row: z.string(),
-  stack: z.enum(['deployed', 'embedded']).default('deployed'),
+  mode: z.enum(['installation', 'local']).default('installation'),
   production: block.default({}),
   others: z.record(z.string(), block).default({}),
   run: z
@@ -141,7 +141,7 @@ describe('the decision table', () => {
   });
 
   test.each(table.map((one) => [one.row, one] as const))('%s', async (_name, one) => {
-    const harness = createHarness(one.stack);
+    const harness = createHarness(one.mode);
     putPolicy(harness, policyOf(one));
     configureGitHub(harness, { roles: defaultRoles });
     configureGitHub(harness, one.github);

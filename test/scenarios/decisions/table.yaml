@@ -139,12 +139,12 @@
   is: awaiting
   refused: { ada: APPROVER_NOT_A_PERSON }
 - row: "The local user decides a local run"
-  stack: embedded
+  mode: local
   run: { author: [kim], by: kim }
   decisions: [{ by: kim, through: machine }]
   is: complete
 - row: "One local approval is enough even if two are required"
-  stack: embedded
+  mode: local
   production: { required: 2 }
   decisions: [{ by: kim, through: machine }]
   is: complete

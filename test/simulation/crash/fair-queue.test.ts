@@ -22,7 +22,7 @@ async function tookBeside(
 ): Promise<number> {
   const waits = simulatedWaits(() => workbench.clock.now());
   const provider = itemProvider({ now: () => workbench.clock.now() }, () => waits.wait(300));
-  const workbench: Harness = createHarness('deployed', { registry: itemRegistry, provider: provider.http });
+  const workbench: Harness = createHarness('installation', { registry: itemRegistry, provider: provider.http });
   const queue = fairQueue(workbench.queues, workbench.clock.now, order);
   const start = (name: string, lines: number, id: string): Promise<string> => {
     workbench.code.commit(commitOf(name), planPath, plan(name, lines));

@@ -23,7 +23,7 @@ import { type Worker, workerOf } from './worker.ts';
 /** A custom `provider` is not observed; the caller must check its writes. */
 export interface SimulatorOptions extends Omit<HarnessOptions, 'fates' | 'skewed'> {
   /** Default: `deployed`. */
-  readonly stack?: 'embedded' | 'deployed';
+  readonly mode?: 'local' | 'installation';
 }
 
 export interface Simulator extends Observations {
@@ -83,11 +83,11 @@ const hidden = (6 * deployedTiming.functionTimeout) / 1000;
 const maxDeliveries = 500;
 const mostSweeps = 12;
 
-export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions = {}): Simulator {
+export function openSimulator({ mode = 'installation', ...parts }: SimulatorOptions = {}): Simulator {
   const gate = openGate();
   const house = createObservedHarness(
     { timing: deployedTiming, keys: countedKeys(), ...parts, fates: gate.fates, skewed: () => simulator.skew() },
-    stack,
+    mode,
   );
   const { harness } = house;
   const { clock, queues } = harness;

@@ -52,7 +52,7 @@ export const people = ['mona', 'kim', 'lee', 'alex', 'sam'] as const;
 export async function createDashboardFixture(kind: Kind, clocks: 'exact' | 'skewed'): Promise<DashboardFixture> {
   const environments = environmentsOf[kind];
   const sent: Sent[] = [];
-  const harness = createHarness('deployed', {
+  const harness = createHarness('installation', {
     ...(clocks === 'skewed' ? { timing: skewed, skewed: () => house.offBy() } : {}),
     provider: {
       async send<T>(request: ProviderRequest<T>): Promise<T> {

@@ -233,8 +233,8 @@ const allows = (first: Budget, second: Budget): boolean => budgets.every((name) 
 const budgets = Object.keys(nothing) as (keyof Budget)[];
 
 /** Settings that distinguish states but are not in the stores. */
-const settingText = ({ stack, people, required, recheck, commits }: Setting): string =>
-  JSON.stringify([stack, people, required, recheck ?? null, commits]);
+const settingText = ({ mode, people, required, recheck, commits }: Setting): string =>
+  JSON.stringify([mode, people, required, recheck ?? null, commits]);
 
 const pastText = ({ said, made, moved, refusing, deployed, over, frozen }: History): string =>
   `${said.map(({ run, q, person, verdict, inTime }) => `${run} ${q} ${person} ${verdict} ${inTime}`).sort()} ${made.size} ${moved} ${refusing} ${deployed} ${over} ${frozen}`;

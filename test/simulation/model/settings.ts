@@ -33,7 +33,7 @@ export interface Budget {
 
 export interface Setting {
   readonly name: string;
-  readonly stack: 'embedded' | 'deployed';
+  readonly mode: 'local' | 'installation';
   /** The eligible approvers. */
   readonly people: readonly string[];
   /** Required approvals. */
@@ -75,7 +75,7 @@ export const nothing: Budget = {
 };
 
 const base: Omit<Setting, 'name' | 'budget'> = {
-  stack: 'deployed',
+  mode: 'installation',
   people: ['ann', 'bob'],
   required: 1,
   states: 20_000,

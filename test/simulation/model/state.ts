@@ -81,7 +81,7 @@ export function createModelState(
       return answer;
     },
   };
-  const harness = createHarness(setting.stack, { provider: watched });
+  const harness = createHarness(setting.mode, { provider: watched });
   parts.provider = harness.provider;
   const stage: ModelState = { harness, setting, past: emptyHistory, broken: [], working };
   return stage;

@@ -84,7 +84,7 @@ export const entriesIn = (harness: Harness, scope?: string): Entry[] =>
 
 export function createObservedHarness(
   parts: HarnessOptions = {},
-  stack: 'embedded' | 'deployed' = 'deployed',
+  mode: 'local' | 'installation' = 'installation',
 ): ObservedHarness {
   const working = new AsyncLocalStorage<Queued>();
   const sent: Sent[] = [];
@@ -93,7 +93,7 @@ export function createObservedHarness(
   const watched: ProviderHttp = {
     send: (request) => (request.method === 'GET' ? harness.provider.http.send(request) : write(request)),
   };
-  const harness: Harness = createHarness(stack, { provider: watched, registry, thingId, ...parts });
+  const harness: Harness = createHarness(mode, { provider: watched, registry, thingId, ...parts });
 
   async function write<T>(request: ProviderRequest<T>): Promise<T> {
     const { message } = working.getStore() as Queued & { message: { run: string; line?: string } };

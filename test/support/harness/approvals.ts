@@ -18,7 +18,7 @@ export const throughAws = (login: string, principal = principalOf(login)): Perso
 export const localUser: Person = { name: 'kim', through: 'machine' };
 
 /** Who decides unless a test names somebody. */
-const approverOf = ({ stack }: Harness): Person => (stack === 'embedded' ? localUser : maintainer);
+const approverOf = ({ mode }: Harness): Person => (mode === 'local' ? localUser : maintainer);
 
 /** Commits a policy that maps `logins` to IAM users and sets the production approvers. */
 export function configureApprovers(

@@ -42,7 +42,7 @@ const botToken = 'xoxb-the-bot-token-of-the-house';
 
 export interface CloudHarnessOptions {
   /** Default: `deployed`. */
-  readonly stack?: Ports['stack'];
+  readonly mode?: Ports['mode'];
   readonly timing?: Partial<Timing>;
   /** Ops to add to the built-in ones. */
   readonly adapters?: readonly Op[];
@@ -105,7 +105,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
   clock.set(startTime);
   const ops = options.adapters ? withOps(options.adapters) : registry;
   const timing = { ...deployedTiming, ...options.timing };
-  const harness: Harness = createHarness(options.stack ?? 'deployed', {
+  const harness: Harness = createHarness(options.mode ?? 'installation', {
     clock,
     timing,
     registry: ops,
@@ -183,7 +183,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
       secrets: secretStores(secrets),
       bus: { publish: async (what, detail) => void log.push(JSON.stringify({ announced: what, ...detail })) },
       serves,
-      ...(options.stack !== 'embedded' && { stackName: 'lockkeeper' }),
+      ...(options.mode !== 'local' && { stackName: 'lockkeeper' }),
     };
   }
 

@@ -34,7 +34,7 @@ export type Part = (harness: Harness, run: string) => Promise<unknown>;
 /** Harness options and fault-free setup. */
 export interface SweepOptions extends HarnessOptions {
   /** `deployed` by default. */
-  readonly stack?: 'embedded' | 'deployed';
+  readonly mode?: 'local' | 'installation';
   readonly first?: (harness: Harness) => Promise<void>;
 }
 
@@ -81,10 +81,10 @@ interface ToldStory {
 
 async function tellOnce(
   scenario: readonly Part[],
-  { first, stack = 'deployed', ...parts }: SweepOptions,
+  { first, mode = 'installation', ...parts }: SweepOptions,
 ): Promise<ToldStory> {
   const begun = async (): Promise<Harness> => {
-    const harness = createHarness(stack, parts);
+    const harness = createHarness(mode, parts);
     await first?.(harness);
     return harness;
   };

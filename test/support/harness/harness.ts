@@ -67,7 +67,7 @@ export const scopeOf = (scope: string | number, environment = 'preview'): string
 export type Picker = (ready: number) => number;
 
 export interface Harness {
-  readonly stack: Ports['stack'];
+  readonly mode: Ports['mode'];
   readonly clock: ManualClock;
   readonly states: MemoryStateMachine;
   readonly memory: MemoryTable;
@@ -191,8 +191,8 @@ export interface HarnessOptions {
   readonly deliver?: (mail: ReceivedMessage) => Promise<void>;
 }
 
-/** Behaves as an installation. Only tests about the local CLI ask for `embedded`. */
-export function createHarness(stack: Ports['stack'] = 'deployed', parts: HarnessOptions = {}): Harness {
+/** Behaves as an installation. Only tests about the local CLI ask for `local`. */
+export function createHarness(mode: Ports['mode'] = 'installation', parts: HarnessOptions = {}): Harness {
   const clock = parts.clock ?? manualClock();
   const memory = memoryTable();
   const bucket = memoryObjects(clock);
@@ -270,7 +270,7 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
       bus: everyCall ? life.wrap('bus', announcing, storeLost) : announcing,
       machine: life.wrap('machine', machine, storeLost),
       chat: life.wrap('chat', slack.chat, unansweredChat),
-      stack,
+      mode,
       ...(parts.simulated ? { simulated: true } : {}),
       serves: ({ owner }) => owner === repository.owner,
     };
@@ -402,7 +402,7 @@ export function createHarness(stack: Ports['stack'] = 'deployed', parts: Harness
   }
 
   return {
-    stack,
+    mode,
     clock,
     states,
     memory,

@@ -45,7 +45,7 @@ export const pulumiLine = (id: string, more: object = {}) => ({
 
 export function createPulumiHarness(
   parts: HarnessOptions = {},
-  kind: 'embedded' | 'deployed' = 'deployed',
+  mode: 'local' | 'installation' = 'installation',
 ): PulumiHarness {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-pulumi-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
@@ -54,7 +54,7 @@ export function createPulumiHarness(
   const backend = () => openBackend(states);
   backend().write('dev', { resources: [], outputs: {}, pending: [] });
   const environment = { PULUMI_BACKEND_URL: pathToFileURL(states).href };
-  const harness = createHarness(kind, { registry: withPulumi, ...parts });
+  const harness = createHarness(mode, { registry: withPulumi, ...parts });
   putPolicy(harness, stacksPolicy({ env: environment }));
   const calls: string[] = [];
   harness.runner.tool = (work) => {

@@ -37,8 +37,8 @@ export const stacksPolicy = (more: object = {}, production: object = {}) =>
 
 export const createStackHarness = (
   parts: HarnessOptions = {},
-  stack: 'embedded' | 'deployed' = 'deployed',
-): StackHarness => stacksOn(createHarness(stack, { registry: withRoot, ...parts }));
+  mode: 'local' | 'installation' = 'installation',
+): StackHarness => stacksOn(createHarness(mode, { registry: withRoot, ...parts }));
 
 /** Enables tools on a harness that uses {@link withRoot}. */
 export function stacksOn(harness: Harness): StackHarness {

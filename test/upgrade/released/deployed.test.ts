@@ -13,7 +13,7 @@ const runIn = (phase: string) =>
   String(recorded.items.find((item) => item['item'] === 'run' && item['phase'] === phase)?.['id']);
 
 async function upgraded() {
-  const stacks = createStackHarness(fixtureOptions, 'deployed');
+  const stacks = createStackHarness(fixtureOptions);
   const { harness } = stacks;
   harness.code.commit(commitOf('main'), planPath, planOf(changes));
   harness.code.commit(commitOf('main'), 'lockkeeper.yaml', policy);

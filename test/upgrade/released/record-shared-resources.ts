@@ -102,7 +102,7 @@ const stories: Record<string, (story: Story) => Promise<void>> = {
 };
 
 async function recorded(about: string, play: (story: Story) => Promise<void>): Promise<SharedFixture> {
-  const installation = await openSharedInstallation(checkout);
+  const installation = await openSharedInstallation(checkout, {}, 'deployed');
   const { harness, sim, commit, commits, pulls } = installation;
   let main = 'first';
   commit(main, []);

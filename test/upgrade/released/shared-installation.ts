@@ -33,6 +33,8 @@ export interface SharedInstallation extends Pick<SharedFixture, 'commits' | 'pul
 export async function openSharedInstallation(
   checkout: string,
   options: HarnessOptions = {},
+  /** The checkout's name for the mode. Up to 5683c354 it was `deployed`. */
+  mode = 'installation',
 ): Promise<SharedInstallation> {
   const { createHarness, commitOf, planOf, planPath, mona }: typeof import('../../support/harness/harness.ts') =
     await import(`${checkout}/test/support/harness/harness.ts`);
@@ -49,7 +51,7 @@ export async function openSharedInstallation(
     `${checkout}/shared/adapters/registry.ts`
   );
 
-  const harness: Harness = createHarness('deployed', {
+  const harness: Harness = createHarness(mode as Harness['mode'], {
     ...options,
     registry: {
       find: (adapter, op) =>

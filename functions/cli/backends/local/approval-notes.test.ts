@@ -51,7 +51,7 @@ it('warns about an uncommitted plan file and a branch with its own ledger', asyn
 });
 
 it('lists only the approval requests that the run superseded', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const ask = async (scope: string) => {
     const id = await harness.command({ commit: 'one', environment: 'production', scope });

@@ -70,7 +70,7 @@ async function approvedAndFrozen(harness: Harness): Promise<string> {
 }
 
 it('restarts an awaiting run’s execution without waiting for a decision', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const id = await awaitingRun(harness);
   harness.states.restart();
   const started = harness.states.started.length;
@@ -81,7 +81,7 @@ it('restarts an awaiting run’s execution without waiting for a decision', asyn
 });
 
 it('ends and reports an expired run', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const id = await awaitingRun(harness);
   const { question } = await harness.run(id);
   harness.states.restart();
@@ -94,7 +94,7 @@ it('ends and reports an expired run', async () => {
 });
 
 it('does nothing while attached to another process', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   await awaitingRun(harness);
   harness.clock.advance(25 * 3600 * 1000);
   expect(await wake(harness, false)).toEqual([]);
@@ -102,7 +102,7 @@ it('does nothing while attached to another process', async () => {
 });
 
 it('resumes an approved run after its freeze, and waits for it (I11)', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const id = await approvedAndFrozen(harness);
   expect(await wake(harness)).toEqual([]);
   expect(await harness.run(id)).toMatchObject({ phase: 'awaiting' });
@@ -114,7 +114,7 @@ it('resumes an approved run after its freeze, and waits for it (I11)', async () 
 });
 
 it('skips the plan that the command is about to decide', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const id = await approvedAndFrozen(harness);
   const { question } = await harness.run(id);
   harness.clock.advance(2 * 3600 * 1000);
@@ -125,7 +125,7 @@ it('skips the plan that the command is about to decide', async () => {
 });
 
 it('ends an approved run that expired during a freeze', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const id = await approvedAndFrozen(harness);
   await freeze(harness.world(), repository.id, 'production', attribution(harness), '9d', 'year end');
   harness.clock.advance(25 * 3600 * 1000);
@@ -136,7 +136,7 @@ it('ends an approved run that expired during a freeze', async () => {
 });
 
 it('waits for an approved run once the freeze is lifted, even if the run still records it', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const id = await approvedAndFrozen(harness);
   await unfreeze(harness.world(), repository.id, 'production', attribution(harness));
   await queueStep(harness.world(), await harness.run(id));
@@ -145,7 +145,7 @@ it('waits for an approved run once the freeze is lifted, even if the run still r
 });
 
 it('waits until a decision made during a freeze is processed', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const id = await awaitingRun(harness);
   await freeze(harness.world(), repository.id, 'production', attribution(harness), '2h', 'year end');
   await queueStep(harness.world(), await harness.run(id));
@@ -165,7 +165,7 @@ it('waits until a decision made during a freeze is processed', async () => {
 });
 
 it('stops waiting if the run is frozen or the decision was withdrawn', async () => {
-  const harness = createHarness('embedded');
+  const harness = createHarness('local');
   const id = await approvedAndFrozen(harness);
   expect(await pollRun(session(harness), id, polling, 1)).toMatchObject({ phase: 'awaiting' });
   await unfreeze(harness.world(), repository.id, 'production', attribution(harness));

@@ -20,7 +20,7 @@ it('runs commands through an installation, whose controller authorizes them', as
       production: { approvers: approvers('ada', 'bob'), required: 2 },
     },
   });
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   harness.code.repository = repository;
   harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   harness.code.commit(commitOf('one'), 'lockkeeper.yaml', policy);

@@ -25,7 +25,7 @@ let queues: MemoryQueues;
 let stack: Installation;
 let shown: string[];
 beforeEach(() => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   ({ memory, queues } = harness);
   stack = stackAs(harness.world(), 'arn:aws:iam::111122223333:user/ada');
   shown = [];

@@ -18,7 +18,7 @@ const changes = [{ id: 'a', things: { x: '1' } }];
 
 /** An installation with mapped users and their GitHub roles. */
 function deployed(production?: readonly string[]): Harness {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   configureApprovers(harness, ['ada', 'bob', 'mona', 'kim'], production);
   harness.code.people.set('ada', 'admin').set('mona', 'maintain').set('bob', 'write').set('kim', 'admin');
   return harness;
@@ -284,7 +284,7 @@ describe('self-approval', () => {
 
 describe('on the local emulator', () => {
   test('the local user can approve their own run without a lookup', async () => {
-    const harness = createHarness('embedded');
+    const harness = createHarness('local');
     configureApprovers(harness, ['ada'], ['ada']);
     const run = await runAwaitingApproval(harness, changes, 'one', { triggeredBy: 'kim' });
     harness.code.onAsk = (question) => {

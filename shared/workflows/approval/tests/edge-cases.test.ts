@@ -30,9 +30,9 @@ const two = [
 const refused = new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'The provider refuses this.' });
 
 let harness: Harness;
-const open = (stack?: 'deployed'): Harness => {
+const open = (mode?: 'installation'): Harness => {
   outside = false;
-  harness = createHarness(stack);
+  harness = createHarness(mode);
   return harness;
 };
 
@@ -88,7 +88,7 @@ describe('an approval', () => {
   });
 
   test('from two users at once applies once and the receipt names both', async () => {
-    open('deployed');
+    open('installation');
     configureApprovers(harness, ['ada', 'mona'], ['ada', 'mona']);
     const run = await runAwaitingApproval(harness, one);
     await Promise.all(['ada', 'mona'].map((login) => writeDecision(harness, run, 'approve', throughAws(login))));
@@ -304,7 +304,7 @@ describe('a withdrawal', () => {
 
   test('of one approval during the check leaves the other changeable [MUT-10]', async () => {
     for (const then of ['withdraws', 'rejects'] as const) {
-      open('deployed');
+      open('installation');
       const people = ['ada', 'bob'].map((github) => ({ github, aws: throughAws(github).principal }));
       putPolicy(
         harness,

@@ -216,7 +216,7 @@ describe('a consumed approval', () => {
 
   test('stays valid for a resumed run until expiry, even if the approver loses access', async () => {
     for (const late of [false, true]) {
-      const harness = createHarness('deployed');
+      const harness = createHarness('installation');
       configureApprovers(harness, ['ada']);
       harness.code.people.set('ada', 'admin');
       const waiting = [
@@ -426,7 +426,7 @@ test('a dead-lettered Guard step fails the run and releases the state machine', 
 });
 
 test('a dead-lettered waiting step ends the run as failed, not superseded', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   configureApprovers(harness, ['ada']);
   const run = await runAwaitingApproval(harness, one);
   harness.code.onAsk = (question) => {

@@ -277,7 +277,7 @@ describe('concurrent approval requests', () => {
 });
 
 test('an invalid policy ends a local removal without deleting anything', async () => {
-  const harness = await released(createHarness('embedded'));
+  const harness = await released(createHarness('local'));
   const asked = await destroyed(harness);
   await writeDecision(harness, asked, 'approve');
   putPolicy(harness, '{ "version": 7 }');

@@ -125,7 +125,7 @@ function hostIsAway(harness: Harness): void {
 
 describe('a GitHub outage after an approval', () => {
   async function approvedMeanwhile(): Promise<{ harness: Harness; id: string }> {
-    const harness = createHarness('deployed');
+    const harness = createHarness('installation');
     configureApprovers(harness, ['kim']);
     harness.code.people.set('kim', 'admin');
     const run = await runAwaitingApproval(harness, one);

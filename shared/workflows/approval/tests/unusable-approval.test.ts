@@ -30,7 +30,7 @@ async function looked(harness: Harness): Promise<void> {
 }
 
 test('a request closed by a crashed approval check reopens if no valid approval remains (P7, I11)', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   configureApprovers(harness, ['ada', 'bob'], ['ada', 'bob']);
   const run = await runAwaitingApproval(harness, changes);
   const isItem = written(`RUN#${run.id}`, 'META');
@@ -51,7 +51,7 @@ test('a request closed by a crashed approval check reopens if no valid approval 
 });
 
 test('when one of two approvals is withdrawn in time, the other can be withdrawn too (P7)', async () => {
-  const harness = createHarness('deployed');
+  const harness = createHarness('installation');
   const approvers = ['ada', 'bob', 'kim'].map((github) => ({ github, aws: principalOf(github) }));
   putPolicy(harness, JSON.stringify({ version: 1, environments: { production: { required: 2, approvers } } }));
   const run = await runAwaitingApproval(harness, changes);

@@ -65,7 +65,7 @@ export function openDomain({
   const time = { now: (): number => workbench.clock.now() };
   const waits = simulatedWaits(time.now);
   const provider = itemProvider(time, latency > 0 ? () => waits.wait(latency) : async () => undefined);
-  const workbench: Harness = createHarness('embedded', {
+  const workbench: Harness = createHarness('local', {
     registry: itemRegistry,
     provider: provider.http,
     ...(machine ? { machine: machine.port } : {}),

@@ -32,7 +32,7 @@ async function measure(
   const now = (): number => harness.clock.now();
   const waits = simulatedWaits(now);
   const provider = itemProvider({ now }, () => waits.wait(providerLatency));
-  const harness: Harness = createHarness('embedded', { registry: itemRegistry, provider: provider.http });
+  const harness: Harness = createHarness('local', { registry: itemRegistry, provider: provider.http });
   const { memory, bucket, queues, code } = harness;
   // An installation's first run also records its keys and derives uses.
   await harness.release(2, 'warm-up', []);

@@ -56,11 +56,11 @@ export async function openBench({
     template: (template) => withConcurrency(template, concurrency),
   });
   if (latencyMs > 0) harness.sim.control.rule({ on: '* /**', latencyMs });
-  const { stack } = harness;
-  const variables = stack.functionEnvironment('run-controller');
+  const { emulator } = harness;
+  const variables = emulator.functionEnvironment('run-controller');
   const { table } = harness;
   const queues = sqsQueues({
-    client: sqs(stack.environment),
+    client: sqs(emulator.environment),
     control: variables['CONTROL_QUEUE_URL'] as string,
     lines: variables['LINES_QUEUE_URL'] as string,
     clock: systemClock,
@@ -74,7 +74,7 @@ export async function openBench({
     provider: Line = 'neon.branch',
   ): Promise<Measured> => {
     const object = await putPlan(harness, planOf(lines, scope, provider));
-    await stack.resetCounts();
+    await emulator.resetCounts();
     const earlier = harness.sim.requests().length;
     const started = performance.now();
     const id = await createRun(world, ulids().fresh(), {
@@ -89,8 +89,8 @@ export async function openBench({
     });
     const ended = await settled(harness, id);
     const seconds = (performance.now() - started) / 1000;
-    await stack.idle({ withinMs: 300_000 });
-    const counts = await stack.counts();
+    await emulator.idle({ withinMs: 300_000 });
+    const counts = await emulator.counts();
     const providerCalls = harness.sim.requests().length - earlier;
     return { seconds, status: ended.outcome ?? 'none', requests: counts['functions'] ?? {}, providerCalls };
   };

@@ -21,7 +21,7 @@ const samples = readdirSync(folder).map((file) => ({
 const hooks = samples.filter(({ file }) => file.startsWith('github-'));
 const click = samples.find(({ file }) => file === 'slack-block-actions.json')?.value as object;
 
-const harness = createHarness('deployed');
+const harness = createHarness('installation');
 const handleHook = webhook({ ...harness.world(), secret: async () => webhookSecret, allows: allowList('*') });
 
 const eventName = (file: string): string =>

@@ -10,7 +10,7 @@ import { damagedText, damagedValue } from './damage.ts';
 import type { EntryPoint } from './entry-point.ts';
 import { messageSamples } from './events.ts';
 
-const harness = createHarness('deployed');
+const harness = createHarness('installation');
 const handedBack: number[] = [];
 const handBack = async (_record: SQSRecord, seconds: number): Promise<void> => void handedBack.push(seconds);
 const log = () => harness.log;

@@ -55,7 +55,7 @@ export async function openInstallation(repositories: readonly Repository[], watc
   const { cloud, fetch, deadline } = direct;
   const control = controlOf(cloud);
   const github = cachedGitHub(direct, clock);
-  const harness: Harness = createHarness('deployed', { clock, timing, registry, overridePorts });
+  const harness: Harness = createHarness('installation', { clock, timing, registry, overridePorts });
   const { memory, queues, bucket } = harness;
   const handlers = handlersOf(harness, { allows: () => true });
   const poller = createPoller(queues, clock, handlers.jobs, (6 * timing.functionTimeout) / 1000);

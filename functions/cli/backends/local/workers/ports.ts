@@ -60,7 +60,7 @@ export async function openJobPorts(
     codeHost,
     roles: localRoles,
     bus: { publish: async () => undefined },
-    stack: 'embedded',
+    mode: 'local',
     // Scheduled scans and clean-ups belong to an installation.
     serves: () => false,
     variable: (name) => environment[name],

@@ -10,7 +10,7 @@ import { type DataPlane, startDataPlane } from './data-plane/data-plane.ts';
 import type { Bus } from './events/bus.ts';
 import { createEnforcer, type Enforcer, type JudgedCall } from './iam/enforcer.ts';
 import { enforceRoles } from './iam/guard.ts';
-import type { LocalStackOptions } from './options.ts';
+import type { EmulatorOptions } from './options.ts';
 import { folderJournal } from './s3/journal.ts';
 import { type ObjectStore, openObjectStore } from './s3/object-store.ts';
 import { readsMissingObject, s3Server } from './s3/s3-server.ts';
@@ -19,7 +19,7 @@ import type { Machines } from './states/machines.ts';
 import { createRequestCounter, type RequestCounter } from './wire/request-counts.ts';
 
 /** The emulated AWS services. */
-export interface Emulators {
+export interface Services {
   readonly dataPlane: DataPlane;
   readonly objects: ObjectStore;
   readonly vault: Vault;
@@ -35,12 +35,12 @@ export interface Emulators {
 }
 
 /** Starts the emulators, with state in memory or in `folder`. */
-export async function startEmulators(
-  { folder, ports = {}, secrets = {} }: LocalStackOptions,
+export async function startServices(
+  { folder, ports = {}, secrets = {} }: EmulatorOptions,
   bus: Bus,
   machines: Machines,
   builds: Builds,
-): Promise<Emulators> {
+): Promise<Services> {
   const counter = createRequestCounter();
   const judged: JudgedCall[] = [];
   const report = (call: JudgedCall): void => void judged.push(call);

@@ -6,16 +6,16 @@ import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import type { SQSEvent } from 'aws-lambda';
 import { afterEach, describe, expect, test } from 'vitest';
+import { type Emulator, type EmulatorOptions, startEmulator } from './emulator.ts';
 import { dynamodbOf, s3Of, sendTo } from './sample-clients.ts';
 import { bucket, functionNamed, jobsFor, table, templateOf } from './sample-template.ts';
-import { type LocalStack, type LocalStackOptions, startLocalStack } from './stack.ts';
 
-let stack: LocalStack | undefined;
-afterEach(() => stack?.stop());
+let emulator: Emulator | undefined;
+afterEach(() => emulator?.stop());
 
-async function start(options: LocalStackOptions): Promise<LocalStack> {
-  stack = await startLocalStack({ skipWaits: true, ...options });
-  return stack;
+async function start(options: EmulatorOptions): Promise<Emulator> {
+  emulator = await startEmulator({ skipWaits: true, ...options });
+  return emulator;
 }
 
 describe('everything comes from the template', () => {
@@ -50,7 +50,7 @@ describe('everything comes from the template', () => {
 
   test('an unsupported type fails startup with its logical id and cleans up', async () => {
     const template = templateOf({ Stream: { Type: 'AWS::Kinesis::Stream' } });
-    await expect(startLocalStack({ template, handlers: {} })).rejects.toMatchObject({
+    await expect(startEmulator({ template, handlers: {} })).rejects.toMatchObject({
       code: 'TEMPLATE_UNSUPPORTED',
       message: expect.stringContaining('Stream'),
     });

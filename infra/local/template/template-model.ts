@@ -5,7 +5,7 @@ import type { Declaration, Template } from './template.ts';
 import { unsupported } from './unsupported.ts';
 
 /** A template with all references resolved. */
-export interface StackModel {
+export interface TemplateModel {
   /** Resources in template order, those of a false condition left out. */
   readonly resources: readonly Resource[];
   readonly outputs: Readonly<Record<string, string>>;
@@ -24,7 +24,7 @@ export function modelOf(
   kinds: ReadonlyMap<string, ResourceType>,
   place: Endpoints,
   parameters: Readonly<Record<string, string>>,
-): StackModel {
+): TemplateModel {
   const identities = new Map<string, Identity>();
   const lookup = lookupIn(template, parameters, identity, place);
   const present = Object.entries(template.Resources).filter(

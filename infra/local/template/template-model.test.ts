@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { kindsByType } from '../resources/kinds.ts';
 import { functionNamed, jobsFor, templateOf } from '../sample-template.ts';
-import { modelOf } from './stack-model.ts';
 import type { Template } from './template.ts';
+import { modelOf } from './template-model.ts';
 
 const place = { dynamodb: 'http://d', sqs: 'http://q', s3: 'http://s', aws: 'http://a', http: 'http://h' };
 const model = (template: Template, parameters = {}) => modelOf(template, kindsByType, place, parameters);

@@ -8,9 +8,9 @@ import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import type { SQSEvent } from 'aws-lambda';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { type Emulator, startEmulator } from './emulator.ts';
 import { dynamodbOf, s3Of, sendTo } from './sample-clients.ts';
 import { bucket, functionNamed, jobsFor, table, templateOf } from './sample-template.ts';
-import { type LocalStack, startLocalStack } from './stack.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-stack-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -20,8 +20,8 @@ const template = templateOf(functionNamed('Worker'), jobsFor('Worker'), table, b
 });
 const item = { pk: { S: 'a' }, sk: { S: 'b' }, n: { N: '1' } };
 
-const keyOf = async (stack: LocalStack): Promise<string | undefined> => {
-  const endpoint = stack.environment['AWS_ENDPOINT_URL_SECRETS_MANAGER'] ?? '';
+const keyOf = async (emulator: Emulator): Promise<string | undefined> => {
+  const endpoint = emulator.environment['AWS_ENDPOINT_URL_SECRETS_MANAGER'] ?? '';
   const client = new SecretsManagerClient({
     endpoint,
     region: 'us-east-1',
@@ -31,7 +31,7 @@ const keyOf = async (stack: LocalStack): Promise<string | undefined> => {
 };
 
 test('items, objects, generated secrets and messages survive a restart', async () => {
-  const first = await startLocalStack({ template, folder, handlers: { worker: async () => async () => undefined } });
+  const first = await startEmulator({ template, folder, handlers: { worker: async () => async () => undefined } });
   await dynamodbOf(first).send(new PutItemCommand({ TableName: first.physical('State'), Item: item }));
   await s3Of(first).send(new PutObjectCommand({ Bucket: first.physical('Objects'), Key: 'k', Body: 'v' }));
   await sendTo(first, 'Jobs', 'tomorrow', 900);
@@ -40,7 +40,7 @@ test('items, objects, generated secrets and messages survive a restart', async (
 
   const seen: string[] = [];
   const worker = async ({ Records }: SQSEvent) => void seen.push(...Records.map(({ body }) => body));
-  const second = await startLocalStack({ template, folder, handlers: { worker: async () => worker }, skipWaits: true });
+  const second = await startEmulator({ template, folder, handlers: { worker: async () => worker }, skipWaits: true });
   const got = await dynamodbOf(second).send(
     new GetItemCommand({ TableName: second.physical('State'), Key: { pk: item.pk, sk: item.sk } }),
   );
@@ -54,9 +54,9 @@ test('items, objects, generated secrets and messages survive a restart', async (
 });
 
 test('a second start in one process can take the ports of the first', async () => {
-  const first = await startLocalStack({ template: templateOf(table), handlers: {} });
+  const first = await startEmulator({ template: templateOf(table), handlers: {} });
   await first.stop();
-  const second = await startLocalStack({ template: templateOf(table), handlers: {}, ports: first.ports });
+  const second = await startEmulator({ template: templateOf(table), handlers: {}, ports: first.ports });
   expect(second.ports).toEqual(first.ports);
   await second.stop();
 });

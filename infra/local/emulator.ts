@@ -3,7 +3,6 @@ import { type Listening, listenOnLoopback } from '../../shared/platform/loopback
 import { buildProgram } from './builds/build-process.ts';
 import { type Builds, createBuilds } from './builds/builds.ts';
 import type { QueueDepth } from './data-plane/queues.ts';
-import { type Emulators, startEmulators } from './emulators.ts';
 import { type Bus, type BusEvent, createBus } from './events/bus.ts';
 import { createSchedules, type Schedules } from './events/schedules.ts';
 import { createTargets, type Targets } from './events/targets.ts';
@@ -18,20 +17,21 @@ import { shareProcessEnvironment } from './lambda/environment.ts';
 import { createFunctionHost, type FunctionHost, type RunnerFor } from './lambda/function-host.ts';
 import { isolated } from './lambda/isolated.ts';
 import { inProcess } from './lambda/runner.ts';
-import type { LocalPorts, LocalStackOptions } from './options.ts';
+import type { EmulatorOptions, LocalPorts } from './options.ts';
 import { kinds, kindsByType } from './resources/kinds.ts';
+import { type Services, startServices } from './services.ts';
 import { createMappings, type Mappings } from './sqs/mappings.ts';
 import { createMachines, type Machines } from './states/machines.ts';
 import { type Endpoints, endpointVariables } from './template/endpoints.ts';
-import { modelOf, type StackModel } from './template/stack-model.ts';
 import { templateSchema } from './template/template.ts';
+import { modelOf, type TemplateModel } from './template/template-model.ts';
 import { unsupported } from './template/unsupported.ts';
 import { type RequestCounts, sumOf } from './wire/request-counts.ts';
 
-export type { LocalPorts, LocalStackOptions } from './options.ts';
+export type { EmulatorOptions, LocalPorts } from './options.ts';
 
 /** A running local emulator. Point ordinary SDK clients at it with `environment`. */
-export interface LocalStack {
+export interface Emulator {
   /** Endpoints, region and credentials for any SDK client outside the functions. */
   readonly environment: Readonly<Record<string, string>>;
   readonly httpUrl: string;
@@ -81,7 +81,7 @@ export interface LocalStack {
 const buildGraceMs = 100_000;
 
 interface Running {
-  readonly emulators: Emulators;
+  readonly services: Services;
   readonly front: Listening;
   readonly functions: FunctionHost;
   readonly mappings: Mappings;
@@ -92,7 +92,7 @@ interface Running {
   readonly roles: Roles;
   readonly failedReceipts: ReadonlySet<string> | undefined;
   readonly place: Endpoints;
-  readonly model: StackModel;
+  readonly model: TemplateModel;
   readonly stop: () => Promise<void>;
 }
 
@@ -100,14 +100,14 @@ interface Running {
  * Runs a synthesized template in this process. Cleans up if startup fails.
  * @throws LockkeeperError TEMPLATE_UNSUPPORTED with the unsupported resource's logical id.
  */
-export async function startLocalStack(options: LocalStackOptions): Promise<LocalStack> {
+export async function startEmulator(options: EmulatorOptions): Promise<Emulator> {
   const template = templateSchema.parse(options.template);
   const log = options.log ?? (() => undefined);
   if (options.folder !== undefined) await mkdir(options.folder, { recursive: true, mode: 0o700 });
   const releaseEnvironment = shareProcessEnvironment();
 
   let place: Endpoints | undefined;
-  let model: StackModel | undefined;
+  let model: TemplateModel | undefined;
   const find = (reference: string) => model?.find(reference);
   const functions = createFunctionHost(
     runnersOf(options),
@@ -135,7 +135,7 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
     bus,
     log,
   );
-  const emulators = await startEmulators(options, bus, machines, builds);
+  const services = await startServices(options, bus, machines, builds);
   const front = await listenOnLoopback(createGateway(routes, functions, log), options.ports?.http);
   const stop = async () => {
     schedules.stop();
@@ -144,20 +144,20 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
     await builds.stop(options.stopWithinMs ?? buildGraceMs);
     await machines.stop();
     await front.close();
-    await emulators.dataPlane.endPolls();
+    await services.dataPlane.endPolls();
     await mappings.ended();
-    await emulators.stop();
+    await services.stop();
     releaseEnvironment();
   };
 
   try {
-    const { dataPlane } = emulators;
-    place = { dynamodb: dataPlane.dynamodb, sqs: dataPlane.sqs, ...emulators.urls, http: front.url };
+    const { dataPlane } = services;
+    place = { dynamodb: dataPlane.dynamodb, sqs: dataPlane.sqs, ...services.urls, http: front.url };
     model = modelOf(template, kindsByType, place, options.parameters ?? {});
     const targets = createTargets(find, functions, dataPlane);
     deliver.targets = targets;
-    const roles = createRoles(emulators.enforcer, dataPlane, find);
-    const parts = { ...emulators, roles, functions, mappings, schedules, routes, bus, machines, builds, targets, find };
+    const roles = createRoles(services.enforcer, dataPlane, find);
+    const parts = { ...services, roles, functions, mappings, schedules, routes, bus, machines, builds, targets, find };
     for (const kind of kinds) {
       for (const resource of model.resources)
         if (kind.types.includes(resource.type)) await kind.create?.(resource, parts);
@@ -165,8 +165,8 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
     await dataPlane.resetCounts();
     mappings.start(dataPlane.sqs);
     if (options.schedules !== false) schedules.start();
-    return stackOf({
-      emulators,
+    return emulatorOf({
+      services,
       front,
       functions,
       mappings,
@@ -186,7 +186,7 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
   }
 }
 
-function runnersOf({ handlers, isolated: isolations = [] }: LocalStackOptions): RunnerFor {
+function runnersOf({ handlers, isolated: isolations = [] }: EmulatorOptions): RunnerFor {
   return (spec, environment) => {
     const isolation = isolations.find(({ entry }) => entry === spec.entry);
     if (isolation) return isolated(spec, isolation, environment);
@@ -196,14 +196,14 @@ function runnersOf({ handlers, isolated: isolations = [] }: LocalStackOptions): 
   };
 }
 
-function stackOf(running: Running): LocalStack {
-  const { emulators, front, functions, schedules, bus, place, model } = running;
-  const { dataPlane, counter } = emulators;
+function emulatorOf(running: Running): Emulator {
+  const { services, front, functions, schedules, bus, place, model } = running;
+  const { dataPlane, counter } = services;
   return {
     environment: endpointVariables(place),
     httpUrl: front.url,
     outputs: model.outputs,
-    ports: { ...emulators.ports, dynamodb: portOf(place.dynamodb), sqs: portOf(place.sqs), http: front.port },
+    ports: { ...services.ports, dynamodb: portOf(place.dynamodb), sqs: portOf(place.sqs), http: front.port },
     physical: (logicalId) => model.identity(logicalId).ref,
     functionEnvironment: (entry) => functions.variables(entry),
     initialize: (entry) => functions.initialize(entry),
@@ -215,7 +215,7 @@ function stackOf(running: Running): LocalStack {
       await dataPlane.resetCounts();
     },
     grants: running.roles.grants,
-    judged: () => emulators.judged,
+    judged: () => services.judged,
     transitions: () => running.machines.transitions(),
     async queueDepths() {
       const depths = await dataPlane.depths();
