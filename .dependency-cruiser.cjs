@@ -11,7 +11,7 @@ const sdks = '(^|/)node_modules/(@aws-sdk|@smithy|@octokit)/|^@(aws-sdk|smithy|o
 const layers = {
   shared:
     'text time async errors input json redact yaml ports http table secrets drift model runtime plan policy iac store render engine reporting approvals lifecycle workflows intake dispatch adapters platform',
-  'shared/adapters': 'params http http-api',
+  'shared/adapters': 'definition params http http-api',
   'shared/adapters/http-api': '. resource',
   'shared/drift': 'format readers',
   'shared/engine': 'values inspect apply remove stacks redeploy restore jobs',

@@ -10,12 +10,15 @@ import { dashboardPictures } from './reference/dashboard-picture.ts';
 import { errorsPage } from './reference/errors-page.ts';
 import { planFormatPage } from './reference/plan-format-page.ts';
 import { policyPage } from './reference/policy-page.ts';
+import { withLists } from './reference/provider-lists.ts';
 import { providersPage } from './reference/providers-page.ts';
 
 const root = new URL('../', import.meta.url);
 /** Generators by output path, relative to the repository root. */
 export const generatedFiles: Readonly<Record<string, () => string>> = {
   'infra/simulator/assumptions.md': assumptionsPage,
+  'docs/README.md': () => withLists('docs/README.md'),
+  'docs/guides/restore.md': () => withLists('docs/guides/restore.md'),
   'docs/drift.v1.schema.json': () => `${JSON.stringify(driftJsonSchema(), null, 2)}\n`,
   'docs/reference/errors.md': errorsPage,
   'docs/lockkeeper.schema.json': () => `${JSON.stringify(policyJsonSchema(), null, 2)}\n`,

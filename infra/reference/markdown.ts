@@ -8,6 +8,7 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
 }
 
 export const code = (text: string): string => `\`${text}\``;
+export const codes = (names: readonly string[]): string => names.map(code).join(', ') || 'none';
 
 /** The header of every generated page. */
 export const generatedFrom = (sources: string): string =>

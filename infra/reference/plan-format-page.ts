@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { adapters } from '../../adapters.ts';
-import type { OpRegistry } from '../../shared/model/op/op.ts';
+import type { Adapter } from '../../shared/adapters/definition/adapter.ts';
+import { providerAdapters } from '../../shared/adapters/registry.ts';
+import { allOps, type OpRegistry } from '../../shared/model/op/op.ts';
 import { variableNames } from '../../shared/plan/context-variables.ts';
 import { planFile } from '../../shared/plan/plan-file.ts';
 import { reservedOps } from '../../shared/plan/reserved-ops.ts';
@@ -10,8 +12,9 @@ import { type Scheme, schemes } from '../../shared/secrets/reference.ts';
 import { MAX_DEPTH } from '../../shared/yaml/depth.ts';
 import { MAX_TEXT } from '../../shared/yaml/tree.ts';
 import { actionText, listItemText, resourceText } from './http-ops.ts';
-import { code, generatedFrom, keyTable, page, table } from './markdown.ts';
+import { code, codes, generatedFrom, keyTable, page, table } from './markdown.ts';
 import { opSection } from './op-section.ts';
+import { guideOf, typeOf } from './provider-lists.ts';
 import { driftKinds, inputStates, lineStatuses, planStatuses } from './statuses.ts';
 
 const example = `\`\`\`yaml
@@ -51,35 +54,16 @@ const variables: Readonly<Record<string, string>> = {
 
 /** Generation fails if an op is missing here or no longer exists. */
 const ops: Readonly<Record<string, string>> = {
-  'cloudflare.pages_env':
-    'Variables and secrets of a Cloudflare Pages environment. See [Cloudflare Pages](../guides/cloudflare.md).',
-  'supabase.branch': 'A preview branch with its own database and API keys. See [Supabase](../guides/supabase.md).',
-  'supabase.auth_redirect':
-    'One URL in the redirect allow list of a project or branch. See [Supabase](../guides/supabase.md).',
-  'planetscale.branch': "A development branch with its parent's schema. See [PlanetScale](../guides/planetscale.md).",
-  'planetscale.password': 'A password and connection string for a branch. See [PlanetScale](../guides/planetscale.md).',
-  'launchdarkly.flag_target':
-    'Serves one variation of a feature flag to one context key. See [LaunchDarkly](../guides/launchdarkly.md).',
-  'netlify.env': 'Values of environment variables in one Netlify deploy context. See [Netlify](../guides/netlify.md).',
-  'clerk.redirect_allow':
-    'Allows a redirect URL for a native app, such as an Expo app. Clerk documents no effect on web sign-in, so web previews do not need it. The secret key selects the Clerk instance.',
+  ...Object.fromEntries(providerAdapters.flatMap(opSummaries)),
   'http.action': actionText,
   'http.list_item': listItemText,
   'http.resource': resourceText,
   'manual.step':
     'A task for a user. An apply prints the instructions, continues with independent lines and ends as `partial` (exit 2). Run `lockkeeper confirm <line>`, or comment `/lockkeeper confirm <line>`, to resume. Steps are never rolled back. Other lines wait for one with `depends_on`.',
-  'neon.branch':
-    'A database branch with one read-write endpoint and [its own password](../guides/neon.md#passwords). Lines can use root, default and protected branches, which are never deleted.',
   'pulumi.stack':
     'An existing Pulumi stack (`pulumi stack init`). Lockkeeper applies the saved plan after checking that a new preview still matches it. The policy supplies `PULUMI_BACKEND_URL`, `PULUMI_ACCESS_TOKEN` and `PULUMI_CONFIG_PASSPHRASE`. Stacks are not rolled back. A destroy empties the stack, unless it had state before Lockkeeper first applied it. Requires Pulumi 3.229.0 or later. Tests use recordings of 3.259.0, not the real program.',
   'terraform.root':
     'A Terraform or OpenTofu root module, using the backend it declares. Lockkeeper applies exactly the saved plan, after approval if required. Stacks are not rolled back. A destroy removes the stack, unless it had state before Lockkeeper first applied it.',
-  'vercel.deploy':
-    "Deploys the run's commit, or waits for an existing deployment of it. A destroy leaves deployments in place.",
-  'vercel.promote':
-    "Makes the run's commit the production deployment, after approval, after the lines it depends on and after the project's production variables. Keeps Vercel's automatic promotion off. See [Vercel](../guides/vercel.md#gating-production-code).",
-  'vercel.env':
-    'Environment variables of one target, for one branch or all. An existing deployment of the commit is rebuilt once per project and target, after the last write. A line that uses outputs of that deployment causes a second build. If a rebuild cannot start (`REDEPLOY_FAILED`), the variables stay and the next run retries. Removals and rollbacks do not rebuild. Lines that use the outputs [wait for the build](../guides/vercel.md#waiting-for-a-build).',
 };
 
 const rules = [
@@ -95,20 +79,15 @@ const rules = [
 
 /** Generates `docs/reference/plan-format.md`. */
 export function planFormatPage(registry: OpRegistry): string {
-  const found = registry
-    .adapters()
-    .flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
+  const found = allOps(registry);
   const sections = found.map((op, index) =>
     opSection(
       op,
-      adapters.includes(op) ? 'A custom op from `adapters.ts`.' : described(ops, `${op.adapter}.${op.name}`),
+      adapters.includes(op) ? 'A custom op from `adapters.ts`.' : described(ops, typeOf(op)),
       op.provider !== found[index - 1]?.provider,
     ),
   );
-  rejectUnused(
-    ops,
-    found.map((op) => `${op.adapter}.${op.name}`),
-  );
+  rejectUnused(ops, found.map(typeOf));
   rejectUnused(variables, variableNames);
   return page(
     generatedFrom('the plan schema and the ops'),
@@ -127,7 +106,7 @@ export function planFormatPage(registry: OpRegistry): string {
     `## Plan statuses\n\n${planStatuses()}\n\nA \`blocked\` or \`error\` line makes the plan exit with 1. With \`--json\`, \`inputs\` gives the state of each value:\n\n${inputStates()}`,
     `## Apply statuses\n\n${lineStatuses()}`,
     `## Drift\n\nDrift is a difference between live state and the ledger.\n\n${driftKinds()}`,
-    `## Reserved ops\n\nThese are not implemented and fail with \`ADAPTER_UNKNOWN\` or \`OP_UNKNOWN\`: ${reservedOpList()}.`,
+    `## Reserved ops\n\nThese are not implemented and fail with \`ADAPTER_UNKNOWN\` or \`OP_UNKNOWN\`: ${reservedOpList(registry)}.`,
   );
 }
 
@@ -170,10 +149,20 @@ function valueForms(): string {
   );
 }
 
-const reservedOpList = (): string =>
-  Object.entries(reservedOps)
-    .flatMap(([adapter, names]) => names.map((name) => code(`${adapter}.${name}`)))
-    .join(', ');
+function opSummaries(adapter: Adapter): string[][] {
+  const guide = guideOf(adapter);
+  return adapter.ops.map(([op, summary]) => [
+    typeOf(op),
+    guide && !summary.includes(guide) ? `${summary} See [${adapter.title}](../${guide}).` : summary,
+  ]);
+}
+
+const reservedOpList = (registry: OpRegistry): string =>
+  codes(
+    Object.entries(reservedOps).flatMap(([adapter, names]) =>
+      names.flatMap((name) => (registry.find(adapter, name) ? [] : `${adapter}.${name}`)),
+    ),
+  );
 
 function described(texts: Readonly<Record<string, string>>, name: string): string {
   const text = texts[name];

@@ -1,9 +1,15 @@
 import { expect, it } from 'vitest';
 import { adapters as custom } from '../../adapters.ts';
-import { registry } from '../../shared/adapters/registry.ts';
-import { adapterChecks } from './provider-checks.ts';
+import { providerAdapters, registry } from '../../shared/adapters/registry.ts';
+import { toolChecks } from './provider-checks.ts';
 
 it('the provider table has every built-in adapter', () => {
-  const known = ['http', 'manual', ...Object.keys(adapterChecks), ...custom.map(({ adapter }) => adapter)];
+  const known = [
+    'http',
+    'manual',
+    ...Object.keys(toolChecks),
+    ...providerAdapters.map(({ name }) => name),
+    ...custom.map(({ adapter }) => adapter),
+  ];
   expect(registry.adapters().filter((adapter) => !known.includes(adapter))).toEqual([]);
 });

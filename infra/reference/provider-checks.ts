@@ -1,4 +1,4 @@
-/** How each provider was verified, for the provider table and test/contract/recipes/verify.ts. */
+/** How each recipe and tool was verified, for the provider table and test/contract/recipes/verify.ts. */
 
 export interface RecipeCheck {
   readonly note: string;
@@ -35,19 +35,8 @@ export const recipeChecks: Readonly<Record<string, RecipeCheck>> = {
   posthog: { unvalidated: true, note: 'Conditions follow `FeatureFlagConditionGroupSchema` in its OpenAPI document.' },
 };
 
-const againstDescription = 'Op contract suite, with traffic validated against its OpenAPI description.';
-const againstFake = 'Op contract suite on a fake with [listed assumptions](../../infra/simulator/assumptions.md).';
-
-/** Title and verification by adapter. `http` and `manual` have no provider. */
-export const adapterChecks: Readonly<Record<string, readonly [title: string, verified: string]>> = {
-  clerk: ['Clerk', againstDescription],
-  cloudflare: ['Cloudflare Pages', againstFake],
-  launchdarkly: ['LaunchDarkly', againstFake],
-  neon: ['Neon', againstDescription],
-  netlify: ['Netlify', againstDescription],
-  planetscale: ['PlanetScale', againstDescription],
+/** Title and verification of the adapters that run a tool. `http` and `manual` have no provider. */
+export const toolChecks: Readonly<Record<string, readonly [title: string, verified: string]>> = {
   pulumi: ['Pulumi', 'Recorded output of the real tool.'],
-  supabase: ['Supabase', againstDescription],
   terraform: ['Terraform, OpenTofu', 'Runs of the real Terraform, and recorded output of both tools.'],
-  vercel: ['Vercel', 'Op contract suite, with traffic validated against the schemas of `@vercel/sdk`.'],
 };

@@ -1,18 +1,38 @@
-import type { OpRegistry } from '../../shared/model/op/op.ts';
+import type { Adapter } from '../../shared/adapters/definition/adapter.ts';
+import { providerAdapters } from '../../shared/adapters/registry.ts';
+import type { Op, OpRegistry } from '../../shared/model/op/op.ts';
 import { listRecipe, type RecipeListing } from '../../shared/plan/recipe-listing.ts';
 import { builtinRecipes } from '../../shared/plan/recipes/builtin/index.ts';
 import { describeParam } from '../../shared/plan/recipes/example.ts';
 import { unsupportedRecipes } from '../../shared/plan/unsupported.ts';
-import { code, generatedFrom, page, table } from './markdown.ts';
-import { adapterChecks, recipeChecks } from './provider-checks.ts';
+import { code, codes, generatedFrom, page, table } from './markdown.ts';
+import { recipeChecks, toolChecks } from './provider-checks.ts';
 
-const codes = (names: readonly string[]): string => names.map(code).join(', ') || 'none';
+const verification = ({ validatedAgainst }: Adapter): string =>
+  validatedAgainst
+    ? `Op contract suite, with traffic validated against ${validatedAgainst}.`
+    : 'Op contract suite on a fake with [listed assumptions](../../infra/simulator/assumptions.md).';
+
+function connectionRow({ title, ops }: Adapter): string[] {
+  const each = (pick: (op: Op) => string | string[]): string => codes([...new Set(ops.flatMap(([op]) => pick(op)))]);
+  return [
+    title,
+    each(({ credentials }) => credentials.map(({ variable }) => variable)),
+    each(({ baseUrl }) => (baseUrl ? new URL(baseUrl.default).host : [])),
+  ];
+}
 
 export function providersPage(registry: OpRegistry): string {
-  const adapters = Object.entries(adapterChecks).flatMap(([adapter, [title, verified]]) => {
-    const ops = registry.ops(adapter).map((op) => `${adapter}.${op}`);
-    return ops.length === 0 ? [] : [[title, 'adapter', codes(ops), verified]];
-  });
+  const row = (adapter: string, title: string, verified: string): string[] => [
+    title,
+    'adapter',
+    codes(registry.ops(adapter).map((op) => `${adapter}.${op}`)),
+    verified,
+  ];
+  const adapters = [
+    ...providerAdapters.map((adapter) => row(adapter.name, adapter.title, verification(adapter))),
+    ...Object.entries(toolChecks).map(([adapter, check]) => row(adapter, ...check)),
+  ];
   const recipes = [...builtinRecipes].map(([provider, { title = provider, source, ops }]) => {
     const { note = '', unvalidated } = recipeChecks[provider] ?? {};
     const verified = unvalidated
@@ -22,7 +42,7 @@ export function providersPage(registry: OpRegistry): string {
   });
   return page(
     '# Providers',
-    generatedFrom('shared/plan/recipes/builtin and infra/reference/provider-checks.ts'),
+    generatedFrom('shared/adapters/registry.ts, shared/plan/recipes/builtin and infra/reference/provider-checks.ts'),
     'Adapters are described in the [plan format](plan-format.md). The [recipes guide](../guides/recipes.md) shows how to use a recipe or write your own.',
     'Hosted services are tested through fakes, and none has been run against a real account. Validation checks paths, parameters and successful bodies. It cannot show how a provider normalizes values or reports errors.',
     table(
@@ -30,6 +50,8 @@ export function providersPage(registry: OpRegistry): string {
       [...adapters, ...recipes].sort(([a = ''], [b = '']) => a.localeCompare(b, 'en')),
     ),
     `These Sponson recipes are not supported: ${codes(unsupportedRecipes)}.`,
+    '## Adapter credentials and hosts',
+    table(['Provider', 'Credentials', 'Host'], providerAdapters.map(connectionRow)),
     '## Recipe parameters',
     ...[...builtinRecipes].flatMap(([provider, recipe]) => listRecipe(provider, recipe, registry).map(recipeSection)),
   );

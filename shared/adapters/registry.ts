@@ -1,23 +1,32 @@
 import { adapters } from '../../adapters.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
-import { redirectAllow } from './clerk/redirect-allow.ts';
-import { pagesEnv } from './cloudflare/pages-env.ts';
+import { clerk } from './clerk/adapter.ts';
+import { cloudflare } from './cloudflare/adapter.ts';
+import type { Adapter } from './definition/adapter.ts';
 import { action } from './http-api/action/action.ts';
 import { listItem } from './http-api/list-item/list-item.ts';
 import { resource } from './http-api/resource/resource.ts';
-import { flagTarget } from './launchdarkly/flag-target.ts';
+import { launchdarkly } from './launchdarkly/adapter.ts';
 import { step } from './manual/step.ts';
-import { branch } from './neon/branch.ts';
-import { netlifyEnv } from './netlify/env.ts';
-import { planetscaleBranch } from './planetscale/branch.ts';
-import { planetscalePassword } from './planetscale/password.ts';
+import { neon } from './neon/adapter.ts';
+import { netlify } from './netlify/adapter.ts';
+import { planetscale } from './planetscale/adapter.ts';
 import { stack } from './pulumi/stack.ts';
-import { authRedirect } from './supabase/auth-redirect.ts';
-import { supabaseBranch } from './supabase/branch.ts';
+import { supabase } from './supabase/adapter.ts';
 import { root } from './terraform/root.ts';
-import { deploy } from './vercel/deploy.ts';
-import { env } from './vercel/env.ts';
-import { promote } from './vercel/promote.ts';
+import { vercel } from './vercel/adapter.ts';
+
+/** The adapters of hosted providers. Add a new one here: the ops, `init`, `--sim` and the reference follow from it. */
+export const providerAdapters: readonly Adapter[] = [
+  neon,
+  vercel,
+  clerk,
+  netlify,
+  cloudflare,
+  launchdarkly,
+  supabase,
+  planetscale,
+];
 
 /** Indexes ops by adapter and name. @throws Error on a duplicate. */
 export function createRegistry(ops: readonly Op[]): OpRegistry {
@@ -36,18 +45,7 @@ export function createRegistry(ops: readonly Op[]): OpRegistry {
 
 /** The built-in ops and the custom ones from `adapters.ts`. */
 export const registry: OpRegistry = createRegistry([
-  branch,
-  env,
-  deploy,
-  promote,
-  redirectAllow,
-  netlifyEnv,
-  pagesEnv,
-  flagTarget,
-  supabaseBranch,
-  authRedirect,
-  planetscaleBranch,
-  planetscalePassword,
+  ...providerAdapters.flatMap(({ ops }) => ops.map(([op]) => op)),
   resource,
   listItem,
   action as Op,

@@ -90,9 +90,6 @@ function validateParams(line: PlanLine, index: number, op: Op, plan: Plan, add: 
     }));
 }
 
-/** Plans from before these adapters existed may have an unused block of any shape, and must stay valid. */
-const uncheckedWhenUnused: readonly string[] = ['cloudflare', 'launchdarkly', 'netlify', 'planetscale', 'supabase'];
-
 /** Validates each provider block against the schema of every op that uses it. Unused blocks are validated too. */
 function validateProviderBlocks(
   plan: Plan,
@@ -110,10 +107,8 @@ function validateProviderBlocks(
       continue;
     }
     const used = [...inUse].some((op) => op.adapter === adapter);
-    const any =
-      used || uncheckedWhenUnused.includes(adapter)
-        ? undefined
-        : registry.find(adapter, registry.ops(adapter)[0] ?? '');
+    // Plans from before a reserved adapter existed may have an unused block of any shape, and must stay valid.
+    const any = used || isReservedAdapter(adapter) ? undefined : registry.find(adapter, registry.ops(adapter)[0] ?? '');
     if (any !== undefined) inUse.add(any);
   }
   const reported = new Set<string>();

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Op, OpRegistry } from '../model/op/op.ts';
+import { allOps, type Op, type OpRegistry } from '../model/op/op.ts';
 import { lineKeys, wholeFile } from './schema.ts';
 
 type Json = Record<string, unknown>;
@@ -52,9 +52,6 @@ function withOps(schema: Json, registry: OpRegistry): Json {
   properties['providers'] = { ...(properties['providers'] as Json), properties: blocks };
   return { ...schema, properties, $defs: definitions };
 }
-
-const allOps = (registry: OpRegistry): readonly Op[] =>
-  registry.adapters().flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
 
 /** Combines the common line keys with the op's parameters. */
 function opLine(op: Op, lineProperties: Json, definitions: Json): Json {

@@ -1,8 +1,16 @@
-/** Adapters and ops that the plan format defines but this version does not implement. They are reported as unavailable rather than misspelled. */
+/**
+ * Names that the plan format set aside before they were implemented. This list is fixed: the registry decides which are
+ * available, and the others are reported as unavailable rather than misspelled.
+ */
 export const reservedOps: Readonly<Record<string, readonly string[]>> = {
   algolia: ['index'],
   cloud_run: ['revision'],
+  cloudflare: ['pages_env'],
   digitalocean: ['app'],
+  launchdarkly: ['flag_target'],
+  netlify: ['env'],
+  planetscale: ['branch', 'password'],
+  supabase: ['branch', 'auth_redirect'],
   xata: ['branch'],
 };
 

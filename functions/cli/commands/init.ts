@@ -25,7 +25,7 @@ import { appendLines } from '../init/insert.ts';
 import { flowText } from '../init/line-text.ts';
 import { linkSchema } from '../init/schema-link.ts';
 import { type StackLines, stackLines, stacksWithoutLines } from '../init/stack-lines.ts';
-import { type Starter, starterPlan } from '../init/starter.ts';
+import { exampleTitles, type StarterPlan, starterPlan } from '../init/starter.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
@@ -111,7 +111,7 @@ const nextWithStacks =
 function createdText(
   { plan, dryRun }: InitInput,
   { found, unsupported }: Detected,
-  { text, todo, assumed }: Starter,
+  { text, todo, assumed }: StarterPlan,
   stacks: StackLines,
   { paint, columns }: Screen,
 ): string {
@@ -127,7 +127,7 @@ function createdText(
     ({ name, evidence, pointer }) =>
       `${paint('open', '?')} ${name}: ${evidence.map((one) => plain(one)).join(', ')}. ${pointer}`,
   );
-  const guess = assumed ? [`${paint('open', '?')} No provider detected. Using Neon and Vercel as examples.`] : [];
+  const guess = assumed ? [`${paint('open', '?')} No provider detected. Using ${exampleTitles} as examples.`] : [];
   const fill = todo.map(
     ({ path, placeholder, hint }) => `${paint('open', '?')} Fill in ${path} (${placeholder}). ${hint}`,
   );

@@ -153,6 +153,10 @@ export interface OpRegistry {
   ops(adapter: string): readonly string[];
 }
 
+/** Every op, sorted by adapter and name. */
+export const allOps = (registry: OpRegistry): readonly Op[] =>
+  registry.adapters().flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
+
 /** An unquoted number or boolean in a line's parameters. `line` and the provider `block` are not validated yet. */
 export interface UnquotedParam {
   readonly path: readonly (string | number)[];

@@ -1,7 +1,10 @@
+import type { ProjectFiles } from '../definition/starter.ts';
+
 export const wranglerFiles = ['wrangler.toml', 'wrangler.json', 'wrangler.jsonc'] as const;
 
-/** The top-level string settings of a Wrangler file in TOML, JSON or JSONC. Bindings have a `name` too, so nesting matters. */
-export function wranglerSettings(text: string): Record<string, string> {
+/** The top-level string settings of the Wrangler file (TOML, JSON or JSONC). Bindings have a `name` too. */
+export function wranglerSettings({ read }: ProjectFiles): Record<string, string> {
+  const text = wranglerFiles.map(read).find(Boolean) ?? '';
   const source = text.replace(/("(?:\\.|[^"\\\n])*"|'[^'\n]*')|\/\*[\s\S]*?\*\/|(?:#|\/\/).*/g, '$1').trim();
   const body = source.startsWith('{') ? source.slice(1) : (source.split(/^[ \t]*\[/m)[0] ?? '');
   const settings: Record<string, string> = {};

@@ -1,0 +1,37 @@
+import type { Adapter } from '../definition/adapter.ts';
+import { previewLine } from '../definition/starter.ts';
+import { pagesEnv } from './pages-env.ts';
+import { wranglerFiles, wranglerSettings } from './wrangler.ts';
+
+export const cloudflare: Adapter = {
+  name: 'cloudflare',
+  title: 'Cloudflare Pages',
+  ops: [[pagesEnv, 'Variables and secrets of a Cloudflare Pages environment.']],
+  starter: {
+    title: 'Cloudflare',
+    packages: /^wrangler$|^@cloudflare\//,
+    files: wranglerFiles,
+    variables: ['CLOUDFLARE_API_TOKEN'],
+    tooling: /^CLOUDFLARE_API_TOKEN$/,
+    unsupported(project) {
+      const found = wranglerSettings(project);
+      return 'main' in found && !('pages_build_output_dir' in found) ? 'Cloudflare Workers' : undefined;
+    },
+    ids(project) {
+      const { account_id, name } = wranglerSettings(project);
+      return { account: account_id, project: name };
+    },
+    host: {},
+    order: 60,
+    settings: [
+      { key: 'account', hint: '`wrangler whoami` shows the account ID.' },
+      { key: 'project', hint: '`wrangler pages project list` shows the project name.' },
+    ],
+    rows: () => [
+      '  # All previews of a Pages project share these variables, so do not use values that differ by pull request.',
+      ...previewLine('pages', pagesEnv),
+      '    # vars: { LOG_LEVEL: debug }',
+      '    # secrets: { NAME: { secret: env://NAME } }',
+    ],
+  },
+};

@@ -1,0 +1,15 @@
+import type { Op } from '../../model/op/op.ts';
+import type { Starter } from './starter.ts';
+
+/** Everything that Lockkeeper knows about one provider. `registry.ts` lists them. Credentials and hosts are on the ops. */
+export interface Adapter {
+  /** As in `adapter:` of a line. Also the name of its folder, its simulator and its guide. */
+  readonly name: string;
+  readonly title: string;
+  /** The ops, each with its description in `docs/reference/plan-format.md`. */
+  readonly ops: readonly (readonly [op: Op, summary: string])[];
+  /** The published description that tests compare its traffic with, if any. */
+  readonly validatedAgainst?: string;
+  /** Without it, `lockkeeper init` does not detect the provider. */
+  readonly starter?: Starter;
+}

@@ -1,0 +1,81 @@
+import type { Op } from '../../model/op/op.ts';
+
+/** How `lockkeeper init` detects a provider, and what that adds to the starter plan. */
+export interface Starter {
+  /** What `init` calls the provider. Default: the adapter's title. */
+  readonly title?: string;
+  /** Any of these packages, files or variables indicates the provider. */
+  readonly packages: RegExp;
+  readonly files: readonly string[];
+  readonly variables: readonly string[];
+  /** Variables that belong to the provider's tooling rather than to the application. */
+  readonly tooling?: RegExp;
+  /** Returns a product's name if the project uses one of the provider's that no op supports. */
+  unsupported?(project: ProjectFiles): string | undefined;
+  /** Values for `settings`, from the files of the provider's CLI. */
+  ids?(project: ProjectFiles): Readonly<Record<string, unknown>>;
+  /** Part of the plan if no provider is detected. */
+  readonly isExample?: true;
+  /** Set if the provider runs previews. `stableUrl` is the output that has the same URL for every push. */
+  readonly host?: { readonly stableUrl?: string };
+  /** The application needs this provider's keys as variables, so the plan gets a host even if none is detected. */
+  readonly needsHost?: true;
+  /** The application's variables that get outputs of this provider's lines. The first match wins. */
+  readonly wirings?: readonly Wiring[];
+  /** Position in the plan file. Default: last. */
+  readonly order?: number;
+  readonly settings: readonly Setting[];
+  rows(input: RowsInput): readonly string[];
+  /** Placeholders in the rows. */
+  readonly todo?: readonly Todo[];
+}
+
+export interface ProjectFiles {
+  /** Undefined if there is no such file. */
+  read(path: string): string | undefined;
+  /** Empty if the file is missing or invalid. */
+  json(path: string): Readonly<Record<string, unknown>>;
+}
+
+/** A pattern of variable names, the output that they get, and a name to add if none matches. */
+export type Wiring = readonly [names: RegExp, output: string, fallback?: string];
+
+/** A key of the provider block. Without a detected value it gets a placeholder, or is a comment if it is optional. */
+export interface Setting {
+  readonly key: string;
+  readonly hint: string;
+  readonly optional?: true;
+  /** Default: `fill-in-the-<adapter>-<key>`. */
+  readonly placeholder?: string;
+  readonly comment?: string;
+}
+
+export interface RowsInput {
+  /** What indicated the provider, such as `package.json: <package>`. */
+  readonly evidence: readonly string[];
+  /** Id for a line of environment variables. */
+  readonly envId: string;
+  /** The output of line `env` that has the same URL for every push. */
+  readonly stableUrl: string | undefined;
+  /** The `values` of a preview, wired to the database line if there is one. */
+  readonly values: readonly string[];
+}
+
+/** A placeholder that the user must fill in. Real providers reject it. */
+export interface Todo {
+  readonly path: string;
+  readonly placeholder: string;
+  readonly hint: string;
+}
+
+export const previewLine = (id: string, { adapter, name }: Op): string[] => [
+  `  - id: ${id}`,
+  `    adapter: ${adapter}`,
+  `    op: ${name}`,
+  '    environments: [preview]',
+];
+
+/** Common names of variables for a direct and a pooled Postgres connection. */
+export const directUrl =
+  /^(DIRECT_URL|DIRECT_DATABASE_URL|DATABASE_DIRECT_URL|(DATABASE|POSTGRES)_URL_(DIRECT|UNPOOLED|NON_POOLING))$/;
+export const pooledUrl = /^(POSTGRES_URL|POSTGRES_PRISMA_URL|DATABASE_URL_POOLED)$/;

@@ -1,0 +1,25 @@
+import type { Adapter } from '../definition/adapter.ts';
+import { previewLine } from '../definition/starter.ts';
+import { netlifyEnv } from './env.ts';
+
+export const netlify: Adapter = {
+  name: 'netlify',
+  title: 'Netlify',
+  ops: [[netlifyEnv, 'Values of environment variables in one Netlify deploy context.']],
+  validatedAgainst: 'its OpenAPI description',
+  starter: {
+    packages: /^@netlify\/(?!neon$)|^netlify-cli$/,
+    files: ['netlify.toml', '.netlify/state.json'],
+    variables: ['NETLIFY_AUTH_TOKEN', 'NETLIFY_SITE_ID'],
+    tooling: /^NETLIFY_/,
+    ids: ({ json }) => ({ site: json('.netlify/state.json')['siteId'] }),
+    host: { stableUrl: 'deploy_preview_url' },
+    order: 50,
+    settings: [{ key: 'site', hint: 'Use the project ID. If you run `netlify link` first, init detects it.' }],
+    rows: ({ envId, values }) => [
+      "  # Values for the pull request's branch. Other deploy contexts keep theirs.",
+      ...previewLine(envId, netlifyEnv),
+      ...values,
+    ],
+  },
+};
