@@ -1,3 +1,5 @@
+import { globSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { branch } from './neon/branch.ts';
 import { createRegistry, registry } from './registry.ts';
@@ -10,20 +12,11 @@ describe('the registry', () => {
   });
 
   it('lists adapters and ops for error messages', () => {
-    expect(registry.adapters()).toEqual([
-      'clerk',
-      'cloudflare',
-      'http',
-      'launchdarkly',
-      'manual',
-      'neon',
-      'netlify',
-      'planetscale',
-      'pulumi',
-      'supabase',
-      'terraform',
-      'vercel',
-    ]);
+    const providers = globSync('*/adapter.ts', { cwd: import.meta.dirname })
+      .map(dirname)
+      .filter((name) => name !== 'definition');
+    expect(providers).toContain('neon');
+    expect(registry.adapters()).toEqual([...providers, 'http', 'manual', 'pulumi', 'terraform'].sort());
     expect(registry.ops('vercel')).toEqual(['deploy', 'env', 'promote']);
     expect(registry.ops('unknown')).toEqual([]);
   });

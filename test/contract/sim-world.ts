@@ -5,6 +5,7 @@ import { opBinder } from '../../shared/adapters/bind.ts';
 import type { ProviderBlock } from '../../shared/model/config/plan.ts';
 import type { Op } from '../../shared/model/op/op.ts';
 import { credentialsOf } from '../../shared/runtime/line-call.ts';
+import { contractOf } from './provider-contracts.ts';
 
 export const credential = 'sk_live_9aPq2LmX7c';
 
@@ -39,11 +40,7 @@ export async function simWorld(
     asked: () => sim.requests().map(({ method, path }) => `${method} ${path}`),
     loseNextAnswer: () => void sim.control.rule({ drop: true }),
     answerNonsense: () => void sim.control.rule({ nonsense: 'html' }),
-    settle: () => {
-      sim.control.set({ supabase: { provisionMs: 0 }, planetscale: { provisionMs: 0 } });
-      if (sim.state().vercel.projects.some((project) => project.deployments.length > 0))
-        sim.control.edit('vercel.finish', { sha: context.sha });
-    },
+    settle: () => contractOf(op.adapter)?.settle?.(sim),
     stop: () => sim.stop(),
   };
 }

@@ -1,21 +1,12 @@
 /** Which accounts `npm run test:live` uses. It reads the given variables only: no profile, no instance role, no metadata service. */
-import { isProduction } from '../../shared/adapters/launchdarkly/environment.ts';
+import type { Adapter } from '../../shared/adapters/definition/adapter.ts';
 import type { ProviderBlock } from '../../shared/model/config/plan.ts';
 import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 import { type AwsTarget, emulatorAt } from '../contract/aws-target.ts';
-
-export type ProviderName =
-  | 'neon'
-  | 'vercel'
-  | 'clerk'
-  | 'netlify'
-  | 'cloudflare'
-  | 'launchdarkly'
-  | 'supabase'
-  | 'planetscale';
+import { providerContracts } from '../contract/provider-contracts.ts';
 
 export interface ProviderAccount {
-  readonly adapter: ProviderName;
+  readonly adapter: string;
   readonly credential: string;
   /** Further credentials, by variable. */
   readonly others?: Readonly<Record<string, string>>;
@@ -38,16 +29,7 @@ const neverRun = [
 
 export function accountsOf(variables: Environment): Accounts {
   const aws = awsOf(variables);
-  const providers = [
-    accountOf(variables, 'neon', 'branch', 'NEON_API_KEY', ['project']),
-    vercelOf(variables),
-    clerkOf(variables),
-    accountOf(variables, 'netlify', 'env', 'NETLIFY_AUTH_TOKEN', ['site']),
-    accountOf(variables, 'cloudflare', 'pages_env', 'CLOUDFLARE_API_TOKEN', ['account', 'project']),
-    launchDarklyOf(variables),
-    accountOf(variables, 'supabase', '*', 'SUPABASE_ACCESS_TOKEN', ['project']),
-    planetScaleOf(variables),
-  ];
+  const providers = providerContracts.map((contract) => accountOf(variables, contract));
   const noRole = typeof aws !== 'string' && !aws.roleArn ? ['Step Functions: set LOCKKEEPER_LIVE_SFN_ROLE_ARN'] : [];
   return {
     aws: typeof aws === 'string' ? undefined : aws,
@@ -78,75 +60,34 @@ function awsOf(variables: Environment): AwsTarget | string {
   return lacking('DynamoDB, S3, SQS, Step Functions', required, Object.keys(required)) ?? target;
 }
 
-/** Reads each key of the provider block from `LOCKKEEPER_LIVE_<ADAPTER>_<KEY>`. */
+/** The variable that holds one key of the provider block. */
+export const blockVariable = ({ name }: Adapter, key: string): string => `LOCKKEEPER_LIVE_${name}_${key}`.toUpperCase();
+
+export const credentialVariables = ({ ops }: Adapter): string[] => [
+  ...new Set(ops.flatMap(([op]) => op.credentials.map(({ variable }) => variable))),
+];
+
 function accountOf(
   variables: Environment,
-  adapter: ProviderName,
-  op: string,
-  token: string,
-  keys: readonly string[],
+  { adapter, live }: (typeof providerContracts)[number],
 ): ProviderAccount | string {
-  const nameOf = (key: string): string => `LOCKKEEPER_LIVE_${adapter}_${key}`.toUpperCase();
-  const provider = Object.fromEntries(keys.map((key) => [key, variables[nameOf(key)] ?? '']));
-  const account = {
-    adapter,
-    credential: variables[token] ?? '',
-    provider,
-    url: variables[`${adapter.toUpperCase()}_API_URL`],
-  };
-  return lacking(`${adapter}.${op}`, variables, [token, ...keys.map(nameOf)]) ?? account;
-}
-
-function launchDarklyOf(variables: Environment): ProviderAccount | string {
-  const account = accountOf(variables, 'launchdarkly', 'flag_target', 'LAUNCHDARKLY_ACCESS_TOKEN', [
-    'project',
-    'environment',
-  ]);
-  return typeof account !== 'string' && isProduction(account.provider)
-    ? 'launchdarkly.flag_target: use a test environment, not production'
-    : account;
-}
-
-function planetScaleOf(variables: Environment): ProviderAccount | string {
-  const { PLANETSCALE_SERVICE_TOKEN_ID = '' } = variables;
-  const account = accountOf(variables, 'planetscale', '*', 'PLANETSCALE_SERVICE_TOKEN', ['organization', 'database']);
-  if (typeof account === 'string') return account;
-  return (
-    lacking('planetscale.*', variables, ['PLANETSCALE_SERVICE_TOKEN_ID']) ?? {
-      ...account,
-      others: { PLANETSCALE_SERVICE_TOKEN_ID },
-    }
+  const ops = Object.keys(live.lines);
+  const suite = `${adapter.name}.${ops.length === 1 ? ops[0] : '*'}`;
+  const keys = Object.keys(live.provider).filter(
+    (key) => !live.optional?.includes(key) || variables[blockVariable(adapter, key)],
   );
-}
-
-function vercelOf(variables: Environment): ProviderAccount | string {
-  const {
-    VERCEL_TOKEN: credential = '',
-    LOCKKEEPER_LIVE_VERCEL_PROJECT: project = '',
-    LOCKKEEPER_LIVE_VERCEL_TEAM: team,
-    VERCEL_API_URL: url,
-  } = variables;
-  const provider = { project, ...(team ? { team } : {}) };
+  const provider = Object.fromEntries(keys.map((key) => [key, variables[blockVariable(adapter, key)] ?? '']));
+  const [first = '', ...more] = credentialVariables(adapter);
+  const credential = variables[first] ?? '';
+  const refusal = live.refusal?.(credential, provider);
   return (
-    lacking('vercel.env', variables, ['VERCEL_TOKEN', 'LOCKKEEPER_LIVE_VERCEL_PROJECT']) ?? {
-      adapter: 'vercel',
+    lacking(suite, variables, [first, ...more, ...keys.map((key) => blockVariable(adapter, key))]) ??
+    (refusal && `${suite}: ${refusal}`) ?? {
+      adapter: adapter.name,
       credential,
+      others: Object.fromEntries(more.map((name) => [name, variables[name] ?? ''])),
       provider,
-      url,
-    }
-  );
-}
-
-function clerkOf(variables: Environment): ProviderAccount | string {
-  const { CLERK_SECRET_KEY: credential = '', CLERK_API_URL: url } = variables;
-  if (credential.startsWith('sk_live_'))
-    return 'clerk.redirect_allow: CLERK_SECRET_KEY belongs to a production instance; use a development key';
-  return (
-    lacking('clerk.redirect_allow', variables, ['CLERK_SECRET_KEY']) ?? {
-      adapter: 'clerk',
-      credential,
-      provider: {},
-      url,
+      url: variables[`${adapter.name.toUpperCase()}_API_URL`],
     }
   );
 }

@@ -5,6 +5,7 @@ import { ListQueuesCommand } from '@aws-sdk/client-sqs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { context, type OpTrial, resolve } from '../../infra/adapter-testing/op-contract.ts';
 import { startSim } from '../../infra/simulator/sim.ts';
+import { providerAdapters } from '../../shared/adapters/registry.ts';
 import { sqs } from '../../shared/platform/aws/aws-clients.ts';
 import { emulatorAt } from '../contract/aws-target.ts';
 import { losingProxy } from '../contract/losing-proxy.ts';
@@ -104,7 +105,7 @@ describe('cleaning up', () => {
     return { stop: connection.stop, exists: async () => (await op.read(params, call)).resources.length > 0 };
   }
 
-  test.each(['neon', 'vercel', 'clerk', 'netlify', 'cloudflare', 'launchdarkly', 'supabase', 'planetscale'])(
+  test.each(providerAdapters.map(({ name }) => name))(
     '%s: a create with a lost response is removed, and resources of other runs stay',
     async (name) => {
       const sim = await startSim();

@@ -8,30 +8,12 @@ import type { Params } from '../../shared/model/config/plan.ts';
 import type { Op } from '../../shared/model/op/op.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { patience, uniqueName } from '../contract/aws-target.ts';
-import type { ProviderAccount, ProviderName } from './accounts.ts';
-
-const secrets = { 'env://SECRET': 'not-a-real-secret' };
-
-function variablesFor(name: string): Params {
-  const prefix = name.replaceAll('-', '_').toUpperCase();
-  return { [`${prefix}_SECRET`]: { secret: 'env://SECRET' }, [`${prefix}_LEVEL`]: 3 };
-}
-
-/** Each op's parameters for a unique name. */
-const lines: Readonly<Record<ProviderName, Record<string, (name: string) => Params>>> = {
-  neon: { branch: (name) => ({ name }) },
-  // For every branch, so that the project needs no connected repository.
-  vercel: { env: (name) => ({ branch: '*', values: variablesFor(name) }) },
-  netlify: { env: (name) => ({ branch: name, values: variablesFor(name) }) },
-  cloudflare: { pages_env: (name) => ({ vars: variablesFor(name) }) },
-  launchdarkly: { flag_target: (key) => ({ flag: 'lockkeeper-test', key }) },
-  supabase: { branch: (name) => ({ name }), auth_redirect: (name) => ({ url: `https://${name}.example.com/**` }) },
-  planetscale: { branch: (name) => ({ name }), password: (name) => ({ name, branch: 'main', role: 'reader' }) },
-  clerk: { redirect_allow: (name) => ({ url: `https://${name}.example.com/sso-callback` }) },
-};
+import { contractOf } from '../contract/provider-contracts.ts';
+import type { ProviderAccount } from './accounts.ts';
+import { secrets } from './variables.ts';
 
 export function liveTrials(account: ProviderAccount): OpTrial[] {
-  return Object.entries(lines[account.adapter]).map(([name, paramsFor]) => {
+  return Object.entries(contractOf(account.adapter)?.live.lines ?? {}).map(([name, paramsFor]) => {
     const op = registry.find(account.adapter, name) as Op;
     const params = paramsFor(uniqueName());
     return {

@@ -1,5 +1,6 @@
 import type { TestProject } from 'vitest/node';
 import { startSim } from '../../infra/simulator/sim.ts';
+import { providerContracts } from '../contract/provider-contracts.ts';
 import { type Accounts, accountsOf } from './accounts.ts';
 import { fakeVariables } from './fakes.ts';
 
@@ -12,7 +13,7 @@ declare module 'vitest' {
 /** Chooses the accounts once, before any test file can change the environment, and reports the choice after the run. */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   const sim = process.env['LOCKKEEPER_LIVE_FAKES'] ? await startSim() : undefined;
-  sim?.control.set({ supabase: { provisionMs: 0, unlimited: true }, planetscale: { provisionMs: 0 } });
+  for (const { live } of providerContracts) sim?.control.set(live.simSettings ?? {});
   const accounts = accountsOf(
     sim ? { ...fakeVariables(sim), AWS_ENDPOINT_URL: process.env['AWS_ENDPOINT_URL'] } : process.env,
   );

@@ -11,7 +11,7 @@ import type { SlackRequest } from '../../../infra/simulator/slack/press.ts';
 import { opBinder } from '../../../shared/adapters/bind.ts';
 import { createRegistry, registry } from '../../../shared/adapters/registry.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import type { Op } from '../../../shared/model/op/op.ts';
+import { allOps, type Op } from '../../../shared/model/op/op.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { RunLine } from '../../../shared/model/run/run-line.ts';
@@ -87,12 +87,7 @@ export interface CloudHarness
 
 const credentials = ['NEON_API_KEY', 'VERCEL_TOKEN', 'CLERK_SECRET_KEY'] as const;
 
-function withOps(more: readonly Op[]) {
-  const known = registry
-    .adapters()
-    .flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
-  return createRegistry([...known, ...more]);
-}
+const withOps = (more: readonly Op[]) => createRegistry([...allOps(registry), ...more]);
 
 const serves = allowList(`${demo.owner}/${demo.repository}`);
 
