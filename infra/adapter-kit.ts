@@ -1,10 +1,9 @@
-/** Builds `lockkeeper/adapter`, the contract test suite and the example adapter, with type declarations. Runs during `npm pack`. */
+/** Builds `lockkeeper/adapter`, the contract test suite and the example adapter, with type declarations. */
 import { execFileSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
-import { fail } from './build.ts';
+import { type BundledFile, bundledFiles } from './bundled-packages.ts';
 
 const entryPoints = {
   kit: 'shared/adapters/kit.ts',
@@ -17,9 +16,9 @@ const entryPoints = {
  * author installs zod and vitest.
  * @throws if a source file does not compile.
  */
-export async function buildAdapterKit(root: string, outdir: string): Promise<void> {
-  rmSync(outdir, { recursive: true, force: true });
-  await build({
+export async function buildAdapterKit(root: string, outdir: string): Promise<BundledFile[]> {
+  const { metafile } = await build({
+    metafile: true,
     bundle: true,
     splitting: true,
     platform: 'node',
@@ -33,6 +32,7 @@ export async function buildAdapterKit(root: string, outdir: string): Promise<voi
     alias: { 'lockkeeper/adapter': join(root, 'shared/adapters/kit.ts') },
   });
   emitDeclarations(join(root, 'tsconfig.adapter.json'), join(outdir, 'types'));
+  return bundledFiles(root, metafile.outputs);
 }
 
 /** Runs the TypeScript compiler. @throws if it fails. */
@@ -41,9 +41,4 @@ export function emitDeclarations(project: string, outdir: string): void {
   execFileSync(process.execPath, [compiler, '-p', project, '--outDir', outdir], {
     stdio: ['ignore', 'inherit', 'inherit'],
   });
-}
-
-if (import.meta.main) {
-  const root = join(import.meta.dirname, '..');
-  await buildAdapterKit(root, join(root, 'dist', 'adapter')).catch(fail);
 }

@@ -1,28 +1,43 @@
-import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { writeFunctionArchive } from '../shared/platform/aws/function-archive.ts';
+import { buildAdapterKit } from './adapter-kit.ts';
 import { copyBuild, removeUnusedCopies } from './build-copies.ts';
 import { type BundleResult, bundle } from './bundle.ts';
-import { thirdPartyNotices } from './notices.ts';
+import { bundleCdk } from './bundle-cdk.ts';
+import { bundledPackages } from './bundled-packages.ts';
+import { writeNotices } from './notices.ts';
 import { synthesizeSetupPackage } from './setup-package.ts';
 
 const root = join(import.meta.dirname, '..');
 
-/**
- * Builds `dist/`: the function bundles, the CLI, license notices and the template for `setup`. Builds in a temporary directory and renames it,
- * so a concurrent command never sees a partial build.
- * @throws Error if `strict` is set and an entry point has no handler.
- */
-export async function buildAll({ strict }: { readonly strict: boolean }): Promise<BundleResult> {
+interface BuildOptions {
+  /** Fails if an entry point has no handler. */
+  readonly strict: boolean;
+  /** Also builds `lockkeeper/adapter` and `lockkeeper/cdk`, which only the package needs. */
+  readonly exports?: boolean;
+}
+
+/** Builds the function bundles, the CLI, the template for `setup`, the license notices and the SBOM into `dist`. */
+export async function buildInto(dist: string, { strict, exports }: BuildOptions): Promise<BundleResult> {
+  const bundled = await bundle(root, dist);
+  if (bundled.missing.length === 0) {
+    writeFileSync(join(dist, 'setup.json'), JSON.stringify(synthesizeSetupPackage(join(dist, 'functions'))));
+    writeFunctionArchive(dist);
+  } else if (strict) throw new Error(`These entry points have no handler: ${bundled.missing.join(', ')}`);
+  const files = bundled.bundles.flatMap(({ files }) => files);
+  if (exports)
+    files.push(...(await buildAdapterKit(root, join(dist, 'adapter'))), ...(await bundleCdk(root, join(dist, 'cdk'))));
+  writeNotices(dist, bundledPackages(root, files));
+  return bundled;
+}
+
+/** Builds `dist/` in a temporary directory and renames it, so a concurrent command never sees a partial build. */
+export async function buildAll(options: BuildOptions): Promise<BundleResult> {
   const staging = join(root, `dist.${process.pid}`);
   try {
-    const bundled = await bundle(root, staging);
-    if (strict && bundled.missing.length > 0)
-      throw new Error(`These entry points have no handler: ${bundled.missing.join(', ')}`);
-    mkdirSync(staging, { recursive: true });
-    if (bundled.missing.length === 0)
-      writeFileSync(join(staging, 'setup.json'), JSON.stringify(synthesizeSetupPackage(join(staging, 'functions'))));
-    writeFileSync(join(staging, 'THIRD-PARTY-NOTICES.txt'), thirdPartyNotices(root));
+    const bundled = await buildInto(staging, options);
     copyBuild(root, staging);
     replaceDirectory(staging, join(root, 'dist'));
     removeUnusedCopies(root);
@@ -66,6 +81,7 @@ export function fail(error: unknown): void {
 }
 
 if (import.meta.main) {
-  const { values } = parseArgs({ options: { strict: { type: 'boolean', default: false } } });
+  const flag = { type: 'boolean', default: false } as const;
+  const { values } = parseArgs({ options: { strict: flag, exports: flag } });
   await buildAll(values).then((bundled) => console.log(sizeTable(bundled)), fail);
 }

@@ -1,8 +1,9 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type LogLevel, type Metafile, type Plugin } from 'esbuild';
-import { bundleOptions as options } from './bundle-options.ts';
+import { bundleOptions } from './bundle-options.ts';
 import { bundleUi } from './bundle-ui.ts';
+import { type BundledFile, bundledFiles } from './bundled-packages.ts';
 
 /** Folders under `functions/` that are deployed as Lambda functions. */
 export const entries = [
@@ -19,6 +20,7 @@ export interface Bundle {
   /** `functions/<entry>` or `cli`. */
   readonly name: string;
   readonly bytes: number;
+  readonly files: readonly BundledFile[];
 }
 
 export interface BundleResult {
@@ -39,8 +41,14 @@ const externalPackages = [
   'esbuild',
 ];
 
-/** Resolves `lockkeeper/adapter` to the sources, so that custom adapters share our LockkeeperError class. */
-const alias = (root: string) => ({ 'lockkeeper/adapter': join(root, 'shared/adapters/kit.ts') });
+const options = (root: string, outdir: string, logLevel: LogLevel) => ({
+  ...bundleOptions,
+  // Resolves to the sources, so that custom adapters share our LockkeeperError class.
+  alias: { 'lockkeeper/adapter': join(root, 'shared/adapters/kit.ts') },
+  absWorkingDir: root,
+  outdir,
+  logLevel,
+});
 
 /** Bundles each function into `outdir`/functions/<entry>/index.mjs and the CLI into `outdir`/cli, replacing earlier output. @throws if esbuild fails. */
 export async function bundle(root: string, outdir: string, logLevel: LogLevel = 'warning'): Promise<BundleResult> {
@@ -59,15 +67,11 @@ export async function bundleFunctions(
   const existing = sources.filter(({ file }) => existsSync(join(root, file)));
   rmSync(join(outdir, 'functions'), { recursive: true, force: true });
   const functions = await build({
-    ...options,
-    alias: alias(root),
-    logLevel,
+    ...options(root, outdir, logLevel),
     plugins,
-    absWorkingDir: root,
     entryPoints: existing.map(({ entry, file }) => ({ in: file, out: `functions/${entry}/index` })),
-    outdir,
   });
-  const bundles = [...sizes(functions.metafile), ...(await bundleToolJob(root, outdir, logLevel))];
+  const bundles = [...describe(root, functions.metafile), ...(await bundleToolJob(root, outdir, logLevel))];
   return { bundles, missing: sources.filter((source) => !existing.includes(source)).map(({ file }) => file) };
 }
 
@@ -77,19 +81,8 @@ const toolJob = 'functions/tool-job/main.ts';
 async function bundleToolJob(root: string, outdir: string, logLevel: LogLevel): Promise<Bundle[]> {
   if (!existsSync(join(root, toolJob))) return [];
   const entryPoints = [{ in: toolJob, out: 'functions/tool-job/index' }];
-  return sizes(
-    (
-      await build({
-        ...options,
-        alias: alias(root),
-        target: 'node22',
-        logLevel,
-        absWorkingDir: root,
-        entryPoints,
-        outdir,
-      })
-    ).metafile,
-  );
+  const { metafile } = await build({ ...options(root, outdir, logLevel), target: 'node22', entryPoints });
+  return describe(root, metafile);
 }
 
 /** The CLI, plus the tool job that it starts from the same directory. */
@@ -120,27 +113,23 @@ export async function bundleCli(
   const entryPoints = cliSources.filter((source) => existsSync(join(root, source.in)));
   if (entryPoints.length === 0) return [];
   const result = await build({
-    ...options,
-    alias: alias(root),
+    ...options(root, outdir, logLevel),
     target: 'node22',
-    logLevel,
-    absWorkingDir: root,
     external: externalPackages,
     plugins: [lazyBuiltins, ...plugins],
     splitting: true,
     // Beside main.mjs, because modules find files relative to `import.meta.url`.
     chunkNames: 'cli/[name]-[hash]',
     entryPoints,
-    outdir,
   });
-  await bundleUi(join(outdir, 'cli', 'ui'));
+  const files = [...bundledFiles(root, result.metafile.outputs), ...(await bundleUi(join(outdir, 'cli', 'ui')))];
   const scripts = Object.entries(result.metafile.outputs).filter(([path]) => path.endsWith('.mjs'));
-  return [{ name: 'functions/cli', bytes: scripts.reduce((sum, [, { bytes }]) => sum + bytes, 0) }];
+  return [{ name: 'functions/cli', bytes: scripts.reduce((sum, [, { bytes }]) => sum + bytes, 0), files }];
 }
 
-function sizes({ outputs }: Metafile): Bundle[] {
-  const files = Object.entries(outputs).flatMap(([path, { bytes, entryPoint }]) =>
-    entryPoint === undefined ? [] : [{ bytes, entryPoint, path }],
-  );
-  return files.map(({ bytes, entryPoint }) => ({ name: entryPoint.replace(/\/(handler|main)\.ts$/, ''), bytes }));
-}
+/** One bundle for each entry point. */
+const describe = (root: string, { outputs }: Metafile): Bundle[] =>
+  Object.entries(outputs).flatMap(([path, output]) => {
+    const name = output.entryPoint?.replace(/\/(handler|main)\.ts$/, '');
+    return name === undefined ? [] : [{ name, bytes: output.bytes, files: bundledFiles(root, { [path]: output }) }];
+  });

@@ -20,7 +20,7 @@ for (const entry of [...entries, 'tool-job']) {
   mkdirSync(join(folder, entry));
   writeFileSync(join(folder, entry, 'index.mjs'), `// ${entry}`);
 }
-vi.mock('./link-adapters.ts', () => ({ linkAdapters: () => folder }));
+vi.mock('./function-code.ts', () => ({ prepareFunctions: () => folder }));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const props = { repositories: ['acme/storefront', 'tools/*'], adapters: 'adapters.ts' };

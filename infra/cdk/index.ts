@@ -10,7 +10,7 @@ import { githubApiUrl } from '../../shared/platform/github/urls.ts';
 import { addInstallation } from '../constructs/installation.ts';
 import { checkAllowListFits, checkSetting, defaultSecretsPrefix } from '../constructs/settings.ts';
 import { awsTiming } from '../constructs/timing.ts';
-import { linkAdapters } from './link-adapters.ts';
+import { prepareFunctions } from './function-code.ts';
 import { placeToolJobs, type ToolJobNetwork } from './tool-job-network.ts';
 
 export type { ToolJobNetwork };
@@ -51,7 +51,7 @@ export class Lockkeeper extends Construct {
       timing: awsTiming,
       secretsPrefix,
       ...(props.githubUrl === undefined ? {} : { githubApiUrl: githubApiUrl(props.githubUrl) }),
-      code: props.adapters === undefined ? 'bundle' : { directory: linkAdapters(this, props.adapters) },
+      code: { directory: prepareFunctions(this, props.adapters) },
     });
     new CfnOutput(Stack.of(this), 'AllowedRepositories', { value: repositories });
     this.table = table.table;

@@ -36,7 +36,7 @@ export interface EntryFunctionProps {
 }
 
 /** Output directory of the function bundles. */
-export const bundles = join(import.meta.dirname, '../../dist/functions');
+const bundles = join(import.meta.dirname, '../../dist/functions');
 
 export const bundlesOf = (code: Exclude<CodeSource, 'none'>): string => (code === 'bundle' ? bundles : code.directory);
 

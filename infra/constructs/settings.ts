@@ -48,6 +48,7 @@ export interface SetupPackage {
     readonly Resources: Readonly<
       Record<string, { readonly Type: string; readonly Properties?: Readonly<Record<string, unknown>> }>
     >;
+    readonly Outputs?: Readonly<Record<string, { readonly Value: string }>>;
   };
   /** Folders of `dist/functions`, by the S3 key of their zip file. */
   readonly assets: Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { awsProbes } from '../doctor/aws-probes.ts';
-import { localCodeHash } from '../doctor/local-code.ts';
+import { localCodeHash } from '../doctor/local-build.ts';
 import { doctorResult } from '../doctor/report.ts';
 import { runChecks } from '../doctor/run-checks.ts';
 import type { Context } from '../model/context.ts';

@@ -23,11 +23,12 @@ export async function restoreCode(endpoint: Endpoint, user: User, stack: string,
     ok: false,
     checks: [{ check: 'tool code', ok: false, remedy: `Run \`lockkeeper setup --stack ${stack}\`.` }],
   });
-  await user.expect(`setup --stack ${stack}`, {
+  const restored = await user.expect(`setup --stack ${stack}`, {
     ok: true,
     action: 'none',
     checks: [{ check: 'tool code', says: 'the code of both projects is in S3' }],
   });
+  assert.match(JSON.stringify(restored), new RegExp(`code ${outputs['CodeHash']}, matching the local build`));
 }
 
 /** Removes a second installation, with a kill in between, and then `stack`, which the CDK has taken over and which has a live preview. */

@@ -9,7 +9,7 @@ import { type Endpoint, variablesOf } from '../endpoint.ts';
 
 export const root = join(import.meta.dirname, '../../..');
 
-/** Packs this checkout and installs the tarball in `folder`, without development dependencies. */
+/** Packs this checkout and installs the tarball in `folder`, without development dependencies. Checks its size. */
 export async function installPackage(folder: string): Promise<void> {
   const npm = (cwd: string, ...args: string[]) => promisify(execFile)('npm', args, { cwd });
   await npm(root, 'pack', '--pack-destination', folder);
@@ -25,6 +25,9 @@ export async function installPackage(folder: string): Promise<void> {
     '--omit=optional',
     ...globSync(join(folder, '*.tgz')),
   );
+  const { stdout } = await promisify(execFile)('du', ['-sk', join(folder, 'node_modules')]);
+  const megabytes = (Number.parseInt(stdout, 10) * 1024) / 1e6;
+  assert(megabytes <= 50, `the installed package takes ${megabytes} MB beside Node.js, and may take 50`);
 }
 
 interface CallOptions {

@@ -1,22 +1,13 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { zipSync } from 'fflate';
+import { strToU8, zipSync } from 'fflate';
 import { defaultStack, placeholders, type SetupPackage } from '../../../../infra/constructs/settings.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
-
-/** The bundled CLI is in dist/cli. The second path is for running from source. */
-const dist = join(
-  import.meta.dirname,
-  existsSync(join(import.meta.dirname, '../setup.json')) ? '..' : '../../../../dist',
-);
-
-export const readSetupPackage = (): SetupPackage =>
-  JSON.parse(readFileSync(join(dist, 'setup.json'), 'utf8')) as SetupPackage;
+import { readFunctionArchive } from '../../../../shared/platform/aws/function-archive.ts';
+import { dist } from '../../doctor/local-build.ts';
 
 export function zipFunction(entry: string): Uint8Array {
-  const folder = join(dist, 'functions', entry);
-  const files = Object.fromEntries(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))]));
+  const texts = Object.entries(readFunctionArchive(dist)[entry] ?? {});
+  const files = Object.fromEntries(texts.map(([name, text]) => [name, strToU8(text)]));
   // Unix mode 644: Lambda reads the files as another user.
   return zipSync(files, { level: 1, os: 3, attrs: 0o100644 * 0x10000 });
 }
@@ -47,7 +38,7 @@ export function renderTemplate(
     return typeof value === 'string'
       ? names.reduce((text, name) => text.replaceAll(placeholders[name], () => values[name]), value)
       : value;
-  }) as SetupPackage['template'] & { Outputs?: object };
+  }) as SetupPackage['template'];
   const hash = sha256(JSON.stringify(filled));
   return {
     hash,

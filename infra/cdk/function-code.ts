@@ -1,28 +1,35 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { Stage } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import type { BuildFailure, BuildOptions } from 'esbuild';
-import { bundleOptions } from '../bundle-options.ts';
-import { bundles } from '../constructs/entry-function.ts';
+import { readFunctionArchive } from '../../shared/platform/aws/function-archive.ts';
+import { adaptersImport, bundleOptions } from '../bundle-options.ts';
 
-/** The import that stands for the user's module in the unlinked functions. */
-export const adaptersImport = 'lockkeeper-custom-adapters';
-
-const unlinked = join(bundles, '../cdk/unlinked');
+const dist = join(import.meta.dirname, '../../dist');
+const unlinked = join(dist, 'cdk/unlinked');
 
 /**
- * Bundles the functions with the user's ops and returns a folder laid out like `dist/functions`.
+ * Unpacks the functions, adds the ops of the module `adapters`, and returns a folder laid out like `dist/functions`.
  * @throws Error if the module is missing, does not compile or registers an invalid op.
  */
-export function linkAdapters(scope: Construct, module: string): string {
+export function prepareFunctions(scope: Construct, adapters: string | undefined): string {
+  const outdir = resolve(Stage.of(scope)?.outdir ?? 'cdk.out', `lockkeeper-${scope.node.addr}`);
+  for (const [entry, files] of Object.entries(readFunctionArchive(dist))) {
+    const folder = join(outdir, 'functions', entry);
+    mkdirSync(folder, { recursive: true });
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  }
+  if (adapters !== undefined) linkAdapters(adapters, outdir);
+  return join(outdir, 'functions');
+}
+
+function linkAdapters(module: string, outdir: string): void {
   if (typeof module !== 'string' || !existsSync(module))
     throw new Error(`adapters must be the path of a module, and ${String(module)} does not exist.`);
-  const outdir = resolve(Stage.of(scope)?.outdir ?? 'cdk.out', `lockkeeper-${scope.node.addr}`);
   const functions = readdirSync(join(unlinked, 'functions')).map((entry) => `functions/${entry}/index`);
-  cpSync(bundles, join(outdir, 'functions'), { recursive: true });
   build(module, {
     ...bundleOptions,
     logLevel: 'silent',
@@ -33,7 +40,6 @@ export function linkAdapters(scope: Construct, module: string): string {
   });
   const { status, stderr } = spawnSync(process.execPath, [join(outdir, 'check.mjs')], { encoding: 'utf8' });
   if (status !== 0) throw new Error(`The adapters in ${module} cannot be loaded: ${stderr.trim().slice(-500)}`);
-  return join(outdir, 'functions');
 }
 
 /** esbuild reports a missing export once per function, and locates it in Lockkeeper's own files. */
