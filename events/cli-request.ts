@@ -1,5 +1,7 @@
 /** Request bodies of the IAM-authenticated routes that `--stack` calls. None has a field for the caller: API Gateway supplies that. */
+
 import { z } from 'zod';
+import { codec, type Renamed } from '../shared/json/codec.ts';
 import { commandRecord } from './command-record.ts';
 import { retireCommand } from './retire-command.ts';
 
@@ -61,7 +63,8 @@ export const runRequest = commandRecord
     path: ['said'],
     error: 'requires the apply intent',
   });
-export type RunRequest = z.infer<typeof runRequest>;
+export type RunRequest = Renamed<z.infer<typeof runRequest>, { said: 'lineCommand' }>;
+export const runRequestCodec = codec<RunRequest>({ lineCommand: 'said' });
 
 export const retireRequest = z.strictObject({
   requestId,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { codec, type Renamed } from '../shared/json/codec.ts';
 import { lineCommand } from './line-command.ts';
 
 const name = z.string().min(1).max(512);
@@ -80,4 +81,5 @@ export const commandRecord = z.strictObject({
   /** DynamoDB expiry time, in epoch seconds. */
   ttl: z.int().positive(),
 });
-export type CommandRecord = z.infer<typeof commandRecord>;
+export type CommandRecord = Renamed<z.infer<typeof commandRecord>, { said: 'lineCommand' }>;
+export const commandCodec = codec<CommandRecord>({ lineCommand: 'said' });

@@ -16,18 +16,18 @@ it.each([
   ['> /lockkeeper approve $\n\n/lockkeeper reject $', reject],
   ['/lockkeeper Retry, a flaky build', {}],
   ['/lockkeeper retry all', {}],
-  ['/lockkeeper retry $ please', { wished: { verb: 'retry', of: id } }],
+  ['/lockkeeper retry $ please', { runCommand: { verb: 'retry', of: id } }],
   ['/lockkeeper retry --ENV staging', { only: { env: 'staging' } }],
-  ['/lockkeeper undo --Restore $ sorry', { wished: { verb: 'undo', of: id, restore: true } }],
+  ['/lockkeeper undo --Restore $ sorry', { runCommand: { verb: 'undo', of: id, restore: true } }],
   ['/lockkeeper PRUNE --ALL thanks', { prune: { all: true } }],
-  ["/lockkeeper Recreate Db it's stale", { said: { verb: 'recreate', line: 'Db' } }],
+  ["/lockkeeper Recreate Db it's stale", { lineCommand: { verb: 'recreate', line: 'Db' } }],
   [
     '/lockkeeper accept db UNTIL 7d a test --env qa',
-    { said: { verb: 'accept', line: 'db', until: '7d', reason: 'a test' }, only: { env: 'qa' } },
+    { lineCommand: { verb: 'accept', line: 'db', until: '7d', reason: 'a test' }, only: { env: 'qa' } },
   ],
   [
     '/lockkeeper accept db --until 7d --reason "a test"',
-    { said: { verb: 'accept', line: 'db', until: '7d', reason: 'a test' } },
+    { lineCommand: { verb: 'accept', line: 'db', until: '7d', reason: 'a test' } },
   ],
   ['/lockkeeper forget db please', { handover: { verb: 'forget', line: 'db' } }],
   [

@@ -5,7 +5,7 @@ import type { LineCommandRequest } from './line-command.ts';
 /** The part of a comment that its event stores. With no field, it is a bare `retry`. */
 export type CommentCommand = Omit<InboundEventOf<'issue_comment'>['comment'], 'pullRequest' | 'id'>;
 /** `/lockkeeper withdraw|cancel|undo|retry`. */
-export type RunComment = NonNullable<CommentCommand['wished']>;
+export type RunComment = NonNullable<CommentCommand['runCommand']>;
 export type Unclear = NonNullable<CommentCommand['unclear']>;
 
 /** Only `command` is stored. The controller reads the rest from GitHub. */
@@ -137,7 +137,9 @@ function parseRunCommand(verb: string, { words, flags }: Arguments): ParsedComme
   if (trailing.some(isId)) return unclear('text', verb);
   if (verb === 'approve') return { command: { answered: { verdict: verb, digest: of } }, trailing };
   return {
-    command: { wished: { verb: verb as RunComment['verb'], of, ...(flags['restore'] === true && { restore: true }) } },
+    command: {
+      runCommand: { verb: verb as RunComment['verb'], of, ...(flags['restore'] === true && { restore: true }) },
+    },
     trailing,
   };
 }
@@ -156,12 +158,12 @@ function parseLineCommand(verb: string, given: Arguments): ParsedComment {
   const { target, trailing } = splitLine(given);
   if (verb === 'prune') return { command: { prune: target, ...selection(given.flags) }, trailing };
   if (target.line === undefined) return unclear('argument', verb);
-  const said = {
+  const lineCommand = {
     verb: verb as LineCommandRequest['verb'],
     line: target.line,
     ...(verb === 'accept' && acceptance(given)),
   };
-  return { command: { said, ...selection(given.flags) }, ...(verb !== 'accept' && { trailing }) };
+  return { command: { lineCommand, ...selection(given.flags) }, ...(verb !== 'accept' && { trailing }) };
 }
 
 /** Reads `until <date> <reason>`, or the command line's flags. The controller reports a missing date or reason. */

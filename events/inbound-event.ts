@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { CheckButton } from './check-button.ts';
+import { codec, type Renamed } from '../shared/json/codec.ts';
 import { lineCommand } from './line-command.ts';
 
-const checkButton: z.ZodType<CheckButton> = z.discriminatedUnion('verb', [
+const checkButton = z.discriminatedUnion('verb', [
   z.strictObject({
     verb: z.enum(['approve', 'reject']),
     digest: z.string().regex(/^[0-9a-f]{12}$/),
@@ -173,5 +173,13 @@ export const inboundEvent = z.discriminatedUnion('event', [
   issueEvent,
   mergeGroupEvent,
 ]);
-export type InboundEvent = z.infer<typeof inboundEvent>;
+export type InboundEvent = Renamed<
+  z.infer<typeof inboundEvent>,
+  { said: 'lineCommand'; wished: 'runCommand'; question: 'requestTag' }
+>;
 export type InboundEventOf<Event extends InboundEvent['event']> = Extract<InboundEvent, { event: Event }>;
+
+export const inboundEventCodec = codec<InboundEvent>({
+  comment: codec<InboundEventOf<'issue_comment'>['comment']>({ lineCommand: 'said', runCommand: 'wished' }),
+  check: codec<InboundEventOf<'check_run'>['check']>({ pressed: codec({ requestTag: 'question' }) }),
+});

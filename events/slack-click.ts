@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { codec, type Renamed } from '../shared/json/codec.ts';
 
 const slackId = z.string().regex(/^[A-Z0-9]{1,32}$/);
 
@@ -34,4 +35,5 @@ export const slackClick = z.strictObject({
   /** DynamoDB expiry time, in epoch seconds. */
   ttl: z.int().positive(),
 });
-export type SlackClick = z.infer<typeof slackClick>;
+export type SlackClick = Renamed<z.infer<typeof slackClick>, { question: 'approvalRequest' }>;
+export const slackClickCodec = codec<SlackClick>({ approvalRequest: 'question' });

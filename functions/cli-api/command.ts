@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RetireRequest, RunRequest } from '../../events/cli-request.ts';
+import { runRequestCodec } from '../../events/cli-request.ts';
 import { controlFormat } from '../../events/control-format.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { absent } from '../../shared/ports/condition.ts';
@@ -29,10 +30,10 @@ export function recordCommand(
   const format =
     request.intent === 'forget' || request.intent === 'move'
       ? 3
-      : request.said || newerIntents.has(request.intent)
+      : request.lineCommand || newerIntents.has(request.intent)
         ? 2
         : 1;
-  return record(ports, requestId, { format, repository, ...request }, principal);
+  return record(ports, requestId, { format, repository, ...runRequestCodec.encode(request) }, principal);
 }
 
 export const recordRetirement = (

@@ -1,6 +1,6 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
-import { decideRequest, retireRequest, runRequest } from '../../events/cli-request.ts';
+import { decideRequest, retireRequest, runRequest, runRequestCodec } from '../../events/cli-request.ts';
 import { LockkeeperError, problemOf } from '../../shared/errors/error.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
@@ -48,7 +48,8 @@ export async function handleRequest(ports: CliApiPorts, event: CliApiEvent): Pro
 
 /** The route selects the schema, because the route is what IAM authorised. */
 function route(ports: CliApiPorts, event: CliApiEvent, caller: string): Promise<object> {
-  if (event.routeKey === 'POST /cli/run') return recordCommand(ports, parseBody(runRequest, event), caller);
+  if (event.routeKey === 'POST /cli/run')
+    return recordCommand(ports, runRequestCodec.decode(parseBody(runRequest, event)), caller);
   if (event.routeKey === 'POST /cli/decide') return handleDecision(ports, parseBody(decideRequest, event), caller);
   if (event.routeKey === 'POST /cli/retire') return recordRetirement(ports, parseBody(retireRequest, event), caller);
   throw invalid('the route is unknown');

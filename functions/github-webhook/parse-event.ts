@@ -175,16 +175,16 @@ function commentFormat({
   unclear,
   only,
   handover,
-  wished,
+  runCommand,
   answered,
   prune,
-  said,
+  lineCommand,
 }: CommentCommand): ParsedEventOf<'issue_comment'>['format'] {
   if (unclear || only) return 10;
-  if (handover || wished?.verb === 'retry') return 9;
-  if (wished) return 5;
+  if (handover || runCommand?.verb === 'retry') return 9;
+  if (runCommand) return 5;
   if (answered) return 4;
-  return prune || said ? 3 : 2;
+  return prune || lineCommand ? 3 : 2;
 }
 
 /**

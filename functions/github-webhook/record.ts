@@ -1,5 +1,6 @@
 import { controlFormat } from '../../events/control-format.ts';
 import type { InboundEvent } from '../../events/inbound-event.ts';
+import { inboundEventCodec } from '../../events/inbound-event.ts';
 import { runKey } from '../../shared/table/keys.ts';
 import { epochSeconds, isoNow } from '../../shared/time/timestamps.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';
@@ -19,8 +20,8 @@ export async function recordAndQueue(ports: RecordPorts, deliveryId: string, eve
   const receivedAt = isoNow(ports.clock);
   const ttl = epochSeconds(ports.clock.now()) + NINETY_DAYS_S;
   const recorded = { status: 'recorded', receivedAt, since: receivedAt, writeId: ports.ids.fresh(), ttl } as const;
-  const intake: InboundEvent = { kind: 'intake', id, source: 'github', deliveryId, ...event, ...recorded };
-  await putOnce(ports.table, runKey(id), intake);
+  const inbound: InboundEvent = { kind: 'intake', id, source: 'github', deliveryId, ...event, ...recorded };
+  await putOnce(ports.table, runKey(id), inboundEventCodec.encode(inbound));
   await ports.queues.control({ format: controlFormat.wake, run: id, group: event.repository.id });
   return id;
 }

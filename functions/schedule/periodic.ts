@@ -1,4 +1,4 @@
-import { controlFormat } from '../../events/control-format.ts';
+import { controlHeader } from '../../events/control-codec.ts';
 import { together } from '../../shared/async/together.ts';
 import { sweep } from '../../shared/dispatch/sweep.ts';
 import type { BasePorts } from '../../shared/runtime/ports.ts';
@@ -11,7 +11,7 @@ import { queueDueScans } from '../../shared/store/scans/queue-due-scans.ts';
  */
 export async function runPeriodicTasks(ports: BasePorts, scheduledAt: number = ports.clock.now()) {
   const [, woken, scans, oldestQuestionSeconds] = await together([
-    ports.queues.control({ format: controlFormat.missedEvents, look: 'lost', group: 'schedule' }),
+    ports.queues.control(controlHeader.missedEvents),
     sweep(ports),
     queueDueScans(ports, scheduledAt),
     oldestApprovalRequestSeconds(ports),

@@ -13,7 +13,10 @@ export interface AdmissionRules {
   readonly clock: { readonly now: () => number };
 }
 
-export type Click = Pick<SlackClick, 'team' | 'user' | 'channel' | 'message' | 'verdict' | 'repository' | 'question'>;
+export type Click = Pick<
+  SlackClick,
+  'team' | 'user' | 'channel' | 'message' | 'verdict' | 'repository' | 'approvalRequest'
+>;
 
 /** `reason` is fixed text, so it is safe to log. */
 export type Admission =
@@ -74,7 +77,7 @@ function parseClick(payload: unknown): Click | undefined {
   const value = buttonValue.safeParse(parseJson(pressed?.value ?? ''));
   const from = user.team_id ?? team?.id;
   if (verdict === undefined || !value.success || from === undefined) return undefined;
-  const { repository, ...question } = value.data;
+  const { repository, ...approvalRequest } = value.data;
   return {
     team: from,
     user: user.id,
@@ -82,7 +85,7 @@ function parseClick(payload: unknown): Click | undefined {
     message: container.message_ts,
     verdict,
     repository: { id: repository },
-    question,
+    approvalRequest,
   };
 }
 

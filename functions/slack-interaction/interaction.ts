@@ -26,9 +26,15 @@ export async function handleInteraction(ports: InteractionPorts, event: APIGatew
       return { statusCode: verdict.status };
     }
     const delivery = await recordAndQueue(ports, verdict.body, verdict.click);
-    const { question, verdict: decision, user } = verdict.click;
-    if (delivery === undefined) ports.log.warn('ignored a duplicate slack click', { run: question.run, user });
-    else ports.log.info('slack click recorded and queued', { delivery, run: question.run, verdict: decision, user });
+    const { approvalRequest, verdict: decision, user } = verdict.click;
+    if (delivery === undefined) ports.log.warn('ignored a duplicate slack click', { run: approvalRequest.run, user });
+    else
+      ports.log.info('slack click recorded and queued', {
+        delivery,
+        run: approvalRequest.run,
+        verdict: decision,
+        user,
+      });
     return { statusCode: 200 };
   } catch (error) {
     ports.log.error('slack interaction failed: whoever clicked is told to try again', {

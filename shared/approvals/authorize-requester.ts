@@ -1,4 +1,5 @@
 import type { Problem } from '../errors/error.ts';
+import { throughDashboard } from '../model/approval/decision.ts';
 import type { Policy } from '../model/config/policy.ts';
 import type { Repository } from '../ports/code-host.ts';
 import { hasWriteAccess } from '../ports/code-host.ts';
@@ -24,7 +25,7 @@ export async function authorizeRequester(
   target: RequestTarget,
   login: string,
 ): Promise<Problem | undefined> {
-  const person = { name: login, through: 'tick' } as const;
+  const person = { name: login, through: throughDashboard } as const;
   if (target.protects.length > 0) {
     const eligibility = checkEligibility(
       person,

@@ -44,7 +44,7 @@ const webhook = { format: 4, repository, sender: { login: 'ada', type: 'User' } 
 
 async function press(harness: Harness, run: Run, verb: 'approve' | 'reject'): Promise<Run> {
   const { digest, q } = approvalRequestOf(run);
-  const pressed = { verb, digest: digest.slice(0, 12), question: approvalRequestTag({ run: run.id, q }) };
+  const pressed = { verb, digest: digest.slice(0, 12), requestTag: approvalRequestTag({ run: run.id, q }) };
   await harness.happens({
     ...webhook,
     event: 'check_run',

@@ -1,4 +1,5 @@
 import type { Decision, Person } from '../model/approval/decision.ts';
+import { throughDashboard } from '../model/approval/decision.ts';
 import type { ApprovalChannel, Policy } from '../model/config/policy.ts';
 import { channelsOf, quorumOf } from '../policy/policy.ts';
 import { hasCallerChosenName, sessionNameRemedy } from '../policy/session-names.ts';
@@ -7,7 +8,7 @@ import { hasCallerChosenName, sessionNameRemedy } from '../policy/session-names.
 function possibleChannels({ through, via }: Person): readonly ApprovalChannel[] {
   if (through === 'machine') return [];
   if (through === 'github') return via ? [via] : ['check', 'comment'];
-  return [through === 'tick' ? 'dashboard' : through];
+  return [through === throughDashboard ? 'dashboard' : through];
 }
 
 /** Why these environments refuse a decision because of how it arrived, whoever made it. Undefined if they accept it. */

@@ -10,8 +10,8 @@ import type { RunLine } from '../model/run/run-line.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { listed } from '../text/quoted.ts';
 
-/** `moved`: the plan has changes that were not requested. `left`: some or all requested changes are no longer needed. */
-export type RequestComparison = { readonly moved: Problem } | { readonly left?: Problem };
+/** `stale`: the plan has changes that were not requested. `left`: some or all requested changes are no longer needed. */
+export type RequestComparison = { readonly stale: Problem } | { readonly left?: Problem };
 
 /** Line errors that mean the live state changed after the checkbox was shown. */
 const staleCodes: ReadonlySet<string> = new Set(['ADOPT_REQUIRED', 'OWNED_BY_OTHER_SCOPE', 'DRIFT_CHANGED']);
@@ -26,7 +26,7 @@ export async function compareWithRequested(
   if (fresh.length === 0) return { left: { code: 'DRIFT_GONE', message: goneText } };
   const approved = new Map((await findEffects(ports.objects, ticked.digest)).map(({ id, effects }) => [id, effects]));
   const others = fresh.filter(({ id, effects }) => !isSubset(effects, approved.get(id) ?? []));
-  if (others.length > 0) return { moved: stale(ticked, others) };
+  if (others.length > 0) return { stale: stale(ticked, others) };
   const left = [...approved].flatMap(([id, effects]) =>
     skippedResources(id, effects, fresh.find((line) => line.id === id)?.effects ?? []),
   );

@@ -1,4 +1,5 @@
 import type { Person } from '../model/approval/decision.ts';
+import { throughDashboard } from '../model/approval/decision.ts';
 import type { Unreleased } from '../model/approval/unreleased.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { approversOf, loginForPrincipal, loginForSlackMember, quorumOf, teamsOf } from '../policy/policy.ts';
@@ -49,7 +50,8 @@ export async function loadEligibleApprovers(
 }
 
 /** Whether GitHub authenticated the user. */
-const onGitHub = ({ through }: Pick<Person, 'through'>): boolean => through === 'github' || through === 'tick';
+const onGitHub = ({ through }: Pick<Person, 'through'>): boolean =>
+  through === 'github' || through === throughDashboard;
 
 const hasGitHubIdentity = (policy: Policy, { through, principal }: Person): boolean =>
   onGitHub({ through }) ||

@@ -1,5 +1,6 @@
 import type { Code } from '../errors/codes.ts';
 import type { Decision, Person } from '../model/approval/decision.ts';
+import { throughDashboard } from '../model/approval/decision.ts';
 import type { Permission } from '../ports/code-host.ts';
 
 /** The configuration, policy and GitHub data needed to evaluate a run's decisions. */
@@ -101,7 +102,7 @@ function checkIdentity(
   { name, through, principal }: Person,
   { approvers, people, permissions, personBehind, personInSlack }: EligibleApprovers,
 ): Eligibility | undefined {
-  if (through !== 'github' && through !== 'tick') {
+  if (through !== 'github' && through !== throughDashboard) {
     const known = principal === undefined ? undefined : (through === 'slack' ? personInSlack : personBehind)(principal);
     if (known === undefined)
       return notAPerson(`lockkeeper.yaml does not map ${principal ?? 'the caller'} to a GitHub user.`);

@@ -65,7 +65,7 @@ export async function withdrawFrom(
       hint: 'Repeat the withdraw command to withdraw the newer decision.',
     });
   }
-  if (outcome === 'honoured') {
+  if (outcome === 'consumed') {
     const message = `It is too late to withdraw your decision on plan ${plan}: run ${short} is ${run.outcome ?? phaseLabels[run.phase]}.`;
     throw new LockkeeperError({
       code: 'TOO_LATE',

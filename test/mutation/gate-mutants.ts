@@ -167,7 +167,7 @@ export const gateMutants: readonly GateMutant[] = [
   },
   {
     name: 'a consumed decision can be withdrawn',
-    edits: [dropCondition('decision.withdraw-condition', 'honoured')],
+    edits: [replace('decision.withdraw-condition', 'lacks(consumed)', "{ is: 'present' }")],
     breaks: 'P7',
     test: 'MUT-26',
   },

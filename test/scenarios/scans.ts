@@ -1,6 +1,6 @@
 /** Scan results in the shape that expectations use. */
 
-import type { DriftState } from '../../shared/store/scans/drift-state.ts';
+import { parseDriftState } from '../../shared/store/scans/drift-state.ts';
 import type { Findings, LineFinding } from '../../shared/store/scans/findings.ts';
 import type { ScenarioFixture } from './fixture.ts';
 
@@ -52,13 +52,16 @@ function finding(line: LineFinding): Record<string, unknown> {
 
 /** Every DRIFT item, by line. */
 export function driftStatesOf({ house }: ScenarioFixture): Record<string, unknown> {
-  const items = house.memory.items().filter(({ sk }) => sk.startsWith('DRIFT#')) as unknown as DriftState[];
+  const items = house.memory
+    .items()
+    .filter(({ sk }) => sk.startsWith('DRIFT#'))
+    .map(parseDriftState);
   return Object.fromEntries(
-    items.map(({ line, drifted = [], told = [], failed, cleanAt }) => [
+    items.map(({ line, drifted = [], notified = [], failed, cleanAt }) => [
       line,
       {
         drifted: drifted.map(({ key }) => key),
-        told: told.length,
+        told: notified.length,
         failed: failed?.times ?? 0,
         clean: cleanAt !== undefined,
       },

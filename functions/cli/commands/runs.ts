@@ -83,11 +83,11 @@ export async function runs(view: View): Promise<CommandResult> {
   const latest = await latestRuns(store, repository.id);
   const listed = latest.map(listedRun);
   const waits = await waitingRows(store, latest, flags);
-  const questions = await listApprovals(store, await listPendingApprovals(store, repository.id));
+  const approvalRequests = await listApprovals(store, await listPendingApprovals(store, repository.id));
   const frozen = await listFreezes(
     store,
     repository.id,
-    [...questions, ...listed].map(({ environment }) => environment),
+    [...approvalRequests, ...listed].map(({ environment }) => environment),
   );
   const dashboardProblem = issueItemOf(await store.table.get(issueKey(repository.id)))?.problem;
   const scans = await newestScans(view);
@@ -96,7 +96,7 @@ export async function runs(view: View): Promise<CommandResult> {
     exit: 0,
     document: {
       repository: repository.id,
-      questions,
+      approvalRequests,
       frozen,
       runs: listed,
       ...(scans.length === 0 ? {} : { scans }),
@@ -104,7 +104,7 @@ export async function runs(view: View): Promise<CommandResult> {
     },
     text: (screen) =>
       wrapLines(
-        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(questions, screen, flags), ...freezeRows(frozen, screen), ...waits, ...rowsOf(listed), ...scanned].join('\n')}\n`,
+        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(approvalRequests, screen, flags), ...freezeRows(frozen, screen), ...waits, ...rowsOf(listed), ...scanned].join('\n')}\n`,
         screen.columns,
       ),
   };

@@ -85,7 +85,7 @@ export async function show(
     run.scope === located.scope &&
     run.repository.id === located.repository.id;
   const all = [...open.filter(inScope), ...waiting.filter((run) => run !== undefined)].map(listedRun);
-  const questions = await listApprovals(
+  const approvalRequests = await listApprovals(
     store,
     pending.filter(({ run }) => inScope(run)),
   );
@@ -99,7 +99,7 @@ export async function show(
       ...(used.length > 0 && { used }),
       lock,
       openRuns: all,
-      questions,
+      approvalRequests,
       frozen: frozen ?? null,
       destroyed: head?.tombstone?.at ?? null,
     },
@@ -109,7 +109,7 @@ export async function show(
           `${count(managed.length, 'resource')} managed in ${plain(environment)}, scope ${plain(located.scope)}`,
           ...(resources.length > 0 ? ['', ...managedTexts(resources, screen)] : []),
           '',
-          ...approvalSections(questions, screen, flags),
+          ...approvalSections(approvalRequests, screen, flags),
           ...freezeRows(frozen ? [frozen] : [], screen),
           ...waits,
           lock

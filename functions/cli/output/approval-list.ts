@@ -78,7 +78,7 @@ function approvalRows(question: ListedApproval, { paint }: Pick<Screen, 'paint'>
 }
 
 export function approvalSections(
-  questions: readonly ListedApproval[],
+  requests: readonly ListedApproval[],
   screen: Pick<Screen, 'paint'>,
   flags: HintFlags,
 ): string[] {
@@ -87,11 +87,11 @@ export function approvalSections(
   return [
     ...rows(
       'Waiting for approval:',
-      questions.filter(({ approved }) => !approved),
+      requests.filter(({ approved }) => !approved),
     ),
     ...rows(
       'Approved:',
-      questions.filter(({ approved }) => approved),
+      requests.filter(({ approved }) => approved),
     ),
   ];
 }

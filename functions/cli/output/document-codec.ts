@@ -1,7 +1,12 @@
 import { codec, type Stored } from '../../../shared/json/codec.ts';
 import { receiptCodec } from '../../../shared/store/receipts/codec.ts';
 
-const fields = { receipt: receiptCodec, toolOutput: 'words' };
+const fields = {
+  receipt: receiptCodec,
+  toolOutput: 'words',
+  approvalRequests: 'questions',
+  changedAnnotations: 'told',
+};
 
 /** The keys of `--json`, MCP results and the Action's `json` output. `plans` holds one document per plan. */
 export const documentCodec = codec<Stored>({ ...fields, plans: codec<Stored>(fields) });

@@ -21,7 +21,7 @@ import type { View } from './view.ts';
 /** Shows the changes that approving a plan would allow. @throws LockkeeperError as {@link findPlan} does. */
 export async function showPlan({ store, repository, digest = '', full, flags }: View): Promise<CommandResult> {
   const plan = await findPlan(store, repository.id, digest);
-  const { document, questions, shown } = plan;
+  const { document, approvalRequests, shown } = plan;
   const outcomes = await describeClosedRequests(store, plan);
   const diffs = full ? await diffsOf(store, plan) : undefined;
   const hint = shown && !full ? valuesHint(shown, plan.digest) : undefined;
@@ -32,7 +32,7 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
       environment: document.environment,
       scope: document.scope,
       plan: document,
-      questions: questions.map(({ run, q, state, askedAt, expiresAt }) => ({
+      approvalRequests: approvalRequests.map(({ run, q, state, askedAt, expiresAt }) => ({
         run,
         q,
         state,
@@ -99,9 +99,9 @@ const verbs = { approve: 'approved', reject: 'rejected' } as const;
 /** Describes the decisions and run status of each closed approval request, keyed by `<run>#<q>`. */
 async function describeClosedRequests(
   { table }: View['store'],
-  { digest, questions }: PlanWithRequests,
+  { digest, approvalRequests }: PlanWithRequests,
 ): Promise<ReadonlyMap<string, string>> {
-  const closed = questions.filter(({ state }) => state === 'closed');
+  const closed = approvalRequests.filter(({ state }) => state === 'closed');
   const entries = await Promise.all(
     closed.map(async ({ run: id, q }): Promise<[string, string]> => {
       const [run, decisions] = await Promise.all([readRun(table, id), readDecisions(table, { digest, run: id, q })]);

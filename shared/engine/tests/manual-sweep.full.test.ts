@@ -27,7 +27,7 @@ async function confirm(harness: Harness): Promise<void> {
     event: 'issue_comment',
     action: 'created',
     ...mona,
-    comment: { pullRequest: 7, said: { verb: 'confirm', line: 'invite' } },
+    comment: { pullRequest: 7, lineCommand: { verb: 'confirm', line: 'invite' } },
   });
   await runUntilIdle(harness);
 }

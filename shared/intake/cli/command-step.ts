@@ -1,4 +1,4 @@
-import { type CommandRecord, commandRecord } from '../../../events/command-record.ts';
+import { type CommandRecord, commandCodec, commandRecord } from '../../../events/command-record.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
@@ -36,7 +36,10 @@ export async function commandStep(ports: Ports, id: string): Promise<void> {
   const item = await ports.table.get(commandKey(id));
   if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
   const { pk: _pk, sk: _sk, ...attributes } = item;
-  const command = attributes['intent'] === 'retire' ? retireCommand.parse(attributes) : commandRecord.parse(attributes);
+  const command =
+    attributes['intent'] === 'retire'
+      ? retireCommand.parse(attributes)
+      : commandCodec.decode(commandRecord.parse(attributes));
   if (command.status !== 'recorded') return;
   const result = await tryCommand(ports, command);
   await storeCommandResult(ports, command.id, 'done', result);
@@ -71,14 +74,14 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
   const repository = await resolveCommandRepository(ports, recorded);
   const policy = await loadPolicy(ports, repository);
   const command = { ...recorded, person: identifyCaller(policy, recorded) };
-  const { intent, said } = command;
-  if (said?.verb === 'confirm') return confirmManualStep(ports, repository, policy, command, said.line);
+  const { intent, lineCommand } = command;
+  if (lineCommand?.verb === 'confirm') return confirmManualStep(ports, repository, policy, command, lineCommand.line);
   if (intent === 'freeze' || intent === 'unfreeze') return changeFreeze(ports, repository, policy, command);
   if (intent === 'drift') return startCommandScan(ports, repository, policy, command);
   if (intent !== 'retry' && intent !== 'cancel' && intent !== 'undo') {
     const run = await buildCommandRun(ports, repository, policy, { ...command, intent });
     if (isRemoval(run.intent)) await authorizeRunRemoval(ports, policy, run, actorOf(command.person));
-    return createRun(ports, command.id, said ? await withLineCommand(ports, command, run, said) : run);
+    return createRun(ports, command.id, lineCommand ? await withLineCommand(ports, command, run, lineCommand) : run);
   }
   const target = await readRun(ports.table, command.again ?? '');
   if (target?.repository.id !== repository.id)
@@ -161,10 +164,10 @@ async function withLineCommand(
   ports: Ports,
   { id, person, receivedAt }: CommandRecord,
   run: NewRun,
-  said: LineCommandRequest,
+  lineCommand: LineCommandRequest,
 ): Promise<NewRun> {
-  await recordLineCommand(ports, run, said, actorOf(person), id, receivedAt);
-  return { ...run, options: optionsForLineCommand(run.options, said) };
+  await recordLineCommand(ports, run, lineCommand, actorOf(person), id, receivedAt);
+  return { ...run, options: optionsForLineCommand(run.options, lineCommand) };
 }
 
 /** Other errors are reported immediately, because the user is waiting. */

@@ -87,7 +87,7 @@ test('a request from an outdated page is refused with a comment', async () => {
   await harness.quiet();
   expect(harness.provider.names()).toEqual(['x=by hand']);
   expect(comments(harness)).toMatch(/@mona: .*TICK_STALE/);
-  expect(boxesNow(harness).filter(({ ticked }) => ticked)).toEqual([]);
+  expect(boxesNow(harness).filter(({ checked }) => checked)).toEqual([]);
   await sendIssueEvent(harness);
   await harness.quiet();
   expect(requestsNow(harness)).toHaveLength(2);

@@ -1,3 +1,4 @@
+import { requestKeyOf } from '../../../events/control-codec.ts';
 import type { DashboardMessage } from '../../../events/control-message.ts';
 import { finishDashboardRequest } from '../../reporting/dashboard/finish-request.ts';
 import { updateDashboardIssue } from '../../reporting/dashboard/update-issue.ts';
@@ -10,12 +11,14 @@ import { dashboardPartition } from '../../table/keys.ts';
 import { processDashboardRequest } from './process-request.ts';
 
 /** Handles a dashboard queue message: updates the issue, or processes one request and schedules an update with its result. */
-export async function dashboardStep(ports: Ports, { tick: sk, group }: DashboardMessage): Promise<void> {
+export async function dashboardStep(ports: Ports, message: DashboardMessage): Promise<void> {
+  const { group } = message;
+  const sk = requestKeyOf(message);
   if (sk === undefined) return updateDashboardIssue(ports, group);
   await advanceDashboardRequest(ports, group, sk);
   const item = await ports.table.get({ pk: dashboardPartition(group), sk });
-  const tick = item && parseDashboardRequest(item);
-  if (tick?.status && !isActiveRequest(tick)) await markDashboardDirty(ports, { id: group });
+  const request = item && parseDashboardRequest(item);
+  if (request?.status && !isActiveRequest(request)) await markDashboardDirty(ports, { id: group });
 }
 
 /** Processes a new request, or updates one from its run's state. Idempotent. @param sk the request item's sort key. */

@@ -1,6 +1,6 @@
 /** Creates dashboard rows and requests directly, without an issue. */
 
-import { controlFormat } from '../../../events/control-format.ts';
+import { dashboardMessage } from '../../../events/control-codec.ts';
 import { putPolicy } from '../../../test/support/harness/approvals.ts';
 import { commitOf, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import { stackKeys } from '../../../test/support/ports/test-keys.ts';
@@ -127,7 +127,7 @@ export async function submitRequest(
 }
 
 export const queueRequest = (harness: Harness, sk: string): Promise<void> =>
-  harness.queues.queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: sk, group: repository.id });
+  harness.queues.queues.control(dashboardMessage(repository.id, sk));
 
 export async function readRequest(harness: Harness, sk: string): Promise<DashboardRequest> {
   const item = await harness.memory.table.get({ pk: dashboardPartition(repository.id), sk });

@@ -57,7 +57,7 @@ test('a scan finds drift and a repair brings the row back in sync', async () => 
   expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   expect(states(harness)).toEqual(['in-sync']);
   expect(requestsNow(harness)).toMatchObject([{ box: 'repair', state: 'done', by: { login: 'mona' } }]);
-  expect(boxesNow(harness).filter(({ ticked }) => ticked)).toEqual([]);
+  expect(boxesNow(harness).filter(({ checked }) => checked)).toEqual([]);
 });
 
 test('a stale repair refreshes the row, clears the checkbox and notifies the requester once', async () => {
@@ -72,7 +72,7 @@ test('a stale repair refreshes the row, clears the checkbox and notifies the req
   const [after] = rowsNow(harness);
   expect(after?.drift?.digest).toMatch(/^[0-9a-f]{64}$/);
   expect(after?.drift?.digest).not.toBe(before?.drift?.digest);
-  expect(boxesNow(harness).filter(({ ticked }) => ticked)).toEqual([]);
+  expect(boxesNow(harness).filter(({ checked }) => checked)).toEqual([]);
   expect(
     [...harness.code.comments.values()].filter((body) => body.includes('@mona') && body.includes('TICK_STALE')),
   ).toHaveLength(1);
@@ -90,7 +90,7 @@ test('an unauthorized request is refused and its checkbox cleared', async () => 
   await harness.quiet();
   expect(harness.provider.names()).toEqual(['x=by hand', 'y=2']);
   expect(states(harness)).toEqual(['drift']);
-  expect(boxesNow(harness).filter(({ ticked }) => ticked)).toEqual([]);
+  expect(boxesNow(harness).filter(({ checked }) => checked)).toEqual([]);
   expect([...harness.code.comments.values()].join()).toContain('NOT_AN_APPROVER');
 });
 
@@ -101,7 +101,7 @@ test('a rescan covers every row and clears its checkbox', async () => {
   await edited(harness, 'mona', selecting('rescan'));
   await harness.quiet();
   expect(states(harness)).toEqual(['drift']);
-  expect(boxesNow(harness).filter(({ ticked }) => ticked)).toEqual([]);
+  expect(boxesNow(harness).filter(({ checked }) => checked)).toEqual([]);
 });
 
 test('a checkbox does nothing after the dashboard is disabled', async () => {

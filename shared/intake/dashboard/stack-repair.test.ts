@@ -82,7 +82,7 @@ test('a scan finds drift and a repair brings the stack back in sync', async () =
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'in-sync' });
   expect(rows(self)['net']?.repaired).toMatchObject({ by: 'mona' });
   expect(requestsNow(self.harness)).toMatchObject([{ box: 'repair', line: 'net', state: 'done' }]);
-  expect(boxesNow(self.harness).filter(({ ticked }) => ticked)).toEqual([]);
+  expect(boxesNow(self.harness).filter(({ checked }) => checked)).toEqual([]);
 });
 
 /** Advances the default branch without sending a webhook. */

@@ -1,5 +1,6 @@
 import { submitDecision } from '../../approvals/submit-decision.ts';
 import { sha256 } from '../../json/sha256.ts';
+import { throughDashboard } from '../../model/approval/decision.ts';
 import type { RequestedChanges } from '../../model/dashboard/requested-changes.ts';
 import type { Run } from '../../model/run/run.ts';
 import { approvalRequestOf } from '../../model/run/run.ts';
@@ -47,7 +48,7 @@ async function findCheckboxRun(
     const id = runIdOf(start, { plan: { name: request.plan }, environment: request.environment });
     const run = await readRun(ports.table, id);
     if (!run) return { start, id };
-    const isMine = (await readRequesters(ports.table, run)).some((one) => one.tick === sk);
+    const isMine = (await readRequesters(ports.table, run)).some((one) => one.requestKey === sk);
     // mutation-point: dashboard.reuse-run
     if (run.phase !== 'done' || isMine)
       return { start, id, ...(run.phase === 'done' ? {} : { open: run }), ...(isMine ? { mine: id } : {}) };
@@ -102,7 +103,7 @@ async function attachToRun(
   run: string,
   login: string,
 ): Promise<void> {
-  await recordRequester(ports, run, { login, at: request.at, tick: sk });
+  await recordRequester(ports, run, { login, at: request.at, requestKey: sk });
   await updateDashboardRequest(ports, request, { state: 'working', started: run });
   await queueStep(ports, { id: run, repository: { id: request.repository } as Run['repository'] });
 }
@@ -115,7 +116,7 @@ async function approveWaitingRun(
   run: Run,
   login: string,
 ): Promise<void> {
-  await recordRequester(ports, run.id, { login, at: request.at, tick: sk });
+  await recordRequester(ports, run.id, { login, at: request.at, requestKey: sk });
   const named =
     request.started === run.id
       ? request
@@ -123,7 +124,7 @@ async function approveWaitingRun(
   if (!named) return;
   await submitDecision(ports, run, approvalRequestOf(run), {
     verdict: 'approve',
-    person: { name: login, through: 'tick' },
+    person: { name: login, through: throughDashboard },
     told: sk,
     at: request.at,
   });
@@ -139,7 +140,7 @@ async function finishIfDecided(
   const run = request.started === undefined ? undefined : await readRun(ports.table, request.started);
   if (!run?.question) return false;
   const decisions = await readDecisions(ports.table, { ...run.question, run: run.id });
-  if (!decisions.some(({ person }) => person.through === 'tick' && person.name === login)) return false;
+  if (!decisions.some(({ person }) => person.through === throughDashboard && person.name === login)) return false;
   await queueStep(ports, run);
   await updateDashboardRequest(ports, request, { state: 'done', started: run.id });
   return true;

@@ -66,7 +66,7 @@ async function decide(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'mode' | 'redactor'>,
   event: CheckButtonEvent,
   run: Run,
-  { verb, digest, question: tag }: Exclude<CheckButton, { verb: 'reconcile' }>,
+  { verb, digest, requestTag: tag }: Exclude<CheckButton, { verb: 'reconcile' }>,
 ): Promise<Problem | undefined> {
   const samePlan = run.question?.digest.startsWith(digest) ? run.question : undefined;
   const request = samePlan && approvalRequestTag({ run: run.id, q: samePlan.q }) === tag ? samePlan : undefined;

@@ -29,10 +29,13 @@ async function partlyApproved(): Promise<{
 
 async function postCommand(
   harness: Harness,
-  wished: RunComment,
+  runCommand: RunComment,
   written?: { login: string; body: string; at?: string },
 ): Promise<void> {
-  harness.code.written.set(1, written ?? { login: 'ada', body: `/lockkeeper ${wished.verb} ${wished.of}\nwhatever` });
+  harness.code.written.set(
+    1,
+    written ?? { login: 'ada', body: `/lockkeeper ${runCommand.verb} ${runCommand.of}\nwhatever` },
+  );
   const sender = { login: 'ada', type: 'User' };
   await harness.happens({
     format: 5,
@@ -40,7 +43,7 @@ async function postCommand(
     action: 'created',
     repository,
     sender,
-    comment: { pullRequest: 7, id: 1, wished },
+    comment: { pullRequest: 7, id: 1, runCommand },
   });
   await harness.quiet();
 }

@@ -14,7 +14,7 @@ import { undoRun } from '../../store/runs/undo.ts';
 import { attempt, type CommentRequest, refusal } from './comment-request.ts';
 
 type CommentEvent = InboundEventOf<'issue_comment'>;
-type CommentCommand = NonNullable<CommentEvent['comment']['wished']>;
+type CommentCommand = NonNullable<CommentEvent['comment']['runCommand']>;
 
 /** Handles `/lockkeeper withdraw <digest>`, `cancel <run>`, `retry <run>` and `undo <run> [--restore]`. Authorizes it like the CLI command. */
 export async function handleRunComment(
@@ -54,7 +54,11 @@ async function actOnRun(
   await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments });
   if (verb === 'retry') return void (await retryRun(ports, run, id, sender.login));
   if (verb === 'undo')
-    return void (await undoRun(ports, run, { start: id, restore: comment.wished?.restore, triggeredBy: sender.login }));
+    return void (await undoRun(ports, run, {
+      start: id,
+      restore: comment.runCommand?.restore,
+      triggeredBy: sender.login,
+    }));
   if ((await cancelRun(ports, run, { name: sender.login })) === 'stopped') return;
   const message = `Run ${run.id.slice(0, 12)} was not cancelled because it is already finishing. It will start no more changes.`;
   throw new LockkeeperError({ code: 'RUN_OVER', message });

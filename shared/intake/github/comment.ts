@@ -54,7 +54,7 @@ async function answer(ports: Ports, request: CommentRequest): Promise<string | u
 
 async function execute(ports: Ports, request: CommentRequest): Promise<string | undefined> {
   const { comment, sender } = request.event;
-  const { answered, wished, handover, prune, said } = comment;
+  const { answered, runCommand, handover, prune, lineCommand } = comment;
   const unclear =
     answered?.digest === noDigest ? ({ why: 'argument', verb: answered.verdict } as const) : comment.unclear;
   if (unclear)
@@ -64,11 +64,11 @@ async function execute(ports: Ports, request: CommentRequest): Promise<string | 
       unclear.why === 'argument' ? await listChoices(ports, request, unclear.verb) : undefined,
     );
   if (answered) return handleDecisionComment(ports, request, answered);
-  if (wished) return handleRunComment(ports, request, wished);
+  if (runCommand) return handleRunComment(ports, request, runCommand);
   if (!request.canPush) return refusal(ports, request, noWriteAccess(sender.login));
   if (handover) return handleHandoverComment(ports, request, handover);
   if (prune) return handlePruneComment(ports, request, prune);
-  return said ? handleLineComment(ports, request, said) : handleRetryComment(ports, request);
+  return lineCommand ? handleLineComment(ports, request, lineCommand) : handleRetryComment(ports, request);
 }
 
 const noWriteAccess = (login: string): Problem => ({

@@ -1,5 +1,6 @@
+import { kindOf } from '../../../events/control-codec.ts';
 import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event.ts';
-import { inboundEvent as intakeSchema } from '../../../events/inbound-event.ts';
+import { inboundEvent, inboundEventCodec } from '../../../events/inbound-event.ts';
 import { together } from '../../async/together.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { any, equal } from '../../ports/condition.ts';
@@ -25,7 +26,7 @@ import { handleCheckRerun, handleSuiteRerun } from './rerun.ts';
 /** Processes a stored webhook event and marks it done (P6). Safe to repeat, because run ids are derived from the event id. */
 export async function processInboundEvent(base: Ports, item: Item): Promise<void> {
   const { pk: _pk, sk: _sk, ...attributes } = item;
-  const recorded = intakeSchema.parse(attributes);
+  const recorded = inboundEventCodec.decode(inboundEvent.parse(attributes));
   if (recorded.status === 'done') return;
   const ports = await portsForEvent(base, recorded);
   const repository = await resolveRepository(ports, recorded);
@@ -61,7 +62,7 @@ function trackQueued(ports: Ports): { readonly tracked: Ports; readonly woken: r
   const queues: Ports['queues'] = {
     lines: (messages, seconds) => ports.queues.lines(messages, seconds),
     control(message, seconds) {
-      woken.push('run' in message ? message.run : message.look);
+      woken.push('run' in message ? message.run : kindOf(message));
       return ports.queues.control(message, seconds);
     },
   };

@@ -89,7 +89,7 @@ export async function confirmStep(
   { by, start, at }: Confirmation,
 ): Promise<void> {
   const before = await readOverride(ports.table, scope, 'confirm', line.spec.id);
-  const isRetry = before?.said.endsWith(`#${start}`) === true;
+  const isRetry = before?.orderKey.endsWith(`#${start}`) === true;
   // A retry must not confirm instructions that changed since the first attempt.
   if (isRetry && before.shown?.mac !== manual.shown.mac) return;
   if (!isRetry)

@@ -37,7 +37,7 @@ async function deliverComment(
 describe.each([
   ['/lockkeeper retry', {}],
   ['/lockkeeper prune', { prune: {} }],
-  ['/lockkeeper reconcile a', { said: { verb: 'reconcile', line: 'a' } }],
+  ['/lockkeeper reconcile a', { lineCommand: { verb: 'reconcile', line: 'a' } }],
 ] as const)('%s (P6)', (body, what) => {
   test('starts a run if GitHub confirms the comment', async () => {
     const harness = await failed();

@@ -18,7 +18,7 @@ export async function verifyComment(
 ): Promise<VerifiedComment | 'edited' | undefined> {
   const { id: commentId, pullRequest, ...command } = comment;
   // Older versions did not store the comment id of a retry, a prune or a line command.
-  if (commentId === undefined && Object.keys(command).every((key) => key === 'said' || key === 'prune'))
+  if (commentId === undefined && Object.keys(command).every((key) => key === 'lineCommand' || key === 'prune'))
     return { command, at: receivedAt };
   const posted = commentId === undefined ? undefined : await ports.codeHost.comment(repository, commentId);
   if (posted?.login.toLowerCase() === sender.login.toLowerCase() && (posted.issue ?? pullRequest) === pullRequest) {

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { controlHeader } from '../../../events/control-codec.ts';
 import type { CleanUpMessage } from '../../../events/control-message.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
@@ -48,7 +48,7 @@ export async function cleanUp(
 
 async function queueNextBatch(ports: Pick<Ports, 'queues' | 'log'>, counts: Counts, after: Cursor): Promise<void> {
   ports.log.info('clean-up batch finished', counts);
-  await ports.queues.control({ format: controlFormat.cleanUp, look: 'left', after, group: 'schedule' });
+  await ports.queues.control({ ...controlHeader.cleanUp, after });
 }
 
 /** Lists the repositories this installation serves, sorted by id. A renamed repository appears once. */

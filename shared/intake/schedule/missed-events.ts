@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { controlHeader } from '../../../events/control-codec.ts';
 import { problemOf } from '../../errors/error.ts';
 import { type HostInventory, type InstalledRepository, maxRepositoriesPerRead } from '../../ports/code-host.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -47,10 +47,8 @@ async function compareRepositories(
   for (let start = 0; start < left.length; start += maxRepositoriesPerRead) {
     if (start > 0 && ports.clock.now() > until) {
       await ports.queues.control({
-        format: controlFormat.missedEvents,
-        look: 'lost',
+        ...controlHeader.missedEvents,
         after: left[start - 1]?.repository.id as string,
-        group: 'schedule',
       });
       break;
     }

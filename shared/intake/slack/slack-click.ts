@@ -1,4 +1,4 @@
-import { type SlackClick, slackClick } from '../../../events/slack-click.ts';
+import { type SlackClick, slackClick, slackClickCodec } from '../../../events/slack-click.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -27,7 +27,7 @@ export async function clickStep(ports: Ports, id: string): Promise<void> {
   const item = await ports.table.get(deliveryKey(id));
   if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
   const { pk: _pk, sk: _sk, ...attributes } = item;
-  const click = slackClick.parse(attributes);
+  const click = slackClickCodec.decode(slackClick.parse(attributes));
   if (click.status !== 'recorded') return;
   // Slack may have been disconnected since the click was stored.
   if (ports.chat) await handle(ports, ports.chat, click);
@@ -35,13 +35,13 @@ export async function clickStep(ports: Ports, id: string): Promise<void> {
 }
 
 async function handle(ports: Ports, chat: Chat, click: SlackClick): Promise<void> {
-  const run = await readRun(ports.table, click.question.run);
+  const run = await readRun(ports.table, click.approvalRequest.run);
   const refusal = await decide(ports, chat, click, run);
   if (refusal)
-    ports.log.info('refused a Slack click', { delivery: click.id, run: click.question.run, code: refusal.code });
+    ports.log.info('refused a Slack click', { delivery: click.id, run: click.approvalRequest.run, code: refusal.code });
   const text = refusal
     ? refusalText(maskProblem(ports, refusal).message)
-    : decisionRecordedText(click.verdict, click.question.digest);
+    : decisionRecordedText(click.verdict, click.approvalRequest.digest);
   try {
     await chat.postEphemeral(click.channel, click.user, text);
   } catch (error) {
@@ -52,15 +52,15 @@ async function handle(ports: Ports, chat: Chat, click: SlackClick): Promise<void
 
 /** Records the decision. Returns the reason if it is refused or does not count. */
 async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | undefined): Promise<Problem | undefined> {
-  const { q, digest } = click.question;
+  const { q, digest } = click.approvalRequest;
   if (run?.repository.id !== click.repository.id) return unknown('This approval request was not found.');
   if ((await chat.team()) !== click.team)
     return notAPerson('Your account is not in the Slack workspace connected to this installation.');
   // mutation-point: slack.open-request
-  const question = await openRequestOf(ports, run);
+  const open = await openRequestOf(ports, run);
   // mutation-point: slack.match-request
-  if (question?.q !== q || question.digest !== digest) return refuseStale(ports, click, run);
-  if (question.expiresAt <= ports.clock.now()) return refuseExpired(ports, run, question.expiresAt);
+  if (open?.q !== q || open.digest !== digest) return refuseStale(ports, click, run);
+  if (open.expiresAt <= ports.clock.now()) return refuseExpired(ports, run, open.expiresAt);
   const policy = await orProblem(() => loadPolicy(ports, run.repository));
   if ('code' in policy) return policy;
   const name = loginForSlackMember(policy, click.user);
@@ -87,9 +87,13 @@ async function refuseExpired(ports: Pick<Ports, 'queues'>, run: Run, expiresAt: 
 }
 
 /** Also refreshes the stale card, in case its final update was lost. */
-async function refuseStale(ports: Ports, { channel, message, question }: SlackClick, run: Run): Promise<Problem> {
+async function refuseStale(
+  ports: Ports,
+  { channel, message, approvalRequest }: SlackClick,
+  run: Run,
+): Promise<Problem> {
   await refreshClickedCard(ports, run, { channel, ts: message });
-  const explanation = await explainClosedRequestInRun(ports, run, question.digest);
+  const explanation = await explainClosedRequestInRun(ports, run, approvalRequest.digest);
   return unknown(
     explanation ?? 'This approval request is no longer pending. See the GitHub check for the current state.',
   );

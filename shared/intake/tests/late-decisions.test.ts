@@ -79,7 +79,7 @@ test('a redelivered check button click does not restore a withdrawn approval (P7
     sha: run.commit,
     externalId: run.id,
     id: 1,
-    pressed: { verb: 'approve', digest, question: approvalRequestTag({ run: run.id, q: run.question?.q ?? 0 }) },
+    pressed: { verb: 'approve', digest, requestTag: approvalRequestTag({ run: run.id, q: run.question?.q ?? 0 }) },
   } as const;
   await harness.happens({
     format: 4,

@@ -47,7 +47,7 @@ const channels: readonly [string, (harness: Harness, run: Run) => Promise<unknow
       const button = {
         verb: 'reject',
         digest: digest.slice(0, 12),
-        question: approvalRequestTag({ run: run.id, q }),
+        requestTag: approvalRequestTag({ run: run.id, q }),
       } as const;
       const check = { sha: run.commit, externalId: run.id, id: 1, pressed: button };
       return harness.happens({

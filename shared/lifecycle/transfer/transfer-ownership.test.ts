@@ -88,7 +88,7 @@ describe('a pull request whose head branch had a scope of its own', () => {
     const harness = await withBranch();
     const run = await harness.release(7, 'one', lines);
     expect(await readHead(harness.memory.table, old)).toMatchObject({
-      supersededBy: { scope: 'pr-7', run: run.id, told: true },
+      supersededBy: { scope: 'pr-7', run: run.id, hasReceipt: true },
     });
     const chain = await verifyChain(harness.bucket.objects, path('branch-feat-7'));
     expect(chain).toMatchObject({

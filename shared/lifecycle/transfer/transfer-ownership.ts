@@ -105,7 +105,7 @@ export async function transferOwnership(ports: Ports, run: Run, lease: HeldLease
 async function isDue(ports: Ports, run: Run, from: ScopeAddress): Promise<boolean> {
   const scope = scopeKey(from);
   const { supersededBy } = (await readHead(ports.table, scope)) as Head;
-  const needsReceipt = supersededBy?.scope === run.scope && !supersededBy.told;
+  const needsReceipt = supersededBy?.scope === run.scope && !supersededBy.hasReceipt;
   if (needsReceipt) return true;
   if (supersededBy?.run !== run.id || supersededBy.round !== run.round)
     return (await readLedger(ports.table, scope)).some((line) => line.entries.length > 0);
@@ -157,7 +157,13 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, lease:
   };
   if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost')
     throw new RetryLater(`the lease of ${from.scope} expired`, 1);
-  const supersededBy = { scope: run.scope, run: run.id, round: run.round, at: receipt.finishedAt, told: true } as const;
+  const supersededBy = {
+    scope: run.scope,
+    run: run.id,
+    round: run.round,
+    at: receipt.finishedAt,
+    hasReceipt: true,
+  } as const;
   await saveHead(ports, scope, lease, head, {
     ...finalizedBy(head, run.id, lease.fence),
     receipt: receiptKey(path, run.id, run.round),

@@ -41,7 +41,7 @@ describe('compared plans', () => {
       head: [],
       state: [],
       resources: [],
-      told: [],
+      changedAnnotations: [],
     });
     const moved = comparePlans(plan(lines), plan(lines, { state: [{ line: 'a', version: '2' }], commit: 'two' }));
     expect(moved).toMatchObject({
@@ -77,7 +77,7 @@ describe('compared plans', () => {
         { line: 'a', what: 'new' },
         { line: 'old', what: 'gone' },
       ],
-      told: [{ line: 'a', what: 'ignored' }, { line: 'b', what: 'drift' }, { what: 'warnings' }],
+      changedAnnotations: [{ line: 'a', what: 'ignored' }, { line: 'b', what: 'drift' }, { what: 'warnings' }],
     });
   });
 

@@ -27,7 +27,7 @@ export interface PlanComparison {
   readonly state: readonly { readonly line: string; readonly what: 'new' | 'gone' | 'changed' }[];
   readonly resources: readonly ResourceComparison[];
   /** Informational fields that differ. `line` is absent for plan-level warnings. */
-  readonly told: readonly { readonly line?: string; readonly what: (typeof annotations)[number] }[];
+  readonly changedAnnotations: readonly { readonly line?: string; readonly what: (typeof annotations)[number] }[];
 }
 
 const annotations = ['accepted', 'drift', 'ignored', 'redeploys', 'warnings'] as const;
@@ -43,7 +43,7 @@ export function comparePlans(earlier: PlanDocument, later: PlanDocument): PlanCo
     head,
     state: compareState(earlier.state, later.state),
     resources: compareResources(earlier, later),
-    told: compareAnnotations(earlier, later),
+    changedAnnotations: compareAnnotations(earlier, later),
   };
 }
 
@@ -92,7 +92,7 @@ function differingPaths(before: readonly PathEffect[], after: readonly PathEffec
   return [...paths].filter((path) => !equal(of(before, path), of(after, path))).sort();
 }
 
-function compareAnnotations(earlier: PlanDocument, later: PlanDocument): PlanComparison['told'] {
+function compareAnnotations(earlier: PlanDocument, later: PlanDocument): PlanComparison['changedAnnotations'] {
   const ids = [...new Set([...earlier.lines, ...later.lines].map(({ id }) => id))].sort();
   const of = ({ lines }: PlanDocument, id: string): Partial<PlannedLine> => lines.find((line) => line.id === id) ?? {};
   const byLine = ids.flatMap((line) =>

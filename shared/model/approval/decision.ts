@@ -1,13 +1,17 @@
 import { z } from 'zod';
+import { codec } from '../../json/codec.ts';
+
+/** The `through` of a decision made with a dashboard checkbox. */
+export const throughDashboard = 'tick';
 
 const person = z.object({
   /** GitHub login, or the local user name. */
   name: z.string().min(1),
   /**
    * How the user was identified. `machine`: the unverified local user. `aws`, `slack`: an identity that policy maps to a GitHub user.
-   * `github`: a check button or comment, from a signed webhook. `tick`: a dashboard checkbox, from the issue's edit history.
+   * `github`: a check button or comment, from a signed webhook. The dashboard: from the issue's edit history.
    */
-  through: z.enum(['machine', 'aws', 'github', 'slack', 'tick']),
+  through: z.enum(['machine', 'aws', 'github', 'slack', throughDashboard]),
   /** The ARN from `sts:GetCallerIdentity` for `aws`; the member id for `slack`. */
   principal: z.string().min(1).optional(),
   /** For `github`: a comment, which GitHub confirmed, or a check button, which it cannot. Absent in older decisions. */
@@ -34,3 +38,8 @@ export type Person = z.infer<typeof person>;
 
 /** One user's approval or rejection, bound to a plan digest, run and approval request number (P7). */
 export type Decision = z.infer<typeof decision>;
+
+/** `consumed` is only in the item: the attempt of the step that locked the decision against withdrawal. */
+export const decisionCodec = codec<Decision & { readonly consumed?: number }>({
+  consumed: 'honoured',
+});

@@ -40,7 +40,7 @@ const marked = /^<!-- lockkeeper:(apply|repair|rescan) ((?:[a-z]+="[A-Za-z0-9%._
 
 export interface ParsedCheckbox {
   readonly marker: CheckboxMarker;
-  readonly ticked: boolean;
+  readonly checked: boolean;
 }
 
 /** Parses lines that start with a checkbox and end with a valid marker. A duplicated checkbox counts as checked if either copy is. */
@@ -52,7 +52,7 @@ export function parseCheckboxes(body: string): ParsedCheckbox[] {
     const marker = mark === undefined || at < 0 ? undefined : parseMarker(line.slice(at).trimEnd());
     if (!marker) continue;
     const key = formatCheckboxMarker(marker);
-    seen.set(key, { marker, ticked: mark !== ' ' || seen.get(key)?.ticked === true });
+    seen.set(key, { marker, checked: mark !== ' ' || seen.get(key)?.checked === true });
   }
   return [...seen.values()];
 }

@@ -1,4 +1,5 @@
 import type { Problem } from '../../errors/error.ts';
+import type { Person } from '../approval/decision.ts';
 import type { ChangedValues, PlanDifference } from '../approval/differences.ts';
 import type { Freeze } from '../approval/freeze.ts';
 import type { Unreleased } from '../approval/unreleased.ts';
@@ -112,8 +113,8 @@ export interface ReportedDecision {
   readonly verdict: 'approve' | 'reject';
   readonly person: string;
   readonly standing: 'verified' | 'unverified, self';
-  /** The approval channel: `machine` is a local run, `tick` the dashboard. Absent in older receipts. */
-  readonly through?: 'machine' | 'aws' | 'github' | 'slack' | 'tick';
+  /** The approval channel. Absent in older receipts. */
+  readonly through?: Person['through'];
   readonly at: string;
   /** The user's reason for a rejection, if they gave one. */
   readonly reason?: string;

@@ -7,7 +7,7 @@ export interface DashboardData {
   /** In any order. */
   readonly rows: readonly Row[];
   /** The requesters of active requests, keyed by checkbox marker. */
-  readonly ticked: ReadonlyMap<string, { readonly by?: string }>;
+  readonly checked: ReadonlyMap<string, { readonly by?: string }>;
   /** Each checkbox's sequence number, by {@link checkboxKey}. */
   readonly answered: ReadonlyMap<string, number>;
   /** Number of pull requests with an active preview. */

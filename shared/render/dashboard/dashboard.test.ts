@@ -16,7 +16,7 @@ import { sampleRow, sampleRows } from './sample-rows.fixture.ts';
 const facts = (rows: readonly Row[], more: Partial<DashboardData> = {}): DashboardData => ({
   at: { branch: 'main', stack: 'Lockkeeper' },
   rows,
-  ticked: new Map(),
+  checked: new Map(),
   answered: new Map(),
   previews: 2,
   freezes: [],
@@ -123,8 +123,8 @@ describe('renderDashboard', () => {
       digest: 'c'.repeat(64),
       no: 0,
     };
-    const body = bodyOf(sampleRows, { ticked: new Map([[formatCheckboxMarker(marker), { by: 'mona' }]]) });
-    expect(parseCheckboxes(body).filter(({ ticked }) => ticked)).toEqual([{ marker, ticked: true }]);
+    const body = bodyOf(sampleRows, { checked: new Map([[formatCheckboxMarker(marker), { by: 'mona' }]]) });
+    expect(parseCheckboxes(body).filter(({ checked }) => checked)).toEqual([{ marker, checked: true }]);
     expect(body).toContain('· requested by `mona`');
   });
 
@@ -428,7 +428,7 @@ it('parses checkboxes written by the first release, whose labels differ', () => 
     '- [ ] **Repair** 2 drifted resources, and nothing else: 1 that is gone is made anew <!-- lockkeeper:repair plan="catalog" env="production" run="cccc5ca1ab1e0000f00d5ca1ab1e0000" digest="cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc" no="0" -->',
   ].join('\r\n');
   const checkboxes = parseCheckboxes(released);
-  expect(checkboxes.map(({ marker, ticked }) => [marker.box, ticked])).toEqual([
+  expect(checkboxes.map(({ marker, checked }) => [marker.box, checked])).toEqual([
     ['rescan', false],
     ['apply', true],
     ['repair', false],

@@ -37,10 +37,10 @@ export function renderRowCheckboxes(row: Row, facts: DashboardData): string[] {
 export function renderCheckbox(
   box: Omit<CheckboxMarker, 'no'>,
   text: string,
-  { answered, ticked }: Pick<DashboardData, 'answered' | 'ticked'>,
+  { answered, checked }: Pick<DashboardData, 'answered' | 'checked'>,
 ): string {
   const marker = formatCheckboxMarker({ ...box, no: answered.get(checkboxKey(box)) ?? 0 });
-  const request = ticked.get(marker);
+  const request = checked.get(marker);
   const by = request?.by === undefined ? '' : ` · requested by ${code(request.by)}`;
   return `- [${request ? 'x' : ' '}] ${text}${by} ${marker}\n`;
 }

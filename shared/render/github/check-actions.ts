@@ -14,7 +14,7 @@ export function checkActions(report: RunReport): readonly CheckAction[] {
     if (!offersChannel(report, 'check')) return [];
     const names = {
       digest: shortDigest(report.question.digest),
-      question: approvalRequestTag({ run: report.run, q: report.question.q ?? 1 }),
+      requestTag: approvalRequestTag({ run: report.run, q: report.question.q ?? 1 }),
     };
     return [
       {

@@ -24,10 +24,14 @@ export function renderReply(key: string, texts: readonly string[]): Comment {
 }
 
 /** The verb and its main argument, such as `approve 3f2a9c81e4d0`. */
-export function commandName({ answered, wished, said, handover, prune, unclear }: CommentCommand): string {
-  const verb = answered?.verdict ?? (wished ?? said ?? handover ?? unclear)?.verb ?? (prune ? 'prune' : 'retry');
+export function commandName({ answered, runCommand, lineCommand, handover, prune, unclear }: CommentCommand): string {
+  const verb =
+    answered?.verdict ?? (runCommand ?? lineCommand ?? handover ?? unclear)?.verb ?? (prune ? 'prune' : 'retry');
   const argument =
-    answered?.digest ?? wished?.of ?? (said ?? handover ?? prune)?.line ?? ((handover ?? prune)?.all && '--all');
+    answered?.digest ??
+    runCommand?.of ??
+    (lineCommand ?? handover ?? prune)?.line ??
+    ((handover ?? prune)?.all && '--all');
   return argument ? `${verb} ${argument}` : verb;
 }
 

@@ -47,7 +47,7 @@ export function planText(
     `  Digest   ${digest}`,
     `  Effects  ${effectsDigest(document)} (digest of the changes only)`,
     `  Ledger   ${state.length === 0 ? 'empty when planned' : `${count(state.length, 'line')} when planned: ${state.map(({ line }) => plain(line)).join(', ')}`}`,
-    ...plan.questions.map(({ run, q, expiresAt, state: is }) => {
+    ...plan.approvalRequests.map(({ run, q, expiresAt, state: is }) => {
       const until = formatUtc(expiresAt);
       return `  Approval request ${q} of run ${run.slice(0, 12)}: ${is === 'open' ? `open until ${until}` : (closedOutcome?.(run, q) ?? 'closed')}`;
     }),
@@ -167,7 +167,7 @@ export function comparisonText(
     ...verdictOf(found),
     ...found.head.map((name) => `- ${headLabels[name]}`),
     ...found.state.map(({ line, what }) => `- Ledger line ${plain(line)} ${stateLabels[what]}.`),
-    ...found.told.map(({ line, what }) => {
+    ...found.changedAnnotations.map(({ line, what }) => {
       const [then, now] = [earlier, later].map((plan) => annotationText(plan, line, what)) as [string, string];
       return `- ${line === undefined ? 'The plan' : `Line ${plain(line)}`} has different ${annotationLabels[what]}: ${then}; now ${now}.`;
     }),

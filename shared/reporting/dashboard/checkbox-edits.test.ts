@@ -32,9 +32,9 @@ const edit = (login: string | null, body: string | null): IssueEdit => {
 /** Reverses the edits, because GitHub returns the newest first. */
 const who = (...oldestFirst: readonly IssueEdit[]): Record<string, string> =>
   Object.fromEntries(
-    findCheckboxEdits(oldestFirst.toReversed()).map(({ marker, ticked, by }) => [
+    findCheckboxEdits(oldestFirst.toReversed()).map(({ marker, checked, by }) => [
       marker.box,
-      `${by.login} ${ticked ? 'ticked' : 'took it back'}`,
+      `${by.login} ${checked ? 'ticked' : 'took it back'}`,
     ]),
   );
 const ours = (...ticked: readonly CheckboxMarker['box'][]) => edit('lockkeeper[bot]', bodyOf(...ticked));

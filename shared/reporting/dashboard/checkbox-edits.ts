@@ -5,7 +5,7 @@ import type { IssueEdit } from '../../ports/code-host.ts';
 export interface CheckboxEdit {
   readonly marker: CheckboxMarker;
   /** False if the user unchecked the checkbox. */
-  readonly ticked: boolean;
+  readonly checked: boolean;
   readonly by: { readonly login: string; readonly type: string };
   readonly at: string;
 }
@@ -23,14 +23,14 @@ export function findCheckboxEdits(edits: readonly IssueEdit[]): CheckboxEdit[] {
     const before = states[index - 1]?.body;
     // mutation-point: dashboard.ignore-own-edits
     if (body === null || by === null || by.ours || before === null || before === undefined) return;
-    const was = new Map(parseCheckboxes(before).map(({ marker, ticked }) => [formatCheckboxMarker(marker), ticked]));
-    for (const { marker, ticked } of parseCheckboxes(body)) {
+    const was = new Map(parseCheckboxes(before).map(({ marker, checked }) => [formatCheckboxMarker(marker), checked]));
+    for (const { marker, checked } of parseCheckboxes(body)) {
       const text = formatCheckboxMarker(marker);
       // A newly inserted checkbox is attributed to the editor. The caller validates its marker.
-      if (ticked === (was.get(text) ?? false)) continue;
-      const one = { marker, ticked, by: { login: by.login, type: by.type }, at };
+      if (checked === (was.get(text) ?? false)) continue;
+      const one = { marker, checked, by: { login: by.login, type: by.type }, at };
       // mutation-point: dashboard.all-requesters
-      done.set(text, ticked ? [...(done.get(text) ?? []), one] : [one]);
+      done.set(text, checked ? [...(done.get(text) ?? []), one] : [one]);
     }
   });
   return [...done.values()].flat();

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { dashboardMessage } from '../../../events/control-codec.ts';
 import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
 import { checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';
@@ -45,8 +45,8 @@ export async function collectDashboardRequests(
   const news = findCheckboxEdits(edits)
     .filter(({ marker }) => isOurs(marker))
     .slice(0, maxRequestsPerUpdate);
-  for (const { marker, ticked, by, at } of news) {
-    if (!ticked) await withdrawDashboardRequest(ports, repository.id, marker, at);
+  for (const { marker, checked, by, at } of news) {
+    if (!checked) await withdrawDashboardRequest(ports, repository.id, marker, at);
     else {
       const id = await recordDashboardRequest(ports, repository.id, marker, { by, at });
       if (id !== undefined) await wake(ports, repository, id);
@@ -94,12 +94,7 @@ async function loadMarkerValidator(
 const withOverlap = (at: string): string => `${isoTime(Date.parse(at) - 120_000).slice(0, 19)}Z`;
 
 const wake = ({ queues }: Pick<Ports, 'queues'>, repository: Repository, id: string): Promise<void> =>
-  queues.control({
-    format: controlFormat.dashboard,
-    look: 'dashboard',
-    tick: `${dashboardRequestPrefix}${id}`,
-    group: repository.id,
-  });
+  queues.control(dashboardMessage(repository.id, `${dashboardRequestPrefix}${id}`));
 
 /** Records checked checkboxes whose author is not in the edit history. They start nothing until the author is known. */
 async function recordUnattributed(
@@ -109,7 +104,7 @@ async function recordUnattributed(
 ): Promise<void> {
   const known = new Set((await readDashboardRequests(ports.table, repository.id)).map(formatCheckboxMarker));
   const unknown = parseCheckboxes(issue.body).filter(
-    ({ marker, ticked }) => ticked && isOurs(marker) && !known.has(formatCheckboxMarker(marker)),
+    ({ marker, checked }) => checked && isOurs(marker) && !known.has(formatCheckboxMarker(marker)),
   );
   for (const { marker } of unknown.slice(0, maxRequestsPerUpdate))
     await recordDashboardRequest(ports, repository.id, marker, { at: issue.updatedAt });

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { dashboardMessage } from '../../../events/control-codec.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import { contextOfRun } from '../../model/run/complete-commands.ts';
@@ -56,12 +56,12 @@ function requestResultText(
  */
 export async function finishDashboardRequest(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName'>,
-  tick: DashboardRequest,
+  request: DashboardRequest,
 ): Promise<void> {
-  const run = tick.started === undefined ? undefined : await readRun(ports.table, tick.started);
+  const run = request.started === undefined ? undefined : await readRun(ports.table, request.started);
   if (!run) return;
-  if (isAwaitingApproval(run) && tick.state === 'working')
-    return void (await updateDashboardRequest(ports, tick, { state: 'done', started: run.id }));
+  if (isAwaitingApproval(run) && request.state === 'working')
+    return void (await updateDashboardRequest(ports, request, { state: 'done', started: run.id }));
   if (!hasEnded(run)) return;
   const problem = await problemOfRun(ports, run);
   const state =
@@ -71,11 +71,11 @@ export async function finishDashboardRequest(
         ? 'expired'
         : 'refused';
   if (state !== 'done' && isDashboardRun(run)) await rescanRow(ports, run);
-  if (tick.state === state && problem === undefined) return;
-  await updateDashboardRequest(ports, tick, {
+  if (request.state === state && problem === undefined) return;
+  await updateDashboardRequest(ports, request, {
     state,
     started: run.id,
-    ...(problem ? { say: requestResultText(ports, tick, problem, run) } : {}),
+    ...(problem ? { say: requestResultText(ports, request, problem, run) } : {}),
   });
 }
 
@@ -102,6 +102,6 @@ export async function wakeDashboardRequests(
   run: Pick<Run, 'id' | 'repository' | 'options' | 'board'>,
 ): Promise<void> {
   if (!isDashboardRun(run) && !run.board) return;
-  for (const { tick } of await readRequesters(ports.table, run))
-    await ports.queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick, group: run.repository.id });
+  for (const { requestKey } of await readRequesters(ports.table, run))
+    await ports.queues.control(dashboardMessage(run.repository.id, requestKey));
 }

@@ -34,7 +34,7 @@ export async function loadDashboard(
     .reduce<DashboardRequest | undefined>(newer, undefined);
   return {
     rows,
-    ticked: new Map(
+    checked: new Map(
       requests
         .filter(isActiveRequest)
         .map((request) => [formatCheckboxMarker(request), request.by ? { by: request.by.login } : {}]),

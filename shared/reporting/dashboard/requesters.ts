@@ -1,3 +1,5 @@
+import { codec } from '../../json/codec.ts';
+import { throughDashboard } from '../../model/approval/decision.ts';
 import type { Run } from '../../model/run/run.ts';
 import { absent } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
@@ -14,8 +16,10 @@ export interface DashboardRequester {
   /** Time of the user's first request, ISO 8601. */
   readonly at: string;
   /** Sort key of the request item, which is updated when the run ends. */
-  readonly tick: string;
+  readonly requestKey: string;
 }
+
+const requesterCodec = codec<DashboardRequester>({ requestKey: 'tick' });
 
 /** Keeps only each user's first request. */
 export async function recordRequester(
@@ -24,7 +28,12 @@ export async function recordRequester(
   requester: DashboardRequester,
 ): Promise<void> {
   const ttl = runTtl(ports.clock.now());
-  await write(ports, requesterKey(run, requester.login.toLowerCase()), { put: { ...requester, ttl } }, absent);
+  await write(
+    ports,
+    requesterKey(run, requester.login.toLowerCase()),
+    { put: { ...requesterCodec.encode(requester), ttl } },
+    absent,
+  );
 }
 
 /** A run's requesters, oldest first. The initiator comes from the run item, because a crash may have prevented their own record. */
@@ -33,10 +42,8 @@ export async function readRequesters(
   { id, options: { ticked } }: Pick<Run, 'id' | 'options'>,
 ): Promise<DashboardRequester[]> {
   const items = await table.query(runPartition(id), requesterPrefix);
-  const noted = items.map(
-    ({ login, at, tick }): DashboardRequester => ({ login: String(login), at: String(at), tick: String(tick) }),
-  );
-  const starter = ticked ? [{ login: ticked.by, at: ticked.at, tick: ticked.tick }] : [];
+  const noted = items.map(requesterCodec.decode).map(({ login, at, requestKey }) => ({ login, at, requestKey }));
+  const starter = ticked ? [{ login: ticked.by, at: ticked.at, requestKey: ticked.tick }] : [];
   const requesters = [...starter, ...noted.filter(({ login }) => login.toLowerCase() !== ticked?.by.toLowerCase())];
   return requesters.sort((a, b) => (a.at === b.at ? (a.login < b.login ? -1 : 1) : a.at < b.at ? -1 : 1));
 }
@@ -50,10 +57,10 @@ export async function recordRequesterApprovals(
   run: Pick<Run, 'id' | 'options'>,
   request: Pick<ApprovalRequest, 'digest' | 'q'>,
 ): Promise<void> {
-  for (const { login, at, tick } of await readRequesters(ports.table, run))
+  for (const { login, at, requestKey } of await readRequesters(ports.table, run))
     await recordDecision(
       ports,
       { ...request, run: run.id },
-      { verdict: 'approve', person: { name: login, through: 'tick' }, at, told: tick },
+      { verdict: 'approve', person: { name: login, through: throughDashboard }, at, told: requestKey },
     );
 }

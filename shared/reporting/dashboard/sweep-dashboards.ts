@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { dashboardMessage } from '../../../events/control-codec.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { openRequestStatus } from '../../store/dashboard/codec.ts';
 import { isoTime } from '../../time/timestamps.ts';
@@ -11,10 +11,8 @@ export async function sweepDashboards(
   const listStalled = async (status: string) =>
     table.list({ index: 'due', partition: status, atMost: isoTime(before) });
   const [unshown, requests] = [await listStalled('unshown'), await listStalled(openRequestStatus)];
-  for (const { id } of unshown)
-    await queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: String(id) });
-  for (const { sk, repository } of requests)
-    await queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: sk, group: String(repository) });
+  for (const { id } of unshown) await queues.control(dashboardMessage(String(id)));
+  for (const { sk, repository } of requests) await queues.control(dashboardMessage(String(repository), sk));
   const dashboards = unshown.length + requests.length;
   return dashboards === 0 ? {} : { dashboards };
 }

@@ -425,7 +425,7 @@ describe('a dashboard request', () => {
       harness.code.issues.edit(theIssue(harness).number, 'kim', selecting('rescan'));
     };
     await harness.quiet();
-    expect(boxesNow(harness).some(({ ticked }) => ticked)).toBe(false);
+    expect(boxesNow(harness).some(({ checked }) => checked)).toBe(false);
     await sendIssueEvent(harness, 'kim');
     await harness.quiet();
     expect(requestsNow(harness)).toMatchObject([{ box: 'rescan', by: { login: 'kim' } }]);
@@ -491,7 +491,7 @@ describe('a dashboard request', () => {
     });
     await harness.quiet();
     expect(requestsNow(harness)).toEqual([]);
-    expect(boxesNow(harness).map(({ marker, ticked }) => [marker.no, ticked])).toEqual([
+    expect(boxesNow(harness).map(({ marker, checked }) => [marker.no, checked])).toEqual([
       [0, false],
       [0, false],
     ]);

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { dashboardMessage } from '../../../events/control-codec.ts';
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -233,10 +233,7 @@ async function finish(
   );
   if (!freed.won) return recoverFromLostClaim(ports, claimed);
   if (retry === 'sweep') return;
-  await ports.queues.control(
-    { format: controlFormat.dashboard, look: 'dashboard', group: claimed.repository.id },
-    retry ? pollSeconds : debounceSeconds,
-  );
+  await ports.queues.control(dashboardMessage(claimed.repository.id), retry ? pollSeconds : debounceSeconds);
 }
 
 async function releaseClaim(

@@ -46,7 +46,7 @@ export function buildLineFinding({ run, line, known, ledger }: FindingInput): Li
 const stackOf = ({ spec, result }: FindingInput['line']): Pick<LineFinding, 'stack'> => {
   if (!spec.stack) return {};
   const stackScan = result?.scanned?.stack;
-  return { stack: stackScan ? { look: stackScan } : {} };
+  return { stack: stackScan ? { toolScan: stackScan } : {} };
 };
 
 /** Whether the stored state comes from a different run that started later. */
@@ -75,14 +75,14 @@ function mergeResources(
   { resources }: ScannedLine,
 ): Pick<LineFinding, 'resources' | 'cleanAt' | 'news'> {
   const before = new Map((known?.drifted ?? []).map((one) => [one.key, one]));
-  const told = new Set(known?.told ?? []);
+  const notified = new Set(known?.notified ?? []);
   const all = resources.map(
     (one): KnownResource =>
       one.drifted ? { ...one, firstSeen: before.get(one.key)?.firstSeen ?? run.startedAt } : one,
   );
   const drifted = all.filter((one) => one.drifted !== undefined);
   const news = drifted.flatMap(({ fingerprint }) =>
-    fingerprint !== undefined && !told.has(fingerprint) ? [fingerprint] : [],
+    fingerprint !== undefined && !notified.has(fingerprint) ? [fingerprint] : [],
   );
   const cleanAt = drifted.length === 0 ? run.startedAt : known?.cleanAt;
   return { resources: all, ...(cleanAt === undefined ? {} : { cleanAt }), ...(news.length > 0 ? { news } : {}) };
@@ -103,11 +103,11 @@ export function nextDriftState(
   }
   const drifted = finding.resources.filter((one) => one.drifted !== undefined);
   const current = new Set(drifted.map(({ fingerprint }) => fingerprint));
-  const told = (before?.told ?? []).filter((one) => current.has(one));
+  const notified = (before?.notified ?? []).filter((one) => current.has(one));
   return {
     ...own,
     ...(finding.cleanAt === undefined ? {} : { cleanAt: finding.cleanAt }),
     ...(drifted.length > 0 ? { drifted } : {}),
-    ...(told.length > 0 ? { told } : {}),
+    ...(notified.length > 0 ? { notified } : {}),
   };
 }

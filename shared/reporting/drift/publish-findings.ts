@@ -44,9 +44,9 @@ async function findUnnotified(
   if (lines.every(({ news }) => news === undefined)) return [];
   const now = await readDriftStates(ports.table, scope);
   return lines.flatMap((line) => {
-    const { drifted = [], told = [] } = now.get(line.id) ?? {};
+    const { drifted = [], notified = [] } = now.get(line.id) ?? {};
     const news = (line.news ?? []).filter(
-      (one) => !told.includes(one) && drifted.some(({ fingerprint }) => fingerprint === one),
+      (one) => !notified.includes(one) && drifted.some(({ fingerprint }) => fingerprint === one),
     );
     return news.length > 0 ? [{ ...line, news }] : [];
   });
@@ -72,8 +72,8 @@ function markNotified(
   before: DriftState | undefined,
 ): Omit<DriftState, 'line' | 'version'> | undefined {
   const current = new Set((before?.drifted ?? []).map(({ fingerprint }) => fingerprint));
-  const more = news.filter((one) => current.has(one) && !before?.told?.includes(one));
+  const more = news.filter((one) => current.has(one) && !before?.notified?.includes(one));
   if (!before || more.length === 0) return undefined;
   const { line: _line, version: _version, ...state } = before;
-  return { ...state, told: [...(before.told ?? []), ...more] };
+  return { ...state, notified: [...(before.notified ?? []), ...more] };
 }

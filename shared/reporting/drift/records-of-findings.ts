@@ -43,7 +43,7 @@ function stackRecords(line: LineFinding, observedAt: string): DriftRecord[] {
     read = engine === 'pulumi' ? 'refresh' : 'plan',
     version,
     records = [],
-  } = stack?.look ?? {};
+  } = stack?.toolScan ?? {};
   const graph = engine === 'pulumi' ? anyGraph : { ...anyGraph, root: member };
   const of = {
     member,
@@ -98,7 +98,7 @@ function lineRecords(line: LineFinding): [string, RecordFields][] {
     ...(failed ? { evidence: { engineCode: failed.problem.code } } : {}),
   };
   const refused = failed && unclaimed(failed.problem);
-  const conflicting = refused ? [[resourceAddress(id, refused.key), refused.said] as [string, RecordFields]] : [];
+  const conflicting = refused ? [[resourceAddress(id, refused.key), refused.fields] as [string, RecordFields]] : [];
   const others = known
     .filter(([address]) => address !== conflicting[0]?.[0])
     .map(([address]): [string, RecordFields] => [address, recordFields]);
@@ -119,7 +119,7 @@ function unobservedAs(looked: Exclude<LineScanStatus, 'yes'>, { failed, waits }:
 }
 
 /** Describes an existing resource that blocks the line because the line does not own it. */
-function unclaimed({ code, details }: Problem): { key: string; said: RecordFields } | undefined {
+function unclaimed({ code, details }: Problem): { key: string; fields: RecordFields } | undefined {
   const key = details?.['key'];
   if (typeof key !== 'string' || key === '') return undefined;
   const ownerships: Readonly<Record<string, Ownership>> = {
@@ -127,7 +127,7 @@ function unclaimed({ code, details }: Problem): { key: string; said: RecordField
     OWNED_BY_OTHER_SCOPE: { verdict: 'foreign', by: 'record' },
   };
   const ownership = Object.hasOwn(ownerships, code) ? ownerships[code] : undefined;
-  return ownership && { key, said: { status: 'unclaimed', ownership, evidence: { engineCode: code } } };
+  return ownership && { key, fields: { status: 'unclaimed', ownership, evidence: { engineCode: code } } };
 }
 
 function resourceFields(resource: KnownResource, line: LineFinding): RecordFields {

@@ -24,24 +24,26 @@ import { hasFailed } from './slack-failure.ts';
 export async function commentOnMergedPullRequest(ports: OutboxPorts, run: Run, report: RunReport): Promise<void> {
   if (run.pullRequest !== undefined || !followsBranch(run) || run.options.cleanUp) return;
   const known = await readPublishedIds(ports, run);
-  const { told } = known;
+  const { mergedComment } = known;
   const orphans = report.status === 'complete' ? orphansOf(report) : known.orphans;
   const leftOrphans = orphans?.some((orphan) => !known.orphans?.includes(orphan)) === true;
-  const isTold = told?.commit === run.commit;
+  const isReported = mergedComment?.commit === run.commit;
   const isOutdated = report.status === 'superseded' || report.status === 'stale';
   // Another run of the same commit owns the comment.
-  if (isOutdated && isTold && told.run !== run.id) return;
-  if (hasRequestedApproval(run) || hasFailed(report) || leftOrphans || isTold) {
-    const cached = isTold ? told.pullRequest : undefined;
+  if (isOutdated && isReported && mergedComment.run !== run.id) return;
+  if (hasRequestedApproval(run) || hasFailed(report) || leftOrphans || isReported) {
+    const cached = isReported ? mergedComment.pullRequest : undefined;
     const mine = { commit: run.commit, run: run.id, startedAt: run.startedAt };
-    const isLatest = !isOutdated && (told?.startedAt ?? '') <= run.startedAt;
+    const isLatest = !isOutdated && (mergedComment?.startedAt ?? '') <= run.startedAt;
     // Saved before GitHub is asked. A retry of this commit then reports too, so that a late comment on the failure cannot hide its result.
-    if (isLatest && told?.run !== run.id)
-      await savePublishedIds(ports, run, { told: { ...mine, ...(cached !== undefined && { pullRequest: cached }) } });
+    if (isLatest && mergedComment?.run !== run.id)
+      await savePublishedIds(ports, run, {
+        mergedComment: { ...mine, ...(cached !== undefined && { pullRequest: cached }) },
+      });
     const pullRequest = cached ?? (await ports.codeHost.mergedPullRequest(run.repository, run.commit));
-    if (pullRequest !== undefined) await comment(ports, run, report, pullRequest, told);
+    if (pullRequest !== undefined) await comment(ports, run, report, pullRequest, mergedComment);
     if (isLatest && pullRequest !== cached && pullRequest !== undefined)
-      await savePublishedIds(ports, run, { told: { ...mine, pullRequest } });
+      await savePublishedIds(ports, run, { mergedComment: { ...mine, pullRequest } });
   }
   if (orphans && String(orphans) !== String(known.orphans ?? [])) await savePublishedIds(ports, run, { orphans });
 }
@@ -51,12 +53,12 @@ async function comment(
   run: Run,
   report: RunReport,
   pullRequest: number,
-  told: PublishedIds['told'],
+  latest: PublishedIds['mergedComment'],
 ): Promise<void> {
   const successor = report.status === 'superseded' ? await newerOpenRun(ports, run) : undefined;
   const url = ports.codeHost.channels?.repositoryUrl(run.repository) ?? '';
   const note = successor
-    ? replacedNote(url, successor.commit, told?.commit === successor.commit ? told.pullRequest : undefined)
+    ? replacedNote(url, successor.commit, latest?.commit === successor.commit ? latest.pullRequest : undefined)
     : orphansNote(report);
   const section = renderPlanSection('merge', withInstallationName(ports, report), note);
   const place = { repository: run.repository, pullRequest, topic: 'merge', environment: run.environment } as const;

@@ -2,7 +2,7 @@
  * The outbox holds what each check and comment should show, until GitHub has accepted it (P12). One writer at a time sends the latest content,
  * so a repeated write never brings back an older result.
  */
-import { controlFormat } from '../../../events/control-format.ts';
+import { controlHeader } from '../../../events/control-codec.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { absent, always, equal, present } from '../../ports/condition.ts';
@@ -217,10 +217,7 @@ export async function queueSend(
   seconds: number,
 ): Promise<void> {
   if (seconds > maxQueueDelaySeconds) return;
-  await queues.control(
-    { format: controlFormat.publish, look: 'publish', key: keyOf(key), group },
-    Math.max(0, Math.ceil(seconds)),
-  );
+  await queues.control({ ...controlHeader.publish, key: keyOf(key), group }, Math.max(0, Math.ceil(seconds)));
 }
 
 /** Whether GitHub is known to show the content with this hash, with nothing else to come. */

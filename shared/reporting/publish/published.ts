@@ -1,4 +1,5 @@
 import { type Problem, problemOf } from '../../errors/error.ts';
+import { codec } from '../../json/codec.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -17,7 +18,7 @@ export interface PublishedIds {
   /** The run that owns the scope's latest Slack card. */
   readonly card?: { readonly run: string };
   /** The latest run that was reported on a merged pull request. Older versions stored neither its commit nor its start. */
-  readonly told?: {
+  readonly mergedComment?: {
     readonly pullRequest?: number;
     readonly run: string;
     readonly commit?: string;
@@ -27,8 +28,10 @@ export interface PublishedIds {
   readonly orphans?: readonly string[];
 }
 
+const publishedCodec = codec<PublishedIds>({ mergedComment: 'told' });
+
 export async function readPublishedIds(ports: Pick<Ports, 'table'>, run: Run): Promise<PublishedIds> {
-  return ((await ports.table.get(channelKey(runScope(run)))) ?? {}) as PublishedIds;
+  return publishedCodec.decode((await ports.table.get(channelKey(runScope(run)))) ?? {});
 }
 
 export async function savePublishedIds(
@@ -36,7 +39,7 @@ export async function savePublishedIds(
   run: Run,
   shown: PublishedIds,
 ): Promise<void> {
-  await write(ports, channelKey(runScope(run)), { set: { ...shown } }, always);
+  await write(ports, channelKey(runScope(run)), { set: publishedCodec.encode(shown) }, always);
 }
 
 type LogPorts = Pick<Ports, 'redactor' | 'table' | 'clock' | 'ids' | 'log'>;

@@ -22,10 +22,10 @@ function maskScan(ports: Masking, { looked, resources, deeds, waits, stack }: Sc
   };
 }
 
-function maskStackScan({ redactor }: Masking, { records, head, ...look }: StackScan): StackScan {
+function maskStackScan({ redactor }: Masking, { records, head, ...rest }: StackScan): StackScan {
   const safe = records.filter(({ address }) => !redactor.contains(address));
   return {
-    ...look,
+    ...rest,
     records: safe.map(({ status, ...record }) => ({ status, ...redactor.maskJson(record) })),
     ...(head ? { head } : {}),
   };

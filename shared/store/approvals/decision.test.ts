@@ -193,7 +193,7 @@ test('an earlier step cannot release a decision that a later step consumed (P7)'
   await recordDecision(writer, question, mine);
   expect(await consumeDecisions(writer, question, await readDecisions(memory.table, question), 7)).toBe(true);
   for (const attempt of [6, 7]) await releaseDecisions(writer, question, attempt);
-  expect(await withdrawDecision(writer, question, mine.person, at(2))).toBe('honoured');
+  expect(await withdrawDecision(writer, question, mine.person, at(2))).toBe('consumed');
   await releaseDecisions(writer, question, 8);
   expect(await withdrawDecision(writer, question, mine.person, at(2))).toBe('withdrawn');
 });

@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Decision, Person } from '../../model/approval/decision.ts';
-import { decision, verdicts } from '../../model/approval/decision.ts';
+import { decision, decisionCodec, verdicts } from '../../model/approval/decision.ts';
 import { absent, all, any, below, equal, has, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
 import { decisionKey, decisionPrefix, planPartition } from '../../table/keys.ts';
@@ -9,11 +9,13 @@ import { write } from '../../table/write.ts';
 import type { ApprovalRequest } from './approval-request.ts';
 
 /**
- * Format 2 added the `github`, `slack` and `tick` channels; format 3 added withdrawal. Older code must stop at these, or it would drop a
+ * Format 2 added the `github`, `slack` and dashboard channels; format 3 added withdrawal. Older code must stop at these, or it would drop a
  * rejection or count a withdrawn approval.
  */
 const format = 3;
 const formatOf = ({ through }: Person): number => (through === 'machine' || through === 'aws' ? 1 : 2);
+
+const consumed = decisionCodec.attribute('consumed');
 
 type RequestKey = Pick<ApprovalRequest, 'digest' | 'run' | 'q'>;
 
@@ -36,15 +38,20 @@ const keyOf = (request: RequestKey, by: Person) => decisionKey(request.digest, r
  */
 export async function recordDecision(writer: Writer, request: RequestKey, incoming: Decision): Promise<Decision> {
   const key = keyOf(request, incoming.person);
-  const first = await write(writer, key, { put: { ...incoming, format: formatOf(incoming.person) } }, absent);
+  const first = await write(
+    writer,
+    key,
+    { put: { ...decisionCodec.encode(incoming), format: formatOf(incoming.person) } },
+    absent,
+  );
   if (first.won) return incoming;
-  const found = first.found as unknown as Decision;
+  const found = decisionCodec.decode(first.found);
   if (found.withdrawn !== undefined) {
     if (isStaleDelivery(incoming, found)) return found;
     const rewritten = await write(
       writer,
       key,
-      { put: { ...incoming, format: formatOf(incoming.person) } },
+      { put: { ...decisionCodec.encode(incoming), format: formatOf(incoming.person) } },
       all(present, equal('withdrawn', found.withdrawn)),
     );
     return rewritten.won ? incoming : recordDecision(writer, request, incoming);
@@ -61,16 +68,16 @@ export async function recordDecision(writer: Writer, request: RequestKey, incomi
   const replaceable = all(
     present,
     any(equal('verdict', 'approve'), has('ignored')),
-    lacks('honoured'),
+    lacks(consumed),
     lacks('withdrawn'),
   );
   const changed = await write(
     writer,
     key,
-    { set, remove: incoming.reason === undefined ? ['ignored', 'reason'] : ['ignored'] },
+    { set: decisionCodec.encode(set), remove: incoming.reason === undefined ? ['ignored', 'reason'] : ['ignored'] },
     replaceable,
   );
-  return changed.won ? incoming : (changed.found as unknown as Decision);
+  return changed.won ? incoming : decisionCodec.decode(changed.found);
 }
 
 /** Compares channel and principal, so that a decision from an unmapped principal cannot block the real user's. */
@@ -93,7 +100,7 @@ export async function readDecisions(table: Table, request: RequestKey): Promise<
       code: 'RECEIPT_VERSION',
       message: `A decision has format ${String(newer['format'])}; this version reads format ${format}.`,
     });
-  const decisions = items.flatMap((item) => decision.safeParse(item).data ?? []);
+  const decisions = items.flatMap((item) => decision.safeParse(item).data ?? []).map(decisionCodec.decode);
   return decisions.filter(({ withdrawn }) => withdrawn === undefined);
 }
 
@@ -103,7 +110,7 @@ export type WithdrawalCutoff = Readonly<Record<Decision['verdict'], string>>;
 /**
  * Withdraws a user's decision and leaves the request open. Idempotent. This races with `consumeDecisions`: the first write wins and the other
  * fails.
- * @returns `none` if the user has no decision, `later` if it is newer than the cutoff, `honoured` if it was already consumed.
+ * @returns `none` if the user has no decision, `later` if it is newer than the cutoff, `consumed` if a run has used it.
  */
 export async function withdrawDecision(
   writer: Writer,
@@ -111,20 +118,20 @@ export async function withdrawDecision(
   by: Person,
   at: string,
   given?: WithdrawalCutoff,
-): Promise<'withdrawn' | 'honoured' | 'none' | 'later'> {
+): Promise<'withdrawn' | 'consumed' | 'none' | 'later'> {
   // mutation-point: decision.withdraw-condition
-  const free = all(present, lacks('honoured'), lacks('withdrawn'));
+  const free = all(present, lacks(consumed), lacks('withdrawn'));
   const meant = given
     ? all(free, any(...verdicts.map((verdict) => all(equal('verdict', verdict), below('at', given[verdict])))))
     : free;
   const taken = await write(writer, keyOf(request, by), { set: { withdrawn: at, format } }, meant);
   if (taken.won || taken.found?.['withdrawn'] !== undefined) return 'withdrawn';
   if (taken.found === undefined) return 'none';
-  return taken.found['honoured'] === undefined ? 'later' : 'honoured';
+  return taken.found[consumed] === undefined ? 'later' : 'consumed';
 }
 
 /**
- * Locks the evaluated decisions against withdrawal by storing the step's attempt number in `honoured`. Idempotent.
+ * Locks the evaluated decisions against withdrawal by storing the step's attempt number. Idempotent.
  * @returns false if one was withdrawn or changed meanwhile, so all must be evaluated again.
  */
 export async function consumeDecisions(
@@ -136,7 +143,8 @@ export async function consumeDecisions(
   for (const one of evaluated) {
     // mutation-point: decision.consume-condition
     const unchanged = all(present, equal('verdict', one.verdict), lacks('withdrawn'));
-    if (!(await write(writer, keyOf(request, one.person), { set: { honoured: attempt } }, unchanged)).won) return false;
+    if (!(await write(writer, keyOf(request, one.person), { set: { [consumed]: attempt } }, unchanged)).won)
+      return false;
   }
   return true;
 }
@@ -144,9 +152,9 @@ export async function consumeDecisions(
 /** Makes decisions withdrawable again when the request is still open. Only releases those consumed before `attempt`. */
 export async function releaseDecisions(writer: Writer, request: RequestKey, attempt: number): Promise<void> {
   const items = await itemsOf(writer.table, request);
-  for (const { pk, sk, honoured } of items) {
-    if (honoured !== undefined)
-      await write(writer, { pk, sk }, { set: {}, remove: ['honoured'] }, all(present, below('honoured', attempt)));
+  for (const { pk, sk, [consumed]: by } of items) {
+    if (by !== undefined)
+      await write(writer, { pk, sk }, { set: {}, remove: [consumed] }, all(present, below(consumed, attempt)));
   }
 }
 

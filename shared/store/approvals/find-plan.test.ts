@@ -27,7 +27,7 @@ it('finds a plan, its run and its values by digest or 12-digit prefix', async ()
     expect(found).toMatchObject({
       digest: question.digest,
       document: { scope: 'main' },
-      questions: [{ run: id, q: 1, state: 'open' }],
+      approvalRequests: [{ run: id, q: 1, state: 'open' }],
     });
     expect(found.shown?.lines).toMatchObject([
       { id: 'a', changes: [{ fields: [{ path: 'value', after: { state: 'literal', value: '1' } }] }] },
@@ -40,7 +40,7 @@ it('finds the plan of a closed request through its run', async () => {
   const { question } = await asking(harness);
   await harness.sweep(25 * 60);
   const found = await findPlan(harness.world(), repository.id, question.digest.slice(0, 12));
-  expect(found).toMatchObject({ questions: [{ state: 'closed' }], shown: { status: 'awaiting' } });
+  expect(found).toMatchObject({ approvalRequests: [{ state: 'closed' }], shown: { status: 'awaiting' } });
 });
 
 it('a plan from an earlier version has no values to show', async () => {

@@ -11,7 +11,7 @@ export interface PlanWithRequests {
   readonly digest: string;
   readonly document: PlanDocument;
   /** Oldest first. */
-  readonly questions: readonly ApprovalRequest[];
+  readonly approvalRequests: readonly ApprovalRequest[];
   /** The masked report of the latest approval request. Absent after 90 days, or if an older version made the request. */
   readonly shown?: RunReport;
 }
@@ -33,12 +33,12 @@ export async function findPlan(reads: Reads, repository: string, wanted: string)
     throw new LockkeeperError({ code: 'USAGE', message, hint: 'Use a longer digest prefix.' });
   }
   const found = await findPlanDocument(reads.objects, digest);
-  const questions = await listRequestsForPlan(reads.table, digest);
+  const approvalRequests = await listRequestsForPlan(reads.table, digest);
   if (!found.document)
-    throw prefix.length === 64 && questions.length === 0 ? notFound(prefix) : new LockkeeperError(found.problem);
+    throw prefix.length === 64 && approvalRequests.length === 0 ? notFound(prefix) : new LockkeeperError(found.problem);
   if (found.document.repository !== repository) throw notFound(prefix);
-  const shown = await readRequestReport(reads, questions.at(-1));
-  return { digest, document: found.document, questions, ...(shown ? { shown } : {}) };
+  const shown = await readRequestReport(reads, approvalRequests.at(-1));
+  return { digest, document: found.document, approvalRequests, ...(shown ? { shown } : {}) };
 }
 
 const notFound = (prefix: string): LockkeeperError =>

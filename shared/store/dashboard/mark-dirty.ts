@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { dashboardMessage } from '../../../events/control-codec.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { always, type Condition, has } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -33,10 +33,7 @@ export async function markDashboardDirty(
     write(ports, key, (dirty) => ({ set: { ...named, dirty, since } }), when);
   if (since !== undefined && now - Date.parse(since) < resendAfterMs && (await mark(since, has('dirty'))).won) return;
   await mark(since ?? isoTime(now), always);
-  await ports.queues.control(
-    { format: controlFormat.dashboard, look: 'dashboard', group: repository.id },
-    debounceSeconds,
-  );
+  await ports.queues.control(dashboardMessage(repository.id), debounceSeconds);
 }
 
 /** Queues a final update saying that the dashboard is disabled, if an issue exists. */

@@ -1,4 +1,5 @@
 import { together } from '../../async/together.ts';
+import { codec } from '../../json/codec.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { absent, all, atMost, equal, lacks, present } from '../../ports/condition.ts';
@@ -21,13 +22,13 @@ export interface Head {
   readonly settled?: FinalizedRun;
   /** The last finalized run other than `settled`. A run with several rounds must not roll back what that run reported. */
   readonly settledBefore?: FinalizedRun;
-  /** The scope taking over this one's resources, and the run round that last moved some (P4). `told`: a receipt records the transfer. */
+  /** The scope taking over this one's resources, and the run round that last moved some (P4). `hasReceipt`: a receipt records the transfer. */
   readonly supersededBy?: {
     readonly scope: string;
     readonly run: string;
     readonly round: number;
     readonly at: string;
-    readonly told?: true;
+    readonly hasReceipt?: true;
   };
   /** Key of the latest receipt. Only a hint; the chain in the bucket is authoritative. */
   readonly receipt?: string;
@@ -38,6 +39,8 @@ export interface Head {
   /** Runs waiting for an event. Updated like `notes`. */
   readonly openRuns: readonly string[];
 }
+
+export const headCodec = codec<Head>({ supersededBy: codec({ hasReceipt: 'told' }) });
 
 export interface FinalizedRun {
   readonly run: string;
@@ -127,7 +130,7 @@ export async function saveHead(
   next: Partial<Pick<Head, 'history' | 'tombstone' | 'settled' | 'settledBefore' | 'receipt' | 'supersededBy'>>,
   remove: readonly 'tombstone'[] = [],
 ): Promise<Head> {
-  const set = { ...next, order: orderOf('scope', scopeAddress(scope)) };
+  const set = { ...headCodec.encode(next), order: orderOf('scope', scopeAddress(scope)) };
   // mutation-point: head.write-condition
   const unchanged = all(equal('version', before.version), atMost('fence', lease.fence));
   // mutation-point: head.write
@@ -186,7 +189,7 @@ export function headOf(item: Item): Head {
     ...head
   } = item;
   return {
-    ...(head as unknown as Omit<Head, 'notes' | 'openRuns'>),
+    ...headCodec.decode(head),
     notes: members(notes),
     openRuns: members(openRuns),
   };

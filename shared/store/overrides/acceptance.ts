@@ -1,9 +1,9 @@
-import { all, equal, lacks } from '../../ports/condition.ts';
+import { all, lacks } from '../../ports/condition.ts';
 import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { overrideKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import type { ObservedResources } from './observed.ts';
-import { consumeOverride, type Override, readOverride } from './override.ts';
+import { consumeOverride, isStillStored, type Override, readOverride } from './override.ts';
 
 interface AcceptingRun {
   readonly id: string;
@@ -42,7 +42,7 @@ export async function bindAcceptance(
   found: ObservedResources,
 ): Promise<void> {
   if (override.found) return;
-  const unbound = all(equal('said', override.said), lacks('found'));
+  const unbound = all(isStillStored(override), lacks('found'));
   await write(writer, overrideKey(scope, 'accept', override.line), { set: { found: [...found] } }, unbound);
 }
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import { absent, all, any, below, equal, lacks } from '../../ports/condition.ts';
+import { codec, type Renamed } from '../../json/codec.ts';
+import { absent, all, any, below, type Condition, equal, lacks } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { overrideKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
@@ -46,10 +47,15 @@ const stored = z.object({
 });
 
 /** A user's override for one line of a scope, stored as `ACCEPT#`, `LIFT#` or `CONFIRM#`. */
-export type Override = Readonly<z.infer<typeof stored>>;
-export type NewOverride = Omit<Override, 'said' | 'usedBy' | 'writeId'>;
+export type Override = Readonly<Renamed<z.infer<typeof stored>, { said: 'orderKey' }>>;
+export type NewOverride = Omit<Override, 'orderKey' | 'usedBy' | 'writeId'>;
 
 const format = 1;
+const overrideCodec = codec<Override>({ orderKey: 'said' });
+const order = overrideCodec.attribute('orderKey');
+
+/** Holds unless another override has replaced this one. */
+export const isStillStored = ({ orderKey }: Override): Condition => equal(order, orderKey);
 
 /**
  * Stores an override unless a newer one exists. Unfenced, because users hold no lease. A repeated command has no effect and cannot restore a
@@ -62,9 +68,7 @@ export async function writeOverride(
   start: string,
   override: NewOverride,
 ): Promise<void> {
-  const said = `${override.at}#${start}`;
-  const put = { ...override, said, format };
-  await write(writer, overrideKey(scope, override.kind, override.line), { put }, any(absent, below('said', said)));
+  await copyOverride(writer, { ...override, orderKey: `${override.at}#${start}` }, scope);
 }
 
 /** Advances `at` past the previous override if necessary, so that clock skew cannot reorder them. */
@@ -90,20 +94,20 @@ export async function readOverrides(table: Table, scope: string, line: string): 
 }
 
 /** Copies an override to another scope, unless that scope has a newer one or the same one, consumed or not. */
-export async function copyOverride(writer: Writer, override: Override, scope: string): Promise<void> {
-  const put = { ...override, format };
-  await write(
-    writer,
-    overrideKey(scope, override.kind, override.line),
-    { put },
-    any(absent, below('said', override.said)),
-  );
+export async function copyOverride(
+  writer: Writer,
+  override: NewOverride & Pick<Override, 'orderKey'>,
+  scope: string,
+): Promise<void> {
+  const put = { ...overrideCodec.encode(override), format };
+  const isNewest = any(absent, below(order, override.orderKey));
+  await write(writer, overrideKey(scope, override.kind, override.line), { put }, isNewest);
 }
 
 /** Marks an override as consumed by `run`, unless it was already consumed or replaced. */
 export async function consumeOverride(writer: Writer, scope: string, run: string, override: Override): Promise<void> {
   if (override.usedBy !== undefined) return;
-  const same = all(equal('said', override.said), lacks('usedBy'));
+  const same = all(isStillStored(override), lacks('usedBy'));
   await write(writer, overrideKey(scope, override.kind, override.line), { set: { usedBy: run } }, same);
 }
 
@@ -124,5 +128,6 @@ function parseOverride(item: Item | undefined): Override | undefined {
       code: 'RECEIPT_VERSION',
       message: `Item ${item.sk} has format ${String(item['format'])}; this version reads format ${format}.`,
     });
-  return stored.safeParse(item).data;
+  const { data } = stored.safeParse(item);
+  return data && overrideCodec.decode(data);
 }

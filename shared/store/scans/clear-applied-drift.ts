@@ -72,10 +72,15 @@ function stateAfterApply(
   const left = approved === undefined ? [] : (before.drifted ?? []).filter(({ address }) => !approved.has(address));
   if (left.length === 0) return { ...own, cleanAt: at };
   const current = new Set(left.map(({ fingerprint }) => fingerprint));
-  const told = (before.told ?? []).filter((one) => current.has(one));
+  const notified = (before.notified ?? []).filter((one) => current.has(one));
   const { cleanAt } = before;
-  return { ...own, ...(cleanAt === undefined ? {} : { cleanAt }), drifted: left, ...(told.length > 0 ? { told } : {}) };
+  return {
+    ...own,
+    ...(cleanAt === undefined ? {} : { cleanAt }),
+    drifted: left,
+    ...(notified.length > 0 ? { notified } : {}),
+  };
 }
 
-const hasFindings = ({ drifted, failed, told }: DriftState): boolean =>
-  drifted !== undefined || failed !== undefined || told !== undefined;
+const hasFindings = ({ drifted, failed, notified }: DriftState): boolean =>
+  drifted !== undefined || failed !== undefined || notified !== undefined;

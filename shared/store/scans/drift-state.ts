@@ -1,3 +1,4 @@
+import { codec } from '../../json/codec.ts';
 import type { KnownResource, ScanFailure } from '../../model/scan/scanned-line.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
@@ -20,7 +21,7 @@ export interface DriftState {
   /** Drifted resources from the last successful scan, if any. */
   readonly drifted?: readonly KnownResource[];
   /** Fingerprints of current drift that has already been notified. */
-  readonly told?: readonly string[];
+  readonly notified?: readonly string[];
   /** The run that wrote the line last. */
   readonly lastRun?: string;
   /** Set if the last scan failed, with the number of consecutive failures and the time of the first. Earlier findings are kept. */
@@ -28,7 +29,9 @@ export interface DriftState {
   readonly version: string;
 }
 
-function parseDriftState(item: Item): DriftState {
+const driftStateCodec = codec<DriftState>({ notified: 'told' });
+
+export function parseDriftState(item: Item): DriftState {
   assertReadableItem(
     item,
     `Item ${item.pk} ${item.sk}`,
@@ -36,7 +39,7 @@ function parseDriftState(item: Item): DriftState {
     ({ line, run, at, version }) => isText(line) && isText(run) && isText(at) && isText(version),
   );
   const { pk: _pk, sk: _sk, format: _format, writeId: _writeId, ...found } = item;
-  return found as unknown as DriftState;
+  return driftStateCodec.decode(found);
 }
 
 /** Returns a scope's drift states by line id. */
@@ -62,7 +65,7 @@ export async function updateDriftState(
   const result = await write(
     writer,
     driftFoundKey(scope, line),
-    (version) => ({ put: { format: 1, line, ...content, version } }),
+    (version) => ({ put: { format: 1, line, ...driftStateCodec.encode(content), version } }),
     when,
   );
   if (!result.won) await updateDriftState(writer, scope, line, result.found && parseDriftState(result.found), next);

@@ -26,8 +26,8 @@ export interface LineFinding {
   readonly lastRun?: string;
   /** Fingerprints of drift that has not been notified yet. */
   readonly news?: readonly string[];
-  /** For a stack: the tool's result (`look`) and the effects of its dashboard checkbox (`box`). */
-  readonly stack?: { readonly look?: StackScan; readonly box?: CheckboxEffects };
+  /** For a stack: the tool's result (`toolScan`) and the effects of its dashboard checkbox (`box`). */
+  readonly stack?: { readonly toolScan?: StackScan; readonly box?: CheckboxEffects };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-format.ts';
+import { controlHeader } from '../../../events/control-codec.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { isoTime } from '../../time/timestamps.ts';
 import { isOverdue, parseScanSchedule, scanStatus, slotAt } from './schedule.ts';
@@ -34,8 +34,7 @@ export async function queueDueScans(
   else
     for (const item of due)
       await ports.queues.control({
-        format: controlFormat.scan,
-        look: 'scan',
+        ...controlHeader.scan,
         environment: item.environment,
         slot: slotAt(item, scheduledAt),
         group: item.repository.id,

@@ -43,8 +43,8 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   const plan = await buildAndStorePlan(ports, run, lines);
   const { ticked } = run.options;
   const dashboardCheck = ticked && (await compareWithRequested(ports, ticked, plan.document));
-  if (dashboardCheck && 'moved' in dashboardCheck)
-    return closeEarly(ports, run, 'stale', dashboardCheck.moved.message, dashboardCheck.moved);
+  if (dashboardCheck && 'stale' in dashboardCheck)
+    return closeEarly(ports, run, 'stale', dashboardCheck.stale.message, dashboardCheck.stale);
   if (!isRechecking(run)) return requestApproval(ports, run, lines, plan, dashboardCheck?.left);
   const rechecked = await evaluateRecheck(ports, run, plan.document, plan.digest);
   if (rechecked === undefined) return;

@@ -10,6 +10,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import type { Claim, Holder } from '../../store/lease/claim.ts';
 import { isAbandoned, isUser, readClaim, saveClaim, takeClaim } from '../../store/lease/claim.ts';
 import { rankOf } from '../../store/lease/uses.ts';
+import { headCodec } from '../../store/ledger/head.ts';
 import { LedgerConflict, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { headKey, ledgerKey, type ScopeAddress, scopeKey } from '../../table/keys.ts';
@@ -142,7 +143,7 @@ export async function recoverHead(
   const superseded =
     supersededBy === undefined
       ? {}
-      : { supersededBy: { scope: supersededBy, run, round: 0, at: finishedAt, told: true } };
+      : headCodec.encode({ supersededBy: { scope: supersededBy, run, round: 0, at: finishedAt, hasReceipt: true } });
   guard.beforeWrite(ports.timing.storeTimeout);
   await put(
     job,

@@ -243,7 +243,7 @@ describe('a recovery', () => {
       await harness.quiet();
     }
     expect(await readHead(harness.memory.table, scopeOf('branch-feat-7'))).toMatchObject({
-      supersededBy: { scope: 'pr-7', told: true },
+      supersededBy: { scope: 'pr-7', hasReceipt: true },
     });
   });
 

@@ -132,7 +132,7 @@ function headFieldsOf({
   return {
     history,
     ...(tombstone ? { tombstone } : {}),
-    ...(supersededBy?.told ? { supersededBy: supersededBy.scope } : {}),
+    ...(supersededBy?.hasReceipt ? { supersededBy: supersededBy.scope } : {}),
   };
 }
 

@@ -151,7 +151,7 @@ async function storeCheckboxEffects(
 /** A stack's checkbox covers all its effects, because the tool cannot apply a subset. The stack-level effect is not tied to a saved plan. */
 async function withStackCheckbox({ objects }: Pick<Ports, 'objects'>, line: LineFinding): Promise<LineFinding> {
   const { id, stack, resources } = line;
-  const head = stack?.look?.head;
+  const head = stack?.toolScan?.head;
   if (!stack || !head || line.looked !== 'yes') return line;
   const lines = [{ id, effects: sortEffects([head, ...resources.flatMap(({ effect }) => effect ?? [])]) }];
   const digest = await storeEffects(objects, lines);

@@ -26,7 +26,7 @@ function wrongComment({ pull }: Message, { command }: Suggestion): string | unde
   if (/[<…]/.test(command)) return 'has a placeholder or was shortened';
   const parsed = parseComment(command)?.command;
   if (!parsed || parsed.unclear) return 'is not understood';
-  const needsScope = parsed.prune ?? (parsed.said?.verb === 'confirm' ? undefined : parsed.said);
+  const needsScope = parsed.prune ?? (parsed.lineCommand?.verb === 'confirm' ? undefined : parsed.lineCommand);
   return needsScope && !pull.open && !pull.merged ? 'is refused on a closed pull request' : undefined;
 }
 

@@ -52,6 +52,7 @@ import {
 } from '../../../functions/cli/model/input.ts';
 import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import type { Store } from '../../../functions/cli/model/session.ts';
+import { buildEnvelope } from '../../../functions/cli/output/envelope.ts';
 import { printDiagnostics } from '../../../functions/cli/output/print-result.ts';
 import { runResult } from '../../../functions/cli/output/run-result.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/queries/plans.ts';
@@ -87,6 +88,7 @@ import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { undoRun } from '../../../shared/store/runs/undo.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { stackAs } from '../../support/harness/cli-api.ts';
+import { assertEncoded } from '../../support/invariants/stored-names.ts';
 import {
   drainQueues,
   hintFlagsOf,
@@ -117,6 +119,7 @@ export const command = {
       const answer = await perform(fixture, { ...fixture.typed, ...hintFlagsOf(fixture) }, step);
       printDiagnostics(consoleOf(fixture).reporter, answer);
       const text = answer.text({ paint: painter(false), colour: false, width: 100 });
+      assertEncoded(buildEnvelope(line, answer), `The output of ${line}`);
       fixture.printed.push(text, JSON.stringify(answer.document));
       return { answer, exit: answer.exit, ...(answer.problem ? { problem: answer.problem } : {}) };
     } catch (error) {
@@ -298,16 +301,25 @@ async function start(
   fixture: ScenarioFixture,
   invocation: Invocation & { command: RunCommand },
   step: Step,
-  said?: LineCommandRequest,
+  lineCommand?: LineCommandRequest,
 ): Promise<CommandResult> {
   const { command: intent, reconcile, plan: path } = invocation;
   const where = resolveTarget(fixture, invocation);
   const told = { ...ledgerOptions(invocation), ...moveTarget(invocation), ...recreated(invocation) };
-  if (fixture.scenario.host === 'machine') return startLocally(fixture, invocation, where, step, said);
+  if (fixture.scenario.host === 'machine') return startLocally(fixture, invocation, where, step, lineCommand);
   await personOf(fixture, step, intent !== 'plan');
   return runRemotely(
     fixture,
-    { intent, owner: demo.owner, name: demo.repository, path, reconcile, ...told, ...where, ...(said ? { said } : {}) },
+    {
+      intent,
+      owner: demo.owner,
+      name: demo.repository,
+      path,
+      reconcile,
+      ...told,
+      ...where,
+      ...(lineCommand ? { lineCommand } : {}),
+    },
     step,
   );
 }
@@ -330,7 +342,7 @@ async function startLocally(
   invocation: Invocation & { command: RunCommand },
   where: ReturnType<typeof resolveTarget>,
   step: Step,
-  said?: LineCommandRequest,
+  lineCommand?: LineCommandRequest,
 ): Promise<CommandResult> {
   const { command: intent, reconcile, local } = invocation;
   const store = storeOf(fixture);
@@ -348,7 +360,7 @@ async function startLocally(
     };
   });
   const by = { name: step.as ?? 'kim', through: 'machine' } as const;
-  const ruling = said && overrideForLineCommand(said, by, new Date(store.clock.now()).toISOString());
+  const ruling = lineCommand && overrideForLineCommand(lineCommand, by, new Date(store.clock.now()).toISOString());
   const begin = store.ids.fresh();
   const { environment } = where;
   if (ruling)
@@ -372,7 +384,7 @@ async function startLocally(
     repository,
     plan,
     scope,
-    options: said ? optionsForLineCommand(options, said) : options,
+    options: lineCommand ? optionsForLineCommand(options, lineCommand) : options,
     ...where,
   });
   await drainQueues(fixture, step);
@@ -486,10 +498,10 @@ async function runConfirm(fixture: ScenarioFixture, invocation: Invocation, step
   const where = resolveTarget(fixture, invocation);
   if (fixture.scenario.host !== 'machine') {
     await personOf(fixture, step, true);
-    const said = { verb: 'confirm', line } as const;
+    const lineCommand = { verb: 'confirm', line } as const;
     return runRemotely(
       fixture,
-      { intent: 'apply', owner: demo.owner, name: demo.repository, path, reconcile: false, said, ...where },
+      { intent: 'apply', owner: demo.owner, name: demo.repository, path, reconcile: false, lineCommand, ...where },
       step,
     );
   }
@@ -515,7 +527,7 @@ async function runFreeze(
   const store = storeOf(fixture);
   const { command: intent, env: environment = '', plan: path } = invocation;
   const now = store.clock.now();
-  const said = parseFreezeChange(invocation, now);
+  const lineCommand = parseFreezeChange(invocation, now);
   const before = await readFreeze(store, repository.id, environment);
   if (fixture.scenario.host === 'machine') {
     const policy = await loadPolicy(fixture.house.world(), repository);
@@ -524,7 +536,7 @@ async function runFreeze(
       start: store.ids.fresh(),
       at: new Date(now).toISOString(),
     };
-    await setFreeze(store, { policy, repository, environment }, said, word);
+    await setFreeze(store, { policy, repository, environment }, lineCommand, word);
     await drainQueues(fixture, step);
   } else {
     await personOf(fixture, step, true);
@@ -539,7 +551,10 @@ async function runFreeze(
       commit,
       reconcile: false,
     } as const;
-    const id = await sendCommand(stackOf(fixture, step), said === 'thaw' ? question : { ...question, freeze: said });
+    const id = await sendCommand(
+      stackOf(fixture, step),
+      lineCommand === 'thaw' ? question : { ...question, freeze: lineCommand },
+    );
     await drainQueues(fixture, step);
     await waitForCommand(store, id, patience);
   }

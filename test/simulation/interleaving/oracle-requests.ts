@@ -15,7 +15,7 @@ export function checkRequestOutcomes(
   const { harness } = stage.house;
   const known = requestsNow(harness);
   const ticked = new Set(
-    parseCheckboxes(bodyNow(harness)).flatMap(({ marker, ticked }) => (ticked ? [formatCheckboxMarker(marker)] : [])),
+    parseCheckboxes(bodyNow(harness)).flatMap(({ marker, checked }) => (checked ? [formatCheckboxMarker(marker)] : [])),
   );
   const runs = runsOf(harness);
   const ours = writtenByUs(stage);

@@ -13,7 +13,7 @@ const linesOf = (body: string): string[] => body.split(/\r?\n/);
 
 /** Toggles one checkbox, if there is one. */
 function withBox(body: string, random: Random, ticked: boolean): string {
-  const boxes = parseCheckboxes(body).filter((one) => one.ticked === ticked);
+  const boxes = parseCheckboxes(body).filter((one) => one.checked === ticked);
   if (boxes.length === 0) return body;
   const marker = formatCheckboxMarker(random.one(boxes).marker);
   return linesOf(body)

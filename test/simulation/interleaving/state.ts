@@ -78,7 +78,7 @@ export function save(stage: InterleavingState): void {
   const one = random.one(saves);
   const login = random.chance(0.05) ? 'helper[bot]' : random.one(people);
   const before = new Map(
-    parseCheckboxes(edits[0]?.body ?? '').map(({ marker, ticked }) => [formatCheckboxMarker(marker), ticked]),
+    parseCheckboxes(edits[0]?.body ?? '').map(({ marker, checked }) => [formatCheckboxMarker(marker), checked]),
   );
   house.harness.code.issues.edit(
     number,
@@ -90,11 +90,11 @@ export function save(stage: InterleavingState): void {
   const [saved] = edits;
   const heard = !random.chance(0.12);
   const made: string[] = [];
-  for (const { marker, ticked } of parseCheckboxes(saved?.body ?? '')) {
+  for (const { marker, checked } of parseCheckboxes(saved?.body ?? '')) {
     const text = formatCheckboxMarker(marker);
-    if (ticked === (before.get(text) ?? false)) continue;
-    made.push(`${ticked ? '+' : '-'}${marker.box}/${marker.environment}/${marker.no}`);
-    if (!ticked) stage.unticks.push({ text, save: stage.saves });
+    if (checked === (before.get(text) ?? false)) continue;
+    made.push(`${checked ? '+' : '-'}${marker.box}/${marker.environment}/${marker.no}`);
+    if (!checked) stage.unticks.push({ text, save: stage.saves });
     else
       stage.ticks.push({
         login,

@@ -1,6 +1,6 @@
 /** A mutant of the approval code, the setting that exposes it, and the expected violation. The loader in `test/mutation` applies the edits. */
 import { keyDecisionByRunOnly, storeTokenAfterDecisions, useNewStaleKey } from '../../mutation/common-edits.ts';
-import { dropCondition, type Edit, insertBefore, replace, setCondition, setValue, skip } from '../../mutation/edits.ts';
+import { type Edit, insertBefore, replace, setCondition, setValue, skip } from '../../mutation/edits.ts';
 import { apart, type Budget, nothing, type Setting, settingOf } from './settings.ts';
 
 export interface Variant {
@@ -99,7 +99,7 @@ export const variants: readonly Variant[] = [
   },
   {
     name: 'model: a consumed approval can be withdrawn',
-    edits: [dropCondition('decision.withdraw-condition', 'honoured')],
+    edits: [replace('decision.withdraw-condition', 'lacks(consumed)', "{ is: 'present' }")],
     setting: from({ answers: 1, withdrawals: 1, stills: 1 }, { faulty: 'control' }),
     breaks: /^I7:/,
   },

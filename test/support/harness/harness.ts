@@ -2,8 +2,10 @@
  * The in-memory harness: the whole domain in one process, with message delivery and the clock driven by the test. Scenarios and simulators
  * configure it through {@link HarnessOptions}.
  */
+
 import { createHash } from 'node:crypto';
 import type { InboundEvent } from '../../../events/inbound-event.ts';
+import { inboundEventCodec } from '../../../events/inbound-event.ts';
 import { controlStep } from '../../../shared/dispatch/control-step.ts';
 import { handleDeadLine, handleDeadStep } from '../../../shared/dispatch/dead-letter.ts';
 import { sweep } from '../../../shared/dispatch/sweep.ts';
@@ -334,7 +336,11 @@ export function createHarness(mode: Ports['mode'] = 'installation', parts: Harne
       writeId: deliveryId,
       ttl: Math.floor(clock.now() / 1000) + 86_400,
     };
-    await memory.table.write({ pk: `RUN#${intake.id}`, sk: 'META' }, { put: { ...intake } }, { is: 'always' });
+    await memory.table.write(
+      { pk: `RUN#${intake.id}`, sk: 'META' },
+      { put: inboundEventCodec.encode(intake) },
+      { is: 'always' },
+    );
     queues.deliver({ queue: 'control', message: { format: 1, run: intake.id, group: repository.id }, at: clock.now() });
     return intake.id;
   }

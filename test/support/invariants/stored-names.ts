@@ -4,6 +4,17 @@
  */
 const codeNames = [
   'expectedFingerprint',
+  'approvalRequest',
+  'approvalRequests',
+  'changedAnnotations',
+  'hasReceipt',
+  'lineCommand',
+  'mergedComment',
+  'orderKey',
+  'requestKey',
+  'requestTag',
+  'runCommand',
+  'toolScan',
   'lastRead',
   'notified',
   'observed',

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { CliRoute, DecideRequest, RetireRequest, RunRequest } from '../../../../events/cli-request.ts';
+import { runRequestCodec } from '../../../../events/cli-request.ts';
 import { codes } from '../../../../shared/errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
@@ -30,7 +31,7 @@ export function createInstallationApi(post: Post, clock: Pick<Clock, 'sleep'>): 
     }
   }
   return {
-    run: (request) => send('run', request),
+    run: (request) => send('run', runRequestCodec.encode(request)),
     decide: (request) => send('decide', request),
     retire: (request) => send('retire', request),
   };

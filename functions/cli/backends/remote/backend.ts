@@ -103,7 +103,7 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         if (needsCommit) await assertPushed(remote, source);
         const bounded = { ...polling, ...leaseTimeout(request) };
         const { installation, run } = await start(
-          { ...source, intent, ...options, ...(lineCommand && { said: lineCommand }) },
+          { ...source, intent, ...options, ...(lineCommand && { lineCommand }) },
           bounded,
         );
         return awaitOutcome(remoteSession(installation), run, bounded, request);

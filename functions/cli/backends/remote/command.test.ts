@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
+import { type CommandRecord, commandCodec, commandRecord } from '../../../../events/command-record.ts';
 import { commandKey } from '../../../../shared/table/keys.ts';
 import { stackAs } from '../../../../test/support/harness/cli-api.ts';
 import { createHarness } from '../../../../test/support/harness/harness.ts';
@@ -37,7 +37,7 @@ const polling = (signal = new AbortController().signal) => ({
 });
 const itemOf = async (id: string): Promise<CommandRecord> => {
   const { pk: _pk, sk: _sk, ...attributes } = (await memory.table.get(commandKey(id))) ?? { pk: '', sk: '' };
-  return commandRecord.parse(attributes);
+  return commandCodec.decode(commandRecord.parse(attributes));
 };
 const respond = (id: string, set: Record<string, unknown>) =>
   memory.table.write(commandKey(id), { set: { status: 'done', ...set } }, { is: 'always' });

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { z } from 'zod';
 import type { RunRequest } from '../../../../events/cli-request.ts';
-import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
+import { type CommandRecord, commandCodec, commandRecord } from '../../../../events/command-record.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
 import { Interrupted } from '../../model/interrupted.ts';
@@ -34,7 +34,7 @@ export async function waitForRunId(store: Pick<Store, 'table'>, id: string, poll
 
 /** Waits until the controller has processed a command. @throws LockkeeperError if it refused the command; Interrupted, which leaves the command queued. */
 export const waitForCommand = (store: Pick<Store, 'table'>, id: string, polling: PollOptions): Promise<CommandRecord> =>
-  waitForRecord(store, id, commandRecord, polling);
+  waitForRecord(store, id, commandRecord.transform(commandCodec.decode), polling);
 
 /** Like `waitForCommand`, for a command with any schema. */
 export async function waitForRecord<T extends Pick<CommandRecord, 'status' | 'problem'>>(

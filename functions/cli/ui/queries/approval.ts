@@ -33,8 +33,8 @@ import { changeTone, fieldView, pairsOf, placeOf, plainScreen, runBadge } from '
 export async function approvalView(view: View, wanted: string): Promise<ApprovalView> {
   const { store, repository, flags } = view;
   const plan = await findPlan(store, repository.id, wanted);
-  const { digest, document, questions } = plan;
-  const request = questions.findLast(({ state }) => state === 'open') ?? questions.at(-1);
+  const { digest, document, approvalRequests } = plan;
+  const request = approvalRequests.findLast(({ state }) => state === 'open') ?? approvalRequests.at(-1);
   const run = request && (await readRun(store.table, request.run));
   const decisions = request ? await readDecisions(store.table, request) : [];
   const replacedBy = run?.question?.digest === digest ? undefined : run?.question?.digest;

@@ -99,7 +99,7 @@ export const dashboards: EntryPoint = {
       ({ level, message }) => level === 'thrown' || (level === 'error' && /INTERNAL/.test(JSON.stringify(message))),
     );
     const isTicked = parseCheckboxes(saved).some(
-      ({ marker, ticked: is }) => is && known.has(formatCheckboxMarker(marker)),
+      ({ marker, checked: is }) => is && known.has(formatCheckboxMarker(marker)),
     );
     const wrote = harness.provider.writes.length > written;
     const begun = runsOf(harness).filter(({ id, intent }) => !before.has(id) && intent !== 'drift');

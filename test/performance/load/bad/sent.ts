@@ -90,7 +90,7 @@ export const hooks: readonly HookBuilder[] = [
     const verb = random.one(['approve', 'reject'] as const);
     const identifier = random.chance(0.2)
       ? formatButtonId({ verb: 'reconcile' })
-      : formatButtonId({ verb, digest: digest.slice(0, 12), question: approvalRequestTag({ run: run.id, q }) });
+      : formatButtonId({ verb, digest: digest.slice(0, 12), requestTag: approvalRequestTag({ run: run.id, q }) });
     const check_run = { id: 4, head_sha: run.commit, external_id: run.id };
     return {
       event: 'check_run',

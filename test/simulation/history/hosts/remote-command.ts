@@ -68,7 +68,7 @@ export async function sendCommandLine(
         ...(to && { to }),
         ...(as && { as }),
         ...options,
-        ...(lineCommand && { said: lineCommand }),
+        ...(lineCommand && { lineCommand }),
       }),
   };
   const handler = (await commandTable[parsed.invocation.command as CommandName].load()) as unknown as (

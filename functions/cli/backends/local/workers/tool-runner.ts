@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { controlFormat } from '../../../../../events/control-format.ts';
+import { controlHeader } from '../../../../../events/control-codec.ts';
 import { type BuildProgram, buildProgram } from '../../../../../infra/local/builds/build-process.ts';
 import { type BuildStatus, createBuilds } from '../../../../../infra/local/builds/builds.ts';
 import { siblingScript } from '../../../../../infra/local/process/program.ts';
@@ -108,8 +108,7 @@ async function wakeLine(
   ended: Promise<unknown>,
 ): Promise<void> {
   const variables = [{ name: tokenVariable, value: mailbox.token }];
-  const wake = (): Promise<void> =>
-    queues.control({ format: controlFormat.toolEnded, look: 'tool-job', group: 'tool-job', variables });
+  const wake = (): Promise<void> => queues.control({ ...controlHeader.toolEnded, variables });
   while ((await Promise.race([ended, setTimeout(helloPollMs, 'running')])) === 'running') {
     if (!(await objects.get(mailboxKey(mailbox, 'hello')))) continue;
     await wake();
