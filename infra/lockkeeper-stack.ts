@@ -4,8 +4,8 @@ import { addInstallation, type InstallationProps } from './constructs/installati
 import {
   allowListRoom,
   checkSetting,
+  defaultInstallation,
   defaultSecretsPrefix,
-  defaultStack,
   repositoriesPattern,
 } from './constructs/settings.ts';
 import { awsTiming } from './constructs/timing.ts';
@@ -25,7 +25,7 @@ export class LockkeeperStack extends Stack {
 
 /** Webhooks from unlisted repositories are rejected, so an empty list allows none. */
 function allowList(stack: Stack, byDefault: string): string {
-  // `lockkeeper setup` renames the stack and its secrets, so this is the room under any name.
+  // `lockkeeper setup` renames the CloudFormation stack and its secrets, so this is the room under any name.
   const maxLength = allowListRoom('', '');
   const parameter = new CfnParameter(stack, 'Repositories', {
     type: 'String',
@@ -42,21 +42,24 @@ function allowList(stack: Stack, byDefault: string): string {
 /** Options set with `-c name=value`. CDK does not save them, so pass them to every deploy and destroy. */
 export interface DeployOptions {
   /** CloudFormation stack name. */
-  readonly stack: string;
+  readonly installation: string;
   readonly secretsPrefix: string;
 }
 
 /** @throws Error for a name that CloudFormation or Secrets Manager would reject. */
 export function readDeployOptions(scope: Construct): DeployOptions {
-  const option = (name: keyof DeployOptions, byDefault: string): string =>
-    checkSetting(name, scope.node.tryGetContext(name) ?? byDefault, `-c ${name}`);
-  return { stack: option('stack', defaultStack), secretsPrefix: option('secretsPrefix', defaultSecretsPrefix) };
+  const option = (name: keyof DeployOptions, key: string, byDefault: string): string =>
+    checkSetting(name, scope.node.tryGetContext(key) ?? byDefault, `-c ${key}`);
+  return {
+    installation: option('installation', 'stack', defaultInstallation),
+    secretsPrefix: option('secretsPrefix', 'secretsPrefix', defaultSecretsPrefix),
+  };
 }
 
 /** Creates the production CloudFormation stack, with function code from `dist/functions`. */
 export function deployableStack(scope: Construct): LockkeeperStack {
-  const { stack, secretsPrefix } = readDeployOptions(scope);
-  return new LockkeeperStack(scope, stack, {
+  const { installation, secretsPrefix } = readDeployOptions(scope);
+  return new LockkeeperStack(scope, installation, {
     timing: awsTiming,
     code: 'bundle',
     secretsPrefix,

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { App, CliCredentialsStackSynthesizer, type IReusableStackSynthesizer } from 'aws-cdk-lib';
-import { defaultStack, placeholders, type SetupPackage, setupDescription } from './constructs/settings.ts';
+import { defaultInstallation, placeholders, type SetupPackage, setupDescription } from './constructs/settings.ts';
 import { awsTiming } from './constructs/timing.ts';
 import { LockkeeperStack } from './lockkeeper-stack.ts';
 
@@ -24,7 +24,7 @@ export function synthesizeSetupPackage(directory: string): SetupPackage {
         fileAssetsBucketName: codeBucket,
       }) as IReusableStackSynthesizer,
     });
-    const { artifactId } = new LockkeeperStack(app, defaultStack, {
+    const { artifactId } = new LockkeeperStack(app, defaultInstallation, {
       ...settings,
       timing: awsTiming,
       code: { directory },

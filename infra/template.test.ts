@@ -42,11 +42,14 @@ describe('the template', () => {
 
   it('supports several installations per account through -c options', () => {
     expect(readDeployOptions(new App({ analyticsReporting: false }))).toEqual({
-      stack: 'Lockkeeper',
+      installation: 'Lockkeeper',
       secretsPrefix: 'lockkeeper',
     });
     const context = { stack: 'Lockkeeper-Staging', secretsPrefix: 'staging-lockkeeper' };
-    expect(readDeployOptions(new App({ analyticsReporting: false, context }))).toEqual(context);
+    expect(readDeployOptions(new App({ analyticsReporting: false, context }))).toEqual({
+      installation: context.stack,
+      secretsPrefix: context.secretsPrefix,
+    });
     for (const wrong of [
       { stack: '1st' },
       { stack: 'a/b' },

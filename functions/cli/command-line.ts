@@ -92,8 +92,10 @@ export function buildProgram(version: string, onParsed?: (invocation: Invocation
   return program;
 }
 
+type Flags = Partial<Invocation> & Pick<Invocation, 'plan' | 'stateDir'> & { readonly stack?: string };
+
 function buildInvocation(name: string, spec: CommandSpec, command: Command): Invocation {
-  const { pr, ...flags } = command.optsWithGlobals<Partial<Invocation> & Pick<Invocation, 'plan' | 'stateDir'>>();
+  const { pr, stack: installation, ...flags } = command.optsWithGlobals<Flags>();
   const positional: Partial<Invocation> = Object.fromEntries(
     command.args.map((value, index) => [spec.arguments?.[index]?.field, value]),
   );
@@ -117,6 +119,7 @@ function buildInvocation(name: string, spec: CommandSpec, command: Command): Inv
     ...flags,
     ...given,
     ...(pr ? { pr } : {}),
+    ...(installation === undefined ? {} : { installation }),
     command: name,
     ...positional,
   };

@@ -36,9 +36,9 @@ export async function execute<Name extends CommandName>(
 /** Loads the implementation on first use, so that commands such as `validate` do not load the AWS SDK. */
 function selectBackend(command: string, target: Target, context: Context): Backend {
   const create = async (): Promise<Backend> =>
-    target.stack === undefined
+    target.installation === undefined
       ? (await import('./backends/local/backend.ts')).createLocalBackend({ ...target, command }, context)
-      : (await import('./backends/remote/backend.ts')).createRemoteBackend(target.stack, context);
+      : (await import('./backends/remote/backend.ts')).createRemoteBackend(target.installation, context);
   let backend: Promise<Backend> | undefined;
   const load = (): Promise<Backend> => (backend ??= create());
   return {

@@ -27,7 +27,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const debug = process.env['LOCKKEEPER_DEBUG'] === '1';
   const json = argv.includes('--json');
   const log = (message: string, error?: unknown): void => {
-    if (debug) console.note(error === undefined ? message : `${message}: ${stackOf(error)}`);
+    if (debug) console.note(error === undefined ? message : `${message}: ${traceOf(error)}`);
   };
   const context = {
     cwd: process.cwd(),
@@ -44,7 +44,7 @@ async function main(argv: readonly string[]): Promise<number> {
     return await run(argv, console, context);
   } catch (error) {
     if (error instanceof Interrupted) return reportInterrupt(argv, console, json, error);
-    log(stackOf(error));
+    log(traceOf(error));
     return reportFailure(findCommandName(argv), console, json, withHintFlags(problemOf(error), argv));
   } finally {
     console.end();
@@ -109,7 +109,7 @@ function reportInterrupt(argv: readonly string[], console: Console, json: boolea
   return interruptedExit;
 }
 
-const stackOf = (error: unknown): string => (error instanceof Error ? (error.stack ?? error.message) : String(error));
+const traceOf = (error: unknown): string => (error instanceof Error ? (error.stack ?? error.message) : String(error));
 
 const packageVersion = (): string =>
   (JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as { version: string }).version;

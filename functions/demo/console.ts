@@ -31,7 +31,7 @@ export async function openConsole(context: DemoContext): Promise<UiServer> {
       await untilIdle(context);
       return loadRunReport(store, await findRun(store, repository.id, run.id));
     },
-    flags: { stack: name, sim: false, local: false, stateDir: '.lockkeeper' },
+    flags: { installation: name, sim: false, local: false, stateDir: '.lockkeeper' },
   });
   const assets = join(context.folder, 'ui');
   await bundleUi(assets);

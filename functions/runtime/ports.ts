@@ -109,7 +109,7 @@ export async function createControllerPorts(environment: Environment, logging?: 
     bus: eventBus(eventBridge(environment), requireVariable(environment, 'EVENT_BUS_NAME')),
     machine: stepFunctions(sfn(environment), requireVariable(environment, 'STATE_MACHINE_ARN')),
     mode: 'installation',
-    ...(environment['STACK_NAME'] ? { stackName: environment['STACK_NAME'] } : {}),
+    ...(environment['STACK_NAME'] ? { installation: environment['STACK_NAME'] } : {}),
     serves: allowList(environment['REPOSITORIES'] ?? ''),
     variable: (name) => environment[name],
   };

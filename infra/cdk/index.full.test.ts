@@ -50,7 +50,7 @@ it.each(['Lockkeeper-Staging', 'ReleaseEvents'])(
       secretsPrefix: 'other',
     });
     const { body } = renderTemplate(packaged, {
-      stack,
+      installation: stack,
       codeBucket: 'code',
       githubApiUrl: 'https://api.github.com',
       secretsPrefix: 'other',

@@ -63,7 +63,10 @@ export class Lockkeeper extends Construct {
   }
 }
 
-/** A stack with the same logical ids as `lockkeeper setup` and `npx cdk deploy`, so it can take over an installation of the same name. */
+/**
+ * A CloudFormation stack with the same logical ids as `lockkeeper setup` and `npx cdk deploy`, so it can take over an
+ * installation of the same name.
+ */
 export class LockkeeperStack extends Stack {
   readonly lockkeeper: Lockkeeper;
 

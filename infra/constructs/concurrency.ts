@@ -2,8 +2,9 @@ import { CfnCondition, CfnParameter, Fn, Stack, Token } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 
 /**
- * How many messages of each queue are processed at once. The mappings enforce it: a new account has no concurrency to reserve, and a
- * throttled invocation can cost its message a receive. Two limits are stack parameters, so that they can fit a small account quota.
+ * How many messages of each queue are processed at once. The mappings enforce it: a new account has no concurrency to
+ * reserve, and a throttled invocation can cost its message a receive. Two limits are CloudFormation stack parameters,
+ * so that they can fit a small account quota.
  */
 export function concurrencyOf(scope: Construct): Readonly<Record<'control' | 'lines' | 'dead', number>> {
   const stack = Stack.of(scope);

@@ -38,7 +38,10 @@ const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../pac
   version: string;
 };
 
-/** Adds an installation's resources to `scope` and its outputs to the stack. @throws Error if the timing settings are inconsistent (P1, P3). */
+/**
+ * Adds an installation's resources to `scope` and its outputs to the CloudFormation stack. @throws Error if the timing
+ * settings are inconsistent (P1, P3).
+ */
 export function addInstallation(scope: Construct, props: InstallationProps): Installation {
   const { timing, code, repositories, githubApiUrl, secretsPrefix = defaultSecretsPrefix } = props;
   checkTiming(timing);

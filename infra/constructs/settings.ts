@@ -4,11 +4,11 @@ import { LockkeeperError } from '../../shared/errors/error.ts';
 const repository = '([\\w.-]+/([\\w.-]+|\\*)|\\d+|\\*)';
 export const repositoriesPattern = `^${repository}(\\s*,\\s*${repository})*$`;
 
-export const defaultStack = 'Lockkeeper';
+export const defaultInstallation = 'Lockkeeper';
 export const defaultSecretsPrefix = 'lockkeeper';
 
 export const settingForms = {
-  stack: {
+  installation: {
     pattern: /^[A-Za-z][A-Za-z0-9-]{0,63}$/,
     form: 'up to 64 letters, digits and hyphens, starting with a letter',
   },
@@ -25,15 +25,16 @@ export function checkSetting(name: keyof typeof settingForms, value: unknown, la
 }
 
 /**
- * The most characters of allow-list that can fit into Lambda's 4 KB of environment variables. The controller's other variables contain the
- * stack name up to six times and the secrets prefix five times. A longer region name leaves a little less.
+ * The most characters of allow-list that can fit into Lambda's 4 KB of environment variables. The controller's other
+ * variables contain the installation's name up to six times and the secrets prefix five times. A longer region name
+ * leaves a little less.
  */
-export const allowListRoom = (stack: string, secretsPrefix: string): number =>
-  2_890 - 6 * Math.min(stack.length, 25) - 5 * secretsPrefix.length;
+export const allowListRoom = (installation: string, secretsPrefix: string): number =>
+  2_890 - 6 * Math.min(installation.length, 25) - 5 * secretsPrefix.length;
 
 /** @throws LockkeeperError USAGE for a list that would fail the deployment. */
-export function checkAllowListFits(list: string, stack: string, secretsPrefix: string): void {
-  const room = allowListRoom(stack, secretsPrefix);
+export function checkAllowListFits(list: string, installation: string, secretsPrefix: string): void {
+  const room = allowListRoom(installation, secretsPrefix);
   if (list.length <= room) return;
   throw new LockkeeperError({
     code: 'USAGE',
@@ -61,5 +62,5 @@ export const placeholders = {
   codeBucket: 'lockkeeper-code-bucket-placeholder',
 };
 
-/** Lets `lockkeeper setup` recognize its own stack after a failed creation. */
+/** Lets `lockkeeper setup` recognize its own CloudFormation stack after a failed creation. */
 export const setupDescription = 'Lockkeeper: release control plane, deployed by lockkeeper setup';

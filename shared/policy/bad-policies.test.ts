@@ -483,6 +483,6 @@ describe('the policy of a run', () => {
   });
 
   it('comes from a valid file', () => {
-    expect(thrown('version: 1\nstack: releases\n')).toMatchObject({ stack: 'releases' });
+    expect(thrown('version: 1\nstack: releases\n')).toMatchObject({ installation: 'releases' });
   });
 });

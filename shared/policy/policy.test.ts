@@ -61,7 +61,7 @@ describe('without a file', () => {
       drift: { enabled: false, scheduleMs: 86_400_000, notify: true, ignore: [] },
       planOnPullRequest: false,
     });
-    expect(policy.stack).toBeUndefined();
+    expect(policy.installation).toBeUndefined();
     expect(policy.checks).toBeUndefined();
   });
 });
@@ -119,7 +119,7 @@ environments:
     expect([expiresOf(policy, 'staging'), expiresOf(policy, 'production')]).toEqual([1.5 * hour, 14 * 24 * hour]);
     expect(approversOf(policy, 'production')).toEqual([{ github: 'ada' }]);
     expect(approversOf(policy, 'staging')).toBeUndefined();
-    expect(policy.stack).toBe('releases');
+    expect(policy.installation).toBe('releases');
   });
 
   it('warns about a name that resembles production', () => {

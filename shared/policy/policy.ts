@@ -36,7 +36,7 @@ const defaultEnvironment: EnvironmentPolicy = environmentOf({});
 export function policyOf(content: PolicyContent = { version: 1 }): Policy {
   const defaultEvents = eventsOf(content.events, { pullRequest: ['preview'], push: ['production'] });
   return {
-    ...(content.stack !== undefined && { stack: content.stack }),
+    ...(content.stack !== undefined && { installation: content.stack }),
     plans: (content.plans ?? [defaultPlan]).map((plan) => ({
       name: plan.name,
       path: plan.path,

@@ -49,7 +49,7 @@ function headline({ plan, environment, lines }: Findings, news: readonly NewDrif
 }
 
 /** The installation and the plan file, for suggested commands. */
-type NoticeTarget = Pick<CommandContext, 'stack' | 'plan'>;
+type NoticeTarget = Pick<CommandContext, 'installation' | 'plan'>;
 
 /** Suggests repair, absorb or accept. A stack's drift has to be absorbed in its own source files. */
 function nextStepsText(

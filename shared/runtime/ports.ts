@@ -72,7 +72,7 @@ export interface Ports extends WorkerPorts {
   /** A local CLI run or an AWS installation. Determines whose decisions count. */
   readonly mode: 'local' | 'installation';
   /** The installation's name, shown in suggested commands. */
-  readonly stackName?: string;
+  readonly installation?: string;
   /** Whether a repository is on the installation's allow-list. */
   readonly serves: (repository: Repository) => boolean;
   /** Reads an environment variable that a provider block refers to. */

@@ -7,7 +7,7 @@ import { account, type Endpoint, region, variablesOf } from './endpoint.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const bin = join(root, 'node_modules', '.bin');
-export const stackName = 'Lockkeeper';
+export const installationName = 'Lockkeeper';
 
 export interface Deployed {
   readonly outputs: Readonly<Record<string, string>>;
@@ -25,7 +25,7 @@ export interface CdkOptions {
 export const bootstrap = (options: CdkOptions): Promise<void> =>
   cdk(options, ['bootstrap', `aws://${account}/${region}`]);
 
-/** Builds, synthesizes and deploys the stack as `cdk.json` says, for one repository. */
+/** Builds, synthesizes and deploys the CloudFormation stack as `cdk.json` says, for one repository. */
 export async function deploy(options: CdkOptions, repositories: string): Promise<Deployed> {
   const outputs = join(options.folder, 'outputs.json');
   await cdk(options, [
@@ -39,9 +39,9 @@ export async function deploy(options: CdkOptions, repositories: string): Promise
   ]);
   const byStack = JSON.parse(readFileSync(outputs, 'utf8')) as Record<string, Record<string, string>>;
   const template = JSON.parse(
-    readFileSync(join(options.folder, 'cdk.out', `${stackName}.template.json`), 'utf8'),
+    readFileSync(join(options.folder, 'cdk.out', `${installationName}.template.json`), 'utf8'),
   ) as Template;
-  return { outputs: byStack[stackName] ?? {}, template };
+  return { outputs: byStack[installationName] ?? {}, template };
 }
 
 export const destroy = (options: CdkOptions): Promise<void> => cdk(options, ['destroy', '--force']);

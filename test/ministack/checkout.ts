@@ -4,7 +4,7 @@ import { canaries } from '../../functions/demo/harness/harness.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
 import type { Agent } from '../e2e/mcp-agent.ts';
 import type { UiClient } from '../support/ui/client.ts';
-import { stackName } from './cdk.ts';
+import { installationName } from './cdk.ts';
 import { withConsole } from './console.ts';
 import type { Endpoint } from './endpoint.ts';
 import { lockkeeper, lockkeeperMcp, type ProcessResult, startConsole } from './lockkeeper.ts';
@@ -24,7 +24,7 @@ export interface Checkout extends Pick<Clone, 'folder' | 'git' | 'write' | 'comm
   /** Runs a CLI command as the given user, or as the root user. */
   type(person: Person | undefined, ...args: string[]): Promise<ProcessResult>;
   /** Connects an agent that has the given user's credentials. */
-  agent(person: Person, stack: string): Promise<Agent>;
+  agent(person: Person, installation: string): Promise<Agent>;
   /** Uses the web console as the given user. */
   browse<T>(person: Person, use: (ui: UiClient) => Promise<T>): Promise<T>;
   /** Runs a CLI command with `--json`. */
@@ -58,8 +58,9 @@ export function checkoutOf(endpoint: Endpoint, sim: Sim): Checkout {
       return sha;
     },
     type,
-    agent: (person, stack) => lockkeeperMcp(endpoint, stack, person.credentials, clone.folder),
-    browse: (person, use) => withConsole(startConsole(endpoint, stackName, person.credentials, clone.folder), use),
+    agent: (person, installation) => lockkeeperMcp(endpoint, installation, person.credentials, clone.folder),
+    browse: (person, use) =>
+      withConsole(startConsole(endpoint, installationName, person.credentials, clone.folder), use),
     async json(person, ...args) {
       const { exit, stdout, stderr } = await type(person, ...args, '--json');
       if (!stdout.startsWith('{'))

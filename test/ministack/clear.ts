@@ -8,7 +8,7 @@ import {
   type S3Client,
 } from '@aws-sdk/client-s3';
 import { DeleteSecretCommand, paginateListSecrets, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { stackName } from './cdk.ts';
+import { installationName } from './cdk.ts';
 import type { Clients } from './clients.ts';
 
 export interface Leftovers {
@@ -24,9 +24,11 @@ export async function retainedResources(clients: Clients): Promise<Leftovers> {
   for await (const page of paginateListSecrets({ client: clients.secrets }, {}))
     secrets.push(...(page.SecretList ?? []).map(({ Name }) => String(Name)));
   return {
-    tables: TableNames.filter((name) => name.startsWith(`${stackName}-`)),
-    buckets: Buckets.map(({ Name }) => String(Name)).filter((name) => name.startsWith(`${stackName.toLowerCase()}-`)),
-    secrets: secrets.filter((name) => name.startsWith(`${stackName.toLowerCase()}/`)).sort(),
+    tables: TableNames.filter((name) => name.startsWith(`${installationName}-`)),
+    buckets: Buckets.map(({ Name }) => String(Name)).filter((name) =>
+      name.startsWith(`${installationName.toLowerCase()}-`),
+    ),
+    secrets: secrets.filter((name) => name.startsWith(`${installationName.toLowerCase()}/`)).sort(),
   };
 }
 

@@ -39,7 +39,10 @@ export async function pointFunctions(
   return Promise.all(pointed);
 }
 
-/** Function names have the form `<stack>-<logical id>-<random>`, and the logical id's hash may be truncated. */
+/**
+ * Function names have the form `<installation>-<logical id>-<random>`, and the logical id's hash may be
+ * truncated.
+ */
 function entryOf(template: Template, name: NonNullable<FunctionConfiguration['FunctionName']>): string {
   const afterStack = name.slice(name.indexOf('-') + 1);
   const hash = 8;

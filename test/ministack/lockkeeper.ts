@@ -14,13 +14,13 @@ export interface ProcessResult {
 
 export const lockkeeperMcp = (
   endpoint: Endpoint,
-  stack: string,
+  installation: string,
   credentials: Readonly<Record<string, string>>,
   cwd: string,
 ): Promise<Agent> =>
   connectAgent({
     command: process.execPath,
-    args: [main, 'mcp', '--stack', stack],
+    args: [main, 'mcp', '--stack', installation],
     cwd,
     env: { ...variablesOf(endpoint), ...credentials },
   });
@@ -35,14 +35,18 @@ const shellOf = (endpoint: Endpoint): NodeJS.ProcessEnv => ({
 /** Starts `lockkeeper ui` through the launcher, because only a build has the console's assets. */
 export function startConsole(
   endpoint: Endpoint,
-  stack: string,
+  installation: string,
   more: Readonly<Record<string, string>>,
   cwd: string,
 ): ChildProcessWithoutNullStreams {
-  return spawn(process.execPath, [join(root, 'functions/cli/lockkeeper.mjs'), 'ui', '--stack', stack, '--json'], {
-    cwd,
-    env: { ...shellOf(endpoint), ...more },
-  });
+  return spawn(
+    process.execPath,
+    [join(root, 'functions/cli/lockkeeper.mjs'), 'ui', '--stack', installation, '--json'],
+    {
+      cwd,
+      env: { ...shellOf(endpoint), ...more },
+    },
+  );
 }
 
 /** Runs the CLI as a child process against the endpoint. */

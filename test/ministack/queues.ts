@@ -1,7 +1,7 @@
 import { GetQueueAttributesCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import type { QueueDepth } from '../../infra/local/data-plane/queues.ts';
 
-/** The stack's queues, by the output that holds their address. */
+/** The CloudFormation stack's queues, by the output that holds their address. */
 export const queueOutputs = {
   control: 'ControlQueueUrl',
   lines: 'LinesQueueUrl',

@@ -5,7 +5,7 @@ import { textPrinter } from '../../functions/demo/output/printer.ts';
 import type { DemoResult } from '../../functions/demo/output/result.ts';
 import { play } from '../../functions/demo/run-demo.ts';
 import { startSim } from '../../infra/simulator/sim.ts';
-import { bootstrap, type CdkOptions, type Deployed, deploy, destroy, stackName } from './cdk.ts';
+import { bootstrap, type CdkOptions, type Deployed, deploy, destroy, installationName } from './cdk.ts';
 import { doctor } from './chapters/doctor.ts';
 import { logs } from './chapters/logs.ts';
 import { production } from './chapters/production.ts';
@@ -108,7 +108,7 @@ async function runDemo(options: RunOptions, clients: Clients, deployed: Deployed
       terminal(checkout, ada, grace),
       production(checkout, ada, grace),
       doctor(endpoint),
-      logs(() => logLines(endpoint, stackName)),
+      logs(() => logLines(endpoint, installationName)),
     ];
     return await timed(
       'run the demo',

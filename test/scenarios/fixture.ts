@@ -114,7 +114,7 @@ export const hintFlagsOf = ({ scenario, typed }: ScenarioFixture): HintFlags => 
   local: false,
   stateDir: '.lockkeeper',
   ...typed,
-  ...(scenario.host === 'machine' ? {} : { stack: 'lockkeeper' }),
+  ...(scenario.host === 'machine' ? {} : { installation: 'lockkeeper' }),
 });
 
 /** The digests of all approval requests, oldest first. */

@@ -15,8 +15,8 @@ export async function runInInstallation(
   context: Context,
   print: (result: CommandResult) => void,
 ): Promise<CommandResult> {
-  const { command, stack } = inputs;
-  if (stack === undefined)
+  const { command, stack: installation } = inputs;
+  if (installation === undefined)
     throw inputError('stack', `${command} needs an installation, because local state would be lost with the runner`);
   followProxyVariables(context.environment, context.reporter.note);
   await signIn(inputs, context);
@@ -24,7 +24,7 @@ export async function runInInstallation(
   const { report } = result;
   if (report?.status !== 'awaiting' || inputs['if-approval-required'] !== 'wait') return result;
   print(result);
-  return createRemoteBackend(stack, context).read(({ store }) =>
+  return createRemoteBackend(installation, context).read(({ store }) =>
     waitForApproval(store, report.run, invocation, context),
   );
 }

@@ -38,7 +38,7 @@ const forkNotice: Annotation = {
 
 export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepReport {
   const { step, result, skipped } = outcome;
-  const { stack, command = 'validate' } = step?.inputs ?? {};
+  const { stack: installation, command = 'validate' } = step?.inputs ?? {};
   // Masked before rendering, because escaping or shortening a secret would hide it from the redactor.
   const { findings, report, title } = redactor.maskJson({
     findings: collectFindings(result, step?.root ?? '.'),
@@ -63,8 +63,8 @@ export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepR
     ],
     outputs: outputsOf(outcome, redactor),
     summary: report
-      ? renderRunSummary({ ...report, ...(stack && { stack }) })
-      : renderFindingsSummary(title, findings, stack),
+      ? renderRunSummary({ ...report, ...(installation && { installation }) })
+      : renderFindingsSummary(title, findings, installation),
     json: maskedJson(step ? envelopeWithFlags(envelope, step.invocation) : { ...envelope, command: null }, redactor, 2),
   };
 }

@@ -17,11 +17,11 @@ export const renderRunSummary = (report: ShownReport): string =>
 export function renderFindingsSummary(
   title: string,
   { errors, warnings }: Findings,
-  stack: string | undefined,
+  installation: string | undefined,
 ): string {
   const section = (problems: readonly Problem[], noun: string, rank: number): Block => ({
     head: `\n**${count(problems.length, noun)}**\n\n`,
-    items: problems.map((problem) => `- ${problemText(problem, { stack })}`),
+    items: problems.map((problem) => `- ${problemText(problem, { installation })}`),
     tail: '',
     left: (omitted) => count(omitted, noun),
     rank,

@@ -8,9 +8,9 @@ import type { Target } from '../model/input.ts';
  * @throws LockkeeperError USAGE, STACK_EXISTS
  */
 export async function checkTarget(target: Target, cwd: string, access: 'read' | 'write'): Promise<string | undefined> {
-  const { stack, local, sim } = target;
-  if (stack !== undefined) rejectLocalFlags(target);
-  if (stack !== undefined || access === 'read' || sim) return undefined;
+  const { installation, local, sim } = target;
+  if (installation !== undefined) rejectLocalFlags(target);
+  if (installation !== undefined || access === 'read' || sim) return undefined;
   const named = await configuredInstallation(cwd);
   if (named !== undefined && !local) throw wrongTargetError(named, undefined);
   return named;

@@ -19,7 +19,9 @@ export async function configuredInstallation(folder: string): Promise<string | u
     await fileAt(top, 'HEAD', policyPath),
     await fileAt(top, 'refs/remotes/origin/HEAD', policyPath),
   ];
-  return texts.flatMap((text) => (text === undefined ? [] : [stackIn(text)])).find((stack) => stack !== undefined);
+  return texts
+    .flatMap((text) => (text === undefined ? [] : [installationIn(text)]))
+    .find((installation) => installation !== undefined);
 }
 
 function inWorkingTree(root: string): Buffer | undefined {
@@ -31,10 +33,10 @@ function inWorkingTree(root: string): Buffer | undefined {
 }
 
 /** Finds `stack` even if the rest of the policy is invalid. */
-function stackIn(bytes: Buffer): string | undefined {
+function installationIn(bytes: Buffer): string | undefined {
   const { policy } = readPolicy(bytes, policyPath);
   return policy
-    ? policy.stack
+    ? policy.installation
     : /^stack:\s*["']?([A-Za-z][A-Za-z0-9-]*)/m.exec(decodeText(bytes) ?? bytes.toString('latin1'))?.[1];
 }
 

@@ -93,13 +93,13 @@ describe('a checkout’s GitHub repository', () => {
 
 describe('fetchPolicy', () => {
   it('reads the remote’s current default branch instead of a local copy', async () => {
-    expect((await fetchPolicy(remote)).stack).toBeUndefined();
+    expect((await fetchPolicy(remote)).installation).toBeUndefined();
     const other = clone.commit({ 'lockkeeper.yaml': 'version: 1\nstack: Lockkeeper\n' });
-    expect((await fetchPolicy(remote)).stack).toBeUndefined();
+    expect((await fetchPolicy(remote)).installation).toBeUndefined();
     clone.git('push', '--quiet', 'origin', `${other}:refs/heads/main`);
     clone.git('reset', '--quiet', '--hard', 'HEAD~1');
     clone.git('update-ref', '-d', 'refs/remotes/origin/main');
-    expect((await fetchPolicy(remote)).stack).toBe('Lockkeeper');
+    expect((await fetchPolicy(remote)).installation).toBe('Lockkeeper');
   });
 });
 
@@ -109,7 +109,7 @@ describe('the policy while the remote is unreachable', () => {
     clone.git('push', '--quiet');
     rmSync(clone.origin, { recursive: true });
     await expect(fetchPolicy(remote)).rejects.toMatchObject({ code: 'CODE_HOST' });
-    expect(await lastFetchedPolicy(remote)).toMatchObject({ stack: 'lockkeeper' });
+    expect(await lastFetchedPolicy(remote)).toMatchObject({ installation: 'lockkeeper' });
   });
 
   it('is unknown if the default branch is unknown', async () => {
@@ -131,7 +131,7 @@ describe('in a shallow clone that is behind its remote', () => {
     const tip = clone.commit({ 'lockkeeper.yaml': 'version: 1\nstack: Releases\n' });
     clone.git('push', '--quiet');
 
-    expect(await fetchPolicy({ ...remote, root })).toMatchObject({ stack: 'Releases' });
+    expect(await fetchPolicy({ ...remote, root })).toMatchObject({ installation: 'Releases' });
     await assertPushed({ ...remote, root }, { commit, branch: 'main', path });
     expect([tip, commit].map((from) => clone.git('-C', root, 'rev-list', '--count', from))).toEqual([
       fetched,

@@ -33,11 +33,11 @@ import { runCommand } from './run.ts';
 export async function absorbCommand(input: Input<'line'>, context: CommandContext): Promise<CommandResult> {
   const { line, plan } = input;
   // The work on another branch that is checked out must stay out of the pull request.
-  const base = input.stack === undefined ? undefined : await namedCommit(input, context);
+  const base = input.installation === undefined ? undefined : await namedCommit(input, context);
   const planned = await runCommand('plan')({ ...input, ...(base && { sha: base }) }, context);
   const before = base === undefined ? readPlanBytes(context.cwd, plan) : await fetchPlanFile(context.cwd, plan, base);
   const { body, absorbed, left } = absorbInto(before, plan, line, planned, mergedRecipes(context.cwd));
-  if (input.stack === undefined) {
+  if (input.installation === undefined) {
     writing(plan, () => replaceFile(resolve(context.cwd, plan), body));
     return absorbResult(input, { absorbed, left }, `Updated ${plan}. Review and commit the change, then apply it.`);
   }

@@ -17,7 +17,7 @@ it('explains an unreachable AWS endpoint and a missing region', async () => {
       ...environment,
     }))
       vi.stubEnv(name, value);
-    return doctor({ stack: 'Lockkeeper' }, { environment, redactor: createRedactor(), version: '0.0.0' });
+    return doctor({ installation: 'Lockkeeper' }, { environment, redactor: createRedactor(), version: '0.0.0' });
   };
   try {
     await expect(look({ ...credentials, AWS_REGION: 'us-east-1' })).rejects.toMatchObject({

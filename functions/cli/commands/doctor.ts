@@ -10,10 +10,10 @@ import type { CommandResult } from '../model/result.ts';
 
 /** Checks an installation with the caller's credentials. Changes nothing. */
 export async function doctor(
-  { stack }: Pick<Invocation, 'stack'>,
+  { installation }: Pick<Invocation, 'installation'>,
   { environment, redactor, version }: Pick<Context, 'environment' | 'redactor' | 'version'>,
 ): Promise<CommandResult> {
-  if (!stack)
+  if (!installation)
     throw new LockkeeperError({
       code: 'USAGE',
       message: 'doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.',
@@ -22,8 +22,8 @@ export async function doctor(
   try {
     return await withAwsErrors(async () =>
       doctorResult(
-        stack,
-        await runChecks(probes, { stack, version, code: localCodeHash(), now: Date.now() }, redactor.mask),
+        installation,
+        await runChecks(probes, { installation, version, code: localCodeHash(), now: Date.now() }, redactor.mask),
       ),
     );
   } finally {

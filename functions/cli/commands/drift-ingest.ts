@@ -127,12 +127,12 @@ const documentOf = (
 
 function checkFlags(input: DriftInput, cwd: string): void {
   checkOutputFlags(input, cwd);
-  const { read, resource, components, stack, sim } = input;
+  const { read, resource, components, installation, sim } = input;
   const flags = {
     '--read': read,
     '--resource': resource,
     '--components': components,
-    '--stack': stack,
+    '--stack': installation,
     '--sim': sim || undefined,
   };
   const [flag] = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));

@@ -16,7 +16,7 @@ it('freeze reports its reach, the freeze it replaces and how to lift it', () => 
     'This replaces the previous freeze: production is frozen until 2026-12-31 00:00 UTC by ada: a move.',
   );
   expect(here).toContain('To lift the freeze, run `lockkeeper unfreeze production --sim`.');
-  const deployed = render({ current, before: undefined }, { stack: 'Lockkeeper' });
+  const deployed = render({ current, before: undefined }, { installation: 'Lockkeeper' });
   expect(deployed).not.toMatch(/this folder|replaces/);
   expect(deployed).toContain('`lockkeeper unfreeze production --stack Lockkeeper`');
 });

@@ -64,9 +64,9 @@ export function freezeResult(
 }
 
 function frozenRows(current: Freeze, before: Freeze | undefined, flags: HintFlags): string[] {
-  const { sim, stack } = flags;
+  const { sim, installation } = flags;
   const localNote =
-    stack === undefined
+    installation === undefined
       ? ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --stack.`
       : '';
   const same = before && before.until === current.until && before.reason === current.reason && before.by === current.by;

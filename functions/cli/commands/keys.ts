@@ -24,8 +24,8 @@ export async function keysCommand(input: KeysInput, context: Context): Promise<C
   if (input.force && input.other !== 'retire')
     throw new LockkeeperError({ code: 'USAGE', message: '--force applies only to retiring keys.' });
   const use = (store: KeyStore): Promise<CommandResult> => manageKeys(store, input);
-  if (input.stack === undefined) return (await import('../keys/local.ts')).withLocalKeys(input, context, use);
-  return (await import('../keys/installation.ts')).withInstallationKeys(input.stack, context, use);
+  if (input.installation === undefined) return (await import('../keys/local.ts')).withLocalKeys(input, context, use);
+  return (await import('../keys/installation.ts')).withInstallationKeys(input.installation, context, use);
 }
 
 export async function manageKeys(store: KeyStore, input: KeysInput): Promise<CommandResult> {

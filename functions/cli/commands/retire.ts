@@ -117,9 +117,9 @@ function runRows({ run, plan, environment, scope, status, problem, lines, kept }
 function nextSteps(
   id: string,
   remaining: readonly { readonly action: keyof typeof fates }[],
-  { forget, yes, stack = '' }: RetireInput,
+  { forget, yes, installation = '' }: RetireInput,
 ): string[] {
-  const command = (flags: string): string => `\`lockkeeper retire ${id} ${flags} --stack ${shellQuote(stack)}\``;
+  const command = (flags: string): string => `\`lockkeeper retire ${id} ${flags} --stack ${shellQuote(installation)}\``;
   const warning =
     'GitHub does not tell a deleted repository from one where the App is not installed. Make sure that it is no longer in use.';
   const caveats = yes ? [] : [warning, 'No approval is requested, and freezes are lifted.'];

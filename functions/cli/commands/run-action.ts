@@ -21,7 +21,7 @@ export function runActionCommand(intent: RunAction['intent']): CommandHandler<In
         await writer.submit(target, { intent, ...(input.restore && { restore: true }) }),
       );
       const report = await loadRunReport(writer.store, run);
-      const facts = input.stack === undefined ? undefined : await planFacts(writer.store, run);
+      const facts = input.installation === undefined ? undefined : await planFacts(writer.store, run);
       return intent === 'cancel' ? cancelResult(report, input) : runResult(report, input, facts);
     });
 }

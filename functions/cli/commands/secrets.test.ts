@@ -88,7 +88,7 @@ it('points out a misspelled name and a value too short to mask', async () => {
 });
 
 it('points out an environment without secrets, and keeps --stack in its suggestion', async () => {
-  const session = testSession({ env: 'prod', stack: 'Staging' }, { cwd: createRepository() });
+  const session = testSession({ env: 'prod', installation: 'Staging' }, { cwd: createRepository() });
   expect((await listSecrets(memoryStore({}), session.input, session)).text(screen)).toContain(
     '<NAME> --stack Staging`',
   );

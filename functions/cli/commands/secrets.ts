@@ -10,23 +10,23 @@ import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withStack } from '../output/next-command.ts';
+import { withInstallation } from '../output/next-command.ts';
 import { confirm, createPrompt } from '../output/prompt.ts';
 import { isPlanSecret, readNeededSecrets } from '../secrets/needed-secrets.ts';
 import { createSecretStore, type SecretStore, warnIfUnmaskable } from '../secrets/secret-store.ts';
-import { selectStack } from '../setup/select-stack.ts';
+import { selectInstallation } from '../setup/select-installation.ts';
 
 type SecretsInput = Input<never, 'secretName' | 'replace'>;
 
 /** `secrets set` if a name is given, otherwise `secrets list`. Neither reads a stored value. */
 export async function secretsCommand(input: SecretsInput, context: Context): Promise<CommandResult> {
-  const stack = await selectStack(input, context.cwd);
+  const installation = await selectInstallation(input, context.cwd);
   const client = new SecretsManagerClient(awsClientSettings(context.environment));
   return withAwsErrors(async () => {
-    const outputs = await outputsOf(stack, context.environment);
+    const outputs = await outputsOf(installation, context.environment);
     const store = createSecretStore(client, prefixOf(String(outputs['WebhookSecretName'])), context.redactor);
     const result = await (input.secretName === undefined ? listSecrets : setSecret)(store, input, context);
-    return { ...result, document: { stack, ...result.document } };
+    return { ...result, document: { stack: installation, ...result.document } };
   }).finally(() => client.destroy());
 }
 
@@ -49,7 +49,7 @@ export async function listSecrets(store: SecretStore, input: SecretsInput, conte
       const rows = secrets.map(
         (secret) => `${secret.stored ? paint('done', 'set    ') : paint('bad', 'missing')}  ${secret.name}\n`,
       );
-      return `${rows.join('') || 'No secrets are stored.\n'}${withStack(hint, input.stack)}`;
+      return `${rows.join('') || 'No secrets are stored.\n'}${withInstallation(hint, input.installation)}`;
     },
   };
 }

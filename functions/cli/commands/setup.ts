@@ -7,7 +7,7 @@ import { createPrompt } from '../output/prompt.ts';
 import { readNeededSecrets } from '../secrets/needed-secrets.ts';
 import { removeInstallation } from '../setup/remove/remove.ts';
 import { runSetup, withAccount } from '../setup/run-setup.ts';
-import { selectStack } from '../setup/select-stack.ts';
+import { selectInstallation } from '../setup/select-installation.ts';
 import type { SetupInput } from '../setup/session/session.ts';
 import { readSuppliedSecrets } from '../setup/session/supplied-secrets.ts';
 
@@ -16,17 +16,25 @@ export async function setupCommand(input: SetupInput, context: Context): Promise
   if (input.remove) return remove(input, context);
   if (input.deleteData) throw new LockkeeperError({ code: 'USAGE', message: '--delete-data needs --remove.' });
   if (input.sim) return (await import('../setup/trial/trial.ts')).runTrial(input, context);
-  const stack = await selectStack(input, context.cwd);
+  const installation = await selectInstallation(input, context.cwd);
   const supplied = readSuppliedSecrets(input, context);
   const prompt = createPrompt(context);
   const open = (purpose: string, url: string): void => {
     context.reporter.note(`${purpose}:\n  ${url}`);
     if (prompt && input.browser !== false) openBrowser(url);
   };
-  const session = { ...context, input, stack, supplied, prompt, open, needed: readNeededSecrets(input, context) };
+  const session = {
+    ...context,
+    input,
+    installation,
+    supplied,
+    prompt,
+    open,
+    needed: readNeededSecrets(input, context),
+  };
   const result = await runSetup(session, awsClientSettings(context.environment));
   if (!result.outputs || result.problem) return result;
-  const next = `Next: open a pull request that contains ${input.plan}, then run \`lockkeeper receipt --stack ${stack} --pr <number>\`.\n`;
+  const next = `Next: open a pull request that contains ${input.plan}, then run \`lockkeeper receipt --stack ${installation} --pr <number>\`.\n`;
   return { ...result, text: (screen) => `${result.text(screen)}\n${next}` };
 }
 
@@ -37,11 +45,11 @@ async function remove(input: SetupInput, context: Context): Promise<CommandResul
     const hint = 'Leave out --env, --pr, --branch, --repositories, --secrets-prefix and --revert-drift.';
     throw new LockkeeperError({ code: 'USAGE', message: '--remove removes the whole installation.', hint });
   }
-  const stack = await selectStack(input, context.cwd);
+  const installation = await selectInstallation(input, context.cwd);
   const session = {
     ...context,
     input,
-    stack,
+    installation,
     prompt: createPrompt(context),
     needed: new Map(),
     supplied: new Map(),

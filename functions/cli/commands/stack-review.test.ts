@@ -143,7 +143,7 @@ describe('the complete diff', () => {
     const self = createStackHarness();
     const run = await awaiting(self);
     const { digest } = approvalRequestOf(run);
-    const report = { ...(await self.harness.report(run.id)), stack: 'Prod' };
+    const report = { ...(await self.harness.report(run.id)), installation: 'Prod' };
     const card = openCard(report, { id: 'card', asked: { repository: '1', run: run.id, q: 1, digest } });
     const remote = [
       renderComment(report).body,
@@ -171,7 +171,7 @@ test('a failure gives kind, file, line and a command that works, under both of i
   const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   const report = await self.harness.report(run.id);
   expect(report.lines[0]?.problem?.message).toContain('Configuration error at infra/net/main.tf:3.');
-  expect(renderComment({ ...report, stack: 'Prod' }).body).toContain(
+  expect(renderComment({ ...report, installation: 'Prod' }).body).toContain(
     `\`lockkeeper tool-output ${run.id.slice(0, 12)} net --stack Prod\``,
   );
   for (const name of ['tool-output', 'words'])

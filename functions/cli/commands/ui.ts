@@ -29,7 +29,7 @@ export async function uiCommand(
     read: backend.read,
     decide: (verdict, digest) => decide(verdict, { ...input, digest }, context),
     async lacksWorkers() {
-      const folder = input.stack === undefined ? findStateFolder(cwd, input.stateDir, input.sim) : undefined;
+      const folder = input.installation === undefined ? findStateFolder(cwd, input.stateDir, input.sim) : undefined;
       return folder !== undefined && !(await isFolderHeld(folder));
     },
     remote: (await localGit(cwd))?.remote,

@@ -21,7 +21,7 @@ import { githubSend } from '../../../shared/platform/github/send.ts';
 import { secretText } from '../../../shared/platform/secrets/secrets-manager.ts';
 import { SLACK_API_URL, slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
-import type { StackDescription } from '../backends/remote/outputs.ts';
+import type { CfnStack } from '../backends/remote/outputs.ts';
 import { awsClientSettings } from '../backends/remote/outputs.ts';
 import { webhookAddress } from '../backends/remote/webhook-address.ts';
 import { secretNames } from '../secrets/secret-store.ts';
@@ -57,7 +57,7 @@ export function awsProbes(
     sqs: new SQSClient({ ...settings, useQueueUrlAsEndpoint: !environment['AWS_ENDPOINT_URL'] }),
   };
   return {
-    stack: (name) => describe(clients.formation, name),
+    cfnStack: (name) => describe(clients.formation, name),
     scheduleState: (name) => scheduleState(clients.scheduler, name),
     secret: (id) => secret(clients.secrets, redactor, id),
     depth: (url) => depth(clients.sqs, url),
@@ -92,10 +92,10 @@ export function awsProbes(
 async function describe(
   client: CloudFormationClient,
   StackName: string,
-): Promise<Awaited<ReturnType<Probes['stack']>>> {
+): Promise<Awaited<ReturnType<Probes['cfnStack']>>> {
   try {
-    const { Stacks: [stack] = [] } = await client.send(new DescribeStacksCommand({ StackName }));
-    return stack && describedStack(stack);
+    const { Stacks: [cfnStack] = [] } = await client.send(new DescribeStacksCommand({ StackName }));
+    return cfnStack && toCfnStack(cfnStack);
   } catch (error) {
     // CloudFormation reports both a missing stack and an invalid name as ValidationError.
     if (error instanceof Error && error.name === 'ValidationError') return undefined;
@@ -103,9 +103,12 @@ async function describe(
   }
 }
 
-export function describedStack(stack: Stack): Required<StackDescription> {
-  const outputs = (stack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)]);
-  const parameters = (stack.Parameters ?? []).map(({ ParameterKey, ParameterValue }) => [
+export function toCfnStack(cfnStack: Stack): Required<CfnStack> {
+  const outputs = (cfnStack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [
+    String(OutputKey),
+    String(OutputValue),
+  ]);
+  const parameters = (cfnStack.Parameters ?? []).map(({ ParameterKey, ParameterValue }) => [
     String(ParameterKey),
     String(ParameterValue),
   ]);
@@ -113,8 +116,8 @@ export function describedStack(stack: Stack): Required<StackDescription> {
   for (const [name, value] of outputs)
     if (name === 'AllowedRepositories') parameters.push(['Repositories', String(value)]);
   return {
-    status: String(stack.StackStatus),
-    description: stack.Description ?? '',
+    status: String(cfnStack.StackStatus),
+    description: cfnStack.Description ?? '',
     outputs: Object.fromEntries(outputs),
     parameters: Object.fromEntries(parameters),
   };

@@ -1,4 +1,4 @@
-import type { StackDescription } from '../backends/remote/outputs.ts';
+import type { CfnStack } from '../backends/remote/outputs.ts';
 import { isDeployedBySetup, type Remedies, remediesFor } from '../backends/remote/remedies.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 
@@ -33,8 +33,8 @@ export interface CliVersion {
 }
 
 /** Checks the CloudFormation stack's status, outputs, version and allow-list. */
-export function stackFindings(name: string, stack: StackDescription | undefined, own: CliVersion): Finding[] {
-  if (!stack)
+export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, own: CliVersion): Finding[] {
+  if (!cfnStack)
     return [
       failure(
         'stack',
@@ -42,18 +42,18 @@ export function stackFindings(name: string, stack: StackDescription | undefined,
         'Check AWS_PROFILE and AWS_REGION, or run `lockkeeper setup`. See docs/guides/deploy.md.',
       ),
     ];
-  const remedies = remediesFor(name, stack);
-  // Another application's stack must not be deployed over.
+  const remedies = remediesFor(name, cfnStack);
+  // Another application's CloudFormation stack must not be deployed over.
   const deploy =
-    isDeployedBySetup(stack) || stack.outputs['ControlQueueUrl']
+    isDeployedBySetup(cfnStack) || cfnStack.outputs['ControlQueueUrl']
       ? remedies.deploy
       : 'Check --stack, or deploy it again with the tool that made it.';
-  const missing = neededOutputs.filter((output) => !stack.outputs[output]);
-  if (!/^(CREATE|UPDATE|IMPORT)_COMPLETE$/.test(stack.status)) {
-    const remedy = stack.status.endsWith('_IN_PROGRESS')
+  const missing = neededOutputs.filter((output) => !cfnStack.outputs[output]);
+  if (!/^(CREATE|UPDATE|IMPORT)_COMPLETE$/.test(cfnStack.status)) {
+    const remedy = cfnStack.status.endsWith('_IN_PROGRESS')
       ? 'Wait for the CloudFormation operation to finish.'
       : `Read its events in the CloudFormation console, and fix the cause. ${deploy}`;
-    return [failure('stack', `${name} is ${stack.status}`, remedy)];
+    return [failure('stack', `${name} is ${cfnStack.status}`, remedy)];
   }
   if (missing.length > 0)
     return [
@@ -64,9 +64,9 @@ export function stackFindings(name: string, stack: StackDescription | undefined,
       ),
     ];
   return [
-    passed('stack', `${name} is ${stack.status}`),
-    versionFinding(stack.outputs, own, remedies),
-    listFinding(stack.parameters['Repositories'] ?? '', remedies),
+    passed('stack', `${name} is ${cfnStack.status}`),
+    versionFinding(cfnStack.outputs, own, remedies),
+    listFinding(cfnStack.parameters['Repositories'] ?? '', remedies),
   ];
 }
 

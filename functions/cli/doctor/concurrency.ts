@@ -6,7 +6,10 @@ const HEADROOM = 4;
 /** Lambda's lowest maximum for a queue mapping. */
 const MIN_CONCURRENCY = 2;
 
-/** Returns limits that fit the Lambda quota, or undefined if the current ones do. A stack without the parameters has their defaults. */
+/**
+ * Returns limits that fit the Lambda quota, or undefined if the current ones do. A CloudFormation stack without the
+ * parameters has their defaults.
+ */
 export function fitConcurrency(
   quota: number,
   parameters: Readonly<Record<string, string>>,

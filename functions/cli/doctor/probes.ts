@@ -2,7 +2,7 @@ import type { GetAccountAuthorizationDetailsResponse } from '@aws-sdk/client-iam
 import type { GithubApp } from '../../../shared/platform/github/app.ts';
 import type { AppKey } from '../../../shared/platform/github/as-app.ts';
 import type { Resolution } from '../../../shared/secrets/source.ts';
-import type { StackDescription } from '../backends/remote/outputs.ts';
+import type { CfnStack } from '../backends/remote/outputs.ts';
 
 export interface QueueDepth {
   readonly visible: number;
@@ -11,7 +11,7 @@ export interface QueueDepth {
 
 /** The requests that `doctor` makes: to AWS as the caller, to GitHub as the App, and to the HTTP routes anonymously. An error becomes a finding. */
 export interface Probes {
-  stack(name: string): Promise<StackDescription | undefined>;
+  cfnStack(name: string): Promise<CfnStack | undefined>;
   /** `ENABLED` or `DISABLED`, or undefined if the schedule does not exist. */
   scheduleState(name: string): Promise<string | undefined>;
   secret(id: string): Promise<Resolution>;

@@ -1,20 +1,20 @@
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import type { CommandResult } from '../model/result.ts';
-import { withStack } from '../output/next-command.ts';
+import { withInstallation } from '../output/next-command.ts';
 import type { Finding } from './finding.ts';
 
 /** Lists each finding with its remedy. Exits with 1 if any check failed. */
-export function doctorResult(stack: string, results: readonly Finding[]): CommandResult {
+export function doctorResult(installation: string, results: readonly Finding[]): CommandResult {
   const findings = results.map((finding) =>
-    finding.remedy === undefined ? finding : { ...finding, remedy: withStack(finding.remedy, stack) },
+    finding.remedy === undefined ? finding : { ...finding, remedy: withInstallation(finding.remedy, installation) },
   );
   const missing = findings.filter(({ ok }) => !ok);
-  const message = `${missing.length} of ${findings.length} checks failed for installation ${stack}.`;
+  const message = `${missing.length} of ${findings.length} checks failed for installation ${installation}.`;
   return {
     exit: missing.length === 0 ? 0 : 1,
     ...(missing.length === 0 ? {} : { problem: { code: 'STACK_INCOMPLETE', message } as const }),
-    document: { stack, checks: findings },
+    document: { stack: installation, checks: findings },
     text: ({ paint }) => {
       const width = Math.max(...findings.map(({ check }) => check.length));
       const rows = findings.map(({ check, ok, says, remedy }) => {

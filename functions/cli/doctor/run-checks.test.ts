@@ -75,7 +75,7 @@ const githubOf =
 
 /** Probes of a healthy installation, with overrides. */
 const installed = (overrides: Partial<Probes> = {}): Probes => ({
-  stack: async () => ({ status: 'UPDATE_COMPLETE', outputs, parameters }),
+  cfnStack: async () => ({ status: 'UPDATE_COMPLETE', outputs, parameters }),
   scheduleState: async () => 'ENABLED',
   secret: async (id) =>
     secrets[id] === undefined
@@ -114,8 +114,8 @@ const withSecret = (name: string, value: string | undefined): Partial<Probes> =>
   },
 });
 
-const withStack = (changed: Partial<Record<string, string>>, status = 'CREATE_COMPLETE'): Partial<Probes> => ({
-  stack: async () => ({
+const withInstallation = (changed: Partial<Record<string, string>>, status = 'CREATE_COMPLETE'): Partial<Probes> => ({
+  cfnStack: async () => ({
     status,
     parameters,
     outputs: Object.fromEntries(
@@ -125,13 +125,15 @@ const withStack = (changed: Partial<Record<string, string>>, status = 'CREATE_CO
 });
 
 const check = (probes: Probes): Promise<Finding[]> =>
-  runChecks(probes, { stack: 'Lockkeeper', version, code, now }, (text) => text.replaceAll('hunter2', '[REDACTED]'));
+  runChecks(probes, { installation: 'Lockkeeper', version, code, now }, (text) =>
+    text.replaceAll('hunter2', '[REDACTED]'),
+  );
 const notes = async (probes: Probes): Promise<string[]> =>
   (await check(probes)).flatMap(({ check, ok, says, remedy }) =>
     ok && remedy !== undefined ? [`${check}: ${says}`] : [],
   );
 const withList = (list: string): Partial<Probes> => ({
-  stack: async () => ({ status: 'CREATE_COMPLETE', outputs, parameters: { Repositories: list } }),
+  cfnStack: async () => ({ status: 'CREATE_COMPLETE', outputs, parameters: { Repositories: list } }),
 });
 const missing = async (probes: Probes): Promise<string[]> =>
   (await check(probes)).filter(({ ok }) => !ok).map(({ check, says }) => `${check}: ${says}`);
@@ -197,7 +199,7 @@ describe('lockkeeper doctor', () => {
     };
     const broken = (status: string, overrides: Partial<Probes>): Probes =>
       installed({
-        stack: async () => ({ status, outputs: described, parameters: {} }),
+        cfnStack: async () => ({ status, outputs: described, parameters: {} }),
         concurrency: async () => 10,
         ...overrides,
       });
@@ -208,7 +210,9 @@ describe('lockkeeper doctor', () => {
       broken('UPDATE_ROLLBACK_COMPLETE', {}),
     ];
     const findings = (
-      await Promise.all(installations.map((probes) => runChecks(probes, { stack: 'Prod', version, code, now }, String)))
+      await Promise.all(
+        installations.map((probes) => runChecks(probes, { installation: 'Prod', version, code, now }, String)),
+      )
     ).flat();
     const checks = [
       'stack',
@@ -275,20 +279,20 @@ describe('lockkeeper doctor', () => {
   });
 
   it('stops if the CloudFormation stack is missing or incomplete', async () => {
-    expect(await missing(installed({ stack: async () => undefined }))).toEqual([
+    expect(await missing(installed({ cfnStack: async () => undefined }))).toEqual([
       'stack: CloudFormation stack Lockkeeper was not found in this account and region',
     ]);
-    expect(await missing(installed(withStack({}, 'UPDATE_ROLLBACK_FAILED')))).toEqual([
+    expect(await missing(installed(withInstallation({}, 'UPDATE_ROLLBACK_FAILED')))).toEqual([
       'stack: Lockkeeper is UPDATE_ROLLBACK_FAILED',
     ]);
-    const [foreign] = await missing(installed(withStack({ TableName: undefined, ScheduleName: undefined })));
+    const [foreign] = await missing(installed(withInstallation({ TableName: undefined, ScheduleName: undefined })));
     expect(foreign).toContain('Lockkeeper is missing the outputs TableName, ScheduleName');
   });
 
   it.each([
     [
       'a stack of another version',
-      withStack({ Version: '0.0.9' }),
+      withInstallation({ Version: '0.0.9' }),
       'version: the installation is version 0.0.9, but this CLI is 0.1.0',
     ],
     [
@@ -316,7 +320,7 @@ describe('lockkeeper doctor', () => {
       { projects: async ([plan]) => [String(plan)] },
       'tool projects: missing from CodeBuild: the ToolApplyProjectName',
     ],
-    ['a stack without the CLI API', withStack({ CliApiUrl: undefined }), 'CLI API: the installation has no API'],
+    ['a stack without the CLI API', withInstallation({ CliApiUrl: undefined }), 'CLI API: the installation has no API'],
     [
       'a missing CLI route',
       { ping: async (url) => (url.endsWith('/decide') ? 404 : refusalAt(url)) },
@@ -424,7 +428,7 @@ describe('lockkeeper doctor', () => {
     ],
     [
       'a stack without a gate',
-      withStack({ StateMachineArn: undefined, AlarmTopicArn: undefined }),
+      withInstallation({ StateMachineArn: undefined, AlarmTopicArn: undefined }),
       'is missing the outputs StateMachineArn, AlarmTopicArn',
     ],
     [
@@ -448,7 +452,7 @@ describe('lockkeeper doctor', () => {
   it.each([
     [
       'code that is not the one built here',
-      withStack({ CodeHash: 'ffff000000000000' }),
+      withInstallation({ CodeHash: 'ffff000000000000' }),
       'the deployed code is ffff000000000000 and the local build is 00112233445566aa',
     ],
     ['a topic without subscribers', { subscriptions: async () => 0 }, 'alarms notify no one'],

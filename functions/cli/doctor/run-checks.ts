@@ -3,7 +3,7 @@ import { prefixOf } from '../backends/remote/outputs.ts';
 import { type Remedies, remediesFor } from '../backends/remote/remedies.ts';
 import { appFindings } from './app.ts';
 import { cliApiFinding } from './cli-api.ts';
-import { type CliVersion, stackFindings } from './cloudformation.ts';
+import { type CliVersion, cfnStackFindings } from './cloudformation.ts';
 import { concurrencyFinding } from './concurrency.ts';
 import { type Finding, failure, passed, warning } from './finding.ts';
 import type { Probes } from './probes.ts';
@@ -19,18 +19,18 @@ import { tableWritersFinding } from './table-writers.ts';
  */
 export async function runChecks(
   probes: Probes,
-  { stack: name, now, ...own }: { readonly stack: string; readonly now: number } & CliVersion,
+  { installation: name, now, ...own }: { readonly installation: string; readonly now: number } & CliVersion,
   mask: (text: string) => string,
 ): Promise<Finding[]> {
   const attempt = tryWith(mask);
-  const stack = await probes.stack(name);
-  const found = stackFindings(name, stack, own);
-  if (!stack || found.some(({ check, ok }) => check === 'stack' && !ok)) return found;
-  const { outputs } = stack;
-  const remedies = remediesFor(name, stack);
+  const cfnStack = await probes.cfnStack(name);
+  const found = cfnStackFindings(name, cfnStack, own);
+  if (!cfnStack || found.some(({ check, ok }) => check === 'stack' && !ok)) return found;
+  const { outputs } = cfnStack;
+  const remedies = remediesFor(name, cfnStack);
   const webhookUrl = String(outputs['WebhookUrl']);
   const prefix = prefixOf(String(outputs['WebhookSecretName']));
-  const list = stack.parameters['Repositories'] ?? '';
+  const list = cfnStack.parameters['Repositories'] ?? '';
   const secrets: SecretFindings = await secretFindings(probes, outputs).catch((error) => ({
     findings: [checkFailed('secrets', error, mask)],
   }));
@@ -62,7 +62,7 @@ export async function runChecks(
       alarmFinding(await probes.subscriptions(String(outputs['AlarmTopicArn']))),
     ])),
     ...(await attempt('concurrency', async () => [
-      concurrencyFinding(await probes.concurrency(), stack.parameters, remedies),
+      concurrencyFinding(await probes.concurrency(), cfnStack.parameters, remedies),
     ])),
   ];
 }

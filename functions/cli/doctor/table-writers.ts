@@ -69,7 +69,7 @@ const policy = z.object({ Statement: listOf(statement) });
 const allowedBy = (document = '{}'): z.infer<typeof statement>[] =>
   policy.parse(JSON.parse(decodeURIComponent(document))).Statement.filter(({ Effect }) => Effect === 'Allow');
 
-/** The stack's own functions write to the table, through roles that only Lambda can assume. */
+/** The installation's own functions write to the table, through roles that only Lambda can assume. */
 const isServiceRole = (trust: string | undefined): boolean =>
   allowedBy(trust).every(({ Principal }) => JSON.stringify(Principal) === '{"Service":"lambda.amazonaws.com"}');
 

@@ -26,7 +26,7 @@ const input = (more: Partial<Invocation>): Invocation => ({
   sim: false,
   local: false,
   reconcile: false,
-  stack: 'Lockkeeper',
+  installation: 'Lockkeeper',
   ...more,
 });
 
@@ -59,7 +59,7 @@ describe('--member with --stack', () => {
 
 it('a local read selects a listed plan, and takes `main` for the selected file', async () => {
   const here = input({});
-  const { stack: _, ...machine } = here;
+  const { installation: _, ...machine } = here;
   expect(await resolveMember({ ...machine, member: 'main' }, { cwd: clone.folder })).toMatchObject({
     plan: 'release.plan.yaml',
   });

@@ -16,8 +16,8 @@ import { ReadRefused } from './refused-read.ts';
  * @throws ReadRefused if the member is unknown or ambiguous.
  */
 export async function resolveMember(input: DriftInput, { cwd }: Pick<Context, 'cwd'>): Promise<DriftInput> {
-  const { member, stack, plan } = input;
-  if (stack === undefined) {
+  const { member, installation, plan } = input;
+  if (installation === undefined) {
     if (member === undefined || (member === defaultPlanName && isFile(cwd, plan))) return input;
     const checkout = await resolveCheckout(cwd);
     const { plans } = await listedPlans(checkout);

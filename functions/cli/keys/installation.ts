@@ -11,16 +11,16 @@ import type { KeyStore } from './key-store.ts';
 
 /** Reads the table and changes the two secrets with the caller's own credentials. No function of the installation may write them. */
 export function withInstallationKeys<T>(
-  stack: string,
+  installation: string,
   { environment, redactor }: Context,
   use: (store: KeyStore) => Promise<T>,
 ): Promise<T> {
   const client = new SecretsManagerClient(awsClientSettings(environment));
   return withAwsErrors(async () => {
-    const outputs = await outputsOf(stack, environment);
+    const outputs = await outputsOf(installation, environment);
     const prefix = prefixOf(String(outputs['WebhookSecretName']));
     const secrets = createSecretStore(client, prefix, redactor);
-    const { table } = installationFromOutputs(stack, outputs, environment).store;
+    const { table } = installationFromOutputs(installation, outputs, environment).store;
     return use({
       table,
       repositories: async () => (await everyRepository(table)).map(({ id }) => id),

@@ -76,9 +76,11 @@ function progressSender({ _meta, signal, notify }: ServerContext['mcpReq'], { lo
   };
 }
 
-function describeTarget({ launch: { stack, sim, env }, context }: ServerState): string {
+function describeTarget({ launch: { installation, sim, env }, context }: ServerState): string {
   const target =
-    stack === undefined ? `local state with ${sim ? 'simulated' : 'real'} providers` : `installation ${stack}`;
+    installation === undefined
+      ? `local state with ${sim ? 'simulated' : 'real'} providers`
+      : `installation ${installation}`;
   return `Project folder: ${context.cwd}. Target: ${target}${env === undefined ? '' : `, environment ${env}`}.`;
 }
 

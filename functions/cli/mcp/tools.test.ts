@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { listTools, tools } from './tools.ts';
 
-it.each([{ stack: 'Lockkeeper' }, {}])('with %j, marks every tool read-only except apply', (target) => {
+it.each([{ installation: 'Lockkeeper' }, {}])('with %j, marks every tool read-only except apply', (target) => {
   const listed = listTools({ sim: false, local: false, stateDir: '.lockkeeper', ...target });
   expect(listed.filter(({ annotations }) => !annotations?.readOnlyHint).map(({ name }) => name)).toEqual(['apply']);
   for (const { inputSchema } of listed)

@@ -123,10 +123,10 @@ function toJsonSchema(schema: z.ZodObject): Tool['inputSchema'] {
   return rest as Tool['inputSchema'];
 }
 
-export function listTools({ stack }: Target): Tool[] {
+export function listTools({ installation }: Target): Tool[] {
   return Object.entries<ToolSpec>(tools).map(([tool, { title, description, effect, input }]) => {
     const writes = effect === 'writes-providers';
-    const isOffline = effect === 'reads-files' || (effect === 'reads-state' && stack === undefined);
+    const isOffline = effect === 'reads-files' || (effect === 'reads-state' && installation === undefined);
     return {
       name: tool,
       title,

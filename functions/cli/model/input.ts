@@ -56,8 +56,8 @@ export interface Invocation extends SetupFlags {
   readonly waitTimeout?: number;
   readonly recreate?: readonly string[];
   readonly local: boolean;
-  /** The installation's CloudFormation stack name. */
-  readonly stack?: string;
+  /** From `--stack`: the installation's name, which is that of its CloudFormation stack. */
+  readonly installation?: string;
   readonly member?: string;
   readonly read?: Read;
   readonly resource?: string;
@@ -93,7 +93,7 @@ export const buildLineCommand = (
 });
 
 /** Selects the backend: local state, the simulator, or a deployed installation. */
-export type Target = Pick<Invocation, 'stack' | 'local' | 'sim' | 'stateDir' | 'concurrency'>;
+export type Target = Pick<Invocation, 'installation' | 'local' | 'sim' | 'stateDir' | 'concurrency'>;
 
 /** Selects the plan file, environment and scope. Missing fields come from `LOCKKEEPER_CTX_*`, CI variables or git. */
 export type Selector = Pick<Invocation, 'plan' | 'planGiven' | 'env' | 'pr' | 'branch' | 'sha'>;

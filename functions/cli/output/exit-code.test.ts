@@ -68,7 +68,7 @@ it('an approved but frozen run explains how it resumes', () => {
   const ends = 'To end the freeze early, run `lockkeeper unfreeze production`.';
   const next = 'After the freeze, the next plan or apply in this folder resumes the run.';
   expect(problemOfReport(kept, here)).toEqual({ code: 'FROZEN', message, hint: `${next} ${ends}` });
-  expect(problemOfReport(kept, { ...here, sim: false, stack: 'lockkeeper' })).toEqual({
+  expect(problemOfReport(kept, { ...here, sim: false, installation: 'lockkeeper' })).toEqual({
     code: 'FROZEN',
     message,
     hint: `The run resumes automatically after the freeze. ${ends}`,

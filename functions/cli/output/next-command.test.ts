@@ -15,7 +15,7 @@ it.each<[Partial<HintFlags>, string]>([
   [{ sim: true }, ' --sim'],
   [{ local: true, stateDir: '../state/of/it' }, ' --local --state-dir ../state/of/it'],
   [{ stateDir: "it's; rm -rf $HOME" }, ` --state-dir 'it'\\''s; rm -rf $HOME'`],
-  [{ stack: 'Lockkeeper' }, ' --stack Lockkeeper'],
+  [{ installation: 'Lockkeeper' }, ' --stack Lockkeeper'],
 ])('repeats the backend flags in suggested commands: %j', (typed, flags) => {
   expect(decisionCommands(digest, { sim: false, local: false, stateDir: '.lockkeeper', ...typed })).toEqual({
     approve: `lockkeeper approve 3f2a9c81e4d0${flags}`,
@@ -34,7 +34,9 @@ it.each([
   ],
   ['Run `lockkeeper --help`, or `lockkeeper validate`.', 'Run `lockkeeper --help`, or `lockkeeper validate`.'],
 ])('adds the user’s flags to a hint: %s', (hint, pasteable) => {
-  expect(withFlags(hint, { sim: true, local: false, stateDir: '.lockkeeper', stack: 'Lockkeeper' })).toBe(pasteable);
+  expect(withFlags(hint, { sim: true, local: false, stateDir: '.lockkeeper', installation: 'Lockkeeper' })).toBe(
+    pasteable,
+  );
 });
 
 it('adds scope flags only to scoped commands that have none', () => {
@@ -61,7 +63,7 @@ it('adds --plan even if the command has scope flags', () => {
 it.each<[Partial<HintFlags>, string]>([
   [{ sim: true }, ' --sim'],
   [{ local: true }, ' --local'],
-  [{ stack: 'Lockkeeper' }, ' --stack Lockkeeper'],
+  [{ installation: 'Lockkeeper' }, ' --stack Lockkeeper'],
 ])('adds %j once to the commands in JSON output, and not to a line’s outputs', (typed, flags) => {
   const envelope = (added: string) => {
     const problem = {
@@ -80,7 +82,7 @@ it.each<[Partial<HintFlags>, string]>([
 });
 
 it('names the command in a help hint, and the installation in a setup hint', () => {
-  const given = { command: 'apply', stack: 'Staging', sim: false, local: false, stateDir: '.lockkeeper' };
+  const given = { command: 'apply', installation: 'Staging', sim: false, local: false, stateDir: '.lockkeeper' };
   const expected = '`lockkeeper apply --help`, `lockkeeper setup --stack Staging`';
   expect(withFlags('`lockkeeper <command> --help`, `lockkeeper setup`', given)).toBe(expected);
   expect(withFlags(expected, given)).toBe(expected);

@@ -16,7 +16,7 @@ import type { Invocation } from '../model/input.ts';
 import type { Envelope } from './envelope.ts';
 
 /** The flags that a suggested command must repeat to act on the same state, and the arguments that fill its placeholders. */
-export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'stack' | 'local'> &
+export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'installation' | 'local'> &
   Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan' | 'command' | 'run' | 'line' | 'digest'>>;
 
 export interface DecisionCommands {
@@ -33,15 +33,27 @@ export function decisionCommands(digest: string, given: HintFlags): DecisionComm
 }
 
 /** An installation resumes runs by itself. Local runs advance only while a command is running. */
-export const afterFreezeText = ({ stack }: HintFlags): string =>
-  stack === undefined
+export const afterFreezeText = ({ installation }: HintFlags): string =>
+  installation === undefined
     ? 'After the freeze, the next plan or apply in this folder resumes the run.'
     : 'The run resumes automatically after the freeze.';
 
 /** The report's scope wins over the flags, because the user may be on another branch. A typed `--plan` wins, because it may name a plan that left the policy. */
 function contextOf(given: HintFlags, report?: RunReport): CommandContext {
-  const { sim, local, stateDir, stack, env, pr, branch, plan, run, line, digest } = given;
-  const typed = { sim, local, stateDir, stack, environment: env, pullRequest: pr, branch, plan, run, line, digest };
+  const { sim, local, stateDir, installation, env, pr, branch, plan, run, line, digest } = given;
+  const typed = {
+    sim,
+    local,
+    stateDir,
+    installation,
+    environment: env,
+    pullRequest: pr,
+    branch,
+    plan,
+    run,
+    line,
+    digest,
+  };
   if (!report) return typed;
   const isPlanTyped =
     plan !== undefined &&
@@ -59,7 +71,8 @@ export function withFlags(text: string, given: HintFlags, report?: RunReport): s
 }
 
 /** Names the installation in suggested commands. Otherwise they would act on the default installation. */
-export const withStack = (text: string, stack: string | undefined): string => completeCommands(text, { stack });
+export const withInstallation = (text: string, installation: string | undefined): string =>
+  completeCommands(text, { installation });
 
 /** Also fills in the code's default hint. */
 export function problemWithFlags(problem: Problem, given: HintFlags, report?: RunReport): Problem {

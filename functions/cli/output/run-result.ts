@@ -74,8 +74,11 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandRes
 const resumeHint = 'Run the same command again once the event has happened, or use apply with --wait.\n';
 
 /** Local runs cannot verify identity, so the policy's approvers are shown but not enforced. */
-function approverOption(question: NonNullable<RunReport['question']>, { stack }: HintFlags): { decides: string } {
-  if (stack !== undefined) return { decides: approversText(question) };
+function approverOption(
+  question: NonNullable<RunReport['question']>,
+  { installation }: HintFlags,
+): { decides: string } {
+  if (installation !== undefined) return { decides: approversText(question) };
   const { approvers } = question;
   if (!approvers || approvers.length === 0) return { decides: 'you (a local run needs only your approval)' };
   return { decides: `${approvers.join(', ')} by policy, but a local run needs only your approval` };

@@ -5,7 +5,7 @@ import type { SetupSession } from './session/session.ts';
 
 /** Stores the supplied secrets, asks for the others that the plans need, and reports what is still missing. Replaces none. */
 export async function storePlanSecrets(session: SetupSession, store: SecretStore): Promise<Finding> {
-  const { needed, supplied, reporter, stack } = session;
+  const { needed, supplied, reporter, installation } = session;
   const stored = await store.names();
   const missing: string[] = [];
   for (const name of new Set([...supplied.keys(), ...needed.keys()].filter(isPlanSecret))) {
@@ -17,7 +17,7 @@ export async function storePlanSecrets(session: SetupSession, store: SecretStore
       warnIfUnmaskable(session, name, value);
     } else
       reporter.note(
-        `Kept the stored ${name}. To change it, run \`lockkeeper secrets set ${name} --replace --stack ${stack}\`.`,
+        `Kept the stored ${name}. To change it, run \`lockkeeper secrets set ${name} --replace --stack ${installation}\`.`,
       );
   }
   const check = 'secrets of plans';
@@ -25,7 +25,7 @@ export async function storePlanSecrets(session: SetupSession, store: SecretStore
     return failure(
       check,
       `not set: ${missing.join(', ')}`,
-      `Run \`lockkeeper secrets set <name> --stack ${stack}\` for each.`,
+      `Run \`lockkeeper secrets set <name> --stack ${installation}\` for each.`,
     );
   return passed(check, [...needed.keys()].join(', ') || 'no plan in this folder needs one');
 }

@@ -3,7 +3,7 @@ import { systemClock } from '../../../shared/platform/clock.ts';
 import { githubSend } from '../../../shared/platform/github/send.ts';
 import { githubSiteUrl } from '../../../shared/platform/github/urls.ts';
 import { explainAwsError } from '../backends/remote/aws-problem.ts';
-import type { AwsClientSettings, StackDescription } from '../backends/remote/outputs.ts';
+import type { AwsClientSettings, CfnStack } from '../backends/remote/outputs.ts';
 import type { Finding } from '../doctor/finding.ts';
 import { localCodeHash, readSetupPackage } from '../doctor/local-build.ts';
 import { doctorResult } from '../doctor/report.ts';
@@ -18,8 +18,8 @@ import { type SetupSession, setupFailed, stopIfInterrupted } from './session/ses
 import { connectSlack } from './slack.ts';
 
 export interface SetupResult extends CommandResult {
-  /** The stack's outputs. Absent after a preview. */
-  readonly outputs?: StackDescription['outputs'];
+  /** The CloudFormation stack's outputs. Absent after a preview. */
+  readonly outputs?: CfnStack['outputs'];
 }
 
 /** Deploys, connects GitHub and Slack, stores the plans' secrets and runs the checks of `doctor`. */
@@ -27,10 +27,10 @@ export async function runSetup(session: SetupSession, settings: AwsClientSetting
   checkAppFlags(session);
   return withAccount(session, settings, async (account) => {
     const { installed, action, summary } = await deploy(session, account, readSetupPackage());
-    const document = { stack: session.stack, account: account.id, region: account.region, action, ...summary };
+    const document = { stack: session.installation, account: account.id, region: account.region, action, ...summary };
     if (!installed || session.input.dryRun)
       return { exit: 0, document: { ...document, dryRun: true }, text: () => 'Nothing was changed.\n' };
-    const result = doctorResult(session.stack, await configure(session, account, installed));
+    const result = doctorResult(session.installation, await configure(session, account, installed));
     return {
       ...result,
       document: { ...document, outputs: installed.outputs, ...result.document },
@@ -61,12 +61,8 @@ export async function withAccount<T>(
   }
 }
 
-async function configure(
-  session: SetupSession,
-  { probes, secrets }: Account,
-  installed: StackDescription,
-): Promise<Finding[]> {
-  const { stack, version, redactor } = session;
+async function configure(session: SetupSession, { probes, secrets }: Account, installed: CfnStack): Promise<Finding[]> {
+  const { installation, version, redactor } = session;
   const { secretsPrefix, githubApiUrl, parameters } = settingsOf(installed);
   const store = secrets(secretsPrefix);
   stopIfInterrupted(session);
@@ -81,7 +77,11 @@ async function configure(
   const planSecrets = await storePlanSecrets(session, store);
   stopIfInterrupted(session);
   session.reporter.note('Running doctor.');
-  const findings = await runChecks(probes, { stack, version, code: localCodeHash(), now: Date.now() }, redactor.mask);
+  const findings = await runChecks(
+    probes,
+    { installation, version, code: localCodeHash(), now: Date.now() },
+    redactor.mask,
+  );
   // Doctor does not read the plans, and the listing it uses can lag behind new secrets by minutes.
   return findings.map((finding) => (finding.check === planSecrets.check ? planSecrets : finding));
 }

@@ -109,8 +109,8 @@ function requireFile({ file }: UiSource): DriftInput {
 function sessionView({ flags, file }: UiSource): SessionView {
   const example = 'lockkeeper runs';
   return {
-    target: flags.stack ?? (flags.sim ? 'Simulated providers' : 'Local state'),
-    isLocal: flags.stack === undefined,
+    target: flags.installation ?? (flags.sim ? 'Simulated providers' : 'Local state'),
+    isLocal: flags.installation === undefined,
     flags: withFlags(`\`${example}\``, flags).slice(example.length + 1, -1),
     file: file?.name,
     now: systemClock.now(),

@@ -18,13 +18,13 @@ test('a build is killed when the emulator process dies (P9)', async () => {
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const file = join(folder, 'job.mjs');
   writeFileSync(file, 'setInterval(() => {}, 1000);');
-  const stack = spawn(process.execPath, [join(import.meta.dirname, 'killed.fixture.ts'), file], {
+  const emulator = spawn(process.execPath, [join(import.meta.dirname, 'killed.fixture.ts'), file], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const [said] = (await once(stack.stdout, 'data')) as [Buffer];
+  const [said] = (await once(emulator.stdout, 'data')) as [Buffer];
   const build = Number(said.toString());
   expect(isThere(build)).toBe(true);
-  stack.kill('SIGKILL');
-  await once(stack, 'exit');
+  emulator.kill('SIGKILL');
+  await once(emulator, 'exit');
   await expect.poll(() => isThere(build)).toBe(false);
 });

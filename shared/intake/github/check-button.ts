@@ -52,7 +52,7 @@ export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, r
         author: event.sender.login,
         asked: commandText,
         problem: maskProblem(ports, problem),
-        stack: ports.stackName,
+        installation: ports.installation,
         about: contextOfRun(current),
       },
       run.pullRequest !== undefined,

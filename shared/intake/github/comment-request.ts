@@ -32,7 +32,7 @@ export async function attempt(action: () => Promise<unknown>): Promise<Problem |
 
 /** @param place the plan and environment that refused, if others accepted. */
 export function refusal(
-  ports: Pick<Ports, 'log' | 'redactor' | 'stackName'>,
+  ports: Pick<Ports, 'log' | 'redactor' | 'installation'>,
   { event }: CommentRequest,
   problem: Problem,
   about: CommandContext = {},
@@ -41,7 +41,14 @@ export function refusal(
   ports.log.info('refused a comment command', { intake: event.id, code: problem.code });
   const asked = ports.redactor.mask(commandName(event.comment));
   return refusedCommandText(
-    { author: event.sender.login, asked, problem: maskProblem(ports, problem), stack: ports.stackName, about, place },
+    {
+      author: event.sender.login,
+      asked,
+      problem: maskProblem(ports, problem),
+      installation: ports.installation,
+      about,
+      place,
+    },
     true,
   );
 }

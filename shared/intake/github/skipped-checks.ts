@@ -35,7 +35,7 @@ export async function showStillManaged(ports: OutboxPorts, run: NewRun, policy: 
     ofPullRequest: pullRequest !== undefined,
     lines: managed,
   };
-  const at = { pullRequest, branch: run.branch, stack: ports.stackName };
+  const at = { pullRequest, branch: run.branch, installation: ports.installation };
   await postCheck(ports, repository, {
     ...renderStillManaged({ ...shown, at }),
     commit,

@@ -24,7 +24,7 @@ type Counts = Record<CleanUpOutcome | 'failed', number>;
  * Does nothing locally, because git knows no pull requests and only the branches of one clone.
  */
 export async function cleanUp(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects' | 'serves' | 'stackName'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects' | 'serves' | 'installation'>,
   { after }: Pick<CleanUpMessage, 'after'>,
 ): Promise<void> {
   if (!ports.codeHost.deliveries) return;
@@ -72,13 +72,13 @@ async function scopesAfter(
 
 /** Returns undefined if either cannot be read; the repository is then skipped until the next night. */
 async function loadRepositoryAndPolicy(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'log' | 'timing' | 'stackName'>,
+  ports: Pick<Ports, 'codeHost' | 'table' | 'log' | 'timing' | 'installation'>,
   known: Repository,
 ): Promise<Parameters<typeof destroyIfAbandoned>[1] | undefined> {
   return logFailure(ports, { repository: known.id }, async () => {
     const repository = await findOnCodeHost(ports, known);
     if (repository) return { repository, policy: await loadPolicy(ports, repository) };
-    const next = `lockkeeper retire ${known.id} --stack ${ports.stackName ?? '<name>'}`;
+    const next = `lockkeeper retire ${known.id} --stack ${ports.installation ?? '<name>'}`;
     const about = { repository: known.id, name: `${known.owner}/${known.name}`, next };
     if ((await occupiedScopes(ports.table, known.id)).length > 0)
       ports.log.warn('repository was deleted or the GitHub App has no access to it', about);

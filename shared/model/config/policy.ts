@@ -6,8 +6,8 @@ export const approvalChannels = ['aws', 'check', 'comment', 'dashboard', 'slack'
 export type ApprovalChannel = (typeof approvalChannels)[number];
 
 export interface Policy {
-  /** Name of the CloudFormation stack that runs this repository's releases. */
-  readonly stack?: string;
+  /** Name of the installation that runs this repository's releases. */
+  readonly installation?: string;
   /** At least one; names and paths are unique. */
   readonly plans: readonly PolicyPlan[];
   /** Publishes a check even for commits without a plan file. */

@@ -14,7 +14,7 @@ export interface CommandContext {
   readonly run?: string | undefined;
   readonly line?: string | undefined;
   readonly digest?: string | undefined;
-  readonly stack?: string | undefined;
+  readonly installation?: string | undefined;
   readonly sim?: boolean | undefined;
   readonly local?: boolean | undefined;
   readonly stateDir?: string | undefined;
@@ -54,13 +54,13 @@ export function completeCommand(written: string, context: CommandContext): strin
   if (unquoted.endsWith(' --help') || (verb === 'drift' && argument === 'ingest')) return command;
   if (verb === 'validate') return command + unless('plan', planFlag(context));
   if (offlineCommands.has(verb)) return command;
-  if (installationCommands.has(verb)) return command + unless('stack|sim', flag('stack', context.stack));
+  if (installationCommands.has(verb)) return command + unless('stack|sim', flag('stack', context.installation));
   const isScoped = scopeCommands.has(verb) || (scopeCommandsIfBare.has(verb) && argument.startsWith('--'));
   const where = isScoped ? unless('env|branch|pr', scopeFlags(context, verb)) + unless('plan', planFlag(context)) : '';
   return command + where + unless('sim|local|stack|state-dir', stateFlags(context));
 }
 
-function fillPlaceholders(command: string, { run, line, digest, environment, stack }: CommandContext): string {
+function fillPlaceholders(command: string, { run, line, digest, environment, installation }: CommandContext): string {
   const values: Record<string, string | undefined> = {
     run: run?.slice(0, 12),
     line,
@@ -69,7 +69,7 @@ function fillPlaceholders(command: string, { run, line, digest, environment, sta
   };
   return command
     .replace(/^lockkeeper retry(?=$| --)/, '$& <run>')
-    .replace(' --stack <name>', (whole) => flag('stack', stack) || whole)
+    .replace(' --stack <name>', (whole) => flag('stack', installation) || whole)
     .replace(/(?<= )<(run|line|digest|environment)>(?= |$)/g, (whole, name: string) =>
       values[name] ? shellQuote(values[name]) : whole,
     );
@@ -84,8 +84,8 @@ function scopeFlags({ environment, pullRequest, branch }: CommandContext, verb: 
 const planFlag = ({ plan }: CommandContext): string => (plan === defaultPlanPath ? '' : flag('plan', plan));
 
 /** The flags that select the installation, the simulator or the state folder, each after a space. */
-export const stateFlags = ({ sim, local, stateDir, stack }: CommandContext): string =>
-  `${sim ? ' --sim' : ''}${local ? ' --local' : ''}${stateDir === '.lockkeeper' ? '' : flag('state-dir', stateDir)}${flag('stack', stack)}`;
+export const stateFlags = ({ sim, local, stateDir, installation }: CommandContext): string =>
+  `${sim ? ' --sim' : ''}${local ? ' --local' : ''}${stateDir === '.lockkeeper' ? '' : flag('state-dir', stateDir)}${flag('stack', installation)}`;
 
 const flag = (name: string, value: string | undefined): string =>
   value === undefined ? '' : ` --${name} ${shellQuote(value)}`;

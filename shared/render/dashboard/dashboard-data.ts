@@ -27,7 +27,7 @@ export interface DashboardData {
 
 export interface CommandTarget {
   readonly branch: string;
-  readonly stack?: string;
+  readonly installation?: string;
   /** The policy's plans, for `--plan`. */
   readonly plans?: readonly { readonly name: string; readonly path: string }[];
 }

@@ -14,7 +14,7 @@ import type { DashboardData } from './dashboard-data.ts';
 import { sampleRow, sampleRows } from './sample-rows.fixture.ts';
 
 const facts = (rows: readonly Row[], more: Partial<DashboardData> = {}): DashboardData => ({
-  at: { branch: 'main', stack: 'Lockkeeper' },
+  at: { branch: 'main', installation: 'Lockkeeper' },
   rows,
   checked: new Map(),
   answered: new Map(),

@@ -20,11 +20,11 @@ import {
   contextOfRow,
   driftSuffix,
   driftText,
+  installationFlag,
   notesOf,
   pendingText,
   rowName,
   runName,
-  stackFlag,
 } from './row-text.ts';
 import { hasDestructiveChanges, tally } from './tally.ts';
 
@@ -79,7 +79,7 @@ export function renderDashboard(data: DashboardData, longest = maxDashboardLengt
   const text = sections.reduce((body, { state, title }) => withEmpty(body, title, byState[state] ?? [], left), placed);
   const hidden = parts.filter((part) => left.includes(part)).reduce((all, { rows: of = [] }) => all + of.length, 0);
   if (hidden === 0) return text.trimEnd();
-  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment> --branch ${shellQuote(data.at.branch)}${stackFlag(data.at)}`)} or ${code(`lockkeeper drift --env <environment> --branch ${shellQuote(data.at.branch)}${stackFlag(data.at)}`)} to see pending changes or drift.`;
+  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment> --branch ${shellQuote(data.at.branch)}${installationFlag(data.at)}`)} or ${code(`lockkeeper drift --env <environment> --branch ${shellQuote(data.at.branch)}${installationFlag(data.at)}`)} to see pending changes or drift.`;
 }
 
 /** Space reserved for the notes about omitted rows. */
@@ -312,15 +312,15 @@ const footer = ({ previews }: DashboardData): string =>
 export const renderDisabledDashboard = ({
   at,
   branch,
-  stack,
+  installation,
 }: {
   readonly at: string;
   readonly branch: string;
-  readonly stack?: string | undefined;
+  readonly installation?: string | undefined;
 }): string =>
   [
     rootMarker,
     `**This dashboard is disabled** as of ${formatUtc(at)} and is no longer updated. It is not enabled by ${code('lockkeeper.yaml')} on ${code(branch)}.`,
     '',
-    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${qualifyCommands('`lockkeeper runs`', { stack })} to list recent runs.`,
+    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${qualifyCommands('`lockkeeper runs`', { installation })} to list recent runs.`,
   ].join('\n');

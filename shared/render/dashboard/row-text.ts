@@ -45,15 +45,21 @@ export function driftSuffix({ pending, drift }: Pick<Row, 'pending' | 'drift'>):
 }
 
 /** The `--stack` flag for a suggested command, if there is an installation. */
-export const stackFlag = ({ stack }: CommandTarget): string =>
-  stack === undefined ? '' : ` --stack ${shellQuote(stack)}`;
+export const installationFlag = ({ installation }: CommandTarget): string =>
+  installation === undefined ? '' : ` --stack ${shellQuote(installation)}`;
 
 /** The scope of a row, for suggested commands. */
 export function contextOfRow(
   { plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>,
-  { branch, stack, plans }: CommandTarget,
+  { branch, installation, plans }: CommandTarget,
 ): CommandContext {
-  return { environment, branch, stack, line, plan: plans && (plans.find(({ name }) => name === plan)?.path ?? plan) };
+  return {
+    environment,
+    branch,
+    installation,
+    line,
+    plan: plans && (plans.find(({ name }) => name === plan)?.path ?? plan),
+  };
 }
 
 /** Notes shown under a row's name, such as a failed run or orphans. */
@@ -70,7 +76,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   if (lastFailed) {
     const why = lastFailed.code === undefined ? '' : ` (${code(lastFailed.code)})`;
     notes.push(
-      `❌ The last run, ${runName(lastFailed.run)}, ended with status ${code(lastFailed.status)}${why} on ${formatUtc(lastFailed.at)}. Details: ${code(`lockkeeper receipt ${lastFailed.run.slice(0, 12)}${stackFlag(at)}`)}`,
+      `❌ The last run, ${runName(lastFailed.run)}, ended with status ${code(lastFailed.status)}${why} on ${formatUtc(lastFailed.at)}. Details: ${code(`lockkeeper receipt ${lastFailed.run.slice(0, 12)}${installationFlag(at)}`)}`,
     );
   }
   if (check) {

@@ -45,7 +45,7 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
         ...changedValueTexts(request).map(
           (text) => `- Changed since plan ${code(shortDigest(request.earlier?.digest ?? ''))}: ${prose(text)}`,
         ),
-        `- ${request.channels ? channelInstructions(request.channels, shortDigest(request.digest), report.stack) : approvalInstructions(shortDigest(request.digest), on, report.stack)}`,
+        `- ${request.channels ? channelInstructions(request.channels, shortDigest(request.digest), report.installation) : approvalInstructions(shortDigest(request.digest), on, report.installation)}`,
         `- Expires ${formatUtc(request.expiresAt)}. Without approval, the run ends and nothing more is ${effectOf(report)}`,
         `- Approvers: ${prose(approversText(request))}`,
         `- Plan ${code(shortDigest(request.digest))}, full digest ${code(request.digest)}`,
@@ -112,21 +112,25 @@ function alreadyApplied({ done = [] }: RunReport): string[] {
   ];
 }
 
-const decisionCommands = (digest: string, stack: string | undefined): string =>
-  `run ${message(qualifyCommands(`\`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\``, { stack }))}`;
+const decisionCommands = (digest: string, installation: string | undefined): string =>
+  `run ${message(qualifyCommands(`\`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\``, { installation }))}`;
 
-function approvalInstructions(digest: string, on: GitHubChannel, stack: string | undefined): string {
-  const typed = decisionCommands(digest, stack);
+function approvalInstructions(digest: string, on: GitHubChannel, installation: string | undefined): string {
+  const typed = decisionCommands(digest, installation);
   if (on === 'summary') return `Use the buttons on the commit’s Lockkeeper check, or ${typed}`;
   if (on === 'check') return `Press **Approve** or **Reject** above, or ${typed}`;
   return `Comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} here, use the buttons on the check, or ${typed}`;
 }
 
-function channelInstructions(channels: readonly ApprovalChannel[], digest: string, stack: string | undefined): string {
+function channelInstructions(
+  channels: readonly ApprovalChannel[],
+  digest: string,
+  installation: string | undefined,
+): string {
   if (channels.length === 0)
     return `The environments of this run have no approval channel in common: change ${code('approval_channels')} in the policy`;
   const ways: Record<ApprovalChannel, string> = {
-    aws: decisionCommands(digest, stack),
+    aws: decisionCommands(digest, installation),
     check: 'press **Approve** or **Reject** on the check',
     comment: `comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} on the pull request`,
     dashboard: 'select the checkbox in the dashboard issue',

@@ -127,7 +127,7 @@ describe('the comment', () => {
     const problem = { code: 'DRIFT_CHANGED', message, hint: 'Put it back: `lockkeeper reconcile vars`.' } as const;
     const { body } = renderComment({
       ...reportOf({ status: 'failed', lines: [lineOf('vars', { status: 'blocked', problem })] }),
-      stack: 'releases',
+      installation: 'releases',
     });
     expect(body).toContain('edited at 2026-11-30 17:05 UTC; line `vars` would write over it.');
     expect(body).toContain(

@@ -92,11 +92,14 @@ function pair(plan: string, environment: string): string {
 }
 
 /** Says what was omitted and where to find it. Empty if everything fits. */
-export function omissionNote(left: readonly string[], { run, stack }: Pick<ShownReport, 'run' | 'stack'>): string {
+export function omissionNote(
+  left: readonly string[],
+  { run, installation }: Pick<ShownReport, 'run' | 'installation'>,
+): string {
   if (left.length === 0) return '';
   const commands = qualifyCommands(
     `\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``,
-    { stack },
+    { installation },
   );
   return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(commands)}.\n`;
 }

@@ -11,7 +11,7 @@ export interface RefusedCommand {
   readonly asked: string;
   readonly problem: Problem;
   /** The installation name for suggested commands. */
-  readonly stack?: string | undefined;
+  readonly installation?: string | undefined;
   /** The scope, run or line that the command was about, if known. */
   readonly about?: CommandContext;
   /** Set if the refusal applies to only one plan and environment. */
@@ -20,9 +20,9 @@ export interface RefusedCommand {
 
 /** Explains the refusal, for display in a check or comment. */
 export function refusedCommandText(
-  { author, asked, problem, stack, about, place }: RefusedCommand,
+  { author, asked, problem, installation, about, place }: RefusedCommand,
   onPullRequest: boolean,
 ): string {
   const where = place ? ` for the plan ${code(place.plan.path)} in ${code(place.environment)}` : '';
-  return `⛔ ${prose(author)}’s ${code(asked)} was not accepted${where}.\n\n- ${problemText(problem, { ...about, stack, comments: onPullRequest ? 'run' : undefined })}\n`;
+  return `⛔ ${prose(author)}’s ${code(asked)} was not accepted${where}.\n\n- ${problemText(problem, { ...about, installation, comments: onPullRequest ? 'run' : undefined })}\n`;
 }

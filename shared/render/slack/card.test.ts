@@ -204,7 +204,7 @@ describe('a closed approval card', () => {
       ],
       decisions: [{ verdict: 'approve', person: 'robin', standing: 'verified', at: expiresAt }],
     });
-    const text = rows(endedCard({ ...report, stack: 'releases' }, facts));
+    const text = rows(endedCard({ ...report, installation: 'releases' }, facts));
     for (const part of [
       '❌ *production: Removal failed at db (PROVIDER_INVALID)',
       '`db` `PROVIDER_INVALID` refused',

@@ -104,7 +104,7 @@ export function openCard(report: ShownReport, card: OpenCard): ChatMessage {
       ...(report.frozen
         ? [
             context(
-              `🧊 ${message(freezeText(report.frozen), 400)} ${message(qualifyCommands(freezeConsequenceText(report), { stack: report.stack }), 600)}`,
+              `🧊 ${message(freezeText(report.frozen), 400)} ${message(qualifyCommands(freezeConsequenceText(report), { installation: report.installation }), 600)}`,
             ),
           ]
         : []),

@@ -151,7 +151,7 @@ Waiting for approval: 1 to create. 0 resources managed;`);
         message: '',
       },
     ] as const;
-    const { body } = renderComment({ ...asks({ drift }), stack: 'releases' });
+    const { body } = renderComment({ ...asks({ drift }), installation: 'releases' });
     expect(body).toContain('No longer in the plan, kept until pruned: `Clerk redirect x`');
     expect(body).toContain(`\`lockkeeper approve ${digest.slice(0, 12)} --stack releases\``);
   });

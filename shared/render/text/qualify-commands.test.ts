@@ -7,7 +7,7 @@ const place: Place = {
   plan: 'data/plan.yaml',
   run: '5d41402abc4b2a76',
   line: 'db',
-  stack: 'releases',
+  installation: 'releases',
 };
 const where = '--env staging --pr 4 --plan data/plan.yaml --stack releases';
 

@@ -39,7 +39,9 @@ export function valuesHint(
 /** Formats {@link valuesHint} as one sentence for GitHub and Slack. Empty if there is no hint. */
 export function valuesHintSentences(report: ShownReport): string[] {
   const hint = valuesHint(report);
-  return hint ? [`${hint.text} ${qualifyCommands(hint.commands.join(', '), { stack: report.stack })}.`] : [];
+  return hint
+    ? [`${hint.text} ${qualifyCommands(hint.commands.join(', '), { installation: report.installation })}.`]
+    : [];
 }
 
 const hidesValues = ({ fields, as }: ShownChange): boolean =>

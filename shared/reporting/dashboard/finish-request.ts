@@ -18,7 +18,7 @@ import { rescanRow } from './rescan-after-run.ts';
 
 /** Ends a request as refused or expired, and stores the message for the requester. */
 export async function refuseDashboardRequest(
-  ports: BasePorts & Pick<Ports, 'redactor' | 'stackName'>,
+  ports: BasePorts & Pick<Ports, 'redactor' | 'installation'>,
   request: DashboardRequest,
   problem: Problem,
 ): Promise<void> {
@@ -37,7 +37,7 @@ const checkboxLabels: Readonly<Record<DashboardRequest['box'], string>> = {
 
 /** Formats a problem for the requester as masked Markdown. */
 function requestResultText(
-  ports: Pick<Ports, 'redactor' | 'stackName'>,
+  ports: Pick<Ports, 'redactor' | 'installation'>,
   { box, plan, environment, line }: DashboardRequest,
   problem: Problem,
   run?: Run,
@@ -46,7 +46,7 @@ function requestResultText(
     box === 'rescan'
       ? ''
       : ` of ${line === undefined ? '' : `stack **${prose(line)}** of `}**${prose(plan)}** in **${prose(environment)}**`;
-  const about = { ...(run && contextOfRun(run)), line, stack: ports.stackName };
+  const about = { ...(run && contextOfRun(run)), line, installation: ports.installation };
   return `${checkboxLabels[box]}${where}: ${problemText(completeProblem(maskProblem(ports, problem), about, run?.options))}`;
 }
 
@@ -55,7 +55,7 @@ function requestResultText(
  * the run did not succeed.
  */
 export async function finishDashboardRequest(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation'>,
   request: DashboardRequest,
 ): Promise<void> {
   const run = request.started === undefined ? undefined : await readRun(ports.table, request.started);

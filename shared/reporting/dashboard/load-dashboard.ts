@@ -23,7 +23,7 @@ import { write } from '../../table/write.ts';
 
 /** Loads everything needed to render the dashboard. */
 export async function loadDashboard(
-  ports: Pick<Ports, 'stackName' | 'table' | 'clock' | 'ids'>,
+  ports: Pick<Ports, 'installation' | 'table' | 'clock' | 'ids'>,
   repository: Repository,
   policy: Policy,
   requests: readonly DashboardRequest[],
@@ -50,7 +50,7 @@ export async function loadDashboard(
     at: {
       branch: repository.defaultBranch,
       plans: policy.plans,
-      ...(ports.stackName === undefined ? {} : { stack: ports.stackName }),
+      ...(ports.installation === undefined ? {} : { installation: ports.installation }),
     },
     ...(policy.dashboard.pictures === undefined ? {} : { pictures: policy.dashboard.pictures }),
   };

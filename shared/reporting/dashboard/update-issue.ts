@@ -32,7 +32,7 @@ import { countIssueWrite, nextWriteAt } from './rate-limit.ts';
  * @throws RetryLater if another writer has the claim or the rate limit applies.
  */
 export async function updateDashboardIssue(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'installation' | 'redactor'>,
   repositoryId: string,
 ): Promise<void> {
   const item = issueItemOf(await ports.table.get(issueKey(repositoryId)));
@@ -83,7 +83,7 @@ async function claim(ports: Pick<Ports, 'table' | 'ids' | 'timing'>, item: Issue
 }
 
 async function publish(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'installation' | 'redactor'>,
   item: IssueItem,
 ): Promise<UpdateResult> {
   const { issues } = ports.codeHost;
@@ -114,7 +114,7 @@ async function publish(
     // A disabled dashboard accepts no new requests but finishes the existing ones.
     const isOver = !isOn && !current.some(isActiveRequest);
     const body = isOver
-      ? renderDisabledDashboard({ at: off, branch: repository.defaultBranch, stack: ports.stackName })
+      ? renderDisabledDashboard({ at: off, branch: repository.defaultBranch, installation: ports.installation })
       : renderDashboard(await loadDashboard(ports, repository, policy, current));
     assertClaimValid(ports, item);
     const savedIssue = issue

@@ -67,7 +67,7 @@ async function notifyUsers(
 ): Promise<boolean | undefined> {
   const { chat } = ports;
   const channel = run.slack?.channel;
-  const at = { stack: ports.stackName, plan: run.plan.path };
+  const at = { installation: ports.installation, plan: run.plan.path };
   let sent = false;
   if (chat && channel !== undefined) {
     await tryPublish(ports, run, async () => {

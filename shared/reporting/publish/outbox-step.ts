@@ -8,7 +8,7 @@ import { type PlansItem, sendPlansComment } from './plans-comment.ts';
 
 /** Handles a queue message about an outbox item. */
 export async function outboxStep(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName' | 'chat'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation' | 'chat'>,
   key: Key,
 ): Promise<void> {
   const item = (await ports.table.get(key)) as OutboxItem | undefined;

@@ -13,7 +13,7 @@ import { claimMargin } from '../../store/runs/run-store.ts';
 import { write } from '../../table/write.ts';
 import { isoTime } from '../../time/timestamps.ts';
 
-export type OutboxPorts = BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName'>;
+export type OutboxPorts = BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'installation'>;
 
 /** What a writer asks for. Each type adds its content. */
 export interface OutboxRequest {

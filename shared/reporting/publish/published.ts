@@ -78,5 +78,5 @@ export async function unlessSlackIsOff(
   }
 }
 
-export const withInstallationName = ({ stackName }: Pick<Ports, 'stackName'>, report: RunReport): ShownReport =>
-  stackName === undefined ? report : { ...report, stack: stackName };
+export const withInstallationName = ({ installation }: Pick<Ports, 'installation'>, report: RunReport): ShownReport =>
+  installation === undefined ? report : { ...report, installation: installation };

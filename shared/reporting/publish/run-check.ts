@@ -121,7 +121,7 @@ function checkNameOf({ plan, environment, intent, options }: Run): string {
 }
 
 /** Branch protection accepts `neutral`, so the check of an apply that waits for a provider stays in progress. */
-function checkOfReport(ports: Pick<Ports, 'stackName'>, run: Run, report: RunReport, note: string): ShownCheck {
+function checkOfReport(ports: Pick<Ports, 'installation'>, run: Run, report: RunReport, note: string): ShownCheck {
   if (run.options.afterMerge) return { ...renderAfterMerge(withInstallationName(ports, report)), status: 'completed' };
   const { conclusion, ...shown } = renderCheck(withInstallationName(ports, report), note);
   if (appliesPlan(report.kind) && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run))

@@ -172,7 +172,7 @@ async function looks(): Promise<void> {
     scope: address.scope,
     ...at(address.scope),
   };
-  const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName };
+  const flags = { sim: false, local: false, stateDir: '.lockkeeper', installation: stackName };
   const view = { store, repository, run: run.id.slice(0, 12), flags };
   await show(store, place, flags);
   await latestReceipt(store, place, flags);
@@ -213,7 +213,7 @@ async function asks(): Promise<void> {
     patience,
   );
   const { repository } = await pollRun(remoteSession(installation), scanId, patience);
-  const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName };
+  const flags = { sim: false, local: false, stateDir: '.lockkeeper', installation: stackName };
   await browse({ store: (await installationFor('reader')).store, repository, flags }, ['scans', 'drift'], {
     run: scanId,
   });
@@ -241,7 +241,7 @@ async function decides(): Promise<void> {
     repository: run.repository,
     digest: question.digest.slice(0, 12),
     other: question.digest,
-    flags: { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName },
+    flags: { sim: false, local: false, stateDir: '.lockkeeper', installation: stackName },
   };
   for (const look of [showPlan, diffPlans]) await look(seen);
   await browse(seen, ['overview', 'approval'], { digest: question.digest });

@@ -1,7 +1,7 @@
 import type { Chapter } from '../../../functions/demo/context/chapter.ts';
 import { check } from '../../../functions/demo/context/chapter.ts';
 import { canaries } from '../../../functions/demo/harness/harness.ts';
-import { stackName } from '../cdk.ts';
+import { installationName } from '../cdk.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { lockkeeper } from '../lockkeeper.ts';
 
@@ -24,8 +24,8 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
     const webhookUrl = String(context.harness.emulator.outputs['WebhookUrl']);
     const { sim } = context.harness;
     const sendTo = (url: string) => sim.control.edit('github.hook', { url });
-    const ask = async (stack: string) => {
-      const { exit, stdout, stderr } = await lockkeeper(endpoint, ['doctor', '--stack', stack, '--json'], {
+    const ask = async (installation: string) => {
+      const { exit, stdout, stderr } = await lockkeeper(endpoint, ['doctor', '--stack', installation, '--json'], {
         GITHUB_API_URL: sim.urls.github,
       });
       check(stdout.startsWith('{'), 'doctor prints JSON', stderr);
@@ -33,7 +33,7 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
       return { exit, ...(JSON.parse(stdout) as Document) };
     };
     sendTo(webhookUrl);
-    const found = await ask(stackName);
+    const found = await ask(installationName);
     const missing = found.checks.filter(({ ok }) => !ok);
     check(found.exit === 0 && found.ok && missing.length === 0, 'nothing is missing', missing);
     page.step(
@@ -41,7 +41,7 @@ export const doctor = (endpoint: Endpoint): Chapter => ({
       `${found.checks.length} checks, all ok: ${found.checks.map((one) => one.check).join(', ')}`,
     );
     sendTo('https://elsewhere.example/hook');
-    const misled = await ask(stackName);
+    const misled = await ask(installationName);
     const [only, ...others] = misled.checks.filter(({ ok }) => !ok);
     check(
       misled.exit === 1 && only?.check === 'GitHub App webhook' && others.length === 0,

@@ -4,11 +4,11 @@ import { check } from '../../../functions/demo/context/chapter.ts';
 import { untilIdle } from '../../../functions/demo/context/context.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { stackName } from '../cdk.ts';
+import { installationName } from '../cdk.ts';
 import type { Checkout, Document } from '../checkout.ts';
 import type { Person } from '../person.ts';
 
-const here = ['--stack', stackName];
+const here = ['--stack', installationName];
 const there = ['--env', 'production', ...here];
 
 /** One variable of the live site. */
@@ -151,7 +151,7 @@ async function rejected(checkout: Checkout, ada: Person, grace: Person): Promise
 
 async function releaseThroughAgent(checkout: Checkout, ada: Person, grace: Person): Promise<void> {
   checkout.push('main', { 'release.plan.yaml': livePlan('third') });
-  const { call, client } = await checkout.agent(grace, stackName);
+  const { call, client } = await checkout.agent(grace, installationName);
   try {
     const request = await call<{ run: string; commands: { approve: string } }>('apply', { env: 'production' });
     check(request.error?.code === 'ENV_NOT_APPROVED', 'the agent’s run waits for approval', request);

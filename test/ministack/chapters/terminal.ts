@@ -4,11 +4,11 @@ import { check } from '../../../functions/demo/context/chapter.ts';
 import { untilIdle } from '../../../functions/demo/context/context.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { stackName } from '../cdk.ts';
+import { installationName } from '../cdk.ts';
 import type { Checkout } from '../checkout.ts';
 import type { Person } from '../person.ts';
 
-const here = ['--stack', stackName];
+const here = ['--stack', installationName];
 const planFile = 'release.plan.yaml';
 
 /** One variable on the current branch. */
@@ -21,7 +21,7 @@ changes:
 
 /** A policy that maps approvers to their AWS principals. */
 export const policyOf = (...people: readonly Person[]): string => `version: 1
-stack: ${stackName}
+stack: ${installationName}
 environments:
   production:
     approvers:
@@ -75,7 +75,7 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
     const receipt = applied.document['receipt'] as RunReport;
     check(
       applied.exit === 0 && receipt.status === 'complete' && receipt.commit === commit,
-      'the stack applies the pushed commit',
+      'the installation applies the pushed commit',
       applied,
     );
     check(writesSince(context, before).length > 0, 'the functions have written at Vercel');
@@ -88,7 +88,7 @@ export const terminal = (checkout: Checkout, ada: Person, grace: Person): Chapte
       unchanged,
     );
     page.step(
-      `ada pushes ${short(commit)} and runs lockkeeper apply --stack ${stackName}`,
+      `ada pushes ${short(commit)} and runs lockkeeper apply --stack ${installationName}`,
       'The deployed functions apply it; a second apply changes nothing',
     );
 

@@ -13,17 +13,22 @@ const settingsOf = ({ url }: Endpoint) => ({
   credentials: { accessKeyId: 'test', secretAccessKey: 'test' },
 });
 
-export async function restoreCode(endpoint: Endpoint, user: User, stack: string, outputs: Outputs): Promise<void> {
+export async function restoreCode(
+  endpoint: Endpoint,
+  user: User,
+  installation: string,
+  outputs: Outputs,
+): Promise<void> {
   const { projects } = await new CodeBuildClient(settingsOf(endpoint)).send(
     new BatchGetProjectsCommand({ names: [String(outputs['ToolPlanProjectName'])] }),
   );
   const [Bucket, Key] = String(projects?.[0]?.source?.location).split('/');
   await new S3Client({ ...settingsOf(endpoint), forcePathStyle: true }).send(new DeleteObjectCommand({ Bucket, Key }));
-  await user.expect(`doctor --stack ${stack}`, {
+  await user.expect(`doctor --stack ${installation}`, {
     ok: false,
-    checks: [{ check: 'tool code', ok: false, remedy: `Run \`lockkeeper setup --stack ${stack}\`.` }],
+    checks: [{ check: 'tool code', ok: false, remedy: `Run \`lockkeeper setup --stack ${installation}\`.` }],
   });
-  const restored = await user.expect(`setup --stack ${stack}`, {
+  const restored = await user.expect(`setup --stack ${installation}`, {
     ok: true,
     action: 'none',
     checks: [{ check: 'tool code', says: 'the code of both projects is in S3' }],
@@ -35,10 +40,10 @@ export async function restoreCode(endpoint: Endpoint, user: User, stack: string,
 export async function removeInstallations(
   endpoint: Endpoint,
   user: User,
-  stack: string,
+  installation: string,
   outputs: Outputs,
 ): Promise<void> {
-  const second = `--stack ${stack}-2`;
+  const second = `--stack ${installation}-2`;
   const kill = (at: RegExp) => ({
     when: [at, (_: string, child: { kill(signal: 'SIGKILL'): unknown }) => child.kill('SIGKILL')] as const,
   });
@@ -46,24 +51,24 @@ export async function removeInstallations(
   await user.expect(`setup --yes --repositories acme/api ${second}`, {}, kill(/CREATE_IN_PROGRESS|Deployed/));
   await user.expect(`setup --remove ${second}`, { error: { code: 'USAGE' } });
   await user.expect(`setup --remove --yes ${second}`, {
-    deleted: [`CloudFormation stack ${stack}-2`],
-    kept: [`key lockkeeper-${stack}-2/sealing-key`, codeBucket],
+    deleted: [`CloudFormation stack ${installation}-2`],
+    kept: [`key lockkeeper-${installation}-2/sealing-key`, codeBucket],
   });
   await user.expect(`setup --remove --yes --delete-data ${second}`, {}, kill(/Deleting bucket/));
   await user.expect(`setup --remove --yes --delete-data ${second}`, { ok: true });
   await user.expect(`setup --remove ${second}`, { ok: true, action: 'none' });
 
-  await user.expect(`receipt --pr 1 --stack ${stack}`, { ok: true, receipt: { managed: 1 } });
+  await user.expect(`receipt --pr 1 --stack ${installation}`, { ok: true, receipt: { managed: 1 } });
   const refused = await user.expect('setup --remove --yes --delete-data', { error: { code: 'USAGE' } });
   assert.match(JSON.stringify(refused), /npx cdk destroy/);
-  await new CloudFormationClient(settingsOf(endpoint)).send(new DeleteStackCommand({ StackName: stack }));
+  await new CloudFormationClient(settingsOf(endpoint)).send(new DeleteStackCommand({ StackName: installation }));
   await user.expect('setup --remove --yes --delete-data', {
     scopes: [{ repository: 'acme/storefront', scope: 'pr-1' }],
     deleted: [
       `table ${outputs['TableName']}`,
       `bucket ${outputs['BucketName']}`,
-      `key lockkeeper-${stack}/sealing-key`,
+      `key lockkeeper-${installation}/sealing-key`,
     ],
-    kept: [`your secret lockkeeper-${stack}/preview/TEXT`],
+    kept: [`your secret lockkeeper-${installation}/preview/TEXT`],
   });
 }

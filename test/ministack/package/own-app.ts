@@ -8,7 +8,12 @@ import { account, type Endpoint, region, variablesOf } from '../endpoint.ts';
 import { root } from './user.ts';
 
 /** Type-checks and deploys a CDK app that imports the installed `lockkeeper/cdk` and sets every prop. */
-export async function deployOwnApp(endpoint: Endpoint, folder: string, stack: string, { urls }: Sim): Promise<void> {
+export async function deployOwnApp(
+  endpoint: Endpoint,
+  folder: string,
+  installation: string,
+  { urls }: Sim,
+): Promise<void> {
   for (const name of ['aws-cdk-lib', 'constructs', 'esbuild'])
     symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   cpSync(join(root, 'infra/adapter-testing/memory/note.ts'), join(folder, 'note.ts'));
@@ -25,13 +30,13 @@ import { LockkeeperStack } from 'lockkeeper/cdk';
 
 const app = new App({ builtinCloudFormationValidation: false });
 const vpc = Vpc.fromVpcAttributes(new Stack(app, 'Network'), 'Vpc', { vpcId: 'vpc-1', availabilityZones: ['${region}a'], privateSubnetIds: ['subnet-1'] });
-new LockkeeperStack(app, '${stack}', {
+new LockkeeperStack(app, '${installation}', {
   synthesizer: new CliCredentialsStackSynthesizer({ fileAssetsBucketName: 'lockkeeper-code-${account}-${region}' }),
   repositories: ['acme/*'],
   adapters: './adapters.ts',
   toolJobs: { vpc },
   githubUrl: '${urls.github}',
-  secretsPrefix: 'lockkeeper-${stack}',
+  secretsPrefix: 'lockkeeper-${installation}',
 });`,
   );
   const env = { PATH: process.env['PATH'], HOME: folder, CDK_DISABLE_CLI_TELEMETRY: 'true', ...variablesOf(endpoint) };
@@ -45,7 +50,7 @@ new LockkeeperStack(app, '${stack}', {
   await run(
     'cdk',
     'deploy',
-    stack,
+    installation,
     '--app',
     'node app.ts',
     '--require-approval',

@@ -28,8 +28,8 @@ type Outputs = Record<string, string>;
 /** @throws Error at the first step that fails. */
 export async function testPackage(endpoint: Endpoint, folder: string): Promise<void> {
   const sim = await startSim();
-  const stack = `guided-${randomBytes(3).toString('hex')}`;
-  const clone = cloned({ 'release.plan.yaml': neonPlan, 'lockkeeper.yaml': `version: 1\nstack: ${stack}\n` });
+  const installation = `guided-${randomBytes(3).toString('hex')}`;
+  const clone = cloned({ 'release.plan.yaml': neonPlan, 'lockkeeper.yaml': `version: 1\nstack: ${installation}\n` });
   const user = createUser(endpoint, folder, clone.folder);
   try {
     await step('pack and install', () => installPackage(folder));
@@ -42,10 +42,10 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
       ),
     );
     const outputs = await step('setup, killed, resumed and updated', () => setUp(user, sim));
-    await step('setup restores deleted code', () => restoreCode(endpoint, user, stack, outputs));
+    await step('setup restores deleted code', () => restoreCode(endpoint, user, installation, outputs));
     await step('secrets set and list', () => manageSecrets(user));
     await step('take over with lockkeeper/cdk', async () => {
-      await deployOwnApp(endpoint, folder, stack, sim);
+      await deployOwnApp(endpoint, folder, installation, sim);
       await user.expect('setup', {
         ok: true,
         action: 'none',
@@ -54,12 +54,15 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
     });
     await step('release with a custom adapter', async () => {
       await releasePullRequest(
-        { stack, environment: variablesOf(endpoint), signal: new AbortController().signal },
+        { installation, environment: variablesOf(endpoint), signal: new AbortController().signal },
         sim,
         outputs,
         notesPlan,
       );
-      await user.expect(`receipt --pr 1 --stack ${stack}`, { ok: true, receipt: { status: 'complete', managed: 1 } });
+      await user.expect(`receipt --pr 1 --stack ${installation}`, {
+        ok: true,
+        receipt: { status: 'complete', managed: 1 },
+      });
       assert.deepEqual(
         JSON.parse(sim.requests({ provider: 'rest' }).find(({ method }) => method === 'POST')?.body ?? '{}'),
         {
@@ -68,8 +71,8 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
         },
       );
     });
-    await step('ui --stack', () => withConsole(user.start(`ui --stack ${stack}`), browseRelease));
-    await step('setup --remove', () => removeInstallations(endpoint, user, stack, outputs));
+    await step('ui --stack', () => withConsole(user.start(`ui --stack ${installation}`), browseRelease));
+    await step('setup --remove', () => removeInstallations(endpoint, user, installation, outputs));
     assert.equal(sim.requests().filter(({ path }) => path.endsWith('/conversions')).length, 1, 'one App is registered');
     assert.doesNotMatch(user.printed.join(''), new RegExp(`${CANARY}|PRIVATE KEY|${sim.state().github.webhookSecret}`));
   } finally {

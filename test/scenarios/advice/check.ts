@@ -70,10 +70,10 @@ export const isStateless = ({ command, ingest }: Invocation): boolean =>
   stateless.includes(command) || ingest !== undefined;
 
 function wrongState(fixture: ScenarioFixture, invocation: Invocation): string | undefined {
-  const [wanted, { stack }] = [hintFlagsOf(fixture).stack, invocation];
-  return isStateless(invocation) || stack === wanted
+  const [wanted, { installation }] = [hintFlagsOf(fixture).installation, invocation];
+  return isStateless(invocation) || installation === wanted
     ? undefined
-    : `uses ${stack ?? 'local state'}, not ${wanted ?? 'local state'}`;
+    : `uses ${installation ?? 'local state'}, not ${wanted ?? 'local state'}`;
 }
 
 const wrongRun = ({ house }: ScenarioFixture, { run }: Invocation): string | undefined =>

@@ -71,9 +71,10 @@ export async function follow(
   const report = run && fixture.house.report(run.id);
   if (said.length > 0 || !report || suggestion.conditional || noRemedy.includes(verb) || report.status === 'awaiting')
     return said;
-  const remedies = suggestionsOf(report, fixture.scenario.host === 'machine' ? {} : { stack: 'lockkeeper' }).filter(
-    (one) => !one.conditional && !noRemedy.includes(one.argv[0] ?? ''),
-  );
+  const remedies = suggestionsOf(
+    report,
+    fixture.scenario.host === 'machine' ? {} : { installation: 'lockkeeper' },
+  ).filter((one) => !one.conditional && !noRemedy.includes(one.argv[0] ?? ''));
   const again = remedies.find((one) => path.includes(shapeOf(one)));
   const remains = problemsOf(fixture, run);
   if (again && (remains !== '' || before.problems === ''))

@@ -49,7 +49,7 @@ export function suggestionsIn(text: string): Suggestion[] {
   });
 }
 
-/** The commands that the CLI suggests for a report, in order and without repeats. For an installation, pass `{ stack }`. */
+/** The commands that the CLI suggests for a report, in order and without repeats. */
 export function suggestionsOf(report: RunReport, flags: Partial<HintFlags> = {}): Suggestion[] {
   const result = runResult(report, { sim: false, local: false, stateDir: '.lockkeeper', ...flags });
   const text = result.text({ paint: (_tone, words) => words, colour: false, width: Number.POSITIVE_INFINITY });

@@ -17,7 +17,7 @@ const context = {
   run: '5d41402abc4b',
   line: 'db',
   digest: '3f2a9c81e4d0',
-  stack: 'releases',
+  installation: 'releases',
 };
 
 /** What is wrong with a command after Lockkeeper has completed it. */
@@ -32,7 +32,7 @@ function faultOf(written: string): string[] {
   try {
     const invocation = invocationOf(suggestionsIn(`\`${command}\``)[0] ?? { argv: ['?'] });
     if (!invocation || isStateless(invocation)) return [];
-    if (invocation.stack === undefined && !invocation.sim) return [`${command}: names no installation`];
+    if (invocation.installation === undefined && !invocation.sim) return [`${command}: names no installation`];
     return isScoped(invocation) && (invocation.pr ?? invocation.branch ?? invocation.env) === undefined
       ? [`${command}: names no scope`]
       : [];

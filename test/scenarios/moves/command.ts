@@ -346,7 +346,7 @@ async function startLocally(
 ): Promise<CommandResult> {
   const { command: intent, reconcile, local } = invocation;
   const store = storeOf(fixture);
-  const { stack: beside } = await loadPolicy(fixture.house.world(), repository);
+  const { installation: beside } = await loadPolicy(fixture.house.world(), repository);
   const { pullRequest, branch } = where;
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
   const { plan, ofPlans } = await inWorkingTree(fixture, invocation, async (known) => {
@@ -582,7 +582,7 @@ async function runRetire(
     await awaitRetirement(stackOf(fixture, step), id, { ...patience, signal: untilPolled.signal, progress }),
     {
       ...invocation,
-      stack: 'lockkeeper',
+      installation: 'lockkeeper',
     },
   );
 }

@@ -15,7 +15,7 @@ export const postAs =
       requestContext: { authorizer: { iam: { userArn } } },
     });
 
-/** The stack as this principal's CLI sees it. Retries do not wait. */
+/** The installation as this principal's CLI sees it. Retries do not wait. */
 export const stackAs = (
   world: CliApiPorts,
   principal: string,

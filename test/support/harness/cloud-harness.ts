@@ -178,7 +178,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
       secrets: secretStores(secrets),
       bus: { publish: async (what, detail) => void log.push(JSON.stringify({ announced: what, ...detail })) },
       serves,
-      ...(options.mode !== 'local' && { stackName: 'lockkeeper' }),
+      ...(options.mode !== 'local' && { installation: 'lockkeeper' }),
     };
   }
 

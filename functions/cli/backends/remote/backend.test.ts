@@ -47,7 +47,7 @@ it('runs commands through an installation, whose controller authorizes them', as
     };
   };
   const input = {
-    stack: 'lockkeeper',
+    installation: 'lockkeeper',
     sim: false,
     local: false,
     stateDir: '.lockkeeper',

@@ -22,12 +22,12 @@ const request: CommandRequest = {
 
 let memory: MemoryTable;
 let queues: MemoryQueues;
-let stack: Installation;
+let installation: Installation;
 let shown: string[];
 beforeEach(() => {
   const harness = createHarness('installation');
   ({ memory, queues } = harness);
-  stack = stackAs(harness.world(), 'arn:aws:iam::111122223333:user/ada');
+  installation = stackAs(harness.world(), 'arn:aws:iam::111122223333:user/ada');
   shown = [];
 });
 
@@ -44,7 +44,7 @@ const respond = (id: string, set: Record<string, unknown>) =>
 
 describe('a command', () => {
   it('is recorded for the controller and the sweep, then queued', async () => {
-    const id = await sendCommand(stack, request);
+    const id = await sendCommand(installation, request);
     expect(await itemOf(id)).toMatchObject({
       intent: 'apply',
       repository: { id: 'acme/storefront', owner: 'Acme' },
@@ -57,13 +57,13 @@ describe('a command', () => {
   });
 
   it('writes only its own item', async () => {
-    await sendCommand(stack, request);
+    await sendCommand(installation, request);
     expect(memory.items().map(({ pk }) => pk.split('#')[0])).toEqual(['COMMAND']);
   });
 
   it('is recorded once and queued after a lost response', async () => {
     memory.faults.loseResponse((call) => call.op === 'write');
-    const id = await sendCommand(stack, request);
+    const id = await sendCommand(installation, request);
     expect(memory.items()).toHaveLength(1);
     expect(queues.sent).toHaveLength(1);
     expect((await itemOf(id)).status).toBe('recorded');
@@ -71,40 +71,40 @@ describe('a command', () => {
 
   it('is left for the sweep after a crash before queueing', async () => {
     queues.faults.fail(() => true, new Error('the machine died here'));
-    await expect(sendCommand(stack, request)).rejects.toThrow('died here');
+    await expect(sendCommand(installation, request)).rejects.toThrow('died here');
     expect(memory.items()).toMatchObject([{ status: 'recorded', since: expect.any(String) }]);
   });
 });
 
 describe('waiting for a command', () => {
   it('returns the run id', async () => {
-    const id = await sendCommand(stack, request);
+    const id = await sendCommand(installation, request);
     await respond(id, { run: 'the run' });
-    expect(await waitForRunId(stack.store, id, polling())).toBe('the run');
+    expect(await waitForRunId(installation.store, id, polling())).toBe('the run');
   });
 
   it('throws the installation’s error', async () => {
-    const id = await sendCommand(stack, request);
+    const id = await sendCommand(installation, request);
     await respond(id, { problem: { code: 'COMMIT_NOT_PUSHED', message: 'It is not there.', hint: 'Push it.' } });
-    await expect(waitForRunId(stack.store, id, polling())).rejects.toMatchObject({
+    await expect(waitForRunId(installation.store, id, polling())).rejects.toMatchObject({
       code: 'COMMIT_NOT_PUSHED',
       problem: { hint: 'Push it.' },
     });
   });
 
   it('handles an unknown error code from a newer installation', async () => {
-    const id = await sendCommand(stack, request);
+    const id = await sendCommand(installation, request);
     await respond(id, { problem: { code: 'SOMETHING_NEW', message: 'It is new.' } });
-    await expect(waitForRunId(stack.store, id, polling())).rejects.toMatchObject({
+    await expect(waitForRunId(installation.store, id, polling())).rejects.toMatchObject({
       code: 'INTERNAL',
       message: 'SOMETHING_NEW: It is new.',
     });
   });
 
   it('shows progress, and explains how to find the run if interrupted', async () => {
-    const id = await sendCommand(stack, request);
+    const id = await sendCommand(installation, request);
     const leaving = new AbortController();
-    const waiting = waitForRunId(stack.store, id, polling(leaving.signal));
+    const waiting = waitForRunId(installation.store, id, polling(leaving.signal));
     leaving.abort();
     const left = await waiting.catch((error: unknown) => error);
     expect(left).toBeInstanceOf(Interrupted);

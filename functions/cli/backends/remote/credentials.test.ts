@@ -26,7 +26,7 @@ const session = `<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId
 const wrongCode = `<ErrorResponse><Error><Code>AccessDenied</Code>
 <Message>MultiFactorAuthentication failed with invalid MFA one time pass code.</Message></Error></ErrorResponse>`;
 
-function describedStack(url: string): string {
+function toCfnStack(url: string): string {
   const outputs = Object.entries({
     TableName: 'table',
     BucketName: 'bucket',
@@ -46,7 +46,7 @@ async function signers(variables: Record<string, string>, typed?: string[]): Pro
     const [, key, service] = /Credential=(\w+)\/\d+\/[\w-]+\/([\w-]+)/.exec(request.headers.authorization ?? '') ?? [];
     const body = await text(request);
     seen.push(`${service} ${key}`);
-    if (service !== 'sts') response.end(service === 'cloudformation' ? describedStack(url) : '{}');
+    if (service !== 'sts') response.end(service === 'cloudformation' ? toCfnStack(url) : '{}');
     else if (body.includes('TokenCode=123456')) response.end(session);
     else response.writeHead(403).end(wrongCode);
   });

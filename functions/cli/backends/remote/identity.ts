@@ -24,21 +24,22 @@ export type MappedCaller = Caller & { readonly person: { readonly name: string }
  * @throws LockkeeperError STACK_EXISTS if the policy names another installation; CTX_NULL, CODE_HOST, POLICY_INVALID; AWS errors.
  */
 export async function identifyCaller(
-  stack: string,
+  installation: string,
   context: Pick<Context, 'cwd' | 'environment' | 'reporter'>,
 ): Promise<Caller> {
   const remote = await findRemote(context.cwd);
   context.reporter.progress.show(`Fetching the policy from ${remote.remote}`);
-  return identifyByPolicy(await fetchPolicy(remote), stack, remote, context);
+  return identifyByPolicy(await fetchPolicy(remote), installation, remote, context);
 }
 
 async function identifyByPolicy(
   policy: Policy,
-  stack: string,
+  installation: string,
   remote: Remote,
   { environment }: Pick<Context, 'environment'>,
 ): Promise<Caller> {
-  if (policy.stack !== undefined && policy.stack !== stack) throw wrongTargetError(policy.stack, stack);
+  if (policy.installation !== undefined && policy.installation !== installation)
+    throw wrongTargetError(policy.installation, installation);
   const principal = await fetchCallerArn(environment);
   const name = loginForPrincipal(policy, principal);
   return { remote, person: { principal, ...(name === undefined ? {} : { name }) } };
@@ -46,19 +47,19 @@ async function identifyByPolicy(
 
 /** Like `identifyCaller`, but requires a GitHub login. @throws LockkeeperError APPROVER_NOT_A_PERSON */
 export async function identifyUser(
-  stack: string,
+  installation: string,
   context: Pick<Context, 'cwd' | 'environment' | 'reporter'>,
 ): Promise<MappedCaller> {
-  return requireLogin(await identifyCaller(stack, context));
+  return requireLogin(await identifyCaller(installation, context));
 }
 
 /** Like `identifyUser`, but falls back to the last fetched policy if the remote is unreachable, to allow break-glass approval. */
 export async function identifyApprover(
-  stack: string,
+  installation: string,
   context: Pick<Context, 'cwd' | 'environment' | 'reporter'>,
 ): Promise<MappedCaller> {
   try {
-    return await identifyUser(stack, context);
+    return await identifyUser(installation, context);
   } catch (error) {
     const remote = problemOf(error).code === 'CODE_HOST' ? await findRemote(context.cwd) : undefined;
     const policy = remote && (await lastFetchedPolicy(remote));
@@ -66,7 +67,7 @@ export async function identifyApprover(
     context.reporter.note(
       `Cannot reach ${remote.remote}. Using the last fetched policy to identify you. Once GitHub has been unavailable for five minutes, the installation uses its stored policy.`,
     );
-    return requireLogin(await identifyByPolicy(policy, stack, remote, context));
+    return requireLogin(await identifyByPolicy(policy, installation, remote, context));
   }
 }
 

@@ -34,23 +34,23 @@ export function awsClientSettings(environment: Environment): AwsClientSettings {
 export async function outputsOf(name: string, environment: Environment): Promise<Readonly<Record<string, string>>> {
   const client = new CloudFormationClient(awsClientSettings(environment));
   try {
-    const { Stacks: [stack] = [] } = await client.send(new DescribeStacksCommand({ StackName: name }));
-    if (!stack) throw stackNotFound(name);
+    const { Stacks: [cfnStack] = [] } = await client.send(new DescribeStacksCommand({ StackName: name }));
+    if (!cfnStack) throw installationNotFound(name);
     return requireOutputs(
       name,
       Object.fromEntries(
-        (stack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)]),
+        (cfnStack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)]),
       ),
     );
   } catch (error) {
     // CloudFormation reports both a missing stack and an invalid name as ValidationError.
-    throw exceptionName(error) === 'ValidationError' ? stackNotFound(name) : error;
+    throw exceptionName(error) === 'ValidationError' ? installationNotFound(name) : error;
   } finally {
     client.destroy();
   }
 }
 
-const stackNotFound = (name: string): LockkeeperError =>
+const installationNotFound = (name: string): LockkeeperError =>
   new LockkeeperError({
     code: 'STACK_UNKNOWN',
     message: `CloudFormation stack ${JSON.stringify(name)} was not found in this account and region.`,
@@ -71,7 +71,7 @@ export function requireOutputs(
   });
 }
 
-export interface StackDescription {
+export interface CfnStack {
   /** For example `UPDATE_COMPLETE`. */
   readonly status: string;
   readonly description?: string;

@@ -1,6 +1,6 @@
-import { defaultSecretsPrefix, defaultStack, setupDescription } from '../../../../infra/constructs/settings.ts';
+import { defaultInstallation, defaultSecretsPrefix, setupDescription } from '../../../../infra/constructs/settings.ts';
 import { shellQuote } from '../../../../shared/model/run/suggested-commands.ts';
-import type { StackDescription } from './outputs.ts';
+import type { CfnStack } from './outputs.ts';
 import { prefixOf } from './outputs.ts';
 
 /** Sentences that say how to change a stack with the tool that made it. Deploying with another tool can replace its secrets. */
@@ -13,14 +13,14 @@ export interface Remedies {
   setConcurrency(control: number, lines: number): string;
 }
 
-type Origin = Pick<StackDescription, 'outputs' | 'description'>;
+type Origin = Pick<CfnStack, 'outputs' | 'description'>;
 
 /** Only setup adds `TemplateHash`. A failed creation has no outputs, so its description decides. */
 export const isDeployedBySetup = ({ outputs, description }: Origin): boolean =>
   Object.keys(outputs).length > 0 ? Boolean(outputs['TemplateHash']) : description === setupDescription;
 
-export function remediesFor(name: string, stack: Origin): Remedies {
-  if (isDeployedBySetup(stack)) {
+export function remediesFor(name: string, cfnStack: Origin): Remedies {
+  if (isDeployedBySetup(cfnStack)) {
     const setup = (flags = ''): string => `Run \`lockkeeper setup${flags} --stack ${shellQuote(name)}\`.`;
     return {
       deploy: setup(),
@@ -29,12 +29,12 @@ export function remediesFor(name: string, stack: Origin): Remedies {
       setConcurrency: (control, lines) => setup(` --control-concurrency ${control} --line-concurrency ${lines}`),
     };
   }
-  const deploy = (flags = ''): string => cdkCommand(name, stack, `deploy${flags}`);
+  const deploy = (flags = ''): string => cdkCommand(name, cfnStack, `deploy${flags}`);
   return {
     deploy: deploy(),
     revertDrift: deploy(' --revert-drift'),
     allow: (repositories) =>
-      isOwnApp(stack)
+      isOwnApp(cfnStack)
         ? `Set the prop \`repositories\`. ${deploy()}`
         : deploy(` --parameters ${shellQuote(`Repositories=${repositories}`)}`),
     setConcurrency: (control, lines) =>
@@ -45,10 +45,13 @@ export function remediesFor(name: string, stack: Origin): Remedies {
 /** Only `lockkeeper/cdk` adds this output. */
 const isOwnApp = ({ outputs }: Origin): boolean => outputs['AllowedRepositories'] !== undefined;
 
-/** The CDK does not save `-c` options. Without them, a checkout acts on another stack, or replaces the secrets. */
-export function cdkCommand(name: string, stack: Origin, command: string): string {
-  if (isOwnApp(stack)) return `In the CDK app that defines ${name}, run \`npx cdk ${command}\`.`;
-  const prefix = prefixOf(stack.outputs['WebhookSecretName'] ?? defaultSecretsPrefix);
-  const options = `${name === defaultStack ? '' : ` -c stack=${shellQuote(name)}`}${prefix === defaultSecretsPrefix ? '' : ` -c secretsPrefix=${shellQuote(prefix)}`}`;
+/**
+ * The CDK does not save `-c` options. Without them, a checkout acts on another CloudFormation stack, or replaces the
+ * secrets.
+ */
+export function cdkCommand(name: string, cfnStack: Origin, command: string): string {
+  if (isOwnApp(cfnStack)) return `In the CDK app that defines ${name}, run \`npx cdk ${command}\`.`;
+  const prefix = prefixOf(cfnStack.outputs['WebhookSecretName'] ?? defaultSecretsPrefix);
+  const options = `${name === defaultInstallation ? '' : ` -c stack=${shellQuote(name)}`}${prefix === defaultSecretsPrefix ? '' : ` -c secretsPrefix=${shellQuote(prefix)}`}`;
   return `In your checkout of Lockkeeper, run \`npx cdk ${command}${options}\`.`;
 }

@@ -21,10 +21,10 @@ export interface FoundStack {
 
 /** Whether `--member` names a stack line in the local plan file. @throws LockkeeperError if the plan file is invalid. */
 export function isStackLine(
-  { member, stack, plan }: Pick<DriftInput, 'member' | 'stack' | 'plan'>,
+  { member, installation, plan }: Pick<DriftInput, 'member' | 'installation' | 'plan'>,
   { cwd }: Pick<Context, 'cwd'>,
 ): boolean {
-  if (member === undefined || member === defaultPlanName || stack !== undefined) return false;
+  if (member === undefined || member === defaultPlanName || installation !== undefined) return false;
   // Without a default plan file, the member can only be another plan.
   if (plan === defaultPlanPath && !isFile(cwd, plan)) return false;
   return readPlanFile(cwd, plan).plan.lines.some(

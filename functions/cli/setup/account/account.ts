@@ -20,7 +20,7 @@ import type { Probes } from '../../doctor/probes.ts';
 import type { Context } from '../../model/context.ts';
 import { createSecretStore, type SecretStore } from '../../secrets/secret-store.ts';
 import { type CodeBucket, codeBucket } from './code-bucket.ts';
-import { cloudFormationStacks, type Stacks } from './find-installation.ts';
+import { type CfnStacks, cloudFormationStacks } from './find-installation.ts';
 import { type RetainedData, retainedData } from './retained-data.ts';
 import { type DriftRepair, planDriftRepair } from './revert-drift.ts';
 
@@ -31,7 +31,7 @@ export interface Account {
   readonly caller: string;
   readonly probes: Probes;
   readonly bucket: CodeBucket;
-  readonly stacks: Stacks;
+  readonly cfnStacks: CfnStacks;
   readonly data: RetainedData;
   table(name: string): Table;
   secrets(prefix: string): SecretStore;
@@ -39,15 +39,15 @@ export interface Account {
   secretExists(name: string): Promise<boolean>;
   startDeployment(
     action: 'create' | 'update',
-    stack: string,
+    installation: string,
     templateUrl: string,
     parameters: Readonly<Record<string, string>>,
   ): Promise<void>;
-  /** @param parameters the names of the stack's parameters, which keep their values. */
-  planDriftRepair(stack: string, parameters: readonly string[]): Promise<DriftRepair>;
-  deleteStack(stack: string): Promise<void>;
-  /** The resource events of the stack's latest operation, oldest first. */
-  events(stack: string): Promise<StackEvent[]>;
+  /** @param parameters the names of the CloudFormation stack's parameters, which keep their values. */
+  planDriftRepair(installation: string, parameters: readonly string[]): Promise<DriftRepair>;
+  deleteStack(installation: string): Promise<void>;
+  /** The resource events of the CloudFormation stack's latest operation, oldest first. */
+  events(installation: string): Promise<StackEvent[]>;
   close(): void;
 }
 
@@ -73,7 +73,7 @@ export async function openAccount(context: Context, settings: AwsClientSettings)
     caller,
     probes,
     bucket: codeBucket(s3, { id, region, endpoint }),
-    stacks: cloudFormationStacks(formation),
+    cfnStacks: cloudFormationStacks(formation),
     data: retainedData({ dynamo, s3, secrets }, id, context),
     table: (name) => dynamoTable({ name, reads: documents, writes: documents, writeTimeout: 0 }),
     secrets: (prefix) => createSecretStore(secrets, prefix, redactor),
@@ -99,9 +99,9 @@ export async function openAccount(context: Context, settings: AwsClientSettings)
         ? formation.send(new CreateStackCommand(request))
         : formation.send(new UpdateStackCommand(request)));
     },
-    planDriftRepair: (stack, parameters) => planDriftRepair(formation, context, stack, parameters),
+    planDriftRepair: (installation, parameters) => planDriftRepair(formation, context, installation, parameters),
     deleteStack: async (StackName) => void (await formation.send(new DeleteStackCommand({ StackName }))),
-    events: (stack) => latestEvents(formation, stack),
+    events: (installation) => latestEvents(formation, installation),
     close() {
       probes.close();
       for (const client of [formation, s3, secrets, dynamo, documents]) client.destroy();

@@ -6,29 +6,35 @@ import {
   paginateListStacks,
 } from '@aws-sdk/client-cloudformation';
 import { setupDescription } from '../../../../infra/constructs/settings.ts';
-import type { StackDescription } from '../../backends/remote/outputs.ts';
-import { describedStack } from '../../doctor/aws-probes.ts';
+import type { CfnStack } from '../../backends/remote/outputs.ts';
+import { toCfnStack } from '../../doctor/aws-probes.ts';
 
-/** A resource that CloudFormation retains when it deletes the stack. A key's id is its ARN, which no later secret of that name has. */
+/**
+ * A resource that CloudFormation retains when it deletes the installation. A key's id is its ARN, which no
+ * later secret of that name has.
+ */
 export interface DataResource {
   readonly kind: 'table' | 'bucket' | 'key';
   readonly id: string;
 }
 
-export interface FoundStack {
-  /** The stack's ARN. Unlike its name, it cannot come to mean another stack. */
+export interface FoundCfnStack {
+  /** The CloudFormation stack's ARN. Unlike its name, it cannot come to mean another stack. */
   readonly id: string;
   readonly name: string;
   readonly description: string;
 }
 
-export interface Stacks {
-  /** Every stack in the account and region that is not deleted. */
-  live(): Promise<(StackDescription & FoundStack)[]>;
-  /** The stack of this name that was deleted last. CloudFormation remembers it for 90 days. */
-  lastDeleted(name: string): Promise<FoundStack | undefined>;
-  /** The data resources that the stack had, or undefined if it is not an installation. Some may no longer exist. */
-  dataOf(stack: FoundStack, isDeleted: boolean): Promise<DataResource[] | undefined>;
+export interface CfnStacks {
+  /** Every CloudFormation stack in the account and region that is not deleted. */
+  live(): Promise<(CfnStack & FoundCfnStack)[]>;
+  /** The CloudFormation stack of this name that was deleted last. CloudFormation remembers it for 90 days. */
+  lastDeleted(name: string): Promise<FoundCfnStack | undefined>;
+  /**
+   * The data resources that the CloudFormation stack had, or undefined if it is not an installation. Some may no longer
+   * exist.
+   */
+  dataOf(cfnStack: FoundCfnStack, isDeleted: boolean): Promise<DataResource[] | undefined>;
 }
 
 type PhysicalIds = Map<string, string>;
@@ -39,16 +45,16 @@ async function allPages<T>(paginator: AsyncIterable<T>): Promise<T[]> {
   return pages;
 }
 
-export const cloudFormationStacks = (client: CloudFormationClient): Stacks => ({
+export const cloudFormationStacks = (client: CloudFormationClient): CfnStacks => ({
   async live() {
     const pages = await allPages(paginateDescribeStacks({ client }, {}));
-    const stacks = pages
+    const cfnStacks = pages
       .flatMap(({ Stacks = [] }) => Stacks)
       .filter(({ StackStatus }) => StackStatus !== 'DELETE_COMPLETE');
-    return stacks.map((stack) => ({
-      ...describedStack(stack),
-      id: String(stack.StackId),
-      name: String(stack.StackName),
+    return cfnStacks.map((cfnStack) => ({
+      ...toCfnStack(cfnStack),
+      id: String(cfnStack.StackId),
+      name: String(cfnStack.StackName),
     }));
   },
   async lastDeleted(name) {
@@ -58,13 +64,13 @@ export const cloudFormationStacks = (client: CloudFormationClient): Stacks => ({
       .filter(({ StackName }) => StackName === name);
     const [last] = named.sort((a, b) => Number(b.CreationTime) - Number(a.CreationTime));
     if (!last) return undefined;
-    const [{ Stacks: [stack] = [] } = {}] = await allPages(
+    const [{ Stacks: [cfnStack] = [] } = {}] = await allPages(
       paginateDescribeStacks({ client }, { StackName: last.StackId }),
     );
-    return { id: String(last.StackId), name, description: stack?.Description ?? '' };
+    return { id: String(last.StackId), name, description: cfnStack?.Description ?? '' };
   },
-  dataOf: async (stack, isDeleted) =>
-    dataResources(await (isDeleted ? retainedResources : currentResources)(client, stack.id), stack),
+  dataOf: async (cfnStack, isDeleted) =>
+    dataResources(await (isDeleted ? retainedResources : currentResources)(client, cfnStack.id), cfnStack),
 });
 
 async function currentResources(client: CloudFormationClient, StackName: string): Promise<PhysicalIds> {
@@ -99,8 +105,11 @@ const dataPaths = {
   SecretsSealingKey: 'key',
 } as const;
 
-/** A logical id is the construct path and a hash. A CDK app's stack can hold other tables, so the sealing key's path tells which are ours. */
-function dataResources(ids: PhysicalIds, { description }: FoundStack): DataResource[] | undefined {
+/**
+ * A logical id is the construct path and a hash. A CDK app's CloudFormation stack can hold other tables, so the sealing
+ * key's path tells which are ours.
+ */
+function dataResources(ids: PhysicalIds, { description }: FoundCfnStack): DataResource[] | undefined {
   const byPath = new Map([...ids].map(([logical, id]) => [logical.slice(0, -8), id]));
   const keyPath = [...byPath.keys()].find((path) => path.endsWith('SecretsSealingKey'));
   // A failed creation may not have reached the key.

@@ -57,7 +57,7 @@ export async function planDriftRepair(
     ),
     async execute() {
       await client.send(new ExecuteChangeSetCommand({ ...name, ClientRequestToken: name.ChangeSetName }));
-      // The stack keeps its previous status until the execution starts.
+      // The CloudFormation stack keeps its previous status until the execution starts.
       await waitFor(context, 'the change set', MAX_SECONDS, async () =>
         (await client.send(new DescribeChangeSetCommand(name))).ExecutionStatus === 'AVAILABLE' ? undefined : true,
       );

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { placeholders, type SetupPackage, setupDescription } from '../../../../infra/constructs/settings.ts';
-import type { StackDescription } from '../../backends/remote/outputs.ts';
+import type { CfnStack } from '../../backends/remote/outputs.ts';
 import type { Account } from '../account/account.ts';
 import { testSession } from '../session/session.fixture.ts';
 import type { SetupInput } from '../session/session.ts';
@@ -16,7 +16,7 @@ const packaged: SetupPackage = {
   assets: { 'a.zip': 'schedule' },
 };
 const { hash } = renderTemplate(packaged, {
-  stack: 'Lockkeeper',
+  installation: 'Lockkeeper',
   secretsPrefix: 'lockkeeper',
   githubApiUrl: 'https://api.github.com',
   codeBucket: 'code',
@@ -24,7 +24,7 @@ const { hash } = renderTemplate(packaged, {
 const create = { yes: true, repositories: 'acme/*' };
 const tooMany = Array.from({ length: 200 }, (_, index) => `acme/service-${index}`).join();
 
-const stack = (status: string, outputs = {}, description = setupDescription): StackDescription => ({
+const cfnStack = (status: string, outputs = {}, description = setupDescription): CfnStack => ({
   status,
   description,
   parameters: { Repositories: 'acme/*', LineConcurrency: '7' },
@@ -41,12 +41,12 @@ const stack = (status: string, outputs = {}, description = setupDescription): St
           ...outputs,
         },
 });
-const complete = stack('CREATE_COMPLETE');
+const complete = cfnStack('CREATE_COMPLETE');
 
 /** CloudFormation reports `states` in order. */
-function fakeAccount(...states: (StackDescription | undefined)[]): Account {
+function fakeAccount(...states: (CfnStack | undefined)[]): Account {
   return {
-    probes: { stack: async () => states.shift(), concurrency: async () => 10, buildQuota: async () => 0 },
+    probes: { cfnStack: async () => states.shift(), concurrency: async () => 10, buildQuota: async () => 0 },
     bucket: { name: 'code', ensureExists: vi.fn(), has: async () => true, upload: vi.fn(async () => 'url') },
     secretExists: async (name: string) => name === 'taken/sealing-key',
     startDeployment: vi.fn(),
@@ -60,7 +60,7 @@ function fakeAccount(...states: (StackDescription | undefined)[]): Account {
 }
 
 it('shows quotas, cost and progress, and fits a small Lambda quota', async () => {
-  const account = fakeAccount(undefined, stack('CREATE_IN_PROGRESS'), complete);
+  const account = fakeAccount(undefined, cfnStack('CREATE_IN_PROGRESS'), complete);
   const session = testSession(create, { needed: new Map([['preview/A', undefined]]) });
   expect(await deploy(session, account, packaged)).toMatchObject({ action: 'create', installed: complete });
   expect(account.startDeployment).toHaveBeenCalledWith('create', 'Lockkeeper', 'url', {
@@ -72,7 +72,7 @@ it('shows quotas, cost and progress, and fits a small Lambda quota', async () =>
 });
 
 it('keeps the other parameters on an update', async () => {
-  const account = fakeAccount(complete, stack('UPDATE_COMPLETE'));
+  const account = fakeAccount(complete, cfnStack('UPDATE_COMPLETE'));
   await deploy(testSession({ yes: true, repositories: 'acme/api' }), account, packaged);
   expect(account.startDeployment).toHaveBeenCalledWith('update', 'Lockkeeper', 'url', {
     Repositories: 'acme/api',
@@ -83,9 +83,9 @@ it('keeps the other parameters on an update', async () => {
 it('names the cause of a failed creation, and replaces the empty stack next time', async () => {
   const account = fakeAccount(
     undefined,
-    stack('ROLLBACK_COMPLETE'),
-    stack('ROLLBACK_COMPLETE'),
-    stack('DELETE_IN_PROGRESS'),
+    cfnStack('ROLLBACK_COMPLETE'),
+    cfnStack('ROLLBACK_COMPLETE'),
+    cfnStack('DELETE_IN_PROGRESS'),
     undefined,
     complete,
   );
@@ -95,14 +95,17 @@ it('names the cause of a failed creation, and replaces the empty stack next time
 });
 
 it('reports a rolled-back update as a failure', async () => {
-  const account = fakeAccount(stack('CREATE_COMPLETE', { TemplateHash: 'old' }), stack('UPDATE_ROLLBACK_COMPLETE'));
+  const account = fakeAccount(
+    cfnStack('CREATE_COMPLETE', { TemplateHash: 'old' }),
+    cfnStack('UPDATE_ROLLBACK_COMPLETE'),
+  );
   await expect(deploy(testSession(create), account, packaged)).rejects.toThrow('UPDATE_ROLLBACK_COMPLETE');
 });
 
-it.each<[string, Partial<SetupInput>, StackDescription[], string]>([
-  ['an interrupted deployment finishes', create, [stack('CREATE_IN_PROGRESS'), complete], 'none'],
-  ['the CDK manages the stack', create, [stack('CREATE_COMPLETE', { TemplateHash: '' })], 'none'],
-  ['it is a dry run', { ...create, dryRun: true }, [stack('ROLLBACK_COMPLETE')], 'create'],
+it.each<[string, Partial<SetupInput>, CfnStack[], string]>([
+  ['an interrupted deployment finishes', create, [cfnStack('CREATE_IN_PROGRESS'), complete], 'none'],
+  ['the CDK manages the stack', create, [cfnStack('CREATE_COMPLETE', { TemplateHash: '' })], 'none'],
+  ['it is a dry run', { ...create, dryRun: true }, [cfnStack('ROLLBACK_COMPLETE')], 'create'],
   ['the user declines', { repositories: 'acme/*' }, [], 'create'],
 ])('writes nothing when %s', async (_name, input, states, action) => {
   const account = fakeAccount(...states);
@@ -111,7 +114,7 @@ it.each<[string, Partial<SetupInput>, StackDescription[], string]>([
     expect(write).not.toHaveBeenCalled();
 });
 
-it.each<[string, Partial<SetupInput>, StackDescription?]>([
+it.each<[string, Partial<SetupInput>, CfnStack?]>([
   ['no terminal', { yes: false }],
   ['--repositories=acme:', { repositories: 'acme' }],
   ['HTTPS', { githubUrl: 'http://github.example.test' }],
@@ -120,10 +123,10 @@ it.each<[string, Partial<SetupInput>, StackDescription?]>([
   ['needs another App', { githubUrl: 'https://github.example.test' }, complete],
   ['have room for', { repositories: tooMany }],
   ['have room for', { repositories: tooMany }, complete],
-  ['cannot be downgraded', {}, stack('CREATE_COMPLETE', { Version: '0.10.0' })],
-  ['UPDATE_ROLLBACK_FAILED', {}, stack('UPDATE_ROLLBACK_FAILED')],
-  ['deployed with the CDK', { repositories: 'other/*' }, stack('CREATE_COMPLETE', { TemplateHash: '' })],
-  ['TableName', {}, stack('ROLLBACK_COMPLETE', {}, 'An unrelated stack')],
+  ['cannot be downgraded', {}, cfnStack('CREATE_COMPLETE', { Version: '0.10.0' })],
+  ['UPDATE_ROLLBACK_FAILED', {}, cfnStack('UPDATE_ROLLBACK_FAILED')],
+  ['deployed with the CDK', { repositories: 'other/*' }, cfnStack('CREATE_COMPLETE', { TemplateHash: '' })],
+  ['TableName', {}, cfnStack('ROLLBACK_COMPLETE', {}, 'An unrelated stack')],
 ])('refuses before any write: %s', async (message, input, found = undefined) => {
   const account = fakeAccount(found);
   await expect(deploy(testSession({ ...create, ...input }), account, packaged)).rejects.toThrow(message);
@@ -158,7 +161,7 @@ it.each<[string, Partial<SetupInput>, string[], 'execute' | 'discard']>([
   const session = testSession({ ...input, revertDrift: true }, { prompt: async () => 'n' });
   await deploy(
     session,
-    { ...fakeAccount(complete, stack('UPDATE_COMPLETE')), planDriftRepair: async () => repair },
+    { ...fakeAccount(complete, cfnStack('UPDATE_COMPLETE')), planDriftRepair: async () => repair },
     packaged,
   );
   expect(calls).toEqual([expected]);

@@ -2,12 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { SetupPackage } from '../../../../infra/constructs/settings.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { githubSiteUrl } from '../../../../shared/platform/github/urls.ts';
-import type { StackDescription } from '../../backends/remote/outputs.ts';
+import type { CfnStack } from '../../backends/remote/outputs.ts';
 import { requireOutputs } from '../../backends/remote/outputs.ts';
 import { isDeployedBySetup, remediesFor } from '../../backends/remote/remedies.ts';
 import { confirm } from '../../output/prompt.ts';
 import type { Account } from '../account/account.ts';
-import { failureReason, waitUntilStable } from '../account/stack-operation.ts';
+import { failureReason, waitUntilStable } from '../account/cloudformation-operation.ts';
 import { type SetupSession, setupFailed, stopIfInterrupted } from '../session/session.ts';
 import { type RenderedTemplate, renderTemplate, zipFunction } from './package.ts';
 import { initialSettings, type Settings, settingsOf, updatedSettings, warnAboutConcurrency } from './settings.ts';
@@ -17,14 +17,14 @@ export interface Deployment {
   readonly action: 'create' | 'update' | 'none';
   readonly summary?: Summary;
   /** Absent if the deployment was only previewed. */
-  readonly installed?: StackDescription;
+  readonly installed?: CfnStack;
 }
 
 /** Creates or updates the CloudFormation stack after confirmation. A stack that was deployed another way is left as it is. */
 export async function deploy(session: SetupSession, account: Account, packaged: SetupPackage): Promise<Deployment> {
   const found = await waitUntilStable(session, account);
-  if (found && !isDeployedBySetup(found)) return keepForeignStack(session, found);
-  // A rolled-back creation leaves an empty stack that can only be deleted.
+  if (found && !isDeployedBySetup(found)) return keepCdkInstallation(session, found);
+  // A rolled-back creation leaves an empty CloudFormation stack that can only be deleted.
   const current = found?.status === 'ROLLBACK_COMPLETE' ? undefined : found;
   if (current) checkUpdatable(session, current);
   const settings = current
@@ -32,7 +32,7 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
     : await initialSettings(session, account.probes);
   const template = renderTemplate(
     packaged,
-    { ...settings, stack: session.stack, codeBucket: account.bucket.name },
+    { ...settings, installation: session.installation, codeBucket: account.bucket.name },
     session.functionVariables,
   );
   if (
@@ -41,7 +41,7 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
   ) {
     await restoreCode(session, account, packaged);
     if (session.input.revertDrift) return revertDrift(session, account, current);
-    session.reporter.note(`${session.stack} is up to date.`);
+    session.reporter.note(`${session.installation} is up to date.`);
     return { action: 'none', installed: current };
   }
   if (!current) await checkSecretNamesFree(account, template);
@@ -55,11 +55,11 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
   await uploadCode(session, account, Object.entries(packaged.assets));
   const templateUrl = await account.bucket.upload(`${template.hash}.json`, () => template.body);
   if (found && !current) {
-    session.reporter.note('Deleting the empty stack of the failed deployment.');
-    await account.deleteStack(session.stack);
+    session.reporter.note('Deleting the empty CloudFormation stack of the failed deployment.');
+    await account.deleteStack(session.installation);
     await waitUntilStable(session, account);
   }
-  await account.startDeployment(action, session.stack, templateUrl, settings.parameters);
+  await account.startDeployment(action, session.installation, templateUrl, settings.parameters);
   const installed = await waitForSuccess(session, account);
   if (current && session.input.revertDrift) await revertDrift(session, account, installed);
   return { action, summary, installed };
@@ -76,15 +76,18 @@ async function restoreCode(session: SetupSession, account: Account, { assets }: 
 }
 
 /** Restores resources that were edited or deleted outside CloudFormation. */
-async function revertDrift(session: SetupSession, account: Account, current: StackDescription): Promise<Deployment> {
-  session.reporter.progress.show(`Comparing ${session.stack} with its resources`);
-  const { changes, execute, discard } = await account.planDriftRepair(session.stack, Object.keys(current.parameters));
+async function revertDrift(session: SetupSession, account: Account, current: CfnStack): Promise<Deployment> {
+  session.reporter.progress.show(`Comparing ${session.installation} with its resources`);
+  const { changes, execute, discard } = await account.planDriftRepair(
+    session.installation,
+    Object.keys(current.parameters),
+  );
   session.reporter.progress.clear();
   const rows = changes.map((change) => `\n  ${change}`).join('');
   session.reporter.note(
     rows
-      ? `CloudFormation will undo these edits to ${session.stack}:${rows}`
-      : `CloudFormation found no drift in ${session.stack}.`,
+      ? `CloudFormation will undo these edits to ${session.installation}:${rows}`
+      : `CloudFormation found no drift in ${session.installation}.`,
   );
   let isAccepted = false;
   try {
@@ -97,11 +100,14 @@ async function revertDrift(session: SetupSession, account: Account, current: Sta
   return { action: 'update', installed: await waitForSuccess(session, account) };
 }
 
-/** Replacing the template of a CDK app's stack would drop its adapters, its VPC and any other resources in it. */
-function keepForeignStack(session: SetupSession, found: StackDescription): Deployment {
-  requireOutputs(session.stack, found.outputs);
-  const message = `${session.stack} was deployed with the CDK, so setup does not update it.`;
-  const remedies = remediesFor(session.stack, found);
+/**
+ * Replacing the template of a CDK app's CloudFormation stack would drop its adapters, its VPC and any other resources
+ * in it.
+ */
+function keepCdkInstallation(session: SetupSession, found: CfnStack): Deployment {
+  requireOutputs(session.installation, found.outputs);
+  const message = `${session.installation} was deployed with the CDK, so setup does not update it.`;
+  const remedies = remediesFor(session.installation, found);
   const { repositories, controlConcurrency, lineConcurrency, revertDrift } = session.input;
   if (revertDrift) throw new LockkeeperError({ code: 'USAGE', message, hint: remedies.revertDrift });
   const wanted = updatedSettings(session, settingsOf(found));
@@ -123,17 +129,17 @@ function keepForeignStack(session: SetupSession, found: StackDescription): Deplo
   return { action: 'none', installed: found };
 }
 
-function checkUpdatable({ stack, version }: SetupSession, { status, outputs }: StackDescription): void {
+function checkUpdatable({ installation, version }: SetupSession, { status, outputs }: CfnStack): void {
   if (!status.endsWith('_COMPLETE'))
     throw setupFailed(
-      `${stack} is ${status}.`,
+      `${installation} is ${status}.`,
       'Resolve this in the CloudFormation console, then run the command again.',
     );
   const deployed = outputs['Version'] ?? '';
   const release = (text: string): string => text.replace(/[-+].*/, '');
   if (release(deployed).localeCompare(release(version), 'en', { numeric: true }) > 0)
     throw setupFailed(
-      `${stack} runs version ${deployed} and cannot be downgraded to ${version}.`,
+      `${installation} runs version ${deployed} and cannot be downgraded to ${version}.`,
       `Install Lockkeeper ${deployed} or later.`,
     );
 }
@@ -150,10 +156,10 @@ async function checkSecretNamesFree(account: Account, { resources }: RenderedTem
 }
 
 function settingsText(
-  { stack, version }: SetupSession,
+  { installation, version }: SetupSession,
   account: Account,
   settings: Settings,
-  current: StackDescription | undefined,
+  current: CfnStack | undefined,
 ): string {
   const before: Readonly<Record<string, string | undefined>> = {
     ...current?.parameters,
@@ -170,7 +176,7 @@ function settingsText(
     ([name, value]) =>
       `  ${name.padEnd(20)}${value}${before[name] && before[name] !== value ? ` (was ${before[name]})` : ''}`,
   );
-  return [`Setup will ${current ? 'update' : 'create'} the CloudFormation stack ${stack}:`, ...rows].join('\n');
+  return [`Setup will ${current ? 'update' : 'create'} the CloudFormation stack ${installation}:`, ...rows].join('\n');
 }
 
 async function isConfirmed({ input, prompt }: SetupSession): Promise<boolean> {
@@ -198,15 +204,15 @@ async function uploadCode(
   session.reporter.progress.clear();
 }
 
-async function waitForSuccess(session: SetupSession, account: Account): Promise<StackDescription> {
-  const stack = await waitUntilStable(session, account);
-  if (stack && /^(CREATE|UPDATE)_COMPLETE$/.test(stack.status)) {
-    session.reporter.note(`Deployed ${session.stack}.`);
-    return stack;
+async function waitForSuccess(session: SetupSession, account: Account): Promise<CfnStack> {
+  const cfnStack = await waitUntilStable(session, account);
+  if (cfnStack && /^(CREATE|UPDATE)_COMPLETE$/.test(cfnStack.status)) {
+    session.reporter.note(`Deployed ${session.installation}.`);
+    return cfnStack;
   }
-  const reason = await failureReason(account, session.stack, stack);
+  const reason = await failureReason(account, session.installation, cfnStack);
   throw setupFailed(
-    `The deployment of ${session.stack} failed (${stack?.status ?? 'deleted'}). ${reason}`,
+    `The deployment of ${session.installation} failed (${cfnStack?.status ?? 'deleted'}). ${reason}`,
     'Fix the cause, then run the command again.',
   );
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { strToU8, zipSync } from 'fflate';
-import { defaultStack, placeholders, type SetupPackage } from '../../../../infra/constructs/settings.ts';
+import { defaultInstallation, placeholders, type SetupPackage } from '../../../../infra/constructs/settings.ts';
 import { sha256 } from '../../../../shared/json/sha256.ts';
 import { readFunctionArchive } from '../../../../shared/platform/aws/function-archive.ts';
 import { dist } from '../../doctor/local-build.ts';
@@ -19,21 +19,24 @@ export interface RenderedTemplate {
   readonly resources: readonly SetupPackage['template']['Resources'][string][];
 }
 
-/** The name that the CDK derives from the stack name. It must be unique, and the same name lets a CDK app take over without replacing the bus. */
-function eventBusName(stack: string): string {
-  const hash = createHash('md5').update(`${stack}/Events/Bus`).digest('hex').slice(0, 8).toUpperCase();
-  return `${stack.replace(/Events$/, '').replaceAll('-', '')}EventsBus${hash}`;
+/**
+ * The name that the CDK derives from the installation's name. It must be unique, and the same name lets a CDK app take
+ * over without replacing the bus.
+ */
+function eventBusName(installation: string): string {
+  const hash = createHash('md5').update(`${installation}/Events/Bus`).digest('hex').slice(0, 8).toUpperCase();
+  return `${installation.replace(/Events$/, '').replaceAll('-', '')}EventsBus${hash}`;
 }
 
 /** Fills in the packaged template, and adds `variables` to each function's environment. */
 export function renderTemplate(
   { template }: SetupPackage,
-  values: typeof placeholders & { stack: string },
+  values: typeof placeholders & { installation: string },
   variables: Readonly<Record<string, string>> = {},
 ): RenderedTemplate {
   const names = Object.keys(placeholders) as (keyof typeof placeholders)[];
   const filled = JSON.parse(JSON.stringify(template), (key, value: unknown) => {
-    if (key === 'Name' && value === eventBusName(defaultStack)) return eventBusName(values.stack);
+    if (key === 'Name' && value === eventBusName(defaultInstallation)) return eventBusName(values.installation);
     if (key === 'Variables') return { ...(value as object), ...variables };
     return typeof value === 'string'
       ? names.reduce((text, name) => text.replaceAll(placeholders[name], () => values[name]), value)

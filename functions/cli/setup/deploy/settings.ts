@@ -8,7 +8,7 @@ import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
 import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts';
 import { githubApiUrl } from '../../../../shared/platform/github/urls.ts';
-import type { StackDescription } from '../../backends/remote/outputs.ts';
+import type { CfnStack } from '../../backends/remote/outputs.ts';
 import { prefixOf } from '../../backends/remote/outputs.ts';
 import { remediesFor } from '../../backends/remote/remedies.ts';
 import { findRemote } from '../../checkout/remote.ts';
@@ -23,7 +23,7 @@ export interface Settings {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-export const settingsOf = ({ outputs, parameters }: StackDescription): Settings => ({
+export const settingsOf = ({ outputs, parameters }: CfnStack): Settings => ({
   secretsPrefix: prefixOf(String(outputs['WebhookSecretName'])),
   githubApiUrl: outputs['GithubApiUrl'] ?? GITHUB_API_URL,
   parameters,
@@ -34,11 +34,11 @@ export function updatedSettings(session: SetupSession, current: Settings): Setti
   const settings = withFlags(session, current);
   if (settings.parameters['Repositories'] !== current.parameters['Repositories']) checkFits(session, settings);
   if (settings.secretsPrefix !== current.secretsPrefix) {
-    const message = `${session.stack} uses the prefix ${current.secretsPrefix}. Changing it would replace the encryption keys.`;
+    const message = `${session.installation} uses the prefix ${current.secretsPrefix}. Changing it would replace the encryption keys.`;
     throw new LockkeeperError({ code: 'USAGE', message, hint: 'Leave out --secrets-prefix.' });
   }
   if (settings.githubApiUrl !== current.githubApiUrl && !session.input.replaceGithubApp) {
-    const message = `${session.stack} uses ${current.githubApiUrl}. Another GitHub site needs another App.`;
+    const message = `${session.installation} uses ${current.githubApiUrl}. Another GitHub site needs another App.`;
     throw new LockkeeperError({ code: 'USAGE', message, hint: 'Add --replace-github-app, or leave out --github-url.' });
   }
   return settings;
@@ -49,7 +49,7 @@ export async function initialSettings(session: SetupSession, probes: Probes): Pr
   const limits = await checkQuotas(session, probes);
   const remote = await findRemote(session.cwd).catch(() => undefined);
   const repositories = await ask(session, 'repositories', remote && `${remote.owner}/${remote.name}`);
-  const name = session.stack.toLowerCase();
+  const name = session.installation.toLowerCase();
   const settings = withFlags(session, {
     // A name such as `prod` alone would give the controller access to unrelated secrets under prod/.
     secretsPrefix: name.startsWith(defaultSecretsPrefix) ? name : `${defaultSecretsPrefix}-${name}`,
@@ -60,8 +60,8 @@ export async function initialSettings(session: SetupSession, probes: Probes): Pr
   return settings;
 }
 
-const checkFits = ({ stack }: SetupSession, { parameters, secretsPrefix }: Settings): void =>
-  checkAllowListFits(parameters['Repositories'] ?? '', stack, secretsPrefix);
+const checkFits = ({ installation }: SetupSession, { parameters, secretsPrefix }: Settings): void =>
+  checkAllowListFits(parameters['Repositories'] ?? '', installation, secretsPrefix);
 
 function withFlags({ input }: SetupSession, base: Settings): Settings {
   return {
@@ -99,7 +99,7 @@ async function checkQuotas({ reporter }: SetupSession, probes: Probes): Promise<
 
 /** Warns if the concurrency flags exceed the Lambda quota. Doctor reports a quota that cannot be read. */
 export async function warnAboutConcurrency(
-  { input, reporter, stack }: SetupSession,
+  { input, reporter, installation }: SetupSession,
   probes: Probes,
   { parameters }: Settings,
 ): Promise<void> {
@@ -107,7 +107,7 @@ export async function warnAboutConcurrency(
   const { says, remedy } = concurrencyFinding(
     await probes.concurrency().catch(() => Number.POSITIVE_INFINITY),
     parameters,
-    remediesFor(stack, { outputs: {}, description: setupDescription }),
+    remediesFor(installation, { outputs: {}, description: setupDescription }),
   );
   if (remedy) reporter.note(`Quota: ${says}.`);
 }

@@ -115,7 +115,7 @@ async function registerApp(
   const entries = entriesOf(target.repositories.toLowerCase());
   const owners = entries.flatMap((entry) => entry.split('/').slice(0, -1));
   const owner = await ask(session, 'githubOwner', owners[0]);
-  const name = input.githubAppName ?? `${session.stack}-${owner}`.toLowerCase().slice(0, MAX_NAME_LENGTH);
+  const name = input.githubAppName ?? `${session.installation}-${owner}`.toLowerCase().slice(0, MAX_NAME_LENGTH);
   const isPublic = owners.some((other) => other !== owner.toLowerCase());
   // With `*`, anyone could install a public App and use the installation's secrets.
   if (isPublic && entries.includes('*'))

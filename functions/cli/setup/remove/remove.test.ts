@@ -25,21 +25,21 @@ const own = stackOf('Lockkeeper', { TemplateHash: 'hash', TableName: 'table' });
 const everything = ['Lockkeeper', 'table', 'bucket', key, 'code'];
 
 /** An account whose `failing`th deletion takes effect and loses its response. `left` names what exists. */
-function accountWith(stacks = [own], failing = -1) {
-  const left = new Set([...stacks.map(({ name }) => name), ...everything]);
+function accountWith(cfnStacks = [own], failing = -1) {
+  const left = new Set([...cfnStacks.map(({ name }) => name), ...everything]);
   let deletions = 0;
   const remove = async (id: string) => {
     left.delete(id);
     if (deletions++ === failing) throw new Error('lost response');
     return true;
   };
-  const live = async () => stacks.filter(({ name }) => left.has(name));
+  const live = async () => cfnStacks.filter(({ name }) => left.has(name));
   const account = {
     bucket: { name: 'code' },
-    probes: { stack: async (name: string) => (await live()).find((stack) => stack.name === name) },
-    stacks: {
+    probes: { cfnStack: async (name: string) => (await live()).find((cfnStack) => cfnStack.name === name) },
+    cfnStacks: {
       live,
-      lastDeleted: async (name: string) => stacks.find((stack) => stack.name === name),
+      lastDeleted: async (name: string) => cfnStacks.find((cfnStack) => cfnStack.name === name),
       dataOf: async () => data,
     },
     data: {
@@ -54,8 +54,8 @@ function accountWith(stacks = [own], failing = -1) {
   return { account, left };
 }
 
-async function leftAfter(input: Partial<SetupInput>, typed?: string[], stacks = [own]): Promise<string[]> {
-  const { account, left } = accountWith(stacks);
+async function leftAfter(input: Partial<SetupInput>, typed?: string[], cfnStacks = [own]): Promise<string[]> {
+  const { account, left } = accountWith(cfnStacks);
   await removeInstallation(testSession(input, { prompt: typed && (async () => String(typed.shift())) }), account);
   return [...left];
 }
@@ -100,8 +100,8 @@ it.each<[string, Partial<SetupInput>, typeof own, string]>([
     stackOf('Lockkeeper', { WebhookSecretName: 'lk/github-webhook' }),
     '`npx cdk destroy -c secretsPrefix=lk`',
   ],
-])('refuses %s, after listing what it would keep', async (_name, input, stack, hint) => {
-  const { account, left } = accountWith([stack]);
+])('refuses %s, after listing what it would keep', async (_name, input, cfnStack, hint) => {
+  const { account, left } = accountWith([cfnStack]);
   const session = testSession(input);
   await expect(removeInstallation(session, account)).rejects.toMatchObject({
     code: 'USAGE',
@@ -113,7 +113,7 @@ it.each<[string, Partial<SetupInput>, typeof own, string]>([
 
 it('refuses a stack that is not an installation', async () => {
   const { account, left } = accountWith();
-  account.stacks.dataOf = async () => undefined;
+  account.cfnStacks.dataOf = async () => undefined;
   await expect(removeInstallation(testSession(all), account)).rejects.toMatchObject({ code: 'STACK_UNKNOWN' });
   expect([...left]).toEqual(everything);
 });

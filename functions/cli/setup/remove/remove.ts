@@ -4,7 +4,7 @@ import { cdkCommand, isDeployedBySetup } from '../../backends/remote/remedies.ts
 import type { CommandResult } from '../../model/result.ts';
 import { confirm } from '../../output/prompt.ts';
 import type { Account } from '../account/account.ts';
-import { failureReason, waitUntilStable } from '../account/stack-operation.ts';
+import { failureReason, waitUntilStable } from '../account/cloudformation-operation.ts';
 import { type SetupSession, setupFailed, stopIfInterrupted } from '../session/session.ts';
 import { codeUsers, type Survey, surveyInstallation } from './survey.ts';
 import { dataLabel, section, surveyText } from './survey-text.ts';
@@ -16,13 +16,13 @@ const codeKeys = /^[0-9a-f]{64}\.(zip|json)$/;
 export async function removeInstallation(session: SetupSession, account: Account): Promise<CommandResult> {
   await waitUntilStable(session, account);
   const survey = await surveyInstallation(session, account);
-  const head = { stack: session.stack, account: account.id, region: account.region, action: 'remove' };
-  if (!survey || !(survey.stack || ownsCode(survey) || ownsData(survey))) {
-    const text = `Nothing is left to remove of an installation named ${session.stack} in this account and region.\n`;
+  const head = { stack: session.installation, account: account.id, region: account.region, action: 'remove' };
+  if (!survey || !(survey.cfnStack || ownsCode(survey) || ownsData(survey))) {
+    const text = `Nothing is left to remove of an installation named ${session.installation} in this account and region.\n`;
     return { exit: 0, document: { ...head, action: 'none', deleted: [] }, text: () => text };
   }
-  const { stack, data, scopes, secrets } = survey;
-  if (stack && !isDeployedBySetup(stack)) throw cdkStackError(session, survey, stack);
+  const { cfnStack, data, scopes, secrets } = survey;
+  if (cfnStack && !isDeployedBySetup(cfnStack)) throw cdkInstallationError(session, survey, cfnStack);
   session.reporter.note(`\n${surveyText(survey, account.bucket.name).trimEnd()}\n`);
   const found = { ...head, scopes, data: data.map(dataLabel), secrets };
   const consent = await askForConsent(session, survey);
@@ -34,7 +34,7 @@ export async function removeInstallation(session: SetupSession, account: Account
   const left = [...found.data, ...secrets.map((name) => `your secret ${name}`), ...(survey.hasCode ? [code] : [])];
   const kept = left.filter((label) => !deleted.includes(label));
   const next = [
-    ...(stack ? ['Delete the GitHub App and the Slack app in their settings.\n'] : []),
+    ...(cfnStack ? ['Delete the GitHub App and the Slack app in their settings.\n'] : []),
     ...(ownsData(survey) && !consent.data
       ? [`To delete the data within 90 days, run ${removeCommand(session, ' --delete-data')}.\n`]
       : []),
@@ -49,22 +49,26 @@ export async function removeInstallation(session: SetupSession, account: Account
 const ownsCode = ({ hasCode, codeUsedBy }: Survey): boolean => hasCode && codeUsedBy.length === 0;
 const ownsData = ({ data, dataUsedBy }: Survey): boolean => data.length > 0 && dataUsedBy === undefined;
 
-const removeCommand = ({ stack }: SetupSession, flags = ''): string =>
-  `\`lockkeeper setup --remove${flags} --stack ${shellQuote(stack)}\``;
+const removeCommand = ({ installation }: SetupSession, flags = ''): string =>
+  `\`lockkeeper setup --remove${flags} --stack ${shellQuote(installation)}\``;
 
-/** A CDK app's stack can hold other resources, and the app's next deployment would create it again. */
-function cdkStackError(session: SetupSession, survey: Survey, stack: NonNullable<Survey['stack']>): LockkeeperError {
-  session.reporter.note(`\n${surveyText({ ...survey, stack: undefined }, '').trimEnd()}\n`);
+/** A CDK app's CloudFormation stack can hold other resources, and the app's next deployment would create it again. */
+function cdkInstallationError(
+  session: SetupSession,
+  survey: Survey,
+  cfnStack: NonNullable<Survey['cfnStack']>,
+): LockkeeperError {
+  session.reporter.note(`\n${surveyText({ ...survey, cfnStack: undefined }, '').trimEnd()}\n`);
   return new LockkeeperError({
     code: 'USAGE',
-    message: `${session.stack} was deployed with the CDK, so setup does not delete the stack.`,
-    hint: `${cdkCommand(session.stack, stack, 'destroy')} Then run ${removeCommand(session)} for its data.`,
+    message: `${session.installation} was deployed with the CDK, so setup does not delete its CloudFormation stack.`,
+    hint: `${cdkCommand(session.installation, cfnStack, 'destroy')} Then run ${removeCommand(session)} for its data.`,
   });
 }
 
 /** Asks both questions before anything is deleted. `--yes` alone never deletes data. */
 async function askForConsent(session: SetupSession, survey: Survey): Promise<{ readonly data: boolean } | undefined> {
-  const { input, prompt, stack, reporter } = session;
+  const { input, prompt, installation, reporter } = session;
   if (input.dryRun) return undefined;
   if (input.yes) return { data: ownsData(survey) && input.deleteData === true };
   if (!prompt) {
@@ -75,14 +79,17 @@ async function askForConsent(session: SetupSession, survey: Survey): Promise<{ r
       hint,
     });
   }
-  if ((survey.stack || ownsCode(survey)) && !(await confirm(prompt, `Remove ${stack}?`))) return undefined;
+  if ((survey.cfnStack || ownsCode(survey)) && !(await confirm(prompt, `Remove ${installation}?`))) return undefined;
   if (!ownsData(survey)) return { data: false };
-  const typed = await prompt(`Type ${stack} to delete its data permanently, or press Enter to keep it: `);
-  if (typed !== stack && typed !== '') reporter.note('That is not the name, so the data is kept.');
-  return { data: typed === stack };
+  const typed = await prompt(`Type ${installation} to delete its data permanently, or press Enter to keep it: `);
+  if (typed !== installation && typed !== '') reporter.note('That is not the name, so the data is kept.');
+  return { data: typed === installation };
 }
 
-/** The stack goes first, so that nothing writes to the data. The keys go last, because the rest is unreadable without them. */
+/**
+ * The CloudFormation stack goes first, so that nothing writes to the data. The keys go last, because the rest is
+ * unreadable without them.
+ */
 async function deleteAll(
   session: SetupSession,
   account: Account,
@@ -90,14 +97,14 @@ async function deleteAll(
   withData: boolean,
 ): Promise<string[]> {
   const deleted: string[] = [];
-  if (survey.stack) {
-    await account.deleteStack(survey.stack.id);
+  if (survey.cfnStack) {
+    await account.deleteStack(survey.cfnStack.id);
     const left = await waitUntilStable(session, account);
     if (left)
       throw setupFailed(
-        `${session.stack} was not deleted (${left.status}). ${await failureReason(account, session.stack, left)}`,
+        `${session.installation} was not deleted (${left.status}). ${await failureReason(account, session.installation, left)}`,
       );
-    deleted.push(`CloudFormation stack ${session.stack}`);
+    deleted.push(`CloudFormation stack ${session.installation}`);
   }
   for (const resource of withData ? survey.data : []) {
     stopIfInterrupted(session);
@@ -106,7 +113,7 @@ async function deleteAll(
     deleted.push(dataLabel(resource));
   }
   // Another installation may have been created since the survey.
-  const isCodeUnused = ownsCode(survey) && codeUsers(await account.stacks.live()).length === 0;
+  const isCodeUnused = ownsCode(survey) && codeUsers(await account.cfnStacks.live()).length === 0;
   if (isCodeUnused && (await account.data.deleteBucket(account.bucket.name, codeKeys)))
     deleted.push(`code bucket ${account.bucket.name}`);
   return deleted;

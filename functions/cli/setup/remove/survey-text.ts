@@ -22,7 +22,7 @@ function scopeRows({ repository, plan, environment, scope, resources }: LiveScop
 
 /** What a removal deletes, leaves at the providers and keeps. */
 export function surveyText(
-  { stack, data, dataUsedBy, scopes, secrets, hasCode, codeUsedBy }: Survey,
+  { cfnStack, data, dataUsedBy, scopes, secrets, hasCode, codeUsedBy }: Survey,
   codeBucket: string,
 ): string {
   const { previews = [], others = [] } = Object.groupBy(scopes, ({ scope }) =>
@@ -31,15 +31,15 @@ export function surveyText(
   const code = `code bucket ${codeBucket}`;
   return [
     section('Setup will delete:', [
-      ...(stack
+      ...(cfnStack
         ? [
-            `CloudFormation stack ${stack.name}, with its logs and the GitHub and Slack credentials. Unfinished runs stop.`,
+            `CloudFormation stack ${cfnStack.name}, with its logs and the GitHub and Slack credentials. Unfinished runs stop.`,
           ]
         : []),
       ...(hasCode && codeUsedBy.length === 0 ? [code] : []),
     ]),
     section(
-      `Live previews stay at their providers, and nothing will remove them.${stack ? ' To remove them first, close their pull requests and let the runs finish.' : ''}`,
+      `Live previews stay at their providers, and nothing will remove them.${cfnStack ? ' To remove them first, close their pull requests and let the runs finish.' : ''}`,
       previews.flatMap(scopeRows),
     ),
     section('These resources stay at their providers too:', others.flatMap(scopeRows)),

@@ -3,10 +3,10 @@ import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
 import type { Table } from '../../../../shared/ports/table.ts';
 import { everyRepository } from '../../../../shared/store/repositories/known-repository.ts';
 import { occupiedScopes } from '../../../../shared/store/repositories/repository-scopes.ts';
-import type { StackDescription } from '../../backends/remote/outputs.ts';
+import type { CfnStack } from '../../backends/remote/outputs.ts';
 import { prefixOf } from '../../backends/remote/outputs.ts';
 import type { Account } from '../account/account.ts';
-import type { DataResource, FoundStack } from '../account/find-installation.ts';
+import type { DataResource, FoundCfnStack } from '../account/find-installation.ts';
 import type { SetupSession } from '../session/session.ts';
 
 /** A scope that still has resources at the providers, such as the preview of an open pull request. */
@@ -21,14 +21,14 @@ export interface LiveScope {
 /** What is left of an installation. */
 export interface Survey {
   /** Absent once CloudFormation has deleted it. */
-  readonly stack: (StackDescription & FoundStack) | undefined;
+  readonly cfnStack: (CfnStack & FoundCfnStack) | undefined;
   readonly data: readonly DataResource[];
-  /** Another stack that has taken over some of the data. */
+  /** Another CloudFormation stack that has taken over some of the data. */
   readonly dataUsedBy: string | undefined;
   readonly scopes: readonly LiveScope[];
   /** The user's own secrets. They are never deleted, because other systems may read them. */
   readonly secrets: readonly string[];
-  /** Whether setup made this stack, and the code bucket still exists. */
+  /** Whether setup made this CloudFormation stack, and the code bucket still exists. */
   readonly hasCode: boolean;
   readonly codeUsedBy: readonly string[];
 }
@@ -36,16 +36,19 @@ export interface Survey {
 /** The name in a secret's ARN, without the random suffix. */
 export const secretName = (arn: string): string => /:secret:(.+)-\w{6}$/.exec(arn)?.[1] ?? arn;
 
-/** Only reads. Undefined if no stack has or had this name. @throws LockkeeperError STACK_UNKNOWN if the stack is not an installation. */
+/**
+ * Only reads. Undefined if no CloudFormation stack has or had this name. @throws LockkeeperError STACK_UNKNOWN if the
+ * stack is not an installation.
+ */
 export async function surveyInstallation(session: SetupSession, account: Account): Promise<Survey | undefined> {
-  const live = await account.stacks.live();
-  const stack = live.find(({ name }) => name === session.stack);
-  const found = stack ?? (await account.stacks.lastDeleted(session.stack));
-  const candidates = found && (await account.stacks.dataOf(found, !stack));
-  if (stack && !candidates)
+  const live = await account.cfnStacks.live();
+  const cfnStack = live.find(({ name }) => name === session.installation);
+  const found = cfnStack ?? (await account.cfnStacks.lastDeleted(session.installation));
+  const candidates = found && (await account.cfnStacks.dataOf(found, !cfnStack));
+  if (cfnStack && !candidates)
     throw new LockkeeperError({
       code: 'STACK_UNKNOWN',
-      message: `${session.stack} is not a Lockkeeper installation. Nothing was changed.`,
+      message: `${session.installation} is not a Lockkeeper installation. Nothing was changed.`,
       hint: 'Check --stack.',
     });
   if (!found || !candidates) return undefined;
@@ -53,9 +56,9 @@ export async function surveyInstallation(session: SetupSession, account: Account
   const data = candidates.filter((_, index) => existing[index]);
   const table = data.find(({ kind }) => kind === 'table');
   const key = candidates.find(({ kind }) => kind === 'key');
-  const others = live.filter((other) => other !== stack);
+  const others = live.filter((other) => other !== cfnStack);
   return {
-    stack,
+    cfnStack,
     data,
     dataUsedBy: others.find((other) => data.some((resource) => uses(other, resource)))?.name,
     scopes: table ? await liveScopes(session, account.table(table.id)) : [],
@@ -67,14 +70,17 @@ export async function surveyInstallation(session: SetupSession, account: Account
   };
 }
 
-const uses = ({ outputs }: StackDescription, { kind, id }: DataResource): boolean =>
+const uses = ({ outputs }: CfnStack, { kind, id }: DataResource): boolean =>
   kind === 'key'
     ? outputs['WebhookSecretName'] === `${prefixOf(secretName(id))}/github-webhook`
     : Object.values(outputs).includes(id);
 
-/** Installations of one version share their code objects. A CDK app can upload to the bucket too, and a new stack has no outputs yet. */
-export const codeUsers = (stacks: readonly (StackDescription & FoundStack)[]): string[] =>
-  stacks
+/**
+ * Installations of one version share their code objects. A CDK app can upload to the bucket too, and a new
+ * CloudFormation stack has no outputs yet.
+ */
+export const codeUsers = (cfnStacks: readonly (CfnStack & FoundCfnStack)[]): string[] =>
+  cfnStacks
     .filter(({ outputs, description }) => outputs['CodeHash'] !== undefined || description.startsWith('Lockkeeper'))
     .map(({ name }) => name);
 

@@ -21,7 +21,7 @@ export function testSession(
     log: () => undefined,
     version: '0.9.0',
     input: { plan: 'release.plan.yaml', stateDir: '.lockkeeper', sim: false, local: false, ...input },
-    stack: 'Lockkeeper',
+    installation: 'Lockkeeper',
     needed: new Map(),
     supplied: new Map(),
     prompt: undefined,

@@ -13,7 +13,7 @@ export type SetupInput = Input<never, keyof SetupFlags | 'yes' | 'dryRun' | 'wai
 /** What every step of `setup` receives. Progress is not recorded anywhere: each step reads from AWS or GitHub whether it is done. */
 export interface SetupSession extends Context {
   readonly input: SetupInput;
-  readonly stack: string;
+  readonly installation: string;
   readonly needed: NeededSecrets;
   /** Secret values from `--secret-from`, by name. */
   readonly supplied: ReadonlyMap<string, string>;

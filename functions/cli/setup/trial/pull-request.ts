@@ -11,7 +11,7 @@ const RUN_SECONDS = 240;
 
 /** Opens a pull request on the simulated GitHub, which calls the webhook that the App registered. Returns the receipt of its preview. */
 export async function releasePullRequest(
-  session: Pick<SetupSession, 'stack' | 'environment' | 'signal'>,
+  session: Pick<SetupSession, 'installation' | 'environment' | 'signal'>,
   { control, state }: Sim,
   outputs: Readonly<Record<string, string>>,
   plan: string,
@@ -26,7 +26,7 @@ export async function releasePullRequest(
     webhookSecret,
   );
   if (status !== 202) throw setupFailed(`The webhook returned ${status}: ${body}`);
-  const { store } = installationFromOutputs(session.stack, outputs, session.environment);
+  const { store } = installationFromOutputs(session.installation, outputs, session.environment);
   const run = await waitFor(
     session,
     'the run. MiniStack needs Node.js 22 or later on its PATH',

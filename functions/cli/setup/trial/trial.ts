@@ -99,7 +99,7 @@ function trialSession(input: SetupInput, context: Context, { urls }: Sim, endpoi
       githubUrl: urls.github,
       replaceGithubApp: true,
     },
-    stack: 'Lockkeeper-Trial',
+    installation: 'Lockkeeper-Trial',
     needed,
     supplied: new Map([...needed.keys()].map((name) => [name, `simulated-${randomUUID()}`])),
     prompt: undefined,

@@ -56,7 +56,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     details: [
       ...pairsOf({
         'Started by': run?.triggeredBy ?? run?.options.localUser,
-        Approvers: question && (flags.stack === undefined ? 'You, as the local user' : approversText(question)),
+        Approvers: question && (flags.installation === undefined ? 'You, as the local user' : approversText(question)),
         Approvals: question && approvalsText(question),
         Commits: unreleased && `${unreleased.summary}: ${unreleased.commits.join('; ')}`,
       }),

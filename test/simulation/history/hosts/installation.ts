@@ -209,7 +209,13 @@ export async function openInstallation(repositories: readonly Repository[], watc
     if (!run || body === undefined || reported.get(run.id) === body) return;
     reported.set(run.id, body);
     const report = JSON.parse(body) as RunReport;
-    const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: 'lockkeeper', plan: run.plan.path };
+    const flags = {
+      sim: false,
+      local: false,
+      stateDir: '.lockkeeper',
+      installation: 'lockkeeper',
+      plan: run.plan.path,
+    };
     let printed: string | undefined;
     const text = (): string =>
       (printed ??= runResult(report, flags).text({ paint: painter(false), colour: false, width: 1000 }));

@@ -1,11 +1,11 @@
-import { checkSetting, defaultStack } from '../../../infra/constructs/settings.ts';
+import { checkSetting, defaultInstallation } from '../../../infra/constructs/settings.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { configuredInstallation } from '../checkout/configured-installation.ts';
 import type { Target } from '../model/input.ts';
 
 /** Returns `--stack`, else the installation in lockkeeper.yaml, else the default name. @throws LockkeeperError USAGE for flags of local runs. */
-export async function selectStack(target: Target, cwd: string): Promise<string> {
+export async function selectInstallation(target: Target, cwd: string): Promise<string> {
   if (target.sim || target.local) {
     const message = `This command works on an installation in AWS and does not accept ${target.sim ? '--sim' : '--local'}.`;
     throw new LockkeeperError({
@@ -14,7 +14,11 @@ export async function selectStack(target: Target, cwd: string): Promise<string> 
       hint: 'Local runs need no setup and read secrets from environment variables.',
     });
   }
-  const stack = checkSetting('stack', target.stack ?? (await configuredInstallation(cwd)) ?? defaultStack, '--stack');
-  await checkTarget({ ...target, stack }, cwd, 'read');
-  return stack;
+  const installation = checkSetting(
+    'installation',
+    target.installation ?? (await configuredInstallation(cwd)) ?? defaultInstallation,
+    '--stack',
+  );
+  await checkTarget({ ...target, installation }, cwd, 'read');
+  return installation;
 }
