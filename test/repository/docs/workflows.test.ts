@@ -26,6 +26,12 @@ describe.runIf(isInstalled('actionlint') && isInstalled('shellcheck'))('actionli
     expect(lint(body)).toEqual({ status: 0, stdout: '' });
   });
 
+  it('accepts the project’s own workflow, which pins each action to a commit', () => {
+    const workflow = textOf('.github/workflows/ci.yml');
+    expect(lint(workflow)).toEqual({ status: 0, stdout: '' });
+    expect(workflow).not.toMatch(/uses: (?!\S+@[0-9a-f]{40} )/);
+  });
+
   it('finds a misspelled input or output', () => {
     const { stdout } = lint(
       String(workflows.at(-1)?.body).replace('stack:', 'stak:').replace('outputs.status', 'outputs.state'),
