@@ -1,3 +1,5 @@
+import { parseBody } from './kit/message.ts';
+
 export interface TestResponse {
   readonly status: number;
   readonly headers: Headers;
@@ -20,7 +22,7 @@ export async function sendRequest(
     headers: { authorization: 'Bearer some-token', 'content-type': 'application/json', ...headers },
   });
   const text = await answer.text();
-  return { status: answer.status, headers: answer.headers, text, json: parsed(text) };
+  return { status: answer.status, headers: answer.headers, text, json: parseBody(text) };
 }
 
 /** Reads a value out of JSON by its path: `at(body, 'branch', 'id')`. */
@@ -30,12 +32,4 @@ export function at(value: unknown, ...path: readonly (string | number)[]): unkno
       typeof inner === 'object' && inner !== null ? (inner as Record<string | number, unknown>)[step] : undefined,
     value,
   );
-}
-
-function parsed(text: string): unknown {
-  try {
-    return text === '' ? undefined : (JSON.parse(text) as unknown);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,8 +1,9 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { ZodError, z } from 'zod';
 import type { WebhookKind } from './github/webhook.ts';
 import { NotFoundError } from './kit/edit.ts';
-import { objectOf, type SimResponse } from './kit/message.ts';
+import { objectOf, ok, type SimResponse } from './kit/message.ts';
 import { type EditName, edits } from './registry/edits.ts';
 import { type Provider, providers } from './registry/providers.ts';
 import type { SettingsInput } from './registry/settings.ts';
@@ -13,7 +14,7 @@ import type { RuleInput } from './wire/rule.ts';
 import type { ActiveRule } from './wire/rulebook.ts';
 import { respond } from './wire/server.ts';
 
-type Controlled = Pick<Sim, 'control' | 'state' | 'writes' | 'requests' | 'urls'>;
+type Controlled = Omit<Sim, 'controlUrl' | 'stop'> & { rules(): readonly ActiveRule[] };
 
 /** The help text returned by `GET /_control`. */
 const commands = {
@@ -35,44 +36,21 @@ const commands = {
 } as const;
 
 /** The control endpoint. It has no authentication, because it listens only on 127.0.0.1. */
-export function controlServer(sim: Controlled, rules: () => readonly ActiveRule[]): Server {
-  return createServer((message, response) => {
-    void read(message)
-      .then((text) => answerTo(sim, rules, message, text))
-      .then((answer) => respond(response, answer));
-  });
+export function controlServer(sim: Controlled): Server {
+  return createServer((message, response) => void answerTo(sim, message).then((answer) => respond(response, answer)));
 }
 
-async function answerTo(
-  sim: Controlled,
-  rules: () => readonly ActiveRule[],
-  message: IncomingMessage,
-  text: string,
-): Promise<SimResponse> {
+async function answerTo(sim: Controlled, message: IncomingMessage): Promise<SimResponse> {
   const url = new URL(message.url ?? '/', 'http://sim');
   try {
-    return {
-      status: 200,
-      body: await command(
-        sim,
-        rules,
-        `${message.method} ${url.pathname}`,
-        url.searchParams,
-        text === '' ? {} : JSON.parse(text),
-      ),
-    };
+    const body = await text(message);
+    return ok(await command(sim, `${message.method} ${url.pathname}`, url.searchParams, JSON.parse(body || '{}')));
   } catch (error) {
     return { status: 400, body: { error: explain(error), commands } };
   }
 }
 
-function command(
-  sim: Controlled,
-  rules: () => readonly ActiveRule[],
-  name: string,
-  query: URLSearchParams,
-  body: unknown,
-): unknown {
+function command(sim: Controlled, name: string, query: URLSearchParams, body: unknown): unknown {
   const { control } = sim;
   switch (name) {
     case 'GET /_control':
@@ -84,7 +62,7 @@ function command(
     case 'GET /_control/requests':
       return sim.requests(logQuery(query));
     case 'GET /_control/rules':
-      return rules();
+      return sim.rules();
     case 'POST /_control/rules':
       return { id: control.rule(body as RuleInput) };
     case 'DELETE /_control/rules':
@@ -147,10 +125,4 @@ function logQuery(query: URLSearchParams): LogQuery {
 function explain(error: unknown): string {
   if (error instanceof ZodError) return z.prettifyError(error);
   return error instanceof Error ? error.message : String(error);
-}
-
-async function read(message: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of message) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString('utf8');
 }

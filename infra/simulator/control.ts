@@ -68,7 +68,7 @@ export function controlOf(cloud: Cloud): Control {
       const output = edit.apply(edit.input.parse(input), cloud.context(name.split('.')[0] as Provider));
       cloud.keep();
       // The name ties input and output together, which the compiler cannot follow through the union of all edits.
-      return output as EditOutput<typeof name>;
+      return (output ?? {}) as EditOutput<typeof name>;
     },
     webhook: (kind, input) => {
       const hook = webhookOf(cloud.context('github'), kind, input);

@@ -45,7 +45,7 @@ export async function startSim(options: SimOptions = {}): Promise<Sim> {
     requests: (query: LogQuery = {}) => select(cloud.log, query).map((entry) => ({ ...entry })),
   };
   const endpoint = await listen(
-    controlServer(sim, () => cloud.book.rules),
+    controlServer({ ...sim, rules: () => cloud.book.rules }),
     ports.control ?? 0,
     '/_control',
   );

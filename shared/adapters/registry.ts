@@ -16,7 +16,7 @@ import { supabase } from './supabase/adapter.ts';
 import { root } from './terraform/root.ts';
 import { vercel } from './vercel/adapter.ts';
 
-/** The adapters of hosted providers. Add a new one here: the ops, `init`, `--sim` and the reference follow from it. */
+/** The adapters of hosted providers. The ops, `init`, `--sim` and the reference follow from this list. */
 export const providerAdapters: readonly Adapter[] = [
   neon,
   vercel,

@@ -1,4 +1,4 @@
-/** Loads each provider's test facts from `shared/adapters/<name>/contract.fixture.ts`. A missing file fails the suite. */
+/** Loads each provider's `shared/adapters/<name>/contract.fixture.ts`. A missing file fails the suite. */
 import type { OpTrial } from '../../infra/adapter-testing/op-contract.ts';
 import type { SettingsInput } from '../../infra/simulator/registry/settings.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';

@@ -1,6 +1,6 @@
 /** Building blocks for the fakes in this folder. They keep their objects in the generic API's state. */
 
-import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Handler, Routes } from '../kit/router.ts';
 import { formBody } from '../rest/form.ts';
 import { objectAt, objectsIn, put } from '../rest/objects.ts';
@@ -17,8 +17,6 @@ export interface FakeApi {
   readonly routes: Routes<Context>;
 }
 
-export const ok = (body: unknown): SimResponse => ({ status: 200, body });
-export const created = (body: unknown): SimResponse => ({ status: 201, body });
 export const notFound = (): SimResponse => restError(404, 'not found', 'not_found');
 export const omit = (object: Json, ...names: string[]): Json =>
   Object.fromEntries(Object.entries(object).filter(([name]) => !names.includes(name)));

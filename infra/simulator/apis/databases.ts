@@ -1,5 +1,5 @@
-import type { Json } from '../kit/message.ts';
-import { bodiesIn, type Collection, collection, type FakeApi, ok, omit, pageAfter } from './collection.ts';
+import { type Json, ok } from '../kit/message.ts';
+import { bodiesIn, type Collection, collection, type FakeApi, omit, pageAfter } from './collection.ts';
 
 export const turso: FakeApi = {
   host: /^api\.turso\.tech$/,

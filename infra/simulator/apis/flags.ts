@@ -1,7 +1,7 @@
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { objectAt, put } from '../rest/objects.ts';
 import type { Context } from '../rest/state.ts';
-import { bodiesIn, bodyOf, collection, existing, type FakeApi, nextSerial, notFound, ok } from './collection.ts';
+import { bodiesIn, bodyOf, collection, existing, type FakeApi, nextSerial, notFound } from './collection.ts';
 
 /** An update replaces `filters` whole, including the payloads. */
 function posthogFlag(request: SimRequest, ctx: Context): SimResponse {

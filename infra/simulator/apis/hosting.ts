@@ -1,8 +1,8 @@
 import { sha256 } from '../../../shared/json/sha256.ts';
-import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { created, type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { mergePatch, objectAt, put } from '../rest/objects.ts';
 import type { Context } from '../rest/state.ts';
-import { bodyOf, collection, created, existing, type FakeApi, notFound, ok } from './collection.ts';
+import { bodyOf, collection, existing, type FakeApi, notFound } from './collection.ts';
 
 const envelope = (result: unknown): Json => ({ success: true, errors: [], messages: [], result });
 

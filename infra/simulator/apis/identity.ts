@@ -1,6 +1,6 @@
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { created, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Context } from '../rest/state.ts';
-import { bodyOf, collection, created, existing, type FakeApi, nextLink, ok, pageAfter } from './collection.ts';
+import { bodyOf, collection, existing, type FakeApi, nextLink, pageAfter } from './collection.ts';
 
 function auth0Client(request: SimRequest, ctx: Context): SimResponse {
   const client = existing(ctx, request.path, {

@@ -1,6 +1,6 @@
-import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { created, type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { restError } from '../rest/routes.ts';
-import { collection, created, type FakeApi, nextLink, ok, omit, pageAfter, pageSize } from './collection.ts';
+import { collection, type FakeApi, nextLink, omit, pageAfter, pageSize } from './collection.ts';
 
 function maskHook(hook: Json): Json {
   const config = objectOf(hook['config']) ?? {};

@@ -1,16 +1,6 @@
+import { created, ok } from '../kit/message.ts';
 import { objectAt } from '../rest/objects.ts';
-import {
-  bodiesIn,
-  bodyOf,
-  collection,
-  created,
-  type FakeApi,
-  nextLink,
-  notFound,
-  ok,
-  pageAfter,
-  pageSize,
-} from './collection.ts';
+import { bodiesIn, bodyOf, collection, type FakeApi, nextLink, notFound, pageAfter, pageSize } from './collection.ts';
 
 const releases = '/api/0/organizations/:organization/releases/';
 

@@ -1,9 +1,9 @@
-import type { Json } from '../kit/message.ts';
+import { type Json, ok } from '../kit/message.ts';
 import type { Handler } from '../kit/router.ts';
 import { objectsIn } from '../rest/objects.ts';
 import { restError } from '../rest/routes.ts';
 import type { Context } from '../rest/state.ts';
-import { bodyOf, type Collection, collection, type FakeApi, ok, omit, pageAfter } from './collection.ts';
+import { bodyOf, type Collection, collection, type FakeApi, omit, pageAfter } from './collection.ts';
 
 const typedFields = ['active', 'unit_amount', 'amount_off', 'percent_off', 'duration_in_months'];
 

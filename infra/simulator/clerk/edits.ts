@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
 import { addRedirect } from './redirects.ts';
 import type { ClerkRedirect, Context } from './state.ts';
 
@@ -27,9 +27,4 @@ function redirectIn(ctx: Context, wanted: string): ClerkRedirect {
   return findOrThrow(`redirect URL ${wanted}`, ctx.state.redirects, (each) => each.url === wanted);
 }
 
-function take(ctx: Context, wanted: string): ClerkRedirect {
-  const { redirects } = ctx.state;
-  const found = redirectIn(ctx, wanted);
-  redirects.splice(redirects.indexOf(found), 1);
-  return found;
-}
+const take = (ctx: Context, wanted: string): ClerkRedirect => takeOut(ctx.state.redirects, redirectIn(ctx, wanted));

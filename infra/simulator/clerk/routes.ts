@@ -12,7 +12,8 @@
  * - C7 The list applies to sign-in from native apps. Verified.
  */
 
-import { numberOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { takeOut } from '../kit/edit.ts';
+import { numberOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import type { Routes } from '../kit/router.ts';
 import { clerkError } from './errors.ts';
 import { addRedirect } from './redirects.ts';
@@ -21,24 +22,20 @@ import type { ClerkRedirect, Context } from './state.ts';
 export const clerkRoutes: Routes<Context> = {
   'GET /redirect_urls': list,
   'POST /redirect_urls': create,
-  'GET /redirect_urls/:id': (request, ctx) =>
-    onRedirect(request, ctx, (redirect) => ({ status: 200, body: redirectShape(redirect) })),
+  'GET /redirect_urls/:id': (request, ctx) => onRedirect(request, ctx, (redirect) => ok(redirectShape(redirect))),
   'DELETE /redirect_urls/:id': (request, ctx) =>
     onRedirect(request, ctx, (redirect) => {
-      const { redirects } = ctx.state;
-      redirects.splice(redirects.indexOf(redirect), 1);
-      return { status: 200, body: { object: 'redirect_url', id: redirect.id, deleted: true } };
+      takeOut(ctx.state.redirects, redirect);
+      return ok({ object: 'redirect_url', id: redirect.id, deleted: true });
     }),
-  'GET /instance': (_request, ctx) => ({
-    status: 200,
-    body: {
+  'GET /instance': (_request, ctx) =>
+    ok({
       object: 'instance',
       id: ctx.state.instance.id,
       environment_type: ctx.state.instance.environment,
       allowed_origins: null,
       workspace_id: null,
-    },
-  }),
+    }),
 };
 
 function redirectShape(redirect: ClerkRedirect): unknown {
@@ -57,7 +54,7 @@ function list(request: SimRequest, ctx: Context): SimResponse {
   const newestFirst = ctx.state.redirects.toReversed();
   const page = newestFirst.slice(offset, offset + Math.min(limit, ctx.state.settings.pageSize)).map(redirectShape);
   const wrapped = ctx.state.settings.envelope && request.query.get('paginated') === 'true';
-  return { status: 200, body: wrapped ? { data: page, total_count: newestFirst.length } : page };
+  return ok(wrapped ? { data: page, total_count: newestFirst.length } : page);
 }
 
 function create(request: SimRequest, ctx: Context): SimResponse {
@@ -66,7 +63,7 @@ function create(request: SimRequest, ctx: Context): SimResponse {
   if (!URL.canParse(url)) return clerkError(422, 'form_param_format_invalid', 'url must be a valid url.');
   if (ctx.state.redirects.some((each) => each.url === url))
     return clerkError(422, 'duplicate_record', 'That redirect url is on the list already.');
-  return { status: 200, body: redirectShape(addRedirect(ctx, url)) };
+  return ok(redirectShape(addRedirect(ctx, url)));
 }
 
 function onRedirect(request: SimRequest, ctx: Context, then: (redirect: ClerkRedirect) => SimResponse): SimResponse {

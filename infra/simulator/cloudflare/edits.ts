@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
 import { type Context, demoPages, type PagesConfig } from './state.ts';
 
 const edit = editsOf<Context>();
@@ -20,19 +20,16 @@ export const cloudflareEdits = {
       const { env_vars } = configAt(input, ctx);
       if (input.value === null) delete env_vars[input.key];
       else env_vars[input.key] = { type: input.secret ? 'secret_text' : 'plain_text', value: input.value };
-      return {};
     },
   ),
   'cloudflare.deleteProject': edit(where, ({ project }, { state }) => {
-    state.projects.splice(
-      state.projects.indexOf(findOrThrow(`Pages project ${project}`, state.projects, ({ name }) => name === project)),
-      1,
+    takeOut(
+      state.projects,
+      findOrThrow(`Pages project ${project}`, state.projects, ({ name }) => name === project),
     );
-    return {};
   }),
   /** Configures the project with a Wrangler file. */
   'cloudflare.wrangler': edit(where.extend({ hash: z.string() }), (input, ctx) => {
     configAt(input, ctx).wrangler_config_hash = input.hash;
-    return {};
   }),
 } as const;

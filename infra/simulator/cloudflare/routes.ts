@@ -8,9 +8,10 @@
  * - F5 The limit is 1,200 requests in five minutes. Verified; error codes and `Retry-After` are not.
  * - F6 A deleted project returns 404 with code 8000007, and a token without access code 10000. Reported by users, not verified.
  */
+
 import { z } from 'zod';
 import { secondsUntil } from '../../../shared/time/timestamps.ts';
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { rateLimited } from '../kit/rate-limit.ts';
 import { type Context, newProject, type PagesConfig, type PagesProject } from './state.ts';
 
@@ -55,15 +56,12 @@ function onProject(handle: (project: PagesProject, request: SimRequest) => SimRe
 
 function show({ name, configs }: PagesProject): SimResponse {
   const deployment_configs = { preview: configShape(configs.preview), production: configShape(configs.production) };
-  return {
-    status: 200,
-    body: {
-      success: true,
-      errors: [],
-      messages: [],
-      result: { name, subdomain: `${name}.pages.dev`, production_branch: 'main', deployment_configs },
-    },
-  };
+  return ok({
+    success: true,
+    errors: [],
+    messages: [],
+    result: { name, subdomain: `${name}.pages.dev`, production_branch: 'main', deployment_configs },
+  });
 }
 
 function configShape(config: PagesConfig): unknown {

@@ -1,7 +1,7 @@
 import { startOfSecond } from '../../../shared/time/timestamps.ts';
 import { iso } from '../kit/context.ts';
 import { alphanumeric } from '../kit/ids.ts';
-import { objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { created, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { appShape, installationShape, permissions } from './app-shape.ts';
 import { githubError, notFound } from './errors.ts';
 import { repositoryShape } from './repository-shape.ts';
@@ -11,22 +11,22 @@ import type { Context, Repository } from './state.ts';
 export const lifetime = 3_600_000;
 
 export function getApp(_request: SimRequest, ctx: Context): SimResponse {
-  return { status: 200, body: appShape(ctx) };
+  return ok(appShape(ctx));
 }
 
 export function getHookConfig(_request: SimRequest, { state }: Context): SimResponse {
   const { hook = { url: '' } } = state;
-  return { status: 200, body: { content_type: 'json', insecure_ssl: '0', secret: '********', ...hook } };
+  return ok({ content_type: 'json', insecure_ssl: '0', secret: '********', ...hook });
 }
 
 /** Returns one installation, on the repository owner's account. */
 export function listInstallations(_request: SimRequest, ctx: Context): SimResponse {
   const [first] = ctx.state.repositories.filter((each) => each.installed);
-  return { status: 200, body: first === undefined ? [] : [installationShape(ctx, first)] };
+  return ok(first === undefined ? [] : [installationShape(ctx, first)]);
 }
 
 export function getInstallation(_request: SimRequest, ctx: Context, repository: Repository): SimResponse {
-  return repository.installed ? { status: 200, body: installationShape(ctx, repository) } : notFound();
+  return repository.installed ? ok(installationShape(ctx, repository)) : notFound();
 }
 
 export function createToken(request: SimRequest, ctx: Context): SimResponse {
@@ -46,14 +46,11 @@ export function createToken(request: SimRequest, ctx: Context): SimResponse {
   const token = `ghs_${alphanumeric(source, 36)}`;
   const expires = ctx.now + lifetime;
   state.tokens[token] = expires;
-  return {
-    status: 201,
-    body: {
-      token,
-      expires_at: iso(startOfSecond(expires)),
-      permissions: objectOf(wanted['permissions']) ?? permissions,
-      repository_selection: 'selected',
-      ...(narrowed ? { repositories: chosen.map((each) => repositoryShape(ctx.url, each)) } : {}),
-    },
-  };
+  return created({
+    token,
+    expires_at: iso(startOfSecond(expires)),
+    permissions: objectOf(wanted['permissions']) ?? permissions,
+    repository_selection: 'selected',
+    ...(narrowed ? { repositories: chosen.map((each) => repositoryShape(ctx.url, each)) } : {}),
+  });
 }

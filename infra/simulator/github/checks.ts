@@ -1,6 +1,6 @@
 import { iso } from '../kit/context.ts';
 import { numeric } from '../kit/ids.ts';
-import { type Json, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { created, type Json, objectOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { nodeId } from './accounts.ts';
 import { appShape } from './app-shape.ts';
 import { resolve } from './commits.ts';
@@ -41,7 +41,7 @@ export function createCheck(request: SimRequest, ctx: Context, repository: Repos
   };
   repository.checks.push(check);
   write(ctx, check, request.body);
-  return { status: 201, body: checkShape(ctx, repository, check) };
+  return created(checkShape(ctx, repository, check));
 }
 
 export function updateCheck(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
@@ -50,12 +50,12 @@ export function updateCheck(request: SimRequest, ctx: Context, repository: Repos
   const wrong = validate(request.body, false);
   if (wrong !== undefined) return wrong;
   write(ctx, check, request.body);
-  return { status: 200, body: checkShape(ctx, repository, check) };
+  return ok(checkShape(ctx, repository, check));
 }
 
 export function getCheck(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const check = checkOf(request, repository);
-  return check === undefined ? notFound() : { status: 200, body: checkShape(ctx, repository, check) };
+  return check === undefined ? notFound() : ok(checkShape(ctx, repository, check));
 }
 
 /** Lists a commit's check runs, newest first. The default `filter=latest` keeps one per name. */
@@ -76,12 +76,10 @@ export function listChecks(request: SimRequest, ctx: Context, repository: Reposi
     query.get('filter') === 'all'
       ? found
       : found.filter((each, index) => found.findIndex((other) => other.name === each.name) === index);
-  const { items, headers } = pageOf(request, ctx, kept);
-  return {
-    status: 200,
-    headers,
-    body: { total_count: kept.length, check_runs: items.map((check) => checkShape(ctx, repository, check)) },
-  };
+  return pageOf(request, ctx, kept, (items) => ({
+    total_count: kept.length,
+    check_runs: items.map((check) => checkShape(ctx, repository, check)),
+  }));
 }
 
 /** What GitHub shows and branch protection reads: the latest check run of each name and commit. */

@@ -1,6 +1,7 @@
 import { iso } from '../kit/context.ts';
+import { takeOut } from '../kit/edit.ts';
 import { numeric } from '../kit/ids.ts';
-import { type Json, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { created, type Json, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { appShape, botOf } from './app-shape.ts';
 import { invalid, notFound } from './errors.ts';
@@ -12,12 +13,8 @@ const maxBodyLength = 65_536;
 export function listComments(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const issue = issueOf(request, repository);
   if (issue === undefined) return notFound();
-  const { items, headers } = pageOf(
-    request,
-    ctx,
-    repository.comments.filter((comment) => comment.issue === issue),
-  );
-  return { status: 200, headers, body: items.map((comment) => commentShape(ctx, repository, comment)) };
+  const found = repository.comments.filter((comment) => comment.issue === issue);
+  return pageOf(request, ctx, found, (items) => items.map((comment) => commentShape(ctx, repository, comment)));
 }
 
 export function createComment(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
@@ -27,7 +24,7 @@ export function createComment(request: SimRequest, ctx: Context, repository: Rep
   const wrong = validate(body);
   if (wrong !== undefined || body === undefined) return wrong ?? notFound();
   const comment = addComment(ctx, repository, issue, body, botOf(ctx));
-  return { status: 201, body: commentShape(ctx, repository, comment) };
+  return created(commentShape(ctx, repository, comment));
 }
 
 export function addComment(ctx: Context, repository: Repository, issue: number, body: string, author: string): Comment {
@@ -39,7 +36,7 @@ export function addComment(ctx: Context, repository: Repository, issue: number, 
 
 export function getComment(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const comment = commentOf(request, repository);
-  return comment === undefined ? notFound() : { status: 200, body: commentShape(ctx, repository, comment) };
+  return comment === undefined ? notFound() : ok(commentShape(ctx, repository, comment));
 }
 
 export function updateComment(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
@@ -50,13 +47,13 @@ export function updateComment(request: SimRequest, ctx: Context, repository: Rep
   if (wrong !== undefined || body === undefined) return wrong ?? notFound();
   comment.body = body;
   comment.updatedAt = ctx.moment();
-  return { status: 200, body: commentShape(ctx, repository, comment) };
+  return ok(commentShape(ctx, repository, comment));
 }
 
 export function deleteComment(request: SimRequest, _ctx: Context, repository: Repository): SimResponse {
   const comment = commentOf(request, repository);
   if (comment === undefined) return notFound();
-  repository.comments.splice(repository.comments.indexOf(comment), 1);
+  takeOut(repository.comments, comment);
   return { status: 204 };
 }
 

@@ -20,30 +20,22 @@ export function compare(request: SimRequest, ctx: Context, repository: Repositor
   const url = `${api}/repos/${repository.owner}/${repository.name}/compare/${from}...${to}`;
   const html = `https://github.com/${repository.owner}/${repository.name}/compare/${from}...${to}`;
   // Commits made in the same instant keep the order of their ancestry.
-  const { items, headers } = pageOf(
-    request,
-    ctx,
-    ahead.toReversed().toSorted((a, b) => a.at - b.at),
-  );
-  return {
-    status: 200,
-    headers,
-    body: {
-      url,
-      html_url: html,
-      permalink_url: html,
-      diff_url: `${html}.diff`,
-      patch_url: `${html}.patch`,
-      base_commit: commitShape(api, repository, base),
-      merge_base_commit: commitShape(api, repository, merge),
-      status: statusOf(ahead.length, behind),
-      ahead_by: ahead.length,
-      behind_by: behind,
-      total_commits: ahead.length,
-      commits: items.map((commit) => commitShape(api, repository, commit)),
-      files: [],
-    },
-  };
+  const oldestFirst = ahead.toReversed().toSorted((a, b) => a.at - b.at);
+  return pageOf(request, ctx, oldestFirst, (items) => ({
+    url,
+    html_url: html,
+    permalink_url: html,
+    diff_url: `${html}.diff`,
+    patch_url: `${html}.patch`,
+    base_commit: commitShape(api, repository, base),
+    merge_base_commit: commitShape(api, repository, merge),
+    status: statusOf(ahead.length, behind),
+    ahead_by: ahead.length,
+    behind_by: behind,
+    total_commits: ahead.length,
+    commits: items.map((commit) => commitShape(api, repository, commit)),
+    files: [],
+  }));
 }
 
 /** A commit's history, newest first. With `path`, only the commits that differ from every parent in that file or folder. */
@@ -62,8 +54,9 @@ export function listCommits(request: SimRequest, ctx: Context, repository: Repos
   const all = [...ancestry(repository, head.sha)]
     .flatMap((sha) => repository.commits[sha] ?? [])
     .toSorted((a, b) => b.at - a.at);
-  const { items, headers } = pageOf(request, ctx, path === null ? all : all.filter(changes));
-  return { status: 200, headers, body: items.map((commit) => commitShape(ctx.url, repository, commit)) };
+  return pageOf(request, ctx, path === null ? all : all.filter(changes), (items) =>
+    items.map((commit) => commitShape(ctx.url, repository, commit)),
+  );
 }
 
 function statusOf(ahead: number, behind: number): 'identical' | 'ahead' | 'behind' | 'diverged' {

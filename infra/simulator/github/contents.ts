@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Json, SimRequest, SimResponse } from '../kit/message.ts';
+import { type Json, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { resolve } from './commits.ts';
 import { githubError, notFound } from './errors.ts';
 import type { Context, Repository } from './state.ts';
@@ -15,15 +15,12 @@ export function getContents(request: SimRequest, ctx: Context, repository: Repos
   const text = commit.files[path];
   if (text !== undefined) {
     if (wantsRaw(request)) return { status: 200, raw: text, type: 'application/vnd.github.raw+json; charset=utf-8' };
-    return { status: 200, body: fileShape(ctx, repository, ref, path, text, true) };
+    return ok(fileShape(ctx, repository, ref, path, text, true));
   }
   const inside = Object.entries(commit.files).filter(([file]) => file.startsWith(`${path}/`));
   if (inside.length === 0) return notFound();
   const direct = inside.filter(([file]) => !file.slice(path.length + 1).includes('/'));
-  return {
-    status: 200,
-    body: direct.map(([file, content]) => fileShape(ctx, repository, ref, file, content, false)),
-  };
+  return ok(direct.map(([file, content]) => fileShape(ctx, repository, ref, file, content, false)));
 }
 
 function wantsRaw(request: SimRequest): boolean {

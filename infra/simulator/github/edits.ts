@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
 import { numeric } from '../kit/ids.ts';
 import { addComment } from './comments.ts';
 import { makeCommit, resolve } from './commits.ts';
-import { repositoryOf } from './find-repository.ts';
+import { repositoryEdit, repositoryOf } from './find-repository.ts';
 import { editBody, issuesOf } from './issues.ts';
 import { mergeQueueEdits } from './merge-queue.ts';
 import type { Context, Issue, PullRequest, Repository } from './state.ts';
@@ -19,9 +19,8 @@ export const githubEdits = {
    * Pushes a commit and updates the branch's open pull requests. A new or forced branch starts at `from`, by default the default branch.
    * `files` maps paths to content; null deletes a file.
    */
-  'github.push': edit(
-    z.strictObject({
-      repository,
+  'github.push': repositoryEdit(
+    {
       branch: z.string(),
       files: z.record(z.string(), z.string().nullable()).default({}),
       message: z.string().default('Change the storefront'),
@@ -34,9 +33,8 @@ export const githubEdits = {
         .string()
         .regex(/^[0-9a-f]{40}$/)
         .optional(),
-    }),
-    (input, ctx) => {
-      const place = repositoryOf(ctx, input.repository);
+    },
+    (input, place, ctx) => {
       const before = place.branches[input.branch];
       const ground = input.force || before === undefined ? (input.from ?? place.defaultBranch) : before;
       const made = makeCommit(ctx, resolve(place, ground), input.files, input.message, input.sha);
@@ -53,16 +51,14 @@ export const githubEdits = {
     },
   ),
   /** Pushes to a fork. The commit is visible only through a pull request, and Vercel does not build it automatically. */
-  'github.forkPush': edit(
-    z.strictObject({
-      repository,
+  'github.forkPush': repositoryEdit(
+    {
       fork,
       branch: z.string(),
       files: z.record(z.string(), z.string().nullable()).default({}),
       message: z.string().default('Propose a change'),
-    }),
-    (input, ctx) => {
-      const place = repositoryOf(ctx, input.repository);
+    },
+    (input, place, ctx) => {
       const mine = (pull: PullRequest): boolean => pull.fork?.owner === input.fork.owner;
       const former = place.pulls.find((pull) => pull.open && pull.branch === input.branch && mine(pull))?.head;
       const commit = makeCommit(ctx, resolve(place, former ?? place.defaultBranch), input.files, input.message);
@@ -71,44 +67,32 @@ export const githubEdits = {
       return { sha: commit.sha, before: former };
     },
   ),
-  'github.deleteBranch': edit(z.strictObject({ repository, branch: z.string() }), (input, ctx) => {
-    delete repositoryOf(ctx, input.repository).branches[input.branch];
-    return {};
+  'github.deleteBranch': repositoryEdit({ branch: z.string() }, (input, place) => {
+    delete place.branches[input.branch];
   }),
-  'github.rename': edit(
-    z.strictObject({ repository, owner: z.string().optional(), name: z.string().optional() }),
-    (input, ctx) => {
-      const place = repositoryOf(ctx, input.repository);
-      place.formerNames = [...(place.formerNames ?? []), `${place.owner}/${place.name}`];
-      place.owner = input.owner ?? place.owner;
-      place.name = input.name ?? place.name;
-      return { id: place.id };
-    },
-  ),
+  'github.rename': repositoryEdit({ owner: z.string().optional(), name: z.string().optional() }, (input, place) => {
+    place.formerNames = [...(place.formerNames ?? []), `${place.owner}/${place.name}`];
+    place.owner = input.owner ?? place.owner;
+    place.name = input.name ?? place.name;
+    return { id: place.id };
+  }),
   /** Makes a branch the default, creating it at the former default's tip if needed. With `rename`, the former one is gone. */
-  'github.defaultBranch': edit(
-    z.strictObject({ repository, branch: z.string(), rename: z.boolean().default(false) }),
-    (input, ctx) => {
-      const place = repositoryOf(ctx, input.repository);
-      place.branches[input.branch] ??= place.branches[place.defaultBranch] as string;
-      if (input.rename) delete place.branches[place.defaultBranch];
-      place.defaultBranch = input.branch;
-      return {};
-    },
-  ),
+  'github.defaultBranch': repositoryEdit({ branch: z.string(), rename: z.boolean().default(false) }, (input, place) => {
+    place.branches[input.branch] ??= place.branches[place.defaultBranch] as string;
+    if (input.rename) delete place.branches[place.defaultBranch];
+    place.defaultBranch = input.branch;
+  }),
   /** Opens a pull request. With `fork`, `sha` is the head commit. */
-  'github.open': edit(
-    z.strictObject({
-      repository,
+  'github.open': repositoryEdit(
+    {
       branch: z.string(),
       base: z.string().optional(),
       title: z.string().optional(),
       author: z.string().optional(),
       fork: fork.optional(),
       sha: z.string().optional(),
-    }),
-    (input, ctx) => {
-      const place = repositoryOf(ctx, input.repository);
+    },
+    (input, place, ctx) => {
       const head = findOrThrow(
         `commit ${input.sha ?? input.branch}`,
         Object.values(place.commits),
@@ -146,23 +130,18 @@ export const githubEdits = {
       state.deliveries = (state.deliveries ?? []).map((each) =>
         each.guid === input.delivery ? { ...each, at } : each,
       );
-      return {};
     },
   ),
-  'github.close': edit(
-    z.strictObject({ repository, number: z.int(), merged: z.boolean().default(false) }),
-    (input, ctx) => {
-      const pull = pullIn(repositoryOf(ctx, input.repository), input.number);
-      pull.open = false;
-      pull.merged = input.merged;
-      pull.closedAt = ctx.moment();
-      pull.updatedAt = pull.closedAt;
-      return { sha: pull.head };
-    },
-  ),
+  'github.close': repositoryEdit({ number: z.int(), merged: z.boolean().default(false) }, (input, place, ctx) => {
+    const pull = pullIn(place, input.number);
+    pull.open = false;
+    pull.merged = input.merged;
+    pull.closedAt = ctx.moment();
+    pull.updatedAt = pull.closedAt;
+    return { sha: pull.head };
+  }),
   /** Squashes a pull request into its base as one commit, and closes it. */
-  'github.merge': edit(z.strictObject({ repository, number: z.int(), author: z.string().optional() }), (input, ctx) => {
-    const place = repositoryOf(ctx, input.repository);
+  'github.merge': repositoryEdit({ number: z.int(), author: z.string().optional() }, (input, place, ctx) => {
     const pull = pullIn(place, input.number);
     const before = resolve(place, pull.base);
     const changes = {
@@ -184,40 +163,36 @@ export const githubEdits = {
     ctx.announce({ repositoryId: place.id, branch: pull.base, sha: commit.sha });
     return { sha: commit.sha, before: before?.sha };
   }),
-  'github.reopen': edit(z.strictObject({ repository, number: z.int() }), (input, ctx) => {
-    const pull = pullIn(repositoryOf(ctx, input.repository), input.number);
+  'github.reopen': repositoryEdit({ number: z.int() }, (input, place, ctx) => {
+    const pull = pullIn(place, input.number);
     pull.open = true;
     pull.closedAt = undefined;
     pull.updatedAt = ctx.moment();
     return { sha: pull.head };
   }),
-  'github.comment': edit(
-    z.strictObject({ repository, number: z.int(), body: z.string(), author: z.string().default('kim') }),
-    (input, ctx) => {
-      const place = repositoryOf(ctx, input.repository);
+  'github.comment': repositoryEdit(
+    { number: z.int(), body: z.string(), author: z.string().default('kim') },
+    (input, place, ctx) => {
       return { id: addComment(ctx, place, pullIn(place, input.number).number, input.body, input.author).id };
     },
   ),
-  'github.deleteComment': edit(z.strictObject({ repository, id: z.int() }), (input, ctx) => {
-    const place = repositoryOf(ctx, input.repository);
-    place.comments.splice(
-      place.comments.indexOf(findOrThrow(`comment ${input.id}`, place.comments, (each) => each.id === input.id)),
-      1,
+  'github.deleteComment': repositoryEdit({ id: z.int() }, (input, place) => {
+    takeOut(
+      place.comments,
+      findOrThrow(`comment ${input.id}`, place.comments, (each) => each.id === input.id),
     );
-    return {};
   }),
   /** Replaces an issue's body, or checks (`tick`) or unchecks (`untick`) a matching checkbox. Uses CRLF, as browsers do. Returns the previous body. */
-  'github.editIssue': edit(
-    z.strictObject({
-      repository,
+  'github.editIssue': repositoryEdit(
+    {
       number: z.int(),
       author: z.string().default('kim'),
       body: z.string().optional(),
       tick: z.string().optional(),
       untick: z.string().optional(),
-    }),
-    ({ number, author, body, tick, untick, ...input }, ctx) => {
-      const issue = issueIn(repositoryOf(ctx, input.repository), number);
+    },
+    ({ number, author, body, tick, untick }, place, ctx) => {
+      const issue = issueIn(place, number);
       const from = issue.body;
       const lines = from.replaceAll('\r\n', '\n').split('\n');
       const ticked =
@@ -236,31 +211,25 @@ export const githubEdits = {
       return { from };
     },
   ),
-  'github.closeIssue': edit(z.strictObject({ repository, number: z.int() }), (input, ctx) => {
-    Object.assign(issueIn(repositoryOf(ctx, input.repository), input.number), {
+  'github.closeIssue': repositoryEdit({ number: z.int() }, (input, place, ctx) => {
+    Object.assign(issueIn(place, input.number), {
       open: false,
       updatedAt: ctx.moment(),
     });
-    return {};
   }),
   /** Deletes an issue, or moves it to another repository. */
-  'github.removeIssue': edit(z.strictObject({ repository, number: z.int() }), (input, ctx) => {
-    issueIn(repositoryOf(ctx, input.repository), input.number).gone = true;
-    return {};
+  'github.removeIssue': repositoryEdit({ number: z.int() }, (input, place) => {
+    issueIn(place, input.number).gone = true;
   }),
   /** Turns issues off, or on. */
-  'github.issues': edit(z.strictObject({ repository, on: z.boolean() }), (input, ctx) => {
-    const place = repositoryOf(ctx, input.repository);
+  'github.issues': repositoryEdit({ on: z.boolean() }, (input, place) => {
     if (input.on) delete place.issuesOff;
     else place.issuesOff = true;
-    return {};
   }),
   /** Sets a user's repository role. Null removes access. */
-  'github.role': edit(z.strictObject({ repository, login: z.string(), role: z.string().nullable() }), (input, ctx) => {
-    const place = repositoryOf(ctx, input.repository);
+  'github.role': repositoryEdit({ login: z.string(), role: z.string().nullable() }, (input, place) => {
     const { [input.login.toLowerCase()]: _former, ...others } = place.people ?? {};
     place.people = input.role === null ? others : { ...others, [input.login.toLowerCase()]: input.role };
-    return {};
   }),
   /** Sets team membership, creating the team if needed. Null removes the member. */
   'github.team': edit(
@@ -280,17 +249,14 @@ export const githubEdits = {
       if (known === undefined) teams.push(team);
       const { [login.toLowerCase()]: _former, ...others } = team.members;
       team.members = state === null ? others : { ...others, [login.toLowerCase()]: state };
-      return {};
     },
   ),
   /** Sets the App's webhook URL. */
   'github.hook': edit(z.strictObject({ url: z.string() }), (input, ctx) => {
     ctx.state.hook = input;
-    return {};
   }),
-  'github.install': edit(z.strictObject({ repository, installed: z.boolean() }), (input, ctx) => {
-    repositoryOf(ctx, input.repository).installed = input.installed;
-    return {};
+  'github.install': repositoryEdit({ installed: z.boolean() }, (input, place) => {
+    place.installed = input.installed;
   }),
 } as const;
 

@@ -1,5 +1,5 @@
 import { iso } from '../kit/context.ts';
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { githubError } from './errors.ts';
 import { repositoryStates } from './inventory.ts';
 import { issuesOf } from './issues.ts';
@@ -23,10 +23,10 @@ export function graphql(request: SimRequest, ctx: Context): SimResponse {
   );
   const issue = repository && issuesOf(repository).find((each) => each.number === variables.number && !each.gone);
   if (!issue)
-    return {
-      status: 200,
-      body: { data: { repository: null }, errors: [{ type: 'NOT_FOUND', message: 'Could not resolve to an Issue.' }] },
-    };
+    return ok({
+      data: { repository: null },
+      errors: [{ type: 'NOT_FOUND', message: 'Could not resolve to an Issue.' }],
+    });
   const all = issue.edits.toReversed();
   const start = Number(variables.after ?? 0);
   const nodes = all
@@ -34,7 +34,7 @@ export function graphql(request: SimRequest, ctx: Context): SimResponse {
     .map(({ at, editor, body }) => ({ editedAt: iso(at), diff: body, editor: actorOf(editor) }));
   const end = start + nodes.length;
   const pageInfo = { hasNextPage: end < all.length, endCursor: nodes.length === 0 ? null : String(end) };
-  return { status: 200, body: { data: { repository: { issue: { userContentEdits: { pageInfo, nodes } } } } } };
+  return ok({ data: { repository: { issue: { userContentEdits: { pageInfo, nodes } } } } });
 }
 
 /** GraphQL omits the `[bot]` suffix. */

@@ -1,5 +1,5 @@
 import { iso } from '../kit/context.ts';
-import type { Json, SimRequest, SimResponse } from '../kit/message.ts';
+import { type Json, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { pageOf } from './pages.ts';
 import { repositoryShape } from './repository-shape.ts';
@@ -8,20 +8,18 @@ import type { Context, PullRequest, Repository } from './state.ts';
 /** `GET /installation/repositories`. */
 export function listInstalledRepositories(request: SimRequest, ctx: Context): SimResponse {
   const installed = ctx.state.repositories.filter((each) => each.installed);
-  const { items, headers } = pageOf(request, ctx, installed);
-  const repositories = items.map((each) => repositoryShape(ctx.url, each));
-  return {
-    status: 200,
-    headers,
-    body: { total_count: installed.length, repository_selection: 'selected', repositories },
-  };
+  return pageOf(request, ctx, installed, (items) => ({
+    total_count: installed.length,
+    repository_selection: 'selected',
+    repositories: items.map((each) => repositoryShape(ctx.url, each)),
+  }));
 }
 
 /** `GET /activity`, with only a branch's last push. The pusher is whoever merged or committed the tip. */
 export function listActivity(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const ref = request.query.get('ref') ?? '';
   const tip = repository.commits[repository.branches[ref.replace(/^refs\/heads\//, '')] ?? ''];
-  if (!tip) return { status: 200, body: [] };
+  if (!tip) return ok([]);
   const merged = repository.pulls.find(({ mergedAs }) => mergedAs?.commit === tip.sha);
   const actor = accountShape(ctx.url, merged?.mergedBy ?? tip.committer ?? tip.author ?? 'kim');
   const push = {
@@ -31,7 +29,7 @@ export function listActivity(request: SimRequest, ctx: Context, repository: Repo
     timestamp: iso(tip.at),
     activity_type: merged ? 'pr_merge' : 'push',
   };
-  return { status: 200, body: [{ id: 1, node_id: nodeId('RA', tip.sha), ...push, actor }] };
+  return ok([{ id: 1, node_id: nodeId('RA', tip.sha), ...push, actor }]);
 }
 
 /** The GraphQL query `RepositoryStates`. An unknown or inaccessible id gives null and an error, beside the other results. */
@@ -55,7 +53,7 @@ export function repositoryStates(request: SimRequest, { state }: Context): SimRe
   const nodes = found.map((repository) =>
     repository ? stateShape(repository, Number(variables.after ?? 0), size) : null,
   );
-  return { status: 200, body: { data: { nodes }, ...(errors.length > 0 && { errors }) } };
+  return ok({ data: { nodes }, ...(errors.length > 0 && { errors }) });
 }
 
 function stateShape(

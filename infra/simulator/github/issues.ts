@@ -1,6 +1,6 @@
 import { iso } from '../kit/context.ts';
 import { numeric } from '../kit/ids.ts';
-import { type Json, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { created, type Json, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { accountShape, nodeId } from './accounts.ts';
 import { appShape, botOf } from './app-shape.ts';
 import { githubError, invalid, notFound } from './errors.ts';
@@ -20,15 +20,14 @@ export function listIssues(request: SimRequest, ctx: Context, repository: Reposi
     .filter((issue) => !issue.gone && (state === 'all' || issue.open === (state === 'open')))
     .filter((issue) => labels.every((label) => issue.labels.includes(label)));
   if (request.query.get('direction') !== 'asc') found.reverse();
-  const { items, headers } = pageOf(request, ctx, found);
-  return { status: 200, headers, body: items.map((issue) => issueShape(ctx, repository, issue)) };
+  return pageOf(request, ctx, found, (items) => items.map((issue) => issueShape(ctx, repository, issue)));
 }
 
 export function getIssue(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const issue = issuesOf(repository).find((each) => each.number === Number(request.params['number']));
   if (issue?.gone) return githubError(410, 'This issue was deleted');
   if (repository.issuesOff) return off(repository);
-  return issue === undefined ? notFound() : { status: 200, body: issueShape(ctx, repository, issue) };
+  return issue === undefined ? notFound() : ok(issueShape(ctx, repository, issue));
 }
 
 export function createIssue(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
@@ -37,10 +36,7 @@ export function createIssue(request: SimRequest, ctx: Context, repository: Repos
   const wrong = complaint(title, body);
   if (wrong !== undefined || title === undefined) return wrong ?? notFound();
   const labels = (request.body as { labels?: string[] }).labels ?? [];
-  return {
-    status: 201,
-    body: issueShape(ctx, repository, openIssue(ctx, repository, { title, body, labels, author: botOf(ctx) })),
-  };
+  return created(issueShape(ctx, repository, openIssue(ctx, repository, { title, body, labels, author: botOf(ctx) })));
 }
 
 export function updateIssue(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
@@ -58,7 +54,7 @@ export function updateIssue(request: SimRequest, ctx: Context, repository: Repos
   editBody(ctx, issue, body, botOf(ctx));
   if (state !== undefined) issue.open = state === 'open';
   issue.updatedAt = ctx.moment();
-  return { status: 200, body: issueShape(ctx, repository, issue) };
+  return ok(issueShape(ctx, repository, issue));
 }
 
 export function openIssue(

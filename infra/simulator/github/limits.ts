@@ -3,8 +3,9 @@
  * https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api
  * https://docs.github.com/en/graphql/overview/rate-limits-and-query-limits-for-the-graphql-api
  */
+
 import { createHash } from 'node:crypto';
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Handler, Routes } from '../kit/router.ts';
 import { githubError } from './errors.ts';
 import type { Context } from './state.ts';
@@ -75,9 +76,7 @@ function limited(handler: Handler<Context>): Handler<Context> {
 /** GraphQL reports its primary limit with status 200. */
 function exhausted(resource: 'core' | 'graphql', { state }: Context): SimResponse {
   const message = `API rate limit exceeded for installation ID ${state.app.installationId}.`;
-  return resource === 'core'
-    ? githubError(403, message)
-    : { status: 200, body: { errors: [{ type: 'RATE_LIMITED', message }] } };
+  return resource === 'core' ? githubError(403, message) : ok({ errors: [{ type: 'RATE_LIMITED', message }] });
 }
 
 /** GitHub does not say which requests generate content. Here it is every REST `POST`: a comment, an issue or a check run. */

@@ -93,6 +93,5 @@ export function getTimeline(request: SimRequest, ctx: Context, repository: Repos
   const pull = repository.pulls.find(({ number }) => number === Number(request.params['number']));
   if (!pull) return notFound();
   const queued = pull.queued ? [{ event: 'added_to_merge_queue', actor: accountShape(ctx.url, pull.queued.by) }] : [];
-  const { items, headers } = pageOf(request, ctx, [{ event: 'committed', sha: pull.head }, ...queued]);
-  return { status: 200, headers, body: items };
+  return pageOf(request, ctx, [{ event: 'committed', sha: pull.head }, ...queued], (items) => items);
 }

@@ -1,14 +1,13 @@
-import { numberOf, type SimRequest } from '../kit/message.ts';
+import { numberOf, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Context } from './state.ts';
 
-/** One page of a list and the Link header that leads to the others. */
-export interface Page<T> {
-  readonly items: T[];
-  readonly headers: Record<string, string>;
-}
-
-/** Paginates by `page` and `per_page` (default 30, maximum 100). */
-export function pageOf<T>(request: SimRequest, ctx: Context, all: readonly T[]): Page<T> {
+/** Responds with one page, by `page` and `per_page` (default 30, maximum 100), and links to the others. */
+export function pageOf<T>(
+  request: SimRequest,
+  ctx: Context,
+  all: readonly T[],
+  body: (items: T[]) => unknown,
+): SimResponse {
   const size = Math.min(numberOf(request.query, 'per_page', 30, 1, 100), ctx.state.settings.pageSize);
   const last = Math.max(1, Math.ceil(all.length / size));
   const page = numberOf(request.query, 'page', 1, 1, Number.MAX_SAFE_INTEGER);
@@ -23,7 +22,8 @@ export function pageOf<T>(request: SimRequest, ctx: Context, all: readonly T[]):
     ...(page > 1 ? [to(1, 'first')] : []),
   ];
   return {
-    items: all.slice((page - 1) * size, page * size),
+    status: 200,
+    body: body(all.slice((page - 1) * size, page * size)),
     headers: links.length === 0 ? {} : { link: links.join(', ') },
   };
 }

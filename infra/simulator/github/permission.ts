@@ -1,4 +1,4 @@
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { accountShape } from './accounts.ts';
 import { notFound } from './errors.ts';
 import type { Context, Repository } from './state.ts';
@@ -23,12 +23,9 @@ export function getPermission(request: SimRequest, ctx: Context, repository: Rep
   const [pull, push] = [permission !== 'none', permission === 'write' || permission === 'admin'];
   const admin = role === 'admin';
   const permissions = { admin, maintain: admin || role === 'maintain', push, triage: push || role === 'triage', pull };
-  return {
-    status: 200,
-    body: {
-      permission,
-      role_name: role,
-      user: { ...accountShape(ctx.url, login), permissions, role_name: role },
-    },
-  };
+  return ok({
+    permission,
+    role_name: role,
+    user: { ...accountShape(ctx.url, login), permissions, role_name: role },
+  });
 }

@@ -1,6 +1,6 @@
 /** The GraphQL query for a repository with its default branch, one pull request and files. It is recognized by its operation name. */
 
-import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Commit, Context, PullRequest, Repository } from './state.ts';
 import { idOf } from './trees.ts';
 
@@ -71,7 +71,7 @@ export function prefetch({ query, variables }: PrefetchQuery, ctx: Context): Sim
     visible.find(({ owner, name }) => `${owner}/${name}`.toLowerCase() === wanted) ??
     visible.find(({ formerNames }) => formerNames?.some((name) => name.toLowerCase() === wanted));
   const data = { repository: found ? repositoryNode(found) : missing(`to a Repository with the name '${wanted}'`) };
-  return { status: 200, body: { data, ...(errors.length > 0 && { errors }) } };
+  return ok({ data, ...(errors.length > 0 && { errors }) });
 }
 
 function pullNode(repository: Repository, pull: PullRequest): Json {

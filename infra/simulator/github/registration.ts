@@ -1,8 +1,9 @@
 /** The App manifest flow. The simulated user confirms each page at once. */
+
 import { generateKeyPairSync } from 'node:crypto';
 import { z } from 'zod';
 import { alphanumeric } from '../kit/ids.ts';
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { created, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Routes } from '../kit/router.ts';
 import { getHookConfig } from './app.ts';
 import { appShape } from './app-shape.ts';
@@ -51,10 +52,12 @@ function convert(request: SimRequest, ctx: Context): SimResponse {
   state.webhookSecret = alphanumeric(source, 40);
   for (const repository of state.repositories) repository.installed = false;
   const pem = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });
-  return {
-    status: 201,
-    body: { ...appShape(ctx), client_secret: alphanumeric(source, 40), webhook_secret: state.webhookSecret, pem },
-  };
+  return created({
+    ...appShape(ctx),
+    client_secret: alphanumeric(source, 40),
+    webhook_secret: state.webhookSecret,
+    pem,
+  });
 }
 
 function install(_request: SimRequest, { state }: Context): SimResponse {

@@ -40,7 +40,7 @@
  *   commits that change it. Not verified against the spec.
  */
 
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Handler, Routes } from '../kit/router.ts';
 import { nodeId } from './accounts.ts';
 import { createToken, getApp, getHookConfig, getInstallation, listInstallations } from './app.ts';
@@ -69,7 +69,7 @@ import { getTree } from './trees.ts';
 type InRepository = (request: SimRequest, ctx: Context, repository: Repository) => SimResponse;
 
 const inRepository: Record<string, InRepository> = {
-  'GET ': (_request, ctx, repository) => ({ status: 200, body: fullRepositoryShape(ctx.url, repository) }),
+  'GET ': (_request, ctx, repository) => ok(fullRepositoryShape(ctx.url, repository)),
   'GET /installation': getInstallation,
   'GET /activity': listActivity,
   'GET /contents/:path+': getContents,
@@ -170,39 +170,33 @@ function listPulls(request: SimRequest, ctx: Context, repository: Repository): S
     .toReversed();
   if (request.query.get('sort') === 'updated')
     found.sort((a, b) => (request.query.get('direction') === 'asc' ? 1 : -1) * (a.updatedAt - b.updatedAt));
-  const { items, headers } = pageOf(request, ctx, found);
-  return { status: 200, headers, body: items.map((pull) => simplePullShape(ctx.url, repository, pull)) };
+  return pageOf(request, ctx, found, (items) => items.map((pull) => simplePullShape(ctx.url, repository, pull)));
 }
 
 function getPull(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const pull = repository.pulls.find((each) => each.number === Number(request.params['number']));
   return pull === undefined
     ? notFound()
-    : {
-        status: 200,
-        body: { ...pullShape(ctx.url, repository, pull), ...testMerge(ctx, repository, pull) },
-      };
+    : ok({ ...pullShape(ctx.url, repository, pull), ...testMerge(ctx, repository, pull) });
 }
 
 function pullsOfCommit(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const sha = request.params['sha'] ?? '';
   if (repository.commits[sha] === undefined) return githubError(422, `No commit found for SHA: ${sha}`);
-  const { items, headers } = pageOf(request, ctx, pullsWith(repository, sha));
-  return { status: 200, headers, body: items.map((pull) => simplePullShape(ctx.url, repository, pull)) };
+  return pageOf(request, ctx, pullsWith(repository, sha), (items) =>
+    items.map((pull) => simplePullShape(ctx.url, repository, pull)),
+  );
 }
 
 function getCommit(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
   const ref = request.params['ref'] ?? '';
   const commit = resolve(repository, ref);
   if (commit === undefined) return githubError(422, `No commit found for SHA: ${ref}`);
-  return {
-    status: 200,
-    body: {
-      ...commitShape(ctx.url, repository, commit),
-      stats: { additions: 0, deletions: 0, total: 0 },
-      files: [],
-    },
-  };
+  return ok({
+    ...commitShape(ctx.url, repository, commit),
+    stats: { additions: 0, deletions: 0, total: 0 },
+    files: [],
+  });
 }
 
 function getBranch(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
@@ -210,17 +204,14 @@ function getBranch(request: SimRequest, ctx: Context, repository: Repository): S
   const commit = repository.commits[repository.branches[name] ?? ''];
   if (commit === undefined) return githubError(404, 'Branch not found');
   const self = `${ctx.url}/repos/${repository.owner}/${repository.name}/branches/${name}`;
-  return {
-    status: 200,
-    body: {
-      name,
-      commit: commitShape(ctx.url, repository, commit),
-      _links: { self, html: `https://github.com/${repository.owner}/${repository.name}/tree/${name}` },
-      protected: false,
-      protection: { enabled: false, required_status_checks: { enforcement_level: 'off', contexts: [], checks: [] } },
-      protection_url: `${self}/protection`,
-    },
-  };
+  return ok({
+    name,
+    commit: commitShape(ctx.url, repository, commit),
+    _links: { self, html: `https://github.com/${repository.owner}/${repository.name}/tree/${name}` },
+    protected: false,
+    protection: { enabled: false, required_status_checks: { enforcement_level: 'off', contexts: [], checks: [] } },
+    protection_url: `${self}/protection`,
+  });
 }
 
 function getRef(request: SimRequest, ctx: Context, repository: Repository): SimResponse {
@@ -228,13 +219,10 @@ function getRef(request: SimRequest, ctx: Context, repository: Repository): SimR
   const sha = ref.startsWith('heads/') ? repository.branches[ref.slice('heads/'.length)] : undefined;
   if (sha === undefined) return notFound();
   const api = `${ctx.url}/repos/${repository.owner}/${repository.name}`;
-  return {
-    status: 200,
-    body: {
-      ref: `refs/${ref}`,
-      node_id: nodeId('REF', ref),
-      url: `${api}/git/refs/${ref}`,
-      object: { sha, type: 'commit', url: `${api}/git/commits/${sha}` },
-    },
-  };
+  return ok({
+    ref: `refs/${ref}`,
+    node_id: nodeId('REF', ref),
+    url: `${api}/git/refs/${ref}`,
+    object: { sha, type: 'commit', url: `${api}/git/commits/${sha}` },
+  });
 }

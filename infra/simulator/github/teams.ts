@@ -1,4 +1,4 @@
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { notFound } from './errors.ts';
 import type { Context, Team } from './state.ts';
 
@@ -12,7 +12,7 @@ export function getMembership(request: SimRequest, ctx: Context): SimResponse {
   const states = team === undefined ? [] : withThoseBelow(team, teams).flatMap(({ members }) => members[login] ?? []);
   if (team === undefined || states.length === 0) return notFound();
   const url = `${ctx.url}/orgs/${team.organization}/teams/${team.slug}/memberships/${login}`;
-  return { status: 200, body: { url, role: 'member', state: states.includes('active') ? 'active' : 'pending' } };
+  return ok({ url, role: 'member', state: states.includes('active') ? 'active' : 'pending' });
 }
 
 const withThoseBelow = (team: Team, all: readonly Team[]): Team[] => [

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { resolve } from './commits.ts';
 import { notFound } from './errors.ts';
 import type { Context, Repository } from './state.ts';
@@ -31,5 +31,5 @@ export function getTree(request: SimRequest, ctx: Context, repository: Repositor
   }));
   const tree = [...trees, ...blobs].filter(({ path }) => request.query.has('recursive') || !path.includes('/'));
   const url = `${ctx.url}/repos/${repository.owner}/${repository.name}/git/trees/${commit.sha}`;
-  return { status: 200, body: { sha: commit.sha, url, tree, truncated: false } };
+  return ok({ sha: commit.sha, url, tree, truncated: false });
 }

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 
-/** A change made outside Lockkeeper: its input schema and effect. */
+/** A change made outside Lockkeeper: its input schema and effect. An edit that returns nothing answers `{}`. */
 export interface Edit<Context, Schema extends z.ZodType = z.ZodType, Output = unknown> {
   readonly input: Schema;
   apply(input: z.output<Schema>, ctx: Context): Output;
@@ -35,6 +35,12 @@ export function pick<T>(
       ? `say which ${what}: ${known}`
       : `there is no ${what} ${wanted}; there is: ${known === '' ? 'none' : known}`,
   );
+}
+
+/** Takes an item out of its list and returns it. */
+export function takeOut<T>(all: T[], item: T): T {
+  all.splice(all.indexOf(item), 1);
+  return item;
 }
 
 export function findOrThrow<T>(what: string, all: readonly T[], matches: (item: T) => boolean): T {

@@ -24,6 +24,9 @@ export interface SimResponse {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+export const ok = (body: unknown): SimResponse => ({ status: 200, body });
+export const created = (body: unknown): SimResponse => ({ status: 201, body });
+
 export type Json = Record<string, unknown>;
 
 /** A JSON object, or undefined for anything else. */
@@ -41,4 +44,13 @@ export function numberOf(query: URLSearchParams, key: string, otherwise: number,
   const text = query.get(key) ?? '';
   const given = Number(text);
   return text !== '' && Number.isInteger(given) ? Math.min(max, Math.max(min, given)) : otherwise;
+}
+
+/** A body as JSON, or undefined if it is empty or not JSON. */
+export function parseBody(text: string): unknown {
+  try {
+    return text === '' ? undefined : (JSON.parse(text) as unknown);
+  } catch {
+    return undefined;
+  }
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
 import { type Context, demoFlags, newFlag } from './state.ts';
 
 const edit = editsOf<Context>();
@@ -20,7 +20,6 @@ export const launchDarklyEdits = {
     where.extend({ variations: z.array(z.strictObject({ name: z.string().optional(), value: z.unknown() })) }),
     (input, { state }) => {
       state.flags.push(newFlag(input.project, input.flag, input.variations));
-      return {};
     },
   ),
   /** Deletes the flag, or only this environment of its project. A deleted project looks like a deleted flag. */
@@ -29,9 +28,8 @@ export const launchDarklyEdits = {
     ({ project, flag, environment }, { state }) => {
       const { flags } = state;
       const found = findOrThrow(`flag ${flag}`, flags, (one) => one.project === project && one.key === flag);
-      if (environment === undefined) flags.splice(flags.indexOf(found), 1);
+      if (environment === undefined) takeOut(flags, found);
       else for (const one of flags) if (one.project === project) delete one.environments[environment];
-      return {};
     },
   ),
   /** `variation` is an index. Null removes the target. */
@@ -48,6 +46,5 @@ export const launchDarklyEdits = {
     );
     config.targets = config.targets.filter((one) => one.kind !== kind || one.key !== key);
     if (variation !== null) config.targets.push({ kind, key, variation });
-    return {};
   }),
 } as const;

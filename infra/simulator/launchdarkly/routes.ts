@@ -8,9 +8,10 @@
  * - L5 Rate limits reset every ten seconds, at `X-Ratelimit-Reset` in epoch ms. Verified; their size is not published.
  * - L6 An unknown `env` is left out of the response, and a deleted flag or project returns 404, as its Terraform provider expects. Verified.
  */
+
 import { z } from 'zod';
 import { numeric } from '../kit/ids.ts';
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { rateLimited } from '../kit/rate-limit.ts';
 import { type Context, type FeatureFlag, type FlagTarget, newFlag } from './state.ts';
 
@@ -41,10 +42,8 @@ export const launchDarklyRoutes = rateLimited<Context>(
   {
     'GET /flags/:project/:flag': get,
     'PATCH /flags/:project/:flag': patch,
-    'GET /projects/:project/environments/:key': ({ params: { key = '' } }, { state }) => ({
-      status: 200,
-      body: { key, critical: state.settings.critical.includes(key) },
-    }),
+    'GET /projects/:project/environments/:key': ({ params: { key = '' } }, { state }) =>
+      ok({ key, critical: state.settings.critical.includes(key) }),
   },
   {
     requests: 300,
@@ -82,7 +81,7 @@ function show({ key, variations, environments }: FeatureFlag, only: string | nul
   const shown = Object.entries(environments).flatMap(([name, { on, targets }]) =>
     only === null || only === name ? [[name, { on, ...targetShapes(targets) }]] : [],
   );
-  return { status: 200, body: { key, name: key, variations, environments: Object.fromEntries(shown) } };
+  return ok({ key, name: key, variations, environments: Object.fromEntries(shown) });
 }
 
 function targetShapes(targets: readonly FlagTarget[]): object {

@@ -1,3 +1,4 @@
+import { takeOut } from '../kit/edit.ts';
 import { alphanumeric, numeric, type Source, uuid } from '../kit/ids.ts';
 import type { Context, NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
 
@@ -49,17 +50,14 @@ export function password(ctx: Context): string {
 
 /** Gives a role a new password. It has its own source of ids, so a repeated reset does not change the ids of later resources. */
 export function resetPassword(ctx: Context, project: NeonProject, branch: NeonBranch, role: NeonRole): NeonOperation[] {
-  const own = {
-    ...ctx,
-    source: { salt: branch.id + role.password, counter: 0, moment: 0 },
-  };
+  const own = { ...ctx, source: { salt: branch.id + role.password, counter: 0, moment: 0 } };
   role.password = password(own);
   return [begin(own, project, branch.id, 'apply_config', branch.endpoints[0]?.id)];
 }
 
 /** Deletes a branch and stops its endpoints. */
 export function dropBranch(ctx: Context, project: NeonProject, branch: NeonBranch): NeonOperation[] {
-  project.branches.splice(project.branches.indexOf(branch), 1);
+  takeOut(project.branches, branch);
   return [
     ...branch.endpoints.map((endpoint) => begin(ctx, project, branch.id, 'suspend_compute', endpoint.id)),
     begin(ctx, project, branch.id, 'delete_timeline'),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow, pick } from '../kit/edit.ts';
+import { editsOf, findOrThrow, pick, takeOut } from '../kit/edit.ts';
 import { numeric } from '../kit/ids.ts';
 import { createBranch, dropBranch, password } from './branches.ts';
 import type { Context, NeonBranch, NeonProject } from './state.ts';
@@ -25,9 +25,7 @@ export const neonEdits = {
     return { id: found.id };
   }),
   'neon.deleteProject': edit(z.strictObject({ project }), (input, ctx) => {
-    const { projects } = ctx.state;
-    projects.splice(projects.indexOf(neonProject(ctx, input.project)), 1);
-    return {};
+    takeOut(ctx.state.projects, neonProject(ctx, input.project));
   }),
   'neon.delete': edit(z.strictObject({ project, branch }), (input, ctx) => {
     const owner = neonProject(ctx, input.project);

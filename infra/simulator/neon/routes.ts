@@ -22,91 +22,73 @@
  * - N14 A deleted project returns 404. So does a key that is scoped to another project, with its own message. Reported by users, not verified.
  */
 
-import { numberOf, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
-import type { Routes } from '../kit/router.ts';
+import { created, numberOf, objectOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import type { Handler, Routes } from '../kit/router.ts';
 import { busy, createBranch, dropBranch, resetPassword } from './branches.ts';
 import { locked, missing, neonError } from './errors.ts';
 import { findProject } from './projects.ts';
 import * as shape from './shapes.ts';
 import type { Context, NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
 
+const branches = '/projects/:project/branches';
+
 export const neonRoutes: Routes<Context> = {
-  'GET /projects/:project': (request, ctx) =>
-    inProject(request, ctx, (project) => ok({ project: shape.projectShape(project) })),
-  'GET /projects/:project/branches': (request, ctx) =>
-    inProject(request, ctx, (project) => list(request, ctx, project)),
-  'POST /projects/:project/branches': (request, ctx) =>
-    inProject(request, ctx, (project) => create(request, ctx, project)),
-  'GET /projects/:project/branches/:branch': (request, ctx) =>
-    onBranch(request, ctx, (project, branch) =>
-      ok({
-        branch: shape.branchShape(ctx, project, branch),
-        annotation: { object: { type: 'console/branch', id: branch.id }, value: branch.annotation },
-      }),
-    ),
-  'PATCH /projects/:project/branches/:branch': (request, ctx) =>
-    onBranch(request, ctx, (project, branch) => update(request, ctx, project, branch)),
-  'DELETE /projects/:project/branches/:branch': (request, ctx) =>
-    onBranch(request, ctx, (project, branch) => remove(ctx, project, branch)),
-  'GET /projects/:project/branches/:branch/endpoints': (request, ctx) =>
-    onBranch(request, ctx, (project, branch) =>
-      ok({ endpoints: branch.endpoints.map((each) => shape.endpointShape(ctx, project, branch, each)) }),
-    ),
-  'GET /projects/:project/branches/:branch/databases': (request, ctx) =>
-    onBranch(request, ctx, (_project, branch) =>
-      ok({ databases: branch.databases.map((each) => shape.databaseShape(branch, each)) }),
-    ),
-  'GET /projects/:project/branches/:branch/roles': (request, ctx) =>
-    onBranch(request, ctx, (_project, branch) =>
-      ok({ roles: branch.roles.map((each) => shape.roleShape(branch, each, false)) }),
-    ),
-  'GET /projects/:project/branches/:branch/roles/:role/reveal_password': (request, ctx) =>
-    onRole(request, ctx, (_project, _branch, { password }) => ok({ password })),
-  'POST /projects/:project/branches/:branch/roles/:role/reset_password': (request, ctx) =>
-    onRole(request, ctx, (project, branch, role) => {
-      if (busy(ctx, project) || project.operations.some((each) => each.branchId === branch.id && each.unpolled))
-        return locked();
-      const begun = resetPassword(ctx, project, branch, role);
-      return ok({ role: shape.roleShape(branch, role, true), operations: started(ctx, project, begun) });
+  'GET /projects/:project': inProject((_request, _ctx, project) => ok({ project: shape.projectShape(project) })),
+  [`GET ${branches}`]: inProject(list),
+  [`POST ${branches}`]: inProject(create),
+  [`GET ${branches}/:branch`]: onBranch((_request, ctx, project, branch) =>
+    ok({
+      branch: shape.branchShape(ctx, project, branch),
+      annotation: { object: { type: 'console/branch', id: branch.id }, value: branch.annotation },
     }),
-  'GET /projects/:project/connection_uri': (request, ctx) =>
-    inProject(request, ctx, (project) => uri(request, project)),
-  'GET /projects/:project/operations': (request, ctx) =>
-    inProject(request, ctx, (project) => operations(request, ctx, project)),
-  'GET /projects/:project/operations/:operation': (request, ctx) =>
-    inProject(request, ctx, (project) => {
-      const found = project.operations.find((each) => each.id === request.params['operation']);
-      delete found?.unpolled;
-      return found === undefined ? missing('operation') : ok({ operation: shape.operationShape(ctx, project, found) });
-    }),
+  ),
+  [`PATCH ${branches}/:branch`]: onBranch(update),
+  [`DELETE ${branches}/:branch`]: onBranch(deleteBranch),
+  [`GET ${branches}/:branch/endpoints`]: onBranch((_request, ctx, project, branch) =>
+    ok({ endpoints: branch.endpoints.map((each) => shape.endpointShape(ctx, project, branch, each)) }),
+  ),
+  [`GET ${branches}/:branch/databases`]: onBranch((_request, _ctx, _project, branch) =>
+    ok({ databases: branch.databases.map((each) => shape.databaseShape(branch, each)) }),
+  ),
+  [`GET ${branches}/:branch/roles`]: onBranch((_request, _ctx, _project, branch) =>
+    ok({ roles: branch.roles.map((each) => shape.roleShape(branch, each, false)) }),
+  ),
+  [`GET ${branches}/:branch/roles/:role/reveal_password`]: onRole(({ password }) => ok({ password })),
+  [`POST ${branches}/:branch/roles/:role/reset_password`]: onRole((role, ctx, project, branch) => {
+    if (busy(ctx, project) || project.operations.some((each) => each.branchId === branch.id && each.unpolled))
+      return locked();
+    const begun = resetPassword(ctx, project, branch, role);
+    return ok({ role: shape.roleShape(branch, role, true), operations: started(ctx, project, begun) });
+  }),
+  'GET /projects/:project/connection_uri': inProject(uri),
+  'GET /projects/:project/operations': inProject(operations),
+  'GET /projects/:project/operations/:operation': inProject(({ params }, ctx, project) => {
+    const found = project.operations.find((each) => each.id === params['operation']);
+    delete found?.unpolled;
+    return found === undefined ? missing('operation') : ok({ operation: shape.operationShape(ctx, project, found) });
+  }),
 };
 
-const ok = (body: unknown, status = 200): SimResponse => ({ status, body });
+type OnBranch<Subject> = (subject: Subject, ctx: Context, project: NeonProject, branch: NeonBranch) => SimResponse;
 
-function inProject(request: SimRequest, ctx: Context, then: (project: NeonProject) => SimResponse): SimResponse {
-  const project = findProject(ctx, request.params['project'] ?? '');
-  return project === undefined ? missing('project') : then(project);
+function inProject(then: (request: SimRequest, ctx: Context, project: NeonProject) => SimResponse): Handler<Context> {
+  return (request, ctx) => {
+    const project = findProject(ctx, request.params['project'] ?? '');
+    return project === undefined ? missing('project') : then(request, ctx, project);
+  };
 }
 
-function onBranch(
-  request: SimRequest,
-  ctx: Context,
-  then: (project: NeonProject, branch: NeonBranch) => SimResponse,
-): SimResponse {
-  return inProject(request, ctx, (project) => {
+function onBranch(then: OnBranch<SimRequest>): Handler<Context> {
+  return inProject((request, ctx, project) => {
     const branch = project.branches.find((each) => each.id === request.params['branch']);
-    return branch === undefined ? missing('branch') : then(project, branch);
+    return branch === undefined ? missing('branch') : then(request, ctx, project, branch);
   });
 }
 
-function onRole(
-  request: SimRequest,
-  ctx: Context,
-  then: (project: NeonProject, branch: NeonBranch, role: NeonRole) => SimResponse,
-): SimResponse {
-  return onBranch(request, ctx, (project, branch) => {
-    const role = branch.roles.find((each) => each.name === request.params['role']);
-    return role === undefined ? missing('role') : then(project, branch, role);
+function onRole(then: OnBranch<NeonRole>): Handler<Context> {
+  return onBranch(({ params }, ctx, project, branch) => {
+    const role = branch.roles.find((each) => each.name === params['role']);
+    return role === undefined ? missing('role') : then(role, ctx, project, branch);
   });
 }
 
@@ -122,15 +104,8 @@ function list(request: SimRequest, ctx: Context, project: NeonProject): SimRespo
   const found = project.branches.filter(
     (each) => search === undefined || each.name.toLowerCase().includes(search) || each.id.includes(search),
   );
-  found.sort((a, b) =>
-    by === 'name'
-      ? a.name < b.name
-        ? -1
-        : 1
-      : by === 'created_at'
-        ? a.createdAt - b.createdAt
-        : a.updatedAt - b.updatedAt,
-  );
+  const time = by === 'created_at' ? 'createdAt' : 'updatedAt';
+  found.sort((a, b) => (by === 'name' ? (a.name < b.name ? -1 : 1) : a[time] - b[time]));
   if (direction === 'desc') found.reverse();
   const limit = numberOf(request.query, 'limit', 10_000, 1, 10_000);
   const start = offsetOf(request.query.get('cursor'));
@@ -170,17 +145,14 @@ function create(request: SimRequest, ctx: Context, project: NeonProject): SimRes
     annotation: (objectOf(wanted['annotation_value']) ?? {}) as Record<string, string>,
   });
   const writer = branch.endpoints.find((each) => each.type === 'read_write');
-  return ok(
-    {
-      branch: shape.branchShape(ctx, project, branch),
-      endpoints: branch.endpoints.map((each) => shape.endpointShape(ctx, project, branch, each)),
-      operations: started(ctx, project, begun),
-      roles: branch.roles.map((each) => shape.roleShape(branch, each, true)),
-      databases: branch.databases.map((each) => shape.databaseShape(branch, each)),
-      ...(writer === undefined ? {} : { connection_uris: shape.connectionDetails(project, branch, writer) }),
-    },
-    201,
-  );
+  return created({
+    branch: shape.branchShape(ctx, project, branch),
+    endpoints: branch.endpoints.map((each) => shape.endpointShape(ctx, project, branch, each)),
+    operations: started(ctx, project, begun),
+    roles: branch.roles.map((each) => shape.roleShape(branch, each, true)),
+    databases: branch.databases.map((each) => shape.databaseShape(branch, each)),
+    ...(writer === undefined ? {} : { connection_uris: shape.connectionDetails(project, branch, writer) }),
+  });
 }
 
 function update(request: SimRequest, ctx: Context, project: NeonProject, branch: NeonBranch): SimResponse {
@@ -196,7 +168,7 @@ function update(request: SimRequest, ctx: Context, project: NeonProject, branch:
   return ok({ branch: shape.branchShape(ctx, project, branch), operations: [] });
 }
 
-function remove(ctx: Context, project: NeonProject, branch: NeonBranch): SimResponse {
+function deleteBranch(_request: SimRequest, ctx: Context, project: NeonProject, branch: NeonBranch): SimResponse {
   if (busy(ctx, project)) return locked();
   if (branch.isDefault) return neonError(422, '', 'cannot delete the default branch');
   if (project.branches.some((each) => each.parentId === branch.id))
@@ -208,8 +180,7 @@ function remove(ctx: Context, project: NeonProject, branch: NeonBranch): SimResp
   });
 }
 
-function uri(request: SimRequest, project: NeonProject): SimResponse {
-  const { query } = request;
+function uri({ query }: SimRequest, _ctx: Context, project: NeonProject): SimResponse {
   const branchId = query.get('branch_id');
   const branch = project.branches.find((each) => (branchId === null ? each.isDefault : each.id === branchId));
   if (branch === undefined) return missing('branch');

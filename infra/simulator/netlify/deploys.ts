@@ -1,6 +1,6 @@
 import { iso } from '../kit/context.ts';
 import { alphanumeric } from '../kit/ids.ts';
-import { numberOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { numberOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { netlifyError } from './errors.ts';
 import type { Context, NetlifyDeploy, NetlifySite } from './state.ts';
 
@@ -55,7 +55,7 @@ export function listDeploys(site: NetlifySite, { query, headers }: SimRequest, c
   );
   const size = numberOf(query, 'per_page', 100, 1, 100);
   const start = (numberOf(query, 'page', 1, 1, Number.MAX_SAFE_INTEGER) - 1) * size;
-  return { status: 200, body: matching.slice(start, start + size).map((one) => deployShape(site, one, ctx.now)) };
+  return ok(matching.slice(start, start + size).map((one) => deployShape(site, one, ctx.now)));
 }
 
 export function startBuild(site: NetlifySite, { query }: SimRequest, ctx: Context): SimResponse {
@@ -69,5 +69,5 @@ export function startBuild(site: NetlifySite, { query }: SimRequest, ctx: Contex
     title: query.get('title') ?? '',
   });
   if (ctx.state.settings.ignoreCommand) deploy.outcome = 'skipped';
-  return { status: 200, body: { id: alphanumeric(ctx.source, 24), deploy_id: deploy.id, sha, done: false } };
+  return ok({ id: alphanumeric(ctx.source, 24), deploy_id: deploy.id, sha, done: false });
 }

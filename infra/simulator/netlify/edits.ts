@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
 import { addDeploy } from './deploys.ts';
 import { buildOutcomes, type Context, demoSite, type NetlifySite } from './state.ts';
 import { putValues } from './variables.ts';
@@ -26,12 +26,9 @@ export const netlifyEdits = {
     ]);
     if (value === null) variable.values.pop();
     variable.secret ||= secret;
-    return {};
   }),
   'netlify.deleteSite': edit(where, ({ site }, ctx) => {
-    const { sites } = ctx.state;
-    sites.splice(sites.indexOf(siteIn(ctx, site)), 1);
-    return {};
+    takeOut(ctx.state.sites, siteIn(ctx, site));
   }),
   'netlify.push': edit(
     where.extend({ sha: z.string(), branch: z.string(), review: z.int().nullable().default(null) }),
@@ -45,7 +42,6 @@ export const netlifyEdits = {
     ({ site, outcome }, ctx) => {
       for (const deploy of siteIn(ctx, site).deploys)
         if (deploy.outcome === 'building') Object.assign(deploy, { outcome, endsAt: ctx.now });
-      return {};
     },
   ),
 } as const;

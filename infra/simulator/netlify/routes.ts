@@ -12,7 +12,7 @@
  * - T9 The documented `git diff` ignore command cancels a rebuild of the same commit. Verified for the dashboard; not for the API.
  */
 
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { type RateLimit, rateLimited } from '../kit/rate-limit.ts';
 import type { Handler } from '../kit/router.ts';
 import { listDeploys, startBuild } from './deploys.ts';
@@ -33,19 +33,18 @@ const perMinute = (requests: number): RateLimit => ({
 
 export const netlifyRoutes = rateLimited<Context>(
   {
-    'GET /sites/:site': onSite(({ id, name, productionBranch }) => ({
-      status: 200,
-      body: {
+    'GET /sites/:site': onSite(({ id, name, productionBranch }) =>
+      ok({
         id,
         name,
         account_id: accountId,
         account_slug: demoSite.account,
         build_settings: { repo_branch: productionBranch },
-      },
-    })),
+      }),
+    ),
     'GET /sites/:site/deploys': onSite(listDeploys),
     ...rateLimited({ 'POST /sites/:site/builds': onSite(startBuild) }, perMinute(3)),
-    'GET /accounts/:account/env': onSite(({ variables }) => ({ status: 200, body: variables.map(variableShape) })),
+    'GET /accounts/:account/env': onSite(({ variables }) => ok(variables.map(variableShape))),
     'POST /accounts/:account/env': onSite(createVariables),
     'PATCH /accounts/:account/env/:key': onSite(patchValue),
     'DELETE /accounts/:account/env/:key': onSite(deleteVariable),

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { iso } from '../kit/context.ts';
 import { uuid } from '../kit/ids.ts';
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { created, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { netlifyError, notFound } from './errors.ts';
 import type { Context, ContextValue, NetlifySite, NetlifyVariable } from './state.ts';
 
@@ -57,14 +57,14 @@ export function createVariables(site: NetlifySite, request: SimRequest, ctx: Con
     return netlifyError(422, 'A secret cannot have the post-processing scope');
   if (data.some(({ key }) => site.variables.some((one) => one.key === key)))
     return netlifyError(422, 'A variable with this key already exists');
-  return { status: 201, body: data.map(({ key, values }) => variableShape(putValues(ctx, site, key, values))) };
+  return created(data.map(({ key, values }) => variableShape(putValues(ctx, site, key, values))));
 }
 
 export function patchValue(site: NetlifySite, { params: { key = '' }, body }: SimRequest, ctx: Context): SimResponse {
   if (!site.variables.some((one) => one.key === key)) return notFound;
   const { data } = contextValue.safeParse(body);
   return data
-    ? { status: 201, body: variableShape(putValues(ctx, site, key, [data])) }
+    ? created(variableShape(putValues(ctx, site, key, [data])))
     : netlifyError(400, 'Invalid request structure');
 }
 

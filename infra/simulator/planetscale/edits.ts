@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow } from '../kit/edit.ts';
+import { editsOf, findOrThrow, takeOut } from '../kit/edit.ts';
 import { addBranch, addPassword, type Context, type PlanetScaleBranch } from './state.ts';
 
 const edit = editsOf<Context>();
@@ -22,14 +22,11 @@ export const planetScaleEdits = {
     id: Object.assign(branchIn(ctx, name), given).id,
   })),
   'planetscale.delete': edit(z.strictObject({ branch }), (input, ctx) => {
-    const { branches } = ctx.state;
-    branches.splice(branches.indexOf(branchIn(ctx, input.branch)), 1);
-    return {};
+    takeOut(ctx.state.branches, branchIn(ctx, input.branch));
   }),
   'planetscale.deleteDatabase': edit(z.strictObject({}), (_input, ctx) => {
     const { database } = branchIn(ctx, 'main');
     ctx.state.branches = ctx.state.branches.filter((one) => one.database !== database);
-    return {};
   }),
   'planetscale.password': edit(
     z.strictObject({ branch, name: z.string(), role: z.string().default('admin') }),

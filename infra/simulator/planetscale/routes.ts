@@ -12,7 +12,7 @@
 
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import { alphanumeric, mixed } from '../kit/ids.ts';
-import { type Json, numberOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { created, type Json, numberOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { rateLimited } from '../kit/rate-limit.ts';
 import type { Handler } from '../kit/router.ts';
 import {
@@ -43,7 +43,7 @@ export const planetScaleRoutes = rateLimited<Context>(
     'GET /organizations/:organization/databases': listDatabases,
     [`GET ${base}`]: listBranches,
     [`POST ${base}`]: createBranch,
-    [`GET ${base}/:branch`]: onBranch((branch, ctx) => ({ status: 200, body: branchShape(branch, ctx) })),
+    [`GET ${base}/:branch`]: onBranch((branch, ctx) => ok(branchShape(branch, ctx))),
     [`DELETE ${base}/:branch`]: onBranch(deleteBranch),
     [`GET ${base}/:branch/passwords`]: onBranch((branch, ctx, request) =>
       pageOf(request, ctx, branch.passwords.map(passwordShape)),
@@ -75,10 +75,7 @@ function pageOf({ query }: SimRequest, { state }: Context, items: readonly Json[
   const size = Math.min(numberOf(query, 'per_page', 25, 1, 100), state.settings.pageSize);
   const page = numberOf(query, 'page', 1, 1, Number.MAX_SAFE_INTEGER);
   const data = items.slice((page - 1) * size, page * size);
-  return {
-    status: 200,
-    body: { type: 'list', current_page: page, next_page: page * size < items.length ? page + 1 : null, data },
-  };
+  return ok({ type: 'list', current_page: page, next_page: page * size < items.length ? page + 1 : null, data });
 }
 
 const isReady = ({ createdAt }: PlanetScaleBranch, { state, now }: Context): boolean =>
@@ -132,7 +129,7 @@ function createBranch(request: SimRequest, ctx: Context): SimResponse {
   const name = stringOf(request.body, 'name') ?? '';
   if (!/^[\w-]+$/.test(name)) return unprocessable('Name is invalid');
   if (branches.some((one) => one.name === name)) return unprocessable('Name has already been taken');
-  return { status: 201, body: branchShape(addBranch(ctx, parent, name, ctx.now), ctx) };
+  return created(branchShape(addBranch(ctx, parent, name, ctx.now), ctx));
 }
 
 function deleteBranch(branch: PlanetScaleBranch, { state }: Context): SimResponse {
@@ -150,10 +147,7 @@ function createPassword(branch: PlanetScaleBranch, ctx: Context, { body }: SimRe
     role,
     createdAt: ctx.now,
   });
-  return {
-    status: 201,
-    body: { ...passwordShape(password), plain_text: `pscale_pw_${mixed(ctx.source, 43)}` },
-  };
+  return created({ ...passwordShape(password), plain_text: `pscale_pw_${mixed(ctx.source, 43)}` });
 }
 
 function deletePassword(branch: PlanetScaleBranch, _ctx: Context, { params }: SimRequest): SimResponse {

@@ -35,7 +35,6 @@ export const restEdits = {
   'rest.deleteParent': edit(z.strictObject({ path }), (input, { state }) => {
     for (const object of state.objects) if (`${object.path}/`.startsWith(`${input.path}/`)) object.deleted = true;
     state.deletedParents = [...(state.deletedParents ?? []), input.path];
-    return {};
   }),
   /** Deletes and recreates the object, giving it a new id. */
   'rest.recreate': edit(z.strictObject(which), (input, ctx) => {

@@ -1,4 +1,4 @@
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 
 /** A client credentials grant (RFC 6749, 4.4). Any path serves as the token endpoint. */
 export const isTokenRequest = ({ method, text }: SimRequest): boolean =>
@@ -10,5 +10,5 @@ export function issueToken({ headers, text }: SimRequest): SimResponse {
   const authenticated =
     (form.get('client_id') && form.get('client_secret')) || /^basic \S+$/i.test(headers['authorization'] ?? '');
   if (!authenticated) return { status: 401, body: { error: 'invalid_client' } };
-  return { status: 200, body: { access_token: 'at_7Qm2xVd9KpL4sZr8', token_type: 'Bearer', expires_in: 3600 } };
+  return ok({ access_token: 'at_7Qm2xVd9KpL4sZr8', token_type: 'Bearer', expires_in: 3600 });
 }

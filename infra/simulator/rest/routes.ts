@@ -10,7 +10,7 @@
  * - R7 Bodies are JSON or forms. Any `Authorization` or `X-…-Key` credential is accepted. Not verified.
  */
 
-import { type Json, numberOf, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { created, type Json, numberOf, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Routes } from '../kit/router.ts';
 import { formBody } from './form.ts';
 import { issueToken, isTokenRequest } from './oauth.ts';
@@ -48,14 +48,14 @@ const bodyOf = ({ headers, text, body }: SimRequest): Json | undefined =>
 function read(request: SimRequest, ctx: Context): SimResponse {
   const path = pathOf(request);
   const found = objectAt(ctx, path);
-  if (found) return { status: 200, body: shape(ctx, found) };
+  if (found) return ok(shape(ctx, found));
   if (!isList(path)) return absent(ctx, path);
   const { pageSize, envelope } = ctx.state.settings;
   const start = numberOf(request.query, 'cursor', 0, 0, Number.MAX_SAFE_INTEGER);
   const every = objectsIn(ctx, path);
   const items = every.slice(start, start + pageSize).map((each) => shape(ctx, each));
   const next = start + pageSize < every.length ? String(start + pageSize) : null;
-  return { status: 200, body: envelope ? { items, next } : items };
+  return ok(envelope ? { items, next } : items);
 }
 
 function create(request: SimRequest, ctx: Context): SimResponse {
@@ -66,14 +66,14 @@ function create(request: SimRequest, ctx: Context): SimResponse {
   if (!isList(path)) return merge(request, ctx);
   const key = request.headers['idempotency-key'];
   const before = key === undefined ? undefined : objectAt(ctx, ctx.state.performed[key] ?? '');
-  if (before) return { status: 201, body: shape(ctx, before, true) };
+  if (before) return created(shape(ctx, before, true));
   const taken = unique.find(
     (field) => body[field] !== undefined && objectsIn(ctx, path).some((each) => each.body[field] === body[field]),
   );
   if (taken !== undefined) return restError(existsStatus, `the ${taken} is taken`, 'taken');
   const made = add(ctx, path, body);
   if (key !== undefined) ctx.state.performed[key] = made.path;
-  return { status: 201, body: shape(ctx, made, true) };
+  return created(shape(ctx, made, true));
 }
 
 function replace(request: SimRequest, ctx: Context): SimResponse {
@@ -94,7 +94,7 @@ function merge(request: SimRequest, ctx: Context): SimResponse {
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
   ctx.moment();
   found.body = mergePatch(found.body, body) as Json;
-  return { status: 200, body: shape(ctx, found) };
+  return ok(shape(ctx, found));
 }
 
 function remove(request: SimRequest, ctx: Context): SimResponse {

@@ -11,25 +11,19 @@
  */
 
 import { epochSeconds } from '../../../shared/time/timestamps.ts';
-import { type Json, objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Routes } from '../kit/router.ts';
 import { validateBlocks } from './block-kit.ts';
 import type { Channel, Context, Message } from './state.ts';
 
-export const slackRefusal = (error: string, more: Json = {}): SimResponse => ({
-  status: 200,
-  body: { ok: false, error, ...more },
-});
+export const slackRefusal = (error: string, more: Json = {}): SimResponse => ok({ ok: false, error, ...more });
 
 export function refuseSlack({ headers }: SimRequest): SimResponse | undefined {
   return /^Bearer xoxb-\S+$/.test(headers['authorization'] ?? '') ? undefined : slackRefusal('not_authed');
 }
 
 export const slackRoutes: Routes<Context> = {
-  'POST /auth.test': (_request, { state }) => ({
-    status: 200,
-    body: { ok: true, team_id: state.team, user_id: 'U0BOT', bot_id: 'B0BOT' },
-  }),
+  'POST /auth.test': (_request, { state }) => ok({ ok: true, team_id: state.team, user_id: 'U0BOT', bot_id: 'B0BOT' }),
   'POST /chat.postMessage': postMessage,
   'POST /chat.update': updateMessage,
   'POST /chat.postEphemeral': postEphemeral,
@@ -72,7 +66,7 @@ function postMessage(request: SimRequest, ctx: Context): SimResponse {
     edits: 0,
   };
   channel.messages.push(message);
-  return { status: 200, body: { ok: true, channel: channel.id, ts: message.ts, message: shape(message) } };
+  return ok({ ok: true, channel: channel.id, ts: message.ts, message: shape(message) });
 }
 
 /** Seconds with six decimals, always later than the one before. */
@@ -90,7 +84,7 @@ function updateMessage(request: SimRequest, ctx: Context): SimResponse {
   message.text = String(body['text'] ?? '');
   message.blocks = blocksOf(body);
   message.edits += 1;
-  return { status: 200, body: { ok: true, channel: channel.id, ts: message.ts, text: message.text } };
+  return ok({ ok: true, channel: channel.id, ts: message.ts, text: message.text });
 }
 
 const blocksOf = (body: Json): unknown[] => (Array.isArray(body['blocks']) ? body['blocks'] : []);
@@ -102,7 +96,7 @@ function postEphemeral(request: SimRequest, ctx: Context): SimResponse {
   const user = String(body['user'] ?? '');
   if (!channel.people.includes(user)) return slackRefusal('user_not_in_channel');
   ctx.state.whispers.push({ channel: channel.id, user, text: String(body['text'] ?? '') });
-  return { status: 200, body: { ok: true, message_ts: stamp(ctx) } };
+  return ok({ ok: true, message_ts: stamp(ctx) });
 }
 
 function listed(request: SimRequest, ctx: Context, what: 'history' | 'replies'): SimResponse {
@@ -124,15 +118,12 @@ function listed(request: SimRequest, ctx: Context, what: 'history' | 'replies'):
   const start = Number(form.get('cursor') ?? 0);
   const end = start + Math.min(Number(form.get('limit') ?? 100), 999);
   const more = end < ordered.length;
-  return {
-    status: 200,
-    body: {
-      ok: true,
-      messages: ordered.slice(start, end).map(shape),
-      has_more: more,
-      response_metadata: { next_cursor: more ? String(end) : '' },
-    },
-  };
+  return ok({
+    ok: true,
+    messages: ordered.slice(start, end).map(shape),
+    has_more: more,
+    response_metadata: { next_cursor: more ? String(end) : '' },
+  });
 }
 
 const shape = ({ ts, thread, text, blocks }: Message): Json => ({

@@ -24,11 +24,9 @@ export const supabaseEdits = {
   ),
   'supabase.delete': edit(z.strictObject({ branch }), (input, ctx) => {
     removeBranch(ctx.state, branchIn(ctx, input.branch));
-    return {};
   }),
   'supabase.deleteProject': edit(z.strictObject({ project }), (input, { state }) => {
     for (const one of state.branches.filter(({ parent }) => parent === input.project)) removeBranch(state, one);
-    return {};
   }),
   'supabase.redirects': edit(z.strictObject({ project, list: z.string() }), (input, { state }) => {
     const [, found] = findOrThrow(
@@ -37,7 +35,6 @@ export const supabaseEdits = {
       ([ref]) => ref === input.project,
     );
     found.allowList = input.list;
-    return {};
   }),
 } as const;
 

@@ -17,7 +17,7 @@
 
 import { isoTime } from '../../../shared/time/timestamps.ts';
 import { mixed } from '../kit/ids.ts';
-import { type Json, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { created, type Json, objectOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { rateLimited } from '../kit/rate-limit.ts';
 import type { Handler } from '../kit/router.ts';
 import { addBranch, type Context, removeBranch, type SupabaseBranch, type SupabaseState } from './state.ts';
@@ -91,10 +91,7 @@ function showHealth({ createdAt }: SupabaseBranch, { state, now }: Context): Sim
     healthy,
     status: healthy ? 'ACTIVE_HEALTHY' : 'COMING_UP',
   });
-  return {
-    status: 200,
-    body: [service('auth', isUp), service('db', true), service('pooler', isUp), service('rest', isUp)],
-  };
+  return ok([service('auth', isUp), service('db', true), service('pooler', isUp), service('rest', isUp)]);
 }
 
 function branchShape(branch: SupabaseBranch, ctx: Context): Json {
@@ -112,9 +109,7 @@ function branchShape(branch: SupabaseBranch, ctx: Context): Json {
 
 function listBranches({ ref }: ProjectRequest, ctx: Context): SimResponse {
   const body = ctx.state.branches.filter(({ parent }) => parent === ref).map((branch) => branchShape(branch, ctx));
-  return body.length > 0
-    ? { status: 200, body }
-    : supabaseError(422, 'Preview branching is not enabled for this project.');
+  return body.length > 0 ? ok(body) : supabaseError(422, 'Preview branching is not enabled for this project.');
 }
 
 function createBranch({ ref, body }: ProjectRequest, ctx: Context): SimResponse {
@@ -122,7 +117,7 @@ function createBranch({ ref, body }: ProjectRequest, ctx: Context): SimResponse 
   if (!name) return supabaseError(400, 'branch_name: Required');
   if (ctx.state.branches.some((one) => one.parent === ref && one.name === name))
     return supabaseError(409, 'Failed to insert preview branch');
-  return { status: 201, body: branchShape(addBranch(ctx, ref, name, ctx.now), ctx) };
+  return created(branchShape(addBranch(ctx, ref, name, ctx.now), ctx));
 }
 
 function showDatabase(branch: SupabaseBranch, ctx: Context): SimResponse {
@@ -134,25 +129,22 @@ function showDatabase(branch: SupabaseBranch, ctx: Context): SimResponse {
       ? { db_user: 'postgres', db_pass: `sbpass_${secret}/@`, jwt_secret: `sbpass_jwt_${secret}` }
       : {};
   const version = { postgres_version: '17.6.1', postgres_engine: '17', release_channel: 'ga' };
-  return { status: 200, body: { ref, status, db_host: `db.${ref}.supabase.co`, db_port: 5432, ...version, ...login } };
+  return ok({ ref, status, db_host: `db.${ref}.supabase.co`, db_port: 5432, ...version, ...login });
 }
 
 function deleteBranch(branch: SupabaseBranch, { state }: Context): SimResponse {
   if (branch.persistent || branch.ref === branch.parent)
     return supabaseError(422, 'Cannot delete a persistent or default branch.');
   removeBranch(state, branch);
-  return { status: 200, body: { message: 'ok' } };
+  return ok({ message: 'ok' });
 }
 
 function showAuthConfig({ project }: ProjectRequest): SimResponse {
-  return {
-    status: 200,
-    body: {
-      uri_allow_list: project.allowList,
-      smtp_pass: `sbpass_smtp_${project.secret}`,
-      hook_send_email_enabled: true,
-    },
-  };
+  return ok({
+    uri_allow_list: project.allowList,
+    smtp_pass: `sbpass_smtp_${project.secret}`,
+    hook_send_email_enabled: true,
+  });
 }
 
 function updateAuthConfig(request: ProjectRequest): SimResponse {
@@ -173,7 +165,7 @@ function listKeys({ project, ref, query }: ProjectRequest, { state }: Context): 
     },
     { name: 'default', type: 'publishable', api_key: `sb_publishable_${ref.toUpperCase()}` },
   ];
-  return { status: 200, body };
+  return ok(body);
 }
 
 function listPoolers({ ref }: ProjectRequest): SimResponse {
@@ -191,8 +183,5 @@ function listPoolers({ ref }: ProjectRequest): SimResponse {
     max_client_conn: null,
     pool_mode: 'transaction',
   };
-  return {
-    status: 200,
-    body: [{ identifier: ref, ...address, ...pool, connection_string: uri, connectionString: uri }],
-  };
+  return ok([{ identifier: ref, ...address, ...pool, connection_string: uri, connectionString: uri }]);
 }

@@ -1,4 +1,4 @@
-import { numberOf, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { numberOf, objectOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { settleBuilds, startBuild } from './builds.ts';
 import { vercelError } from './errors.ts';
 import { findProject } from './projects.ts';
@@ -23,17 +23,14 @@ export function listDeployments(request: SimRequest, ctx: Context): SimResponse 
     .toSorted((a, b) => b.deployment.createdAt - a.deployment.createdAt);
   const page = found.slice(0, Math.min(numberOf(query, 'limit', 20, 1, 100), ctx.state.settings.pageSize));
   const last = page.at(-1);
-  return {
-    status: 200,
-    body: {
-      deployments: page.map(({ project, deployment }) => listedDeployment(project, deployment)),
-      pagination: {
-        count: page.length,
-        next: page.length < found.length && last !== undefined ? last.deployment.createdAt : null,
-        prev: page[0]?.deployment.createdAt ?? null,
-      },
+  return ok({
+    deployments: page.map(({ project, deployment }) => listedDeployment(project, deployment)),
+    pagination: {
+      count: page.length,
+      next: page.length < found.length && last !== undefined ? last.deployment.createdAt : null,
+      prev: page[0]?.deployment.createdAt ?? null,
     },
-  };
+  });
 }
 
 export function getDeployment(request: SimRequest, ctx: Context): SimResponse {
@@ -41,7 +38,7 @@ export function getDeployment(request: SimRequest, ctx: Context): SimResponse {
   const found = every(ctx, ctx.state.projects).find(
     ({ deployment }) => deployment.id === wanted || deployment.url === wanted,
   );
-  return found === undefined ? unknown() : { status: 200, body: deploymentShape(found.project, found.deployment) };
+  return found === undefined ? unknown() : ok(deploymentShape(found.project, found.deployment));
 }
 
 export function createDeployment(request: SimRequest, ctx: Context): SimResponse {
@@ -89,7 +86,7 @@ function linked(project: VercelProject, git: Record<string, unknown>): boolean {
 }
 
 function started(ctx: Context, project: VercelProject, input: Parameters<typeof startBuild>[2]): SimResponse {
-  return { status: 200, body: deploymentShape(project, startBuild(ctx, project, input)) };
+  return ok(deploymentShape(project, startBuild(ctx, project, input)));
 }
 
 /** The first query about an unknown commit starts its build (V13). */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { editsOf, findOrThrow, pick } from '../kit/edit.ts';
+import { editsOf, findOrThrow, pick, takeOut } from '../kit/edit.ts';
 import { finishBuild, settleBuilds, startBuild } from './builds.ts';
 import type { Context, VercelDeployment, VercelProject, VercelVariable } from './state.ts';
 import { addVariable } from './variables.ts';
@@ -46,25 +46,20 @@ export const vercelEdits = {
   /** Turns rolling releases on. With `active`, another deployment is being rolled out. */
   'vercel.rollingRelease': edit(z.strictObject({ project, active: z.boolean() }), (input, ctx) => {
     vercelProject(ctx, input.project).rollingRelease = { canary: input.active ? 'dpl_earlier' : undefined };
-    return {};
   }),
   'vercel.deleteProject': edit(z.strictObject({ project }), (input, ctx) => {
     const { state } = ctx;
-    const [deleted] = state.projects.splice(state.projects.indexOf(vercelProject(ctx, input.project)), 1);
-    state.emptyTeams = [...(state.emptyTeams ?? []), deleted?.accountId ?? ''];
-    return {};
+    const deleted = takeOut(state.projects, vercelProject(ctx, input.project));
+    state.emptyTeams = [...(state.emptyTeams ?? []), deleted.accountId];
   }),
   'vercel.delete': edit(z.strictObject(which), (input, ctx) => {
     const owner = vercelProject(ctx, input.project);
-    const found = variableIn(owner, input);
-    owner.variables.splice(owner.variables.indexOf(found), 1);
-    return { id: found.id };
+    return { id: takeOut(owner.variables, variableIn(owner, input)).id };
   }),
   /** Deletes the variable and adds it again with the same value, under another id. */
   'vercel.recreate': edit(z.strictObject(which), (input, ctx) => {
     const owner = vercelProject(ctx, input.project);
-    const found = variableIn(owner, input);
-    owner.variables.splice(owner.variables.indexOf(found), 1);
+    const found = takeOut(owner.variables, variableIn(owner, input));
     return { id: addVariable(ctx, owner, found).id };
   }),
   /** Changes the variable's name or targets, keeping its id. Only preview variables keep a branch. */

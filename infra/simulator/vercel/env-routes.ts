@@ -1,4 +1,5 @@
-import { type Json, numberOf, objectOf, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
+import { takeOut } from '../kit/edit.ts';
+import { type Json, numberOf, objectOf, ok, type SimRequest, type SimResponse, stringOf } from '../kit/message.ts';
 import { vercelError } from './errors.ts';
 import { variableShape } from './shapes.ts';
 import type { Context, VercelProject, VercelTarget, VercelVariable } from './state.ts';
@@ -29,32 +30,29 @@ export function listVariables(request: SimRequest, ctx: Context, project: Vercel
     .toSorted((a, b) => b.createdAt - a.createdAt);
   const page = found.slice(0, Math.min(settings.pageSize, numberOf(query, 'limit', 1000, 1, 1000)));
   const shown = query.get('decrypt') === 'true' && settings.decryptLists ? 'plain' : 'sealed';
-  return {
-    status: 200,
-    body: {
-      envs: page.map((each) => ({ ...variableShape(each, shown), securityIssues: [] })),
-      ...(hidden.length > 0 ? { hiddenProductionEnvCount: hidden.length } : {}),
-      pagination: {
-        count: page.length,
-        next: page.length < found.length ? (page.at(-1)?.createdAt ?? null) : null,
-        prev: page[0]?.createdAt ?? null,
-      },
+  return ok({
+    envs: page.map((each) => ({ ...variableShape(each, shown), securityIssues: [] })),
+    ...(hidden.length > 0 ? { hiddenProductionEnvCount: hidden.length } : {}),
+    pagination: {
+      count: page.length,
+      next: page.length < found.length ? (page.at(-1)?.createdAt ?? null) : null,
+      prev: page[0]?.createdAt ?? null,
     },
-  };
+  });
 }
 
 export function getVariable(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {
   const found = find(request, project);
   if (found === undefined || isHidden(ctx, found)) return gone();
   const { value, ...rest } = variableShape(found, 'plain');
-  return { status: 200, body: found.type === 'sensitive' ? rest : { ...rest, value } };
+  return ok(found.type === 'sensitive' ? rest : { ...rest, value });
 }
 
 export function removeVariable(request: SimRequest, _ctx: Context, project: VercelProject): SimResponse {
   const found = find(request, project);
   if (found === undefined) return gone();
-  project.variables.splice(project.variables.indexOf(found), 1);
-  return { status: 200, body: variableShape(found, 'sealed') };
+  takeOut(project.variables, found);
+  return ok(variableShape(found, 'sealed'));
 }
 
 export function changeVariable(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {
@@ -76,7 +74,7 @@ export function changeVariable(request: SimRequest, ctx: Context, project: Verce
   found.value = value ?? found.value;
   found.type = type as VercelVariable['type'];
   found.updatedAt = ctx.moment();
-  return { status: 200, body: variableShape(found, 'sealed') };
+  return ok(variableShape(found, 'sealed'));
 }
 
 export function createVariables(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {

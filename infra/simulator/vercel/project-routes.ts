@@ -1,4 +1,4 @@
-import { objectOf, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { settleBuilds } from './builds.ts';
 import { vercelError } from './errors.ts';
 import { projectShape } from './shapes.ts';
@@ -12,13 +12,13 @@ export function getProject({ query }: SimRequest, ctx: Context, project: VercelP
     promotion && query.get('rollbackInfo') === 'true'
       ? { ...promotion, fromDeploymentId: null, type: 'promote' }
       : null;
-  return { status: 200, body: { ...projectShape({ ...project, link }), lastAliasRequest } };
+  return ok({ ...projectShape({ ...project, link }), lastAliasRequest });
 }
 
 export function updateProject({ body }: SimRequest, _ctx: Context, project: VercelProject): SimResponse {
   const wanted = objectOf(body)?.['autoAssignCustomDomains'];
   if (typeof wanted === 'boolean') project.autoAssignCustomDomains = wanted;
-  return { status: 200, body: projectShape(project) };
+  return ok(projectShape(project));
 }
 
 export function promote({ params }: SimRequest, ctx: Context, project: VercelProject): SimResponse {
@@ -45,7 +45,7 @@ export function getRollingRelease(
   { name, rollingRelease }: VercelProject,
 ): SimResponse {
   const { canary, queued = null } = rollingRelease ?? {};
-  if (!canary) return { status: 200, body: { rollingRelease: null } };
+  if (!canary) return ok({ rollingRelease: null });
   const canaryDeployment = { id: canary, name, url: `${name}-canary.vercel.app`, createdAt: now, readyState: 'READY' };
   const stages = {
     advancementType: 'manual-approval',
@@ -62,7 +62,7 @@ export function getRollingRelease(
     canaryDeployment,
     queuedDeploymentId: queued,
   };
-  return { status: 200, body: { rollingRelease: { ...state, ...stages } } };
+  return ok({ rollingRelease: { ...state, ...stages } });
 }
 
 export function listCustomEnvironments(
@@ -77,5 +77,5 @@ export function listCustomEnvironments(
     createdAt,
     updatedAt: createdAt,
   }));
-  return { status: 200, body: { accountLimit: { total: 12 }, environments } };
+  return ok({ accountLimit: { total: 12 }, environments });
 }

@@ -19,9 +19,13 @@ const fail = z.strictObject({
 export const nonsenses = ['html', 'truncated', 'empty', 'shape', 'null'] as const;
 export type Nonsense = (typeof nonsenses)[number];
 
+/** What a rule can do to a request, by priority. At most one applies. */
+export const actions = ['hold', 'hang', 'kill', 'drop', 'reset', 'nonsense', 'fail'] as const;
+const effects = ['latencyMs', ...actions] as const;
+
 /**
- * A fault rule. `on` defaults to all writes. It ignores `skip` requests, then applies `times` times (default: once, or always for latency). At
- * most one action applies per request, by priority: hold, hang, kill, drop, reset, nonsense, fail.
+ * A fault rule. `on` defaults to all writes. It ignores `skip` requests, then applies `times` times (default: once, or
+ * always for latency).
  */
 export const ruleSchema = z
   .strictObject({
@@ -47,10 +51,8 @@ export const ruleSchema = z
     fail: fail.optional(),
   })
   .refine((rule) => effects.filter((effect) => rule[effect] !== undefined).length === 1, {
-    error: 'needs exactly one of latencyMs, hold, hang, kill, drop, reset, nonsense, fail',
+    error: `needs exactly one of ${effects.join(', ')}`,
   });
-
-const effects = ['latencyMs', 'hold', 'hang', 'kill', 'drop', 'reset', 'nonsense', 'fail'] as const;
 
 export type RuleInput = z.input<typeof ruleSchema>;
 export type Rule = z.output<typeof ruleSchema>;

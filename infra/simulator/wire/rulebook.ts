@@ -1,6 +1,6 @@
 import type { Provider } from '../registry/providers.ts';
 import { covers } from './glob.ts';
-import { type Rule, type RuleInput, ruleSchema } from './rule.ts';
+import { actions, type Rule, type RuleInput, ruleSchema } from './rule.ts';
 
 /** A rule and its remaining counts. */
 export interface ActiveRule {
@@ -18,8 +18,6 @@ export interface Faults {
   readonly latencyMs: number;
   readonly rule?: Rule;
 }
-
-const order = ['hold', 'hang', 'kill', 'drop', 'reset', 'nonsense', 'fail'] as const;
 
 export interface Rulebook {
   rules: ActiveRule[];
@@ -60,7 +58,7 @@ export function matchRules(
   const matching = book.rules.filter((active) => concerns(active.rule, provider, method, path, reads));
   const latency = matching.filter((active) => active.rule.latencyMs !== undefined).at(-1);
   const latencyMs = latency === undefined || !use(book, latency) ? 0 : (latency.rule.latencyMs ?? 0);
-  for (const effect of order) {
+  for (const effect of actions) {
     for (const active of matching) {
       if (active.rule[effect] !== undefined && use(book, active)) return { latencyMs, rule: active.rule };
     }

@@ -1,7 +1,8 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { SimRequest, SimResponse } from '../kit/message.ts';
+import { parseBody, type SimRequest, type SimResponse } from '../kit/message.ts';
 import type { Provider } from '../registry/providers.ts';
 import { corruptResponse } from './corrupt-response.ts';
 import type { Exchange } from './exchange.ts';
@@ -109,9 +110,7 @@ async function exchange(
 }
 
 async function read(backend: Backend, message: IncomingMessage): Promise<SimRequest> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of message) chunks.push(chunk as Buffer);
-  const text = Buffer.concat(chunks).toString('utf8');
+  const text = (await buffer(message)).toString('utf8');
   const url = new URL(message.url ?? '/', 'http://sim');
   const headers: Record<string, string | undefined> = {};
   for (const [name, value] of Object.entries(message.headers))
@@ -125,17 +124,9 @@ async function read(backend: Backend, message: IncomingMessage): Promise<SimRequ
     query: url.searchParams,
     headers,
     text,
-    body: parsed(text),
+    body: parseBody(text),
     params: {},
   };
-}
-
-function parsed(text: string): unknown {
-  try {
-    return text === '' ? undefined : (JSON.parse(text) as unknown);
-  } catch {
-    return undefined;
-  }
 }
 
 function failure(backend: Backend, fail: NonNullable<Rule['fail']>): SimResponse {

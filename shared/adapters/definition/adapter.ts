@@ -1,7 +1,7 @@
 import type { Op } from '../../model/op/op.ts';
 import type { Starter } from './starter.ts';
 
-/** Everything that Lockkeeper knows about one provider. `registry.ts` lists them. Credentials and hosts are on the ops. */
+/** One provider, as `registry.ts` lists it. Its credentials and host are on the ops. */
 export interface Adapter {
   /** As in `adapter:` of a line. Also the name of its folder, its simulator and its guide. */
   readonly name: string;
