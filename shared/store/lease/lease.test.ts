@@ -34,7 +34,7 @@ describe('a grant (P3)', () => {
   test('of a new lease has fence 1', async () => {
     const { grant, lease } = harness();
     expect(await grant('one')).toMatchObject({ granted: true, lease: { fence: 1 } });
-    expect(await lease()).toMatchObject({ holder: 'one', fence: 1, sealedAt: 1, released: false });
+    expect(await lease()).toMatchObject({ holder: 'one', fence: 1, appliedFence: 1, released: false });
   });
 
   test.each([
@@ -187,10 +187,10 @@ describe('fencing (P3)', () => {
     b.clock.advance(ttl + 1);
     b.memory.faults.fail(written(pk, 'LEDGER#'), new Error('died while it sealed'));
     await expect(b.grant('two')).rejects.toThrow('died');
-    expect(await b.lease()).toMatchObject({ holder: 'two', fence: 2, sealedAt: 1 });
+    expect(await b.lease()).toMatchObject({ holder: 'two', fence: 2, appliedFence: 1 });
     expect(b.memory.peek(pk, 'LEDGER#a')?.['fence']).toBe(1);
     await b[next]('two');
-    expect(await b.lease()).toMatchObject({ fence: 2, sealedAt: 2 });
+    expect(await b.lease()).toMatchObject({ fence: 2, appliedFence: 2 });
     expect(b.memory.peek(pk, 'LEDGER#a')?.['fence']).toBe(2);
   });
 
@@ -261,7 +261,7 @@ describe.each<Effect>(['done', 'never'])('every lease write survives a lost resp
     const { grant, memory, lease } = harness();
     memory.faults.loseResponse(isLease, effect);
     expect(await grant('one')).toMatchObject({ granted: true, lease: { fence: 1 } });
-    expect(await lease()).toMatchObject({ fence: 1, sealedAt: 1 });
+    expect(await lease()).toMatchObject({ fence: 1, appliedFence: 1 });
   });
 
   test('the fenced mark', async () => {
@@ -269,7 +269,7 @@ describe.each<Effect>(['done', 'never'])('every lease write survives a lost resp
     let writes = 0;
     memory.faults.loseResponse((call) => isLease(call) && ++writes === 2, effect);
     await grant('one');
-    expect(await lease()).toMatchObject({ fence: 1, sealedAt: 1 });
+    expect(await lease()).toMatchObject({ fence: 1, appliedFence: 1 });
   });
 
   test('a takeover, an own lease granted again, and the renewal', async () => {

@@ -1,3 +1,4 @@
+import { codec } from '../../json/codec.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { absent, all, any, atMost, below, equal, has, present } from '../../ports/condition.ts';
@@ -18,12 +19,14 @@ export interface Lease {
   readonly expiresAt: number;
   readonly released: boolean;
   /** Equals `fence` once every ledger line and the head carry this fence. */
-  readonly sealedAt: number;
+  readonly appliedFence: number;
   /** Runs waiting for this lease to be released. */
   readonly waiters: readonly string[];
   /** Lease duration in ms from policy. Defaults to the installation's setting. */
   readonly ttl?: number;
 }
+
+export const appliedFence = codec<Lease>({ appliedFence: 'sealedAt' }).attribute('appliedFence');
 
 export interface LeasePorts extends StopJobsPorts {
   readonly clock: Clock;
@@ -87,7 +90,7 @@ export async function grantLease(
   const free = lease ? all(equal('fence', lease.fence), any(has('released'), atMost('expiresAt', sent))) : absent;
   const change = lease
     ? { set: next, remove: ['released', 'ttl', ...(options.ttl === undefined ? ['durationMs'] : [])] }
-    : { put: { ...next, sealedAt: 0 } };
+    : { put: { ...next, [appliedFence]: 0 } };
   const result = await write(ports, leaseKey(scope), change, free);
   if (!result.won) return grantLease(ports, scope, run, options);
   await applyFence(ports, scope, run, fence);
@@ -129,7 +132,7 @@ async function refreshLease(
   sent: number,
 ): Promise<GrantedLease> {
   // mutation-point: lease.fence-after-crash
-  if (lease.sealedAt !== lease.fence) await applyFence(ports, scope, run, lease.fence);
+  if (lease.appliedFence !== lease.fence) await applyFence(ports, scope, run, lease.fence);
   const left = lease.expiresAt - sent;
   if (left >= (ttlOf(ports, lease) * 2) / 3) return { granted: true, lease: heldLeaseOf(ports, lease, sent) };
   const expiresAt = sent + ttlOf(ports, lease);
@@ -141,7 +144,12 @@ async function refreshLease(
 async function applyFence(ports: LeasePorts, scope: string, run: string, fence: number): Promise<void> {
   // mutation-point: lease.fence-scope
   await fenceScope(ports, scope, run, fence);
-  await write(ports, leaseKey(scope), { set: { sealedAt: fence } }, all(equal('holder', run), equal('fence', fence)));
+  await write(
+    ports,
+    leaseKey(scope),
+    { set: { [appliedFence]: fence } },
+    all(equal('holder', run), equal('fence', fence)),
+  );
 }
 
 /** Subtracts twice the clock skew, so the holder stops before another run can start. */
@@ -200,17 +208,17 @@ function parseLease(item: Item | undefined): Lease | undefined {
     grantedAt: item['grantedAt'] as number,
     expiresAt: item['expiresAt'] as number,
     released: item['released'] === true,
-    sealedAt: item['sealedAt'] as number,
+    appliedFence: item[appliedFence] as number,
     waiters: [...((item['waiters'] as Set<string> | undefined) ?? [])].sort(),
     ...(typeof ttl === 'number' && { ttl }),
   };
 }
 
 /** `released` must be true or absent. Any other value would look held to reads but free to conditional writes. */
-const isLease = ({ fence, holder, expiresAt, sealedAt, released, waiters }: Item): boolean =>
+const isLease = ({ fence, holder, expiresAt, [appliedFence]: applied, released, waiters }: Item): boolean =>
   isNumber(fence) &&
   isText(holder) &&
   isNumber(expiresAt) &&
-  isNumber(sealedAt) &&
+  isNumber(applied) &&
   (released === undefined || released === true) &&
   (waiters === undefined || waiters instanceof Set);

@@ -2,6 +2,7 @@ import type { Item, Table } from '../../ports/table.ts';
 import { headKey, leaseKey, ledgerPrefix } from '../../table/keys.ts';
 import { type Read, readAhead, readAheadMs } from '../../table/read-ahead.ts';
 import type { LeasePorts } from './lease.ts';
+import { appliedFence } from './lease.ts';
 
 /**
  * Reads ahead a run's lease together with items that it protects. The ledger and head must be read after fencing (P3), and an item that carries
@@ -18,7 +19,7 @@ export function readWithLease(
   const needsFence = ({ sk }: Item): boolean => sk === headKey(scope).sk || sk.startsWith(ledgerPrefix);
   return readAhead(ports, [key, ...reads], (items) => {
     const lease = items.find(({ sk }) => sk === key.sk);
-    if (lease?.['holder'] !== run || lease['released'] || lease['sealedAt'] !== lease['fence']) return false;
+    if (lease?.['holder'] !== run || lease['released'] || lease[appliedFence] !== lease['fence']) return false;
     return (
       Number(lease['expiresAt']) > ports.clock.now() + readAheadMs &&
       items.filter(needsFence).every((item) => item['fence'] === lease['fence'])

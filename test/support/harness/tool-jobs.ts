@@ -92,7 +92,7 @@ export function createToolJobFixture(): ToolJobFixture {
     const working = runner.processes().filter(({ at }) => at === 'working');
     if (working.length > 1) broken.push(`${working.map(({ job }) => job)} are running concurrently`);
     const lease = await readLease({ ...world(), table: memory.table }, jobScope);
-    if (!lease || lease.released || lease.sealedAt !== lease.fence) return;
+    if (!lease || lease.released || lease.appliedFence !== lease.fence) return;
     const late = working.filter(({ token }) => !token.startsWith(`${lease.holder}-`));
     if (late.length > 0)
       broken.push(`${late.map(({ job }) => job)} is running under the fenced lease of ${lease.holder}`);

@@ -4,6 +4,7 @@
  */
 const codeNames = [
   'expectedFingerprint',
+  'appliedFence',
   'approvalRequest',
   'approvalRequests',
   'changedAnnotations',

@@ -164,7 +164,7 @@ async function checkInvariants({ self: { harness }, broken }: ScenarioState): Pr
   const writing = harness.runner.processes().filter(({ at, purpose }) => at === 'working' && purpose === 'apply');
   if (writing.length > 1) broken.push(`P9: ${writing.map(({ job }) => job)} are running at once`);
   const lease = await readLease({ ...harness.world(), table: harness.memory.table }, scope);
-  if (!lease || lease.released || lease.sealedAt !== lease.fence) return;
+  if (!lease || lease.released || lease.appliedFence !== lease.fence) return;
   const late = writing.filter(({ token }) => !token.startsWith(`${lease.holder}-`));
   if (late.length > 0)
     broken.push(`I9: ${late.map(({ job }) => job)} is running under the sealed lease of another run`);
