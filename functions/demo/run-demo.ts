@@ -12,12 +12,12 @@ import type { ChapterResult, DemoResult, Step } from './output/result.ts';
 export async function play(context: DemoContext, chapters: readonly Chapter[], printer: Printer): Promise<DemoResult> {
   const started = performance.now();
   const results: ChapterResult[] = [];
-  const untold: DemoResult['untold'][number][] = [];
+  const skipped: DemoResult['untold'][number][] = [];
   for (const [at, chapter] of chapters.entries()) {
     printer.chapter(at + 1, chapters.length, chapter.title);
     const why = await chapter.needs?.();
     if (why !== undefined) {
-      untold.push({ name: chapter.name, title: chapter.title, why });
+      skipped.push({ name: chapter.name, title: chapter.title, why });
       printer.skipped(why);
       continue;
     }
@@ -35,7 +35,7 @@ export async function play(context: DemoContext, chapters: readonly Chapter[], p
     ok: end.problem === undefined,
     ...end,
     chapters: results,
-    untold,
+    untold: skipped,
     total: {
       providerWrites: results.reduce((count, result) => count + result.providerWrites, 0),
       aws,

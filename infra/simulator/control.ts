@@ -96,13 +96,13 @@ export function controlOf(cloud: Cloud): Control {
       const { deliveries = [], askedAgain = [] } = cloud.state.github;
       cloud.state.github.askedAgain = [];
       const guids = askedAgain.map((id) => deliveries.find((each) => each.id === id)?.guid);
-      const told: Delivery[] = [];
+      const redelivered: Delivery[] = [];
       for (const { to, hook, secret, id } of sent.filter((each) => guids.includes(each.id))) {
         const delivery = await deliver(to, hook, secret, id);
         recordDelivery(cloud.context('github'), hook, id, delivery.status, true);
-        told.push(delivery);
+        redelivered.push(delivery);
       }
-      return told;
+      return redelivered;
     },
     redeliver: async (id) => {
       const former = id === undefined ? sent.at(-1) : sent.find((each) => each.id === id);

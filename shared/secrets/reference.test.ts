@@ -40,13 +40,13 @@ describe('an invalid reference', () => {
   });
 
   test('lists the supported sources and quotes only the scheme', () => {
-    const told = describeInvalidReference('keychain://hush/hush');
-    expect(told).toMatch(
+    const message = describeInvalidReference('keychain://hush/hush');
+    expect(message).toMatch(
       /no secret source `keychain:\/\/`.*env:\/\/NAME.*aws-sm:\/\/id#KEY.*ssm:\/\/name.*`doppler:\/\/project\/config\/NAME`, `op:\/\/vault\/item\/field`/,
     );
-    expect([told, describeInvalidReference('hush'), describeInvalidReference('doppler://hush')].join()).not.toContain(
-      'hush',
-    );
+    expect(
+      [message, describeInvalidReference('hush'), describeInvalidReference('doppler://hush')].join(),
+    ).not.toContain('hush');
   });
 
   test('with a known scheme shows that scheme’s syntax', () => {

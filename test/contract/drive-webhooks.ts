@@ -63,10 +63,10 @@ export async function unheard(harness: EmulatorHarness): Promise<void> {
     control.webhook('pull_request.opened', { number: failed.number }),
     harness.webhookSecret,
   );
-  const untold = openPull(harness, 'untold', redirect('untold'));
-  control.edit('github.age', { delivery: guid, pull: untold.number, minutes: 30 });
+  const missed = openPull(harness, 'missed', redirect('missed'));
+  control.edit('github.age', { delivery: guid, pull: missed.number, minutes: 30 });
   harness.emulator.fire(scheduleOf(harness));
-  await harness.runOf(untold.sha);
+  await harness.runOf(missed.sha);
   await until('GitHub is asked for the delivery', () => harness.sim.state().github.askedAgain?.at(0));
   await control.tellAgain();
   await harness.runOf(failed.sha);

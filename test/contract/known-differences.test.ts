@@ -17,12 +17,12 @@ test('docs/reference/reliability.md lists exactly the known emulator differences
     Object.entries(unkept).map(([promise, instead]) => ({ promise, who, instead })),
   );
   const table = tables.find((candidate) => known.some(({ promise }) => candidate.includes(`| ${promise} |`))) ?? '';
-  const told = table
+  const documented = table
     .trim()
     .split('\n')
     .slice(2)
     .map((row) => row.split('|').map((cell) => cell.trim()));
-  expect(told.map(([, promise, who, instead]) => ({ promise, who: who?.replace(/ \(.*/, ''), instead }))).toEqual(
+  expect(documented.map(([, promise, who, instead]) => ({ promise, who: who?.replace(/ \(.*/, ''), instead }))).toEqual(
     known,
   );
 });

@@ -129,12 +129,12 @@ describe('a release to production from a terminal', () => {
     expect((await me.run('approve', digest, '--sim')).stdout).toContain('Approved, but blocked by a freeze:');
     expect(cloud(me)).not.toContain('lockkeeper/production');
     const thawed = await me.json('unfreeze', 'production', '--sim');
-    const told = expect.stringMatching(
+    const notice = expect.stringMatching(
       /Resuming the approved apply of production, [^:]+: 4 to create \(plan [\s\S]*is now complete/,
     );
     expect(thawed).toMatchObject({
       exit: 0,
-      stderr: told,
+      stderr: notice,
       document: { frozen: null, runs: [{ run, outcome: '2 lines applied' }] },
     });
     expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);

@@ -188,7 +188,7 @@ describe('a missed webhook', () => {
   });
 
   it('is detected from an open pull request whose head has no run', async () => {
-    const pull = openPull(harness, 'untold', chain('untold'));
+    const pull = openPull(harness, 'missed', chain('missed'));
     fire();
     await harness.emulator.idle({ ignoreDelayed: true });
     expect((await stateOf(harness, pull)).runs).toEqual([]);
@@ -198,7 +198,7 @@ describe('a missed webhook', () => {
     expect((await harness.runOf(pull.sha)).outcome).toBe('complete');
     fire();
     await harness.emulator.idle({ ignoreDelayed: true });
-    expect(await stateOf(harness, pull)).toMatchObject({ branches: ['untold'], runs: [{ outcome: 'complete' }] });
+    expect(await stateOf(harness, pull)).toMatchObject({ branches: ['missed'], runs: [{ outcome: 'complete' }] });
   });
 
   it('does not block the sweep or cause dead letters while GitHub is down', async () => {

@@ -90,7 +90,7 @@ function checkRun(expected: Expectation, { run, runs, report, ledger, questions,
     ...differences(expected.report, report, 'report'),
     ...differences(expected.ledger, ledger, 'ledger'),
     ...(expected.warnings === undefined ? [] : warningDifferences(expected.warnings, report?.warnings ?? [])),
-    ...(expected.drift === undefined ? [] : driftDifferences(expected.drift, told(report?.drift ?? []))),
+    ...(expected.drift === undefined ? [] : driftDifferences(expected.drift, managedOnly(report?.drift ?? []))),
   ];
 }
 
@@ -108,7 +108,7 @@ function warningDifferences(
 type Drift = NonNullable<Observed['report']>['drift'];
 
 /** Sorts by kind and key, and drops seeded resources. */
-const told = (drift: Drift): Drift =>
+const managedOnly = (drift: Drift): Drift =>
   drift
     .filter(({ resource: { key } }) => !seeded.has(key))
     .toSorted((a, b) => (`${a.kind} ${a.resource.key}` < `${b.kind} ${b.resource.key}` ? -1 : 1));
@@ -186,13 +186,13 @@ function orderDifferences(expected: readonly string[], writes: Observed['writes'
   return fits ? [] : [`writes: expected\n    ${expected.join('\n    ')}\n  was\n    ${sent.join('\n    ')}`];
 }
 
-function checkSlack(fixture: ScenarioFixture, { card, cards, replies, told }: Expectation): string[] {
+function checkSlack(fixture: ScenarioFixture, { card, cards, replies, whisper }: Expectation): string[] {
   const shown = slackOutput(fixture);
   return [
     ...partDifferences(card, shown.card, 'card'),
     ...differences(cards, shown.cards, 'cards'),
     ...partDifferences(replies, shown.replies, 'replies'),
-    ...partDifferences(told, shown.told, 'told'),
+    ...partDifferences(whisper, shown.whisper, 'whisper'),
   ];
 }
 

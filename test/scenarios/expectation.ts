@@ -108,7 +108,7 @@ export const expectation = z.strictObject({
   card: parts.optional(),
   cards: z.int().optional(),
   replies: parts.optional(),
-  told: parts.optional(),
+  whisper: parts.optional(),
   /** Dashboard: row states, issue body, number of checked boxes, requests as `<checkbox> <state>`, and comments. */
   rows: z.record(z.string(), z.string()).optional(),
   dashboard: parts.optional(),

@@ -166,6 +166,6 @@ export function slackOutput({ house }: ScenarioFixture) {
     card: textOf(cards.at(-1)?.blocks),
     cards: cards.length,
     replies: replies.map(({ text }) => text).join('\n'),
-    told: whispers.at(-1)?.text ?? '',
+    whisper: whispers.at(-1)?.text ?? '',
   };
 }

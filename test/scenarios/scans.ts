@@ -61,7 +61,7 @@ export function driftStatesOf({ house }: ScenarioFixture): Record<string, unknow
       line,
       {
         drifted: drifted.map(({ key }) => key),
-        told: notified.length,
+        notified: notified.length,
         failed: failed?.times ?? 0,
         clean: cleanAt !== undefined,
       },

@@ -42,8 +42,8 @@ describe('each status that a run ends with', () => {
   );
 
   it('has a unique headline', () => {
-    const told = Object.values(statuses).map(([, , headline]) => headline);
-    expect(new Set(told).size).toBe(told.length);
+    const headlines = Object.values(statuses).map(([, , headline]) => headline);
+    expect(new Set(headlines).size).toBe(headlines.length);
   });
 });
 

@@ -24,8 +24,8 @@ it('reports the current freeze, even if the run’s copy is out of date', async 
   expect((await loadRunReport(world, run)).frozen).toMatchObject({ environment: 'production', reason: 'year end' });
 
   await harness.quiet();
-  const told = await harness.run(id);
-  expect(told.frozen).toBeDefined();
+  const stored = await harness.run(id);
+  expect(stored.frozen).toBeDefined();
   await setFreeze(world, about, 'thaw', { ...word, start: 'unfreeze' });
-  expect((await loadRunReport(world, told)).frozen).toBeUndefined();
+  expect((await loadRunReport(world, stored)).frozen).toBeUndefined();
 });

@@ -35,17 +35,17 @@ export async function selectCheckbox(
   author: string,
   line?: string,
 ): Promise<Run> {
-  await tick(context, number, line === undefined ? `<!-- lockkeeper:${box} ` : ` line="${line}"`, author);
+  await editCheckbox(context, number, line === undefined ? `<!-- lockkeeper:${box} ` : ` line="${line}"`, author);
   return newRun(context, 'run', ({ options: { ticked } }) => ticked?.box === box && ticked.line === line);
 }
 
 /** Selects the rescan checkbox and waits for the scan. */
 export async function rescan(context: DemoContext, number: number, author: string): Promise<Run> {
-  await tick(context, number, '<!-- lockkeeper:rescan ', author);
+  await editCheckbox(context, number, '<!-- lockkeeper:rescan ', author);
   return newRun(context, 'scan', (run) => run.options.scan?.by === 'person');
 }
 
-async function tick(context: DemoContext, number: number, box: string, author: string): Promise<void> {
+async function editCheckbox(context: DemoContext, number: number, box: string, author: string): Promise<void> {
   const { harness } = context;
   await untilIdle(context);
   const { from } = harness.sim.control.edit('github.editIssue', { number, author, tick: box });

@@ -51,12 +51,12 @@ export const stack: Chapter = {
       'lou applies the module manually with a different size, and robin selects “Rescan all”',
       `#${number} shows the stack with pending changes`,
     );
-    const tick = await selectCheckbox(context, number, 'apply', 'robin', 'shop');
-    page.run(tick, 'ticked');
+    const applied = await selectCheckbox(context, number, 'apply', 'robin', 'shop');
+    page.run(applied, 'ticked');
     check(
-      tick.outcome === 'complete',
+      applied.outcome === 'complete',
       'the run requested from the dashboard is complete',
-      statuses(await reportOf(context, tick)),
+      statuses(await reportOf(context, applied)),
     );
     await dashboardOf(context, '0 pending');
     page.step(

@@ -1,7 +1,7 @@
 /** The emulated region and account. */
 export const region = 'us-east-1';
 export const account = '000000000000';
-export const stackName = 'lockkeeper';
+export const installationName = 'lockkeeper';
 
 /** Base URLs of the emulators, without a slash at the end. */
 export interface Endpoints {

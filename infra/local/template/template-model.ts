@@ -1,4 +1,4 @@
-import { account, arn, type Endpoints, region, stackName } from './endpoints.ts';
+import { account, arn, type Endpoints, installationName, region } from './endpoints.ts';
 import { type Lookup, noValue, resolve } from './intrinsics.ts';
 import type { Identity, Resource, ResourceType } from './resource.ts';
 import type { Declaration, Template } from './template.ts';
@@ -97,8 +97,8 @@ function lookupIn(
     'AWS::AccountId': account,
     'AWS::Partition': 'aws',
     'AWS::URLSuffix': 'amazonaws.com',
-    'AWS::StackName': stackName,
-    'AWS::StackId': arn('cloudformation', `stack/${stackName}/local`),
+    'AWS::StackName': installationName,
+    'AWS::StackId': arn('cloudformation', `stack/${installationName}/local`),
     'AWS::NotificationARNs': [],
     'AWS::NoValue': noValue,
   };

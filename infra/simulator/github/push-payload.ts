@@ -24,7 +24,7 @@ export function pushPayload(
 ): Json {
   const html = `https://github.com/${repository.owner}/${repository.name}`;
   const commit = repository.commits[after];
-  const told = commit === undefined ? null : commitInPush(html, commit);
+  const head = commit === undefined ? null : commitInPush(html, commit);
   const { repository: place, ...others } = commonPayload(ctx, repository, sender) as {
     repository: Json & { owner: Json };
   };
@@ -38,8 +38,8 @@ export function pushPayload(
     forced: false,
     base_ref: null,
     compare: `${html}/compare/${before.slice(0, 12)}...${after.slice(0, 12)}`,
-    commits: told === null ? [] : [told],
-    head_commit: told,
+    commits: head === null ? [] : [head],
+    head_commit: head,
     pusher: { name: sender, email: `${sender}@acme.example` },
     repository: {
       ...place,

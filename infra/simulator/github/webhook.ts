@@ -170,12 +170,12 @@ function pushEvent(input: WebhookInput['push'], ctx: Context): Webhook {
   const repository = repositoryOf(ctx, input.repository);
   const branch = input.branch ?? repository.defaultBranch;
   const after = input.deleted ? undefined : (input.after ?? repository.branches[branch]);
-  const told = { ref: input.ref ?? `refs/heads/${branch}`, sender: input.sender ?? 'kim' };
+  const push = { ref: input.ref ?? `refs/heads/${branch}`, sender: input.sender ?? 'kim' };
   const moved = {
     ...(input.before === undefined ? {} : { before: input.before }),
     ...(after === undefined ? {} : { after }),
   };
-  return { event: 'push', payload: pushPayload(ctx, repository, { ...told, ...moved }) };
+  return { event: 'push', payload: pushPayload(ctx, repository, { ...push, ...moved }) };
 }
 
 function deploymentEvent(input: WebhookInput['deployment_status'], ctx: Context): Webhook {

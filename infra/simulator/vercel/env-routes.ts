@@ -29,7 +29,7 @@ export function listVariables(request: SimRequest, ctx: Context, project: Vercel
     )
     .toSorted((a, b) => b.createdAt - a.createdAt);
   const page = found.slice(0, Math.min(settings.pageSize, numberOf(query, 'limit', 1000, 1, 1000)));
-  const shown = query.get('decrypt') === 'true' && settings.decryptLists ? 'plain' : 'sealed';
+  const shown = query.get('decrypt') === 'true' && settings.decryptLists ? 'plain' : 'encrypted';
   return ok({
     envs: page.map((each) => ({ ...variableShape(each, shown), securityIssues: [] })),
     ...(hidden.length > 0 ? { hiddenProductionEnvCount: hidden.length } : {}),
@@ -52,7 +52,7 @@ export function removeVariable(request: SimRequest, _ctx: Context, project: Verc
   const found = find(request, project);
   if (found === undefined) return gone();
   takeOut(project.variables, found);
-  return ok(variableShape(found, 'sealed'));
+  return ok(variableShape(found, 'encrypted'));
 }
 
 export function changeVariable(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {
@@ -74,7 +74,7 @@ export function changeVariable(request: SimRequest, ctx: Context, project: Verce
   found.value = value ?? found.value;
   found.type = type as VercelVariable['type'];
   found.updatedAt = ctx.moment();
-  return ok(variableShape(found, 'sealed'));
+  return ok(variableShape(found, 'encrypted'));
 }
 
 export function createVariables(request: SimRequest, ctx: Context, project: VercelProject): SimResponse {
@@ -91,7 +91,7 @@ export function createVariables(request: SimRequest, ctx: Context, project: Verc
     const outcome = write(ctx, project, input, request.query.get('upsert') === 'true');
     if (wishes.length === 1 && 'code' in outcome && outcome.code === 'ENV_CONFLICT')
       return vercelError(403, 'ENV_ALREADY_EXISTS', outcome.message);
-    if ('id' in outcome) created.push(variableShape(outcome, 'sealed'));
+    if ('id' in outcome) created.push(variableShape(outcome, 'encrypted'));
     else
       failed.push({
         error: {

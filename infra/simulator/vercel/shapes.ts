@@ -53,7 +53,7 @@ export function projectShape(project: VercelProject): Json {
   };
 }
 
-export type Shown = 'plain' | 'sealed';
+export type Shown = 'plain' | 'encrypted';
 
 export function variableShape(variable: VercelVariable, shown: Shown): Json {
   const isSecret = variable.type === 'sensitive' || variable.visibility === 'secret';

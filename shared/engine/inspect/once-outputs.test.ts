@@ -109,8 +109,8 @@ describe('a once-only output', () => {
       const before = harness.provider.names();
       const planned = await commanded('two', lines, { reconcile: true }, 'plan');
       expect(planned.outcome).toBe('failed');
-      const told = (await harness.report(planned.id)).lines.at(-1);
-      expect(told).toMatchObject({
+      const reported = (await harness.report(planned.id)).lines.at(-1);
+      expect(reported).toMatchObject({
         status: 'blocked',
         problem: {
           code: 'OUTPUT_UNAVAILABLE',
@@ -146,8 +146,8 @@ describe('a once-only output', () => {
 });
 
 describe('a stored once-only output', () => {
-  const told = () => `told-once-of-${harness.provider.find('x')?.id}`;
-  const refuse = () => new LockkeeperError({ code: 'PROVIDER_INVALID', message: `the test refuses ${told()}` });
+  const reported = () => `told-once-of-${harness.provider.find('x')?.id}`;
+  const refuse = () => new LockkeeperError({ code: 'PROVIDER_INVALID', message: `the test refuses ${reported()}` });
   const everything = () =>
     JSON.stringify([
       harness.memory.items(),
@@ -187,7 +187,7 @@ describe('a stored once-only output', () => {
     harness.provider.faults.fail((call) => call.method === 'PATCH', refuse());
     expect((await release('three')).outcome).toBe('failed');
     expect((await release('four')).outcome).toBe('complete');
-    expect([told(), value('y')]).toEqual(['told-once-of-id-4', 'told-once-of-id-4']);
+    expect([reported(), value('y')]).toEqual(['told-once-of-id-4', 'told-once-of-id-4']);
     expect(everything()).not.toContain('told-once-of');
   });
 
@@ -238,7 +238,7 @@ describe('a stored once-only output', () => {
           outcome: 'complete',
           ...(asked && { question: { q: 1 } }),
         });
-      expect([value('y'), harness.provider.names().length], `call ${at}`).toEqual([told(), 3]);
+      expect([value('y'), harness.provider.names().length], `call ${at}`).toEqual([reported(), 3]);
     }
   });
 });
@@ -248,7 +248,7 @@ describe('once-only outputs that an older version did not store', () => {
   const both = { id: 'd', things: { y: { from: 'p.once' }, z: { from: 'q.once' } } };
   const advice = async (run: Run) =>
     (await harness.report(run.id)).lines.find(({ problem }) => problem?.hint)?.problem?.hint;
-  const told = (name: string) => `told-once-of-${harness.provider.find(name)?.id}`;
+  const reported = (name: string) => `told-once-of-${harness.provider.find(name)?.id}`;
 
   it('stay in place when a variable is added beside them, or when only one is recreated', async () => {
     await release('one', [producer, other, both]);
@@ -258,7 +258,7 @@ describe('once-only outputs that an older version did not store', () => {
     expect((await release('two', lines)).outcome).toBe('complete');
     expect([value('y'), value('z'), value('level')]).toEqual([...before, 'debug']);
     expect((await commanded('three', lines, { recreate: ['p'] })).outcome).toBe('complete');
-    expect([value('y'), value('z')]).toEqual([told('x'), before[1]]);
+    expect([value('y'), value('z')]).toEqual([reported('x'), before[1]]);
   });
 
   it('are all named in one command if they must be written again', async () => {
@@ -269,7 +269,7 @@ describe('once-only outputs that an older version did not store', () => {
       '`lockkeeper apply --recreate p --recreate q --pr 7`',
     );
     expect((await commanded('three', [producer, other, both], { recreate: ['p', 'q'] })).outcome).toBe('complete');
-    expect([value('y'), value('z')]).toEqual([told('x'), told('w')]);
+    expect([value('y'), value('z')]).toEqual([reported('x'), reported('w')]);
   });
 
   it('are recreated together if they share a string, and never one alone', async () => {
@@ -381,18 +381,18 @@ describe('a line that is recreated', () => {
       if (harness.fates.met() === undefined) break;
       await harness.sweep();
       const now = await harness.run(run.id);
-      const told = `${fate} ${at}: ${now.outcome} ${JSON.stringify(now.problem ?? (await harness.report(now.id)).lines.map(({ problem }) => problem?.code))}`;
+      const reported = `${fate} ${at}: ${now.outcome} ${JSON.stringify(now.problem ?? (await harness.report(now.id)).lines.map(({ problem }) => problem?.code))}`;
       if (now.outcome !== 'complete') {
         const third = await commanded('three', [producer, dependent], option);
         expect(
           third.outcome,
-          `${told}; ${JSON.stringify(third.problem ?? (await harness.report(third.id)).lines)}`,
+          `${reported}; ${JSON.stringify(third.problem ?? (await harness.report(third.id)).lines)}`,
         ).toBe('complete');
       }
-      expect(harness.provider.find('x')?.id, told).not.toBe('id-1');
-      expect(value('y'), told).toBe(`told-once-of-${harness.provider.find('x')?.id}`);
-      expect(harness.provider.names(), told).toHaveLength(3);
-      expect(await harness.statuses((await release('four')).id), told).toEqual({ p: 'unchanged', d: 'unchanged' });
+      expect(harness.provider.find('x')?.id, reported).not.toBe('id-1');
+      expect(value('y'), reported).toBe(`told-once-of-${harness.provider.find('x')?.id}`);
+      expect(harness.provider.names(), reported).toHaveLength(3);
+      expect(await harness.statuses((await release('four')).id), reported).toEqual({ p: 'unchanged', d: 'unchanged' });
     }
   });
 });

@@ -16,7 +16,7 @@ function planOf(actions: readonly StackAction[], previousAddress?: string): Stac
   return { changes: [change], drift: [], outputs: {}, version: '1.11.4' };
 }
 
-const told = [
+const combinations = [
   'create',
   'update',
   'delete',
@@ -28,9 +28,9 @@ const told = [
   'none',
 ];
 const lists = [
-  ...told,
+  ...combinations,
   'import',
-  ...told.slice(1).map((one) => `import,${one}`),
+  ...combinations.slice(1).map((one) => `import,${one}`),
   'read,delete',
   'delete,read',
   'import,delete',

@@ -7,8 +7,8 @@ import type { StackLine } from '../../model/op/kinds.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { isoNow } from '../../time/timestamps.ts';
 import type { ApplyContext } from '../inspect/context.ts';
-import { sealSecrets } from './former-secrets.ts';
-import { readInputs, sealInputs } from './inputs.ts';
+import { encryptFormerSecrets } from './former-secrets.ts';
+import { encryptInputs, readInputs } from './inputs.ts';
 import { nestedSecrets, type ResolvedStack, type StackContext, stackLabel } from './job.ts';
 
 export const observedState = (
@@ -46,8 +46,8 @@ export function begunEntry(
     ...(before?.updatedBy === undefined ? {} : { updatedBy: before.updatedBy }),
     ...(before?.cleanAt === undefined ? {} : { cleanAt: before.cleanAt }),
     stack: {
-      ...sealInputs(ports, resolved),
-      ...sealSecrets(job, resolved),
+      ...encryptInputs(ports, resolved),
+      ...encryptFormerSecrets(job, resolved),
       ...(before?.stack?.observed ? { observed: before.stack.observed } : {}),
       ...(before?.stack?.succeeds ? { succeeds: before.stack.succeeds } : {}),
       ...(isSettled ? {} : { unverified: true as const }),

@@ -53,7 +53,7 @@ export function withFormerSecrets(
 }
 
 /** Encrypts the current secrets and as many earlier ones as fit. Of the policy's secrets only input variables are kept, not the tool's credentials. */
-export function sealSecrets(
+export function encryptFormerSecrets(
   job: StackContext,
   { identity, stack, given, masks }: ResolvedStack,
 ): { readonly secrets?: string } {

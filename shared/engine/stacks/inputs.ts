@@ -20,7 +20,7 @@ const variables = z.object({
 
 const encryptionContext = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
 
-export function sealInputs(
+export function encryptInputs(
   { keys }: Pick<WorkerPorts, 'keys'>,
   { stack, identity, commit }: ResolvedStack,
 ): StackInputs {

@@ -4,8 +4,8 @@ import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import { relistState } from './accept-state.ts';
 import { observedState } from './entry.ts';
-import { sealSecrets } from './former-secrets.ts';
-import { readInputs, sealInputs } from './inputs.ts';
+import { encryptFormerSecrets } from './former-secrets.ts';
+import { encryptInputs, readInputs } from './inputs.ts';
 import { type StackApplyContext, saveEntry } from './record.ts';
 
 /**
@@ -20,8 +20,8 @@ export async function recordRelease(job: StackApplyContext): Promise<void> {
   const found = hand.given.observed;
   const next: StackEntry = {
     ...stack,
-    ...sealInputs(ports, hand),
-    ...sealSecrets(job, hand),
+    ...encryptInputs(ports, hand),
+    ...encryptFormerSecrets(job, hand),
     ...(found && { observed: observedState(job, found) }),
     ...(baseline && { baseline: { commit: stack.commit, ...baseline } }),
   };

@@ -56,9 +56,9 @@ test('an apply too large to list succeeds with a truncation note (I11)', async (
   expect(await self.harness.statuses(run.id)).toEqual({ net: 'applied' });
   expect(largestOf(self)).toBeLessThan(largestItem);
   const [line] = (await self.harness.report(run.id)).lines;
-  const told = line?.changes.length ?? 0;
-  expect(told).toBeGreaterThan(1000);
-  expect(line?.notes).toMatchObject({ 'not listed': `${10_000 - told} more changes` });
+  const listed = line?.changes.length ?? 0;
+  expect(listed).toBeGreaterThan(1000);
+  expect(line?.notes).toMatchObject({ 'not listed': `${10_000 - listed} more changes` });
 });
 
 test('a large interrupted apply is still destroyed with its scope (I3)', async () => {

@@ -60,12 +60,12 @@ async function sweep(
   begin: (self: Watched) => Promise<string>,
   goOn: (self: Watched, run: string) => Promise<void>,
 ): Promise<string[]> {
-  const told = watched();
-  const first = await begin(told);
-  const before = told.harness.fates.calls.length;
-  await goOn(told, first);
+  const baseline = watched();
+  const first = await begin(baseline);
+  const before = baseline.harness.fates.calls.length;
+  await goOn(baseline, first);
   const wrong: string[] = [];
-  for (const [at, { name }] of told.harness.fates.calls.slice(before).entries()) {
+  for (const [at, { name }] of baseline.harness.fates.calls.slice(before).entries()) {
     if (!isChange(name)) continue;
     for (const fate of fates) {
       const self = watched();

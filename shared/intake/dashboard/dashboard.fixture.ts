@@ -131,6 +131,6 @@ export const queueRequest = (harness: Harness, sk: string): Promise<void> =>
 
 export async function readRequest(harness: Harness, sk: string): Promise<DashboardRequest> {
   const item = await harness.memory.table.get({ pk: dashboardPartition(repository.id), sk });
-  if (!item) throw new Error(`there is no tick ${sk}`);
+  if (!item) throw new Error(`there is no dashboard request ${sk}`);
   return parseDashboardRequest(item);
 }

@@ -28,13 +28,13 @@ async function repaired(harness: Harness): Promise<void> {
   const sk = await submitRequest(harness, box);
   await runUntilIdle(harness);
   for (let times = 0; times < 4 && (await readRequest(harness, sk)).state !== 'done'; times += 1) await harness.sweep();
-  const tick = await readRequest(harness, sk);
+  const request = await readRequest(harness, sk);
   const runs = harness.memory
     .items()
     .filter(({ sk: key, options }) => key === 'META' && (options as { ticked?: object } | undefined)?.ticked);
-  expect(runs.map(({ id }) => id)).toEqual([tick.started]);
-  if (mayFail(harness) && tick.state !== 'done') return expect(tick.say).toBeDefined();
-  expect(tick.state).toBe('done');
+  expect(runs.map(({ id }) => id)).toEqual([request.started]);
+  if (mayFail(harness) && request.state !== 'done') return expect(request.say).toBeDefined();
+  expect(request.state).toBe('done');
   expect(harness.provider.names()).toEqual(['x=1']);
 }
 

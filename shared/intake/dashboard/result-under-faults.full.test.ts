@@ -68,7 +68,7 @@ async function answered(harness: Harness): Promise<void> {
     t += 1
   )
     await harness.sweep();
-  const tick = await readRequest(harness, sk);
+  const request = await readRequest(harness, sk);
   const run = await harness.run(id);
   expect(run.phase).toBe('done');
   expect(
@@ -79,10 +79,10 @@ async function answered(harness: Harness): Promise<void> {
   if (mayFail(harness) && run.outcome !== 'complete') return;
   expect(run.outcome).toBe('complete');
   expect(harness.provider.names()).toEqual(['x=2']);
-  expect(`${tick.state} ${tick.say}`).toBe('done undefined');
+  expect(`${request.state} ${request.say}`).toBe('done undefined');
 }
 sweepFaults(
   'answered once, wherever one fault falls (I7, I10, I11)',
-  { 'a tick of what a run asks about': answered },
+  { 'a request for changes that await approval': answered },
   { first, mode: 'installation' },
 );

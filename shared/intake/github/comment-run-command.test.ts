@@ -85,7 +85,7 @@ describe('a withdrawal comment delivered late', () => {
     verb: 'withdraw',
     of: question?.digest.slice(0, 12) as string,
   });
-  const told = (harness: Harness) =>
+  const replies = (harness: Harness) =>
     [...harness.code.comments].filter(([key]) => key.includes('answer to')).map(([, body]) => body);
 
   test('does not withdraw a newer decision, and gets a reply (P7)', async () => {
@@ -102,7 +102,7 @@ describe('a withdrawal comment delivered late', () => {
       at: written,
     });
     expect(decision()).not.toHaveProperty('withdrawn');
-    expect(told(harness)).toEqual([expect.stringMatching(/TOO_LATE.*newer than this withdrawal/s)]);
+    expect(replies(harness)).toEqual([expect.stringMatching(/TOO_LATE.*newer than this withdrawal/s)]);
   });
 
   test('does not affect a newer decision that is delivered even later (P7)', async () => {
@@ -138,7 +138,7 @@ describe('a withdrawal comment delivered late', () => {
       at: written,
     });
     expect(decision()).toHaveProperty('withdrawn');
-    expect(told(harness)).toEqual([]);
+    expect(replies(harness)).toEqual([]);
   });
 
   test('errs toward not applying within 30 seconds of clock skew', () => {

@@ -25,10 +25,10 @@ export async function recoverMissedEvents(
     after === undefined
       ? await attempt(ports, 'failed deliveries', () => redeliverFailedWebhooks(ports, deliveriesUntil))
       : 0;
-  const untold =
+  const recovered =
     inventory &&
     (await attempt(ports, 'repositories', () => compareRepositories(ports, inventory, after ?? '', until)));
-  ports.log.info('checked for missed events', { redelivered: redelivered ?? 0, untold: untold ?? 0 });
+  ports.log.info('checked for missed events', { redelivered: redelivered ?? 0, recovered: recovered ?? 0 });
 }
 
 /** Returns the number of events recorded. A batch or repository that fails does not stop the others. */

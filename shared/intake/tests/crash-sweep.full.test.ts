@@ -72,7 +72,7 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
     expect(harness.code.checks.get(`${commitOf('one')} lockkeeper / preview`)).toMatchObject({ status: 'completed' });
   },
 
-  'an untold pull request is released once, however often the schedule looks': async (harness) => {
+  'a pull request whose webhook was lost is released once, however often the schedule polls': async (harness) => {
     await harness.happens({ format: 2, event: 'push', ...mona, push: { branch: 'elsewhere', sha: commitOf('zero') } });
     await settled(harness, () => hasUnprocessedEvent(harness));
     harness.pull(7, 'one', lines);

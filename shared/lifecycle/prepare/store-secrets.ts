@@ -99,9 +99,9 @@ export async function storeScanSecrets(
     const value = credentials[nameOf(variable)];
     return value === undefined ? [] : [[variable, value]];
   });
-  const sealed: SecretSet = { ...set, credentials: Object.fromEntries(given) };
-  await store(ports, run, sealed);
-  return sealed;
+  const withCredentials: SecretSet = { ...set, credentials: Object.fromEntries(given) };
+  await store(ports, run, withCredentials);
+  return withCredentials;
 }
 
 export const credentialVariables = (

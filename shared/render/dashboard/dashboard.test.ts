@@ -324,8 +324,8 @@ it('notes every omitted list', () => {
   const body = bodyOf([...rows, ...drifted]);
   expect(body.length).toBeLessThanOrEqual(maxDashboardLength);
   const shown = (body.match(/<summary>Drift details/g) ?? []).length;
-  const told = (body.match(/Drift details: 3 resources, omitted for length/g) ?? []).length;
-  expect(shown + told).toBe(drifted.length);
+  const summarized = (body.match(/Drift details: 3 resources, omitted for length/g) ?? []).length;
+  expect(shown + summarized).toBe(drifted.length);
   const [deletes, unsaid] = [
     /\*\*DELETE\*\* `n\d+ x+0`/g,
     /The deletions and replacements were omitted for length/g,

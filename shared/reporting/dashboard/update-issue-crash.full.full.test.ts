@@ -27,8 +27,8 @@ async function unauthorizedEdit(harness: Harness): Promise<void> {
   expect(issueNow(harness).dirty).toBeUndefined();
   expect(bodyNow(harness).replace('no="1"', 'no="0"')).toBe(before);
   expect(harness.code.issues.kept).toHaveLength(1);
-  const told = [...harness.code.comments].filter(([, body]) => body.includes('@eve'));
-  expect(told).toHaveLength(1);
+  const notices = [...harness.code.comments].filter(([, body]) => body.includes('@eve'));
+  expect(notices).toHaveLength(1);
 }
 
 sweepFaults(

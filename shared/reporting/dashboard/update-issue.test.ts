@@ -450,14 +450,14 @@ describe('a dashboard request', () => {
       await harness.quiet();
       harness.clock.advance(3000);
     }
-    const told = comments(harness);
-    expect(told.length).toBeLessThanOrEqual(2);
-    expect(told[0]?.match(/@sam/g)).toHaveLength(1);
-    expect(told[0]?.match(/NOT_AN_APPROVER/g)?.length).toBeGreaterThan(4);
+    const notices = comments(harness);
+    expect(notices.length).toBeLessThanOrEqual(2);
+    expect(notices[0]?.match(/@sam/g)).toHaveLength(1);
+    expect(notices[0]?.match(/NOT_AN_APPROVER/g)?.length).toBeGreaterThan(4);
     harness.clock.advance(600_000);
     await edited(harness, 'sam', selecting('rescan'));
     await harness.quiet();
-    expect(comments(harness)).toHaveLength(told.length + 1);
+    expect(comments(harness)).toHaveLength(notices.length + 1);
   });
 
   it('from a bot is refused without a comment', async () => {

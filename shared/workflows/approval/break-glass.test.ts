@@ -66,7 +66,7 @@ describe('while GitHub is unavailable', () => {
   });
 
   test('the alarm is logged before the run proceeds', async () => {
-    let told = 0;
+    let requests = 0;
     for (let nth = 0; nth < 200; nth += 1) {
       const { harness, run } = await asked();
       startOutage(harness, 90);
@@ -74,10 +74,10 @@ describe('while GitHub is unavailable', () => {
       const over = await answered(harness, run);
       if (harness.fates.met() === undefined) break;
       if (over.honoured?.head !== 'unverified') continue;
-      told += 1;
+      requests += 1;
       expect([nth, harness.fates.met(), breakGlassLogs(harness).length > 0]).toEqual([nth, harness.fates.met(), true]);
     }
-    expect(told).toBeGreaterThan(10);
+    expect(requests).toBeGreaterThan(10);
   });
 
   test('the result is published once when GitHub recovers', async () => {

@@ -41,7 +41,7 @@ import { openRecorder, type Recorder } from './recorder.ts';
  * emulated. GetCallerIdentity needs no permission.
  */
 const people = ['reader', 'operator', 'approver', 'administrator'] as const;
-const stackName = 'Lockkeeper';
+const installationName = 'Lockkeeper';
 
 let harness: EmulatorHarness;
 let recorder: Recorder;
@@ -62,7 +62,7 @@ beforeAll(async () => {
   await retires();
   const described = {
     action: 'cloudformation:DescribeStacks',
-    resource: arn('cloudformation', `stack/${stackName}/0a1b2c`),
+    resource: arn('cloudformation', `stack/${installationName}/0a1b2c`),
     keys: {},
   };
   calls = [
@@ -141,7 +141,7 @@ const tableName = (): string => String(harness.emulator.outputs['TableName']);
 async function installationFor(caller: (typeof people)[number]): Promise<Installation> {
   const endpoints = recorder.variablesOf(caller);
   const outputs = { ...harness.emulator.outputs, CliApiUrl: `${endpoints['AWS_ENDPOINT_URL_EXECUTE_API']}/cli` };
-  return installationFromOutputs(stackName, outputs, { ...(await signedIn(harness, caller)), ...endpoints });
+  return installationFromOutputs(installationName, outputs, { ...(await signedIn(harness, caller)), ...endpoints });
 }
 
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
@@ -172,7 +172,7 @@ async function looks(): Promise<void> {
     scope: address.scope,
     ...at(address.scope),
   };
-  const flags = { sim: false, local: false, stateDir: '.lockkeeper', installation: stackName };
+  const flags = { sim: false, local: false, stateDir: '.lockkeeper', installation: installationName };
   const view = { store, repository, run: run.id.slice(0, 12), flags };
   await show(store, place, flags);
   await latestReceipt(store, place, flags);
@@ -213,7 +213,7 @@ async function asks(): Promise<void> {
     patience,
   );
   const { repository } = await pollRun(remoteSession(installation), scanId, patience);
-  const flags = { sim: false, local: false, stateDir: '.lockkeeper', installation: stackName };
+  const flags = { sim: false, local: false, stateDir: '.lockkeeper', installation: installationName };
   await browse({ store: (await installationFor('reader')).store, repository, flags }, ['scans', 'drift'], {
     run: scanId,
   });
@@ -241,7 +241,7 @@ async function decides(): Promise<void> {
     repository: run.repository,
     digest: question.digest.slice(0, 12),
     other: question.digest,
-    flags: { sim: false, local: false, stateDir: '.lockkeeper', installation: stackName },
+    flags: { sim: false, local: false, stateDir: '.lockkeeper', installation: installationName },
   };
   for (const look of [showPlan, diffPlans]) await look(seen);
   await browse(seen, ['overview', 'approval'], { digest: question.digest });
@@ -280,7 +280,7 @@ function policyUnder(heading: string): readonly Statement[] {
     TABLE: tableName(),
     BUCKET: String(outputs['BucketName']),
     API_ID: apiId,
-    STACK: stackName,
+    STACK: installationName,
     REGION: region,
     ACCOUNT: account,
   };

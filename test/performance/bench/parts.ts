@@ -7,8 +7,8 @@ import { growth } from './domain/growth.ts';
 import { timeAgainstBound } from './domain/time.ts';
 import { transitions } from './domain/transitions.ts';
 import { writesPerLine } from './domain/writes.ts';
-import { requestsPerLine } from './embedded/requests.ts';
-import { sideBySide } from './embedded/side-by-side.ts';
+import { requestsPerLine } from './emulator/requests.ts';
+import { sideBySide } from './emulator/side-by-side.ts';
 import { planFile } from './plan-file.ts';
 import { redaction } from './redaction.ts';
 import type { Row } from './row.ts';
@@ -43,7 +43,7 @@ export const parts: Readonly<Record<string, Part>> = {
   github: { gates: true, measure: githubRequests },
   time: { gates: true, measure: timeAgainstBound },
   growth: { gates: true, measure: growth },
-  embedded: { gates: true, measure: requestsPerLine },
+  emulator: { gates: true, measure: requestsPerLine },
   'side-by-side': { gates: false, measure: sideBySide },
   imports: { gates: false, measure: () => withBundles(({ folder, made }) => importTimes(folder, made)) },
   story: { gates: false, measure: storyRequests },

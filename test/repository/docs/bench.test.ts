@@ -11,7 +11,7 @@ test.each(Object.entries(pagesOf(readRecord())))('docs/bench/%s says what was re
 
 test('the record has every size and kind, and no budget was missed in it', () => {
   const { costs, rows } = readRecord();
-  // A kind that is newer than the record is told of by the next one.
+  // A kind that is newer than the record is described by the next one.
   const recorded = kinds.filter((kind) => costs.some((cost) => cost.kind === kind));
   expect(recorded).toEqual(expect.arrayContaining(['plan', 'create', 'unchanged', 'update', 'destroy']));
   expect(costs.map(({ kind, lines }) => `${kind} ${lines}`).sort()).toEqual(

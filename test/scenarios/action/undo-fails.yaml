@@ -23,5 +23,5 @@ steps:
       lines: { purge: { status: destroy_failed, code: DESTROY_FAILED } }
       ledger: { purge: ["lockkeeper action:POST /purges"] }
   - minutes: 60
-  - tick: 1
+  - schedule: 1
     expect: { kind: destroy, status: complete, ledger: {} }

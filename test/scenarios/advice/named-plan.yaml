@@ -37,6 +37,6 @@ steps:
       status: complete
       dashboard: "`lockkeeper prune --env production --branch main --plan infra/plan.yaml --stack lockkeeper`"
   - edit: [{ vercel.set: { key: MODE, target: production, value: by hand } }]
-  - tick: 60
+  - schedule: 60
     expect:
       card: '`lockkeeper accept env --until 7d --reason "why" --env production --branch main --plan infra/plan.yaml --stack lockkeeper`'

@@ -5,7 +5,7 @@ plan:
 steps:
   - open: feat
   - merge: true
-  - tick: 3600
+  - schedule: 3600
     expect: { status: expired, comment: ["To request approval again", "`/lockkeeper retry "] }
   - comment: /lockkeeper approve $digest
     as: robin
@@ -16,7 +16,7 @@ steps:
   - comment: /lockkeeper retry $run
     twice: true
     expect: { runs: [awaiting], environment: production, writes: 0 }
-  - tick: 3600
+  - schedule: 3600
     expect: { status: expired }
   - comment: /lockkeeper retry
     twice: true

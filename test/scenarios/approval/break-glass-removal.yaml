@@ -13,7 +13,7 @@ steps:
   - command: approve $digest
     as: robin
     unheard: true
-  - tick: 15
+  - schedule: 15
     chaos: [{ provider: github, on: ["GET /**", "POST /**", "PATCH /**"], times: 1000, fail: { status: 502 } }]
     except: { replay: GitHub is unavailable for the redelivery }
     expect: { status: complete, neon: [], report: { head: unverified }, log: ["the glass was broken"] }

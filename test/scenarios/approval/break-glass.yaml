@@ -9,7 +9,7 @@ steps:
   - command: approve $digest
     as: robin
     unheard: true
-  - tick: 15
+  - schedule: 15
     chaos: [{ provider: github, on: ["GET /**", "POST /**", "PATCH /**"], times: 1000, fail: { status: 502 } }]
     except: { replay: GitHub is unavailable for the redelivery }
     expect:
@@ -18,5 +18,5 @@ steps:
       report: { head: unverified, decisions: [{ verdict: approve, person: robin, standing: verified, through: aws }] }
       warnings: [HEAD_UNVERIFIED]
       log: ["the glass was broken"]
-  - tick: 15
+  - schedule: 15
     expect: { check: success, comment: [HEAD_UNVERIFIED, "robin approved"], writes: 0 }

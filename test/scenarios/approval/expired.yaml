@@ -3,7 +3,7 @@ plan:
   - { id: db, adapter: neon, op: branch, name: live }
 steps:
   - main: true
-  - tick: 1500
+  - schedule: 1500
     expect: { status: expired, writes: 0, check: timed_out }
   - command: approve $digest
     as: robin

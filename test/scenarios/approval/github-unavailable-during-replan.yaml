@@ -29,12 +29,12 @@ steps:
   - command: approve $digest
     as: robin
     unheard: true
-  - tick: 15
+  - schedule: 15
     chaos: [{ provider: github, on: ["GET /**", "POST /**", "PATCH /**"], times: 1000, fail: { status: 502 } }]
     except: { replay: GitHub is unavailable for the redelivery }
-  - tick: 15
+  - schedule: 15
     chaos: [{ provider: github, on: ["GET /**", "POST /**", "PATCH /**"], times: 1000, fail: { status: 502 } }]
     except: { replay: GitHub is unavailable for the redelivery }
     expect: { writes: 0 }
-  - tick: 15
+  - schedule: 15
     expect: { status: awaiting, questions: 2, writes: 0 }

@@ -10,9 +10,9 @@ steps:
     chaos: [{ provider: github, on: "GET /**/collaborators/**", times: 100, fail: { status: 502 } }]
     except: { replay: GitHub is available again for the redelivery }
     expect: { status: awaiting, writes: 0 }
-  - tick: 15
+  - schedule: 15
     chaos: [{ provider: github, on: "GET /**/collaborators/**", times: 100, fail: { status: 502 } }]
     except: { replay: GitHub is available again for the redelivery }
     expect: { status: awaiting, writes: 0, log: ["GitHub returned 502", "!the glass was broken"] }
-  - tick: 15
+  - schedule: 15
     expect: { status: complete, neon: [live], warnings: [], log: ["!the glass was broken"] }

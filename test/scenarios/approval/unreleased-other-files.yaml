@@ -21,5 +21,5 @@ steps:
     as: alex
     plan: [{ id: vars, adapter: vercel, op: env, values: { MODE: two } }]
     expect: { status: awaiting, card: [2 commits since the last release, "!plan change"] }
-  - { click: Approve, as: alex, expect: { writes: 0, told: may not approve } }
+  - { click: Approve, as: alex, expect: { writes: 0, whisper: may not approve } }
   - { click: Approve, as: kim, expect: { status: complete, vercel: { MODE@production: two } } }

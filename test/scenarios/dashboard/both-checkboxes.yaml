@@ -23,7 +23,7 @@ steps:
     plan:
       - { id: env, adapter: vercel, op: env, target: production, values: { MODE: one } }
       - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/two }
-  - tick: 60
+  - schedule: 60
     expect: { rows: { production: pending }, checked: 0 }
   - checkbox: repair
     as: robin

@@ -9,7 +9,7 @@ steps:
   - main: true
     expect: { status: complete }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 60
+  - schedule: 60
     expect: { rows: { preview: drift } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: one } }]
   - checkbox: repair

@@ -9,7 +9,7 @@ steps:
   - main: true
     expect: { status: complete }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 60
+  - schedule: 60
     expect: { rows: { preview: drift } }
   - editDashboard: { from: '- \[ \] (\*\*Repair\*\*.*) digest="[0-9a-f]{4}', to: '- [x] $1 digest="dead' }
     expect:

@@ -10,7 +10,7 @@ steps:
   - main: true
     expect: { status: complete }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 60
+  - schedule: 60
     expect: { rows: { preview: drift } }
   - command: freeze preview --until 2h --reason "year end"
     expect: { exit: 0 }

@@ -11,7 +11,7 @@ steps:
   - main: true
     expect: { status: complete, rows: { preview: in-sync } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 60
+  - schedule: 60
     expect: { kind: drift, rows: { preview: drift }, checked: 0 }
   - checkbox: repair
     expect:

@@ -11,5 +11,5 @@ steps:
       lines: { db: { status: destroy_failed, code: DESTROY_FAILED, says: feat } }
       managed: 1
       neon: [feat]
-  - tick: 30
+  - schedule: 30
     expect: { status: complete, neon: [] }

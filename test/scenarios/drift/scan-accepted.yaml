@@ -10,16 +10,16 @@ plan:
 steps:
   - main: true
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 15
+  - schedule: 15
     expect: { findings: { env: { news: 1 } }, notices: [["env:preview:feat:MODE"]] }
   - command: accept env --until 2h --reason "the vendor measures" --branch main
     expect: { exit: 0, status: complete }
-  - tick: 60
+  - schedule: 60
     expect:
       status: complete
       findings: { env: { drifted: {}, accepted: { "env:preview:feat:MODE": the vendor measures } }, repair: null }
       notices: []
-  - tick: 75
+  - schedule: 75
     expect:
       findings: { env: { drifted: { "env:preview:feat:MODE": changed }, accepted: {}, news: 1 }, repair: [env] }
       notices: [["env:preview:feat:MODE"]]

@@ -21,7 +21,7 @@ steps:
   - main: true
     expect: { runs: [complete], findings: null }
   - edit: [{ vercel.delete: { key: MODE, branch: feat } }]
-  - tick: 60
+  - schedule: 60
     expect: { findings: { by: schedule, env: { news: 1 }, callback: {} } }
   # A run blocked by drift triggers a full scan when it ends. Here no run starts.
   - policy:

@@ -10,9 +10,9 @@ plan:
 steps:
   - main: true
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 15
-    expect: { found: { env: { drifted: ["env:preview:feat:MODE"], told: 1 } } }
+  - schedule: 15
+    expect: { found: { env: { drifted: ["env:preview:feat:MODE"], notified: 1 } } }
   - command: reconcile env --branch main
-    expect: { status: complete, findings: null, found: { env: { drifted: [], told: 0, clean: true } }, notices: [] }
-  - tick: 60
+    expect: { status: complete, findings: null, found: { env: { drifted: [], notified: 0, clean: true } }, notices: [] }
+  - schedule: 60
     expect: { findings: { env: { drifted: {}, news: 0 } }, notices: [] }

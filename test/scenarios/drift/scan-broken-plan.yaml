@@ -8,14 +8,14 @@ plan:
 steps:
   - main: true
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 15
+  - schedule: 15
   - main: true
     plan: "nothing: like a plan"
     expect: { status: failed }
-  - tick: 60
+  - schedule: 60
     expect:
       kind: drift
       status: failed
       findings: { problem: PLAN_INVALID }
-      found: { env: { drifted: ["env:preview:feat:MODE"], told: 1 } }
+      found: { env: { drifted: ["env:preview:feat:MODE"], notified: 1 } }
       notices: []

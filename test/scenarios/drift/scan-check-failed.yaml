@@ -8,9 +8,9 @@ plan:
 steps:
   - main: true
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 15
+  - schedule: 15
     expect: { findings: { env: { looked: "yes", news: 1 } } }
-  - tick: 60
+  - schedule: 60
     chaos: [{ provider: vercel, on: GET /v*/projects/*/env, times: 40, fail: { status: 503 } }]
     expect:
       status: failed
@@ -21,7 +21,7 @@ steps:
           drifted: { "env:preview:feat:MODE": changed }
           news: 0
         repair: [env]
-      found: { env: { failed: 1, drifted: ["env:preview:feat:MODE"], told: 1 } }
+      found: { env: { failed: 1, drifted: ["env:preview:feat:MODE"], notified: 1 } }
       notices: []
-  - tick: 60
-    expect: { status: complete, findings: { env: { looked: "yes", news: 0 } }, found: { env: { failed: 0, told: 1 } } }
+  - schedule: 60
+    expect: { status: complete, findings: { env: { looked: "yes", news: 0 } }, found: { env: { failed: 0, notified: 1 } } }

@@ -12,9 +12,9 @@ steps:
     expect: { status: failed, lines: { env: { code: ADOPT_REQUIRED } } }
   - held: { minutes: 30, environment: preview }
     on: main
-  - tick: 15
+  - schedule: 15
     expect: { status: complete, findings: { env: { looked: busy }, callback: { looked: busy } }, found: {} }
-  - tick: 60
+  - schedule: 60
     except: { again: the line is refused }
     expect:
       status: failed

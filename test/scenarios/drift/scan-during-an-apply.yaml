@@ -9,7 +9,7 @@ plan:
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/one, depends_on: [env] }
 steps:
   - main: true
-  - tick: 60
+  - schedule: 60
     meanwhile:
       at: GET /v*/projects/*/env
       do:

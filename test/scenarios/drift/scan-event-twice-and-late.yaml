@@ -8,11 +8,11 @@ plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one } }
 steps:
   - main: true
-  - tick: 15
+  - schedule: 15
     expect: { kind: drift, findings: { by: schedule } }
-  - tick: { again: true }
+  - schedule: { again: true }
     expect: { runs: [], requests: 0 }
-  - tick: { minutes: 61, late: 16 }
+  - schedule: { minutes: 61, late: 16 }
     expect: { runs: [], requests: 0, log: arrived too late }
-  - tick: 15
+  - schedule: 15
     expect: { kind: drift, findings: { by: schedule } }

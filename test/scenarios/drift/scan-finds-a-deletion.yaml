@@ -8,7 +8,7 @@ plan:
 steps:
   - main: true
   - edit: [{ vercel.delete: { key: MODE, branch: feat } }]
-  - tick: 15
+  - schedule: 15
     expect:
       findings: { env: { drifted: { "env:preview:feat:MODE": missing }, news: 1 }, repair: [env], apply: null }
       notices: [["env:preview:feat:MODE"]]

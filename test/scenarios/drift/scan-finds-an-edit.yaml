@@ -10,7 +10,7 @@ plan:
 steps:
   - main: true
     expect: { status: complete, kind: apply }
-  - tick: 15
+  - schedule: 15
     expect:
       kind: drift
       status: complete
@@ -21,13 +21,13 @@ steps:
         callback: { looked: "yes", pending: [] }
         apply: null
         repair: null
-      found: { env: { drifted: [], told: 0, clean: true }, callback: { drifted: [], told: 0, clean: true } }
+      found: { env: { drifted: [], notified: 0, clean: true }, callback: { drifted: [], notified: 0, clean: true } }
       notices: []
       writes: 0
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 15
+  - schedule: 15
     expect: { findings: null, requests: 0 }
-  - tick: 45
+  - schedule: 45
     expect:
       kind: drift
       status: complete
@@ -36,23 +36,23 @@ steps:
         callback: { looked: "yes" }
         apply: null
         repair: [env]
-      found: { env: { drifted: ["env:preview:feat:MODE"], told: 1, clean: true }, callback: { drifted: [] } }
+      found: { env: { drifted: ["env:preview:feat:MODE"], notified: 1, clean: true }, callback: { drifted: [] } }
       notices: [["env:preview:feat:MODE"]]
       drift: [{ kind: changed, line: env }]
       writes: 0
-  - tick: 60
+  - schedule: 60
     expect: { kind: drift, findings: { env: { news: 0, drifted: { "env:preview:feat:MODE": changed } } }, notices: [] }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by another hand } }]
-  - tick: 60
+  - schedule: 60
     expect: { findings: { env: { news: 1 } }, notices: [["env:preview:feat:MODE"]] }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: one } }]
-  - tick: 60
+  - schedule: 60
     expect:
       findings: { env: { drifted: {}, news: 0 }, repair: null }
-      found: { env: { drifted: [], told: 0 }, callback: {} }
+      found: { env: { drifted: [], notified: 0 }, callback: {} }
       notices: []
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by another hand } }]
-  - tick: 60
+  - schedule: 60
     expect: { findings: { env: { news: 1 } }, notices: [["env:preview:feat:MODE"]] }
   - command: runs
     expect: { exit: 0, says: ["apply    complete", "Latest drift scans:", "drift    complete", "preview/main"] }

@@ -16,7 +16,7 @@ plan:
 steps:
   - main: true
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 15
+  - schedule: 15
     expect:
       status: complete
       findings:
@@ -29,7 +29,7 @@ steps:
       notices: []
       drift: []
   - edit: [{ vercel.set: { key: OTHER, branch: feat, value: by hand } }]
-  - tick: 60
+  - schedule: 60
     expect:
       findings: { env: { drifted: { "env:preview:feat:OTHER": changed }, news: 1 }, repair: [env] }
       notices: [["env:preview:feat:OTHER"]]

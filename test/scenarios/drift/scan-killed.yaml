@@ -9,8 +9,8 @@ plan:
 steps:
   - main: true
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 15
+  - schedule: 15
     fault: { of: table.write, after: 1, is: after }
     expect: { runs: [complete], findings: { env: { news: 1 } }, notices: [["env:preview:feat:MODE"]] }
-  - tick: 60
+  - schedule: 60
     expect: { runs: [complete], findings: { env: { news: 0 } }, notices: [] }

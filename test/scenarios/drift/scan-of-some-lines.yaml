@@ -11,7 +11,7 @@ steps:
   - edit:
       - { vercel.set: { key: MODE, branch: feat, value: by hand } }
       - { clerk.delete: { url: https://feat.acme.example/one } }
-  - tick: 15
+  - schedule: 15
     expect:
       status: complete
       findings:
@@ -19,6 +19,6 @@ steps:
         callback: { drifted: { "redirect:https://feat.acme.example/one": missing } }
         env: null
         repair: [callback]
-      found: { callback: { told: 1 } }
+      found: { callback: { notified: 1 } }
       drift: [{ kind: missing, line: callback }]
       notices: [["redirect:https://feat.acme.example/one"]]

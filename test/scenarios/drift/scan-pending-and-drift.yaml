@@ -21,7 +21,7 @@ steps:
       codes: [DRIFT_CHANGED]
       findings: { by: person, apply: [env], repair: [env] }
       rows: { preview: pending }
-  - tick: 15
+  - schedule: 15
     expect:
       status: complete
       findings:

@@ -11,7 +11,7 @@ steps:
   - main: true
     expect: { status: complete }
   - secrets: { KEY: null }
-  - tick: 15
+  - schedule: 15
     expect:
       status: failed
       findings:
@@ -21,10 +21,10 @@ steps:
         repair: null
       found: { env: { failed: 1, drifted: [] }, callback: { failed: 1 } }
       codes: [SECRET_UNRESOLVED]
-  - tick: 60
+  - schedule: 60
     expect: { findings: { env: { failed: { times: 2 } } }, notices: [] }
   - secrets: { KEY: one-of-a-kind }
-  - tick: 60
+  - schedule: 60
     expect:
       status: complete
       findings: { env: { looked: "yes", drifted: {} } }

@@ -9,7 +9,7 @@ steps:
   - main: true
   - main: true
     files: { lockkeeper.yaml: "{ version: 1, events: { push: [preview] } }" }
-  - tick: 60
+  - schedule: 60
     expect: { runs: [], requests: 0, notices: [] }
-  - tick: 60
+  - schedule: 60
     expect: { runs: [], requests: 0, log: "!scans" }

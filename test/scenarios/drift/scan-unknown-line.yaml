@@ -20,7 +20,7 @@ steps:
       warnings:
         - { code: POLICY_DOUBTFUL, says: ["`drift.lines` for preview refers to `evn`", "did you mean `env`"] }
         - { code: POLICY_DOUBTFUL, says: ["`drift.ignore` for preview refers to `nope`"] }
-  - tick: 15
+  - schedule: 15
     expect: { kind: drift, status: complete, requests: 0, warnings: [POLICY_DOUBTFUL, POLICY_DOUBTFUL], writes: 0 }
   - command: drift --branch main --stack lockkeeper --text
     expect:

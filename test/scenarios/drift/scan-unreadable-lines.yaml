@@ -13,7 +13,7 @@ plan:
 steps:
   - main: true
     expect: { status: partial }
-  - tick: 15
+  - schedule: 15
     expect:
       kind: drift
       findings:

@@ -10,19 +10,19 @@ plan:
 steps:
   - main: true
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 15
+  - schedule: 15
     expect: { findings: { env: { looked: "yes", drifted: { "env:preview:feat:MODE": changed } } } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: one } }]
   - held: { minutes: 90, environment: preview }
     on: main
-  - tick: 60
+  - schedule: 60
     expect:
       kind: drift
       status: complete
       findings:
         { env: { looked: busy, drifted: { "env:preview:feat:MODE": changed }, news: 0 }, callback: { looked: busy } }
-      found: { env: { drifted: ["env:preview:feat:MODE"], told: 1 }, callback: {} }
+      found: { env: { drifted: ["env:preview:feat:MODE"], notified: 1 }, callback: {} }
       notices: []
       writes: 0
-  - tick: 60
+  - schedule: 60
     expect: { findings: { env: { looked: "yes", drifted: {} } }, found: { env: { drifted: [] }, callback: {} } }

@@ -20,5 +20,5 @@ steps:
       ]
   - rerun: suite
     expect: { runs: [superseded], writes: 0 }
-  - tick: 15
+  - schedule: 15
     expect: { status: complete, vercel: { APP_MODE@preview/feat: forced } }

@@ -8,5 +8,5 @@ steps:
   - command: approve $digest
     as: robin
     expect: { status: superseded, neon: [] }
-  - tick: 15
+  - schedule: 15
     expect: { status: awaiting }

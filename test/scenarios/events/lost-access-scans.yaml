@@ -12,8 +12,8 @@ steps:
   - main: true
   - command: approve $digest
     as: robin
-  - tick: 120
+  - schedule: 120
     except: { replay: the delayed scan starts when its message is repeated after access has returned }
     chaos: [{ provider: github, on: ["GET /repos/*/*", "GET /repos/**"], times: 1000, fail: { status: 404 } }]
-  - tick: 15
+  - schedule: 15
     expect: { kind: drift, status: complete }

@@ -4,7 +4,7 @@ plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:
   - main: true
-  - tick: 15
+  - schedule: 15
     chaos: [{ provider: github, on: ["GET /repos/*/*", "GET /repos/**"], times: 1000, fail: { status: 404 } }]
   - command: approve $digest1
     as: robin

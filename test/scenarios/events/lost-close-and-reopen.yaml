@@ -6,9 +6,9 @@ steps:
   - open: feat
   - close: true
     unheard: true
-  - tick: 15
+  - schedule: 15
     expect: { status: complete, neon: [] }
   - reopen: true
     unheard: true
-  - tick: 15
+  - schedule: 15
     expect: { status: complete, neon: [feat] }

@@ -5,9 +5,9 @@ plan:
 steps:
   - main: true
     unheard: true
-  - tick: 15
+  - schedule: 15
     expect: { status: awaiting, neon: [] }
-  - tick: 15
+  - schedule: 15
   - command: approve $digest1
     as: robin
     expect: { status: complete, neon: [feat] }

@@ -8,5 +8,5 @@ steps:
   - main: true
     plan: none
     unheard: true
-  - tick: 15
+  - schedule: 15
     expect: { status: superseded, neon: [] }

@@ -6,5 +6,5 @@ steps:
   - open: known
   - open: feat
     unheard: true
-  - tick: 15
+  - schedule: 15
     expect: { status: complete, neon: [feat, known] }

@@ -305,7 +305,7 @@ async function start(
 ): Promise<CommandResult> {
   const { command: intent, reconcile, plan: path } = invocation;
   const where = resolveTarget(fixture, invocation);
-  const told = { ...ledgerOptions(invocation), ...moveTarget(invocation), ...recreated(invocation) };
+  const commandOptions = { ...ledgerOptions(invocation), ...moveTarget(invocation), ...recreated(invocation) };
   if (fixture.scenario.host === 'machine') return startLocally(fixture, invocation, where, step, lineCommand);
   await personOf(fixture, step, intent !== 'plan');
   return runRemotely(
@@ -316,7 +316,7 @@ async function start(
       name: demo.repository,
       path,
       reconcile,
-      ...told,
+      ...commandOptions,
       ...where,
       ...(lineCommand ? { lineCommand } : {}),
     },

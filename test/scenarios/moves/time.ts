@@ -9,7 +9,7 @@ export const time = {
     return {};
   }),
   /** Advances the clock and fires the schedule. `late` delays the event by that many minutes, and `again` repeats the last event. */
-  tick: move(
+  schedule: move(
     z.union([
       z.number(),
       z.strictObject({
@@ -19,9 +19,9 @@ export const time = {
       }),
     ]),
     async ({ house }, when) => {
-      if (typeof when === 'number') await house.tick(when);
+      if (typeof when === 'number') await house.fireSchedule(when);
       else
-        await house.tick(when.minutes, {
+        await house.fireSchedule(when.minutes, {
           ...(when.late === undefined ? {} : { late: when.late }),
           ...(when.again ? { again: true } : {}),
         });

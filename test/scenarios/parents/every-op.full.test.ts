@@ -99,7 +99,7 @@ describe.each([children.neon, children.supabase, children.dns, children.item])(
           { main: true, expect: { status: 'complete' } },
           { edit: [child.deleteParent] },
           {
-            tick: 120,
+            schedule: 120,
             expect: {
               kind: 'drift',
               findings: { it: { looked: 'failed' } },

@@ -25,7 +25,7 @@ steps:
       writes: 0
       check: { conclusion: action_required, says: "is frozen until" }
       runLog: ["rechecking", "!plan.stale"]
-  - tick: 30
+  - schedule: 30
     expect: { status: awaiting, writes: 0 }
   - command: unfreeze production
     as: robin

@@ -10,7 +10,7 @@ steps:
   - command: approve $digest
     as: alex
     expect: { exit: 2, code: FROZEN, says: "production is frozen until", writes: 0, neon: [] }
-  - tick: 30
+  - schedule: 30
     expect: { status: awaiting, writes: 0 }
   - command: unfreeze production
     as: robin

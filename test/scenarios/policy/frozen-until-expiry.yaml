@@ -13,7 +13,7 @@ steps:
   - command: approve $digest
     as: alex
     expect: { exit: 2, code: FROZEN, writes: 0 }
-  - tick: 61
+  - schedule: 61
     expect:
       status: expired
       writes: 0

@@ -9,5 +9,5 @@ steps:
   - command: approve $digest
     as: alex
     expect: { exit: 2, writes: 0 }
-  - tick: 125
+  - schedule: 125
     expect: { status: complete, neon: [production] }

@@ -5,5 +5,5 @@ steps:
   - open: feat
     chaos: [{ provider: neon, on: POST /projects/*/branches, fail: { status: 429, retryAfter: 3600 } }]
     expect: { status: partial, lines: { db: { status: waiting } }, neon: [] }
-  - tick: 75
+  - schedule: 75
     expect: { status: complete, neon: [feat] }

@@ -11,5 +11,5 @@ steps:
   - open: feat
   - merge: true
     expect: { comment: [production, SECRET_UNRESOLVED], card: [SECRET_UNRESOLVED], cards: 1 }
-  - tick: 15
+  - schedule: 15
     expect: { cards: 1 }

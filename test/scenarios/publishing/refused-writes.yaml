@@ -8,5 +8,5 @@ steps:
       [{ provider: github, on: ["PATCH /**", "POST /**/comments"], times: 1000, fail: { status: 403, retryAfter: 60 } }]
     except: { replay: GitHub accepts writes again for the redelivery }
     expect: { status: complete, comment: ["!Lockkeeper"] }
-  - tick: 15
+  - schedule: 15
     expect: { writes: 0, comment: ["1 line applied"], check: { conclusion: success } }

@@ -8,7 +8,7 @@ steps:
     as: robin
     expect: { status: complete }
   - command: destroy --env production --branch main
-  - tick: 1500
+  - schedule: 1500
     expect: { status: expired, writes: 0, check: timed_out, clerk: [https://live.acme.example/] }
   - command: retry $run
     as: robin

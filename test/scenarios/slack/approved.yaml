@@ -15,13 +15,13 @@ steps:
       { status: awaiting, cards: 1, card: ["Approval required in production", "create 1", Approve, Reject], writes: 0 }
   - click: Approve
     as: stranger
-    expect: { http: 200, told: "slack: U0STRANGER", cards: 1, card: Approve, writes: 0 }
+    expect: { http: 200, whisper: "slack: U0STRANGER", cards: 1, card: Approve, writes: 0 }
   - click: Approve
     as: robin
     expect:
       status: complete
       neon: [production]
-      told: Your approval of plan
+      whisper: Your approval of plan
       cards: 1
       card: ["1 line applied", robin approved plan, "!Reject"]
   - clickAgain: true

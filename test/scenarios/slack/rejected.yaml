@@ -17,4 +17,4 @@ steps:
     expect: { status: rejected, neon: [], cards: 1, card: ["Rejected, no changes made", "!Approve"], writes: 0 }
   - click: { button: Approve, first: true }
     as: robin
-    expect: { neon: [], told: is no longer waiting for approval, writes: 0 }
+    expect: { neon: [], whisper: is no longer waiting for approval, writes: 0 }

@@ -12,7 +12,7 @@ steps:
     expect: { status: complete, rows: { preview: in-sync, preview/net: in-sync } }
   - stack: { live: { a: by hand } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
-  - tick: 60
+  - schedule: 60
     expect:
       kind: drift
       status: complete
@@ -20,12 +20,12 @@ steps:
         net: { looked: "yes", news: 1, drifted: { infra/net/thing.a: changed }, pending: [] }
         repair: [env]
         apply: null
-      found: { net: { drifted: [infra/net/thing.a], told: 1 }, env: { told: 1 } }
+      found: { net: { drifted: [infra/net/thing.a], notified: 1 }, env: { notified: 1 } }
       rows: { preview: drift, preview/net: drift }
       dashboard: ["**stack `net` of `main` in `preview`**", "**Repair** 1 drifted resource in the stack", "!by hand"]
       drift: [{ kind: changed, line: env }, { kind: changed, line: net }]
       writes: 0
-  - tick: 60
+  - schedule: 60
     expect: { kind: drift, findings: { net: { news: 0 } }, notices: [] }
   - checkbox: { box: repair, line: net }
     expect:

@@ -8,7 +8,7 @@ plan:
 steps:
   - main: true
   - stack: { lock: { who: ada@desk, since: "2026-01-01T00:00:00Z" }, live: { a: by hand } }
-  - tick: 60
+  - schedule: 60
     expect:
       kind: drift
       status: complete

@@ -9,17 +9,17 @@ plan:
 steps:
   - main: true
   - stack: { live: { a: by hand } }
-  - tick: 60
+  - schedule: 60
     expect: { kind: drift, rows: { preview/net: drift } }
   - stack: { failsPlan: plan-failed }
-  - tick: 60
+  - schedule: 60
     expect:
       kind: drift
       status: failed
       findings: { net: { looked: failed } }
       rows: { preview: in-sync, preview/net: preview-failed }
   - stack: { failsPlan: null }
-  - tick: 60
+  - schedule: 60
     expect:
       kind: drift
       status: complete

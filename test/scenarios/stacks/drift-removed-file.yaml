@@ -9,7 +9,7 @@ plan:
 steps:
   - main: true
   - stack: { live: { b: null } }
-  - tick: 60
+  - schedule: 60
     expect:
       kind: drift
       findings: { net: { drifted: { infra/net/thing.b: missing }, pending: [] } }

@@ -68,7 +68,7 @@ describe('netlify.env', () => {
       [
         { open: 'feat', expect: { lines: { cb: 'waiting' } } },
         { edit: [{ 'netlify.finish': { outcome } }] },
-        { tick: 15, expect: expected },
+        { schedule: 15, expect: expected },
       ],
       {
         plan,

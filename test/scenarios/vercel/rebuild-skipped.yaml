@@ -13,14 +13,14 @@ steps:
     expect: { status: complete }
   - edit: [{ vercel.finish: { sha: $sha, state: CANCELED } }]
     expect: { live: { code: earlier, hasValues: false } }
-  - tick: 15
+  - schedule: 15
     expect: { writes: [POST /**/deployments] }
   - edit: [{ vercel.finish: { state: CANCELED } }]
-  - tick: 15
+  - schedule: 15
     expect:
       status: failed
       writes: 0
       lines: { env: { code: REDEPLOY_FAILED, says: Ignored Build Step } }
       vercel: { MODE@production: two }
-  - tick: 15
+  - schedule: 15
     expect: { runs: [] }

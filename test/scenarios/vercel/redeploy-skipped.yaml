@@ -13,8 +13,8 @@ steps:
     expect: { status: complete }
   - edit: [{ vercel.finish: { sha: $sha, state: CANCELED } }]
     expect: { live: { code: earlier, hasValues: false } }
-  - tick: 15
+  - schedule: 15
     expect: { writes: [POST /**/deployments] }
   - edit: [{ vercel.finish: {} }]
-  - tick: 15
+  - schedule: 15
     expect: { writes: 0, live: { code: earlier, hasValues: true } }

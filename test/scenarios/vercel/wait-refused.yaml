@@ -6,6 +6,6 @@ plan:
 steps:
   - open: feat
     expect: { lines: { cb: waiting } }
-  - tick: 15
+  - schedule: 15
     chaos: [{ provider: vercel, on: GET /v7/deployments, fail: { status: 403 }, times: 20 }]
     expect: { status: failed, lines: { cb: { says: "403" } } }

@@ -6,11 +6,11 @@ plan:
 steps:
   - open: feat
     expect: { status: partial }
-  - tick: 105
+  - schedule: 105
     expect: { runs: [] }
   - command: retry $run
     expect: { status: partial, round: 2 }
-  - tick: 16
+  - schedule: 16
     expect:
       status: failed
       check: failure

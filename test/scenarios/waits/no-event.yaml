@@ -6,12 +6,12 @@ plan:
 steps:
   - open: feat
     expect: { status: partial }
-  - tick: 15
+  - schedule: 15
     expect: { runs: [], writes: 0 }
   - edit: [{ vercel.finish: { sha: $sha } }]
-  - tick: 15
+  - schedule: 15
     chaos: [{ provider: vercel, on: GET /**/deployments, times: 99, fail: { status: 503 } }]
     except: { replay: a repeated poll reaches Vercel }
     expect: { runs: [] }
-  - tick: 15
+  - schedule: 15
     expect: { status: complete, round: 2, lines: { callback: applied } }

@@ -10,5 +10,5 @@ steps:
     except: { replay: a repeated message would start the deadline }
   - night: true
     expect: { status: partial, writes: 0 }
-  - tick: 15
+  - schedule: 15
     expect: { status: complete }

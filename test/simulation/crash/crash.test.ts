@@ -11,8 +11,8 @@ const judged: InvariantCoverage[] = [];
 
 describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_name, story) => {
   test(`${story.about} I1 to I13 hold without faults`, async () => {
-    const { broken, trace, ...told } = await runScenario(story);
-    judged.push(told.judged);
+    const { broken, trace, ...result } = await runScenario(story);
+    judged.push(result.judged);
     expect(broken).toEqual([]);
     expect(trace.length).toBeGreaterThan(50);
   });

@@ -87,9 +87,9 @@ else if (options.seed !== undefined) await runSeed(numberOf('seed', 0));
 else await runMany();
 
 async function runOne(id: string): Promise<void> {
-  const told = await runAny(id).catch((error: Error) => refuse(error.message));
-  print(`${told.trace.map(stepText).join('\n')}\n\n`);
-  printVerdict(id, told);
+  const result = await runAny(id).catch((error: Error) => refuse(error.message));
+  print(`${result.trace.map(stepText).join('\n')}\n\n`);
+  printVerdict(id, result);
 }
 
 async function runSeed(seed: number): Promise<void> {
@@ -144,7 +144,7 @@ async function inThreads(ids: readonly string[]): Promise<Verdict[]> {
   const count = Math.min(availableParallelism(), ids.length);
   const verdicts: Verdict[] = [];
   const begun = performance.now();
-  const told = (verdict: Verdict): void => {
+  const onVerdict = (verdict: Verdict): void => {
     verdicts.push(verdict);
     if (verdict.broken.length > 0)
       print(`\n${verdict.id}\n  ${verdict.broken.join('\n  ')}\n  again: ${replayCommand(verdict.id)}\n`);
@@ -156,7 +156,7 @@ async function inThreads(ids: readonly string[]): Promise<Verdict[]> {
     const thread = new Worker(new URL('./replay.ts', import.meta.url), {
       workerData: ids.filter((_id, at) => at % count === part),
     });
-    thread.on('message', told);
+    thread.on('message', onVerdict);
     return new Promise<void>((resolve, reject) => thread.on('exit', () => resolve()).on('error', reject));
   });
   await Promise.all(threads);

@@ -32,7 +32,7 @@ export async function runScenario(story: CrashScenario, one?: FaultInjection): P
   let before = 0;
   let after: number | undefined;
   let call: string | undefined;
-  const told = await collectResult(
+  const result = await collectResult(
     simulator,
     async () => {
       simulator.guardedByTime = story.guardedByTime ?? (() => false);
@@ -63,14 +63,14 @@ export async function runScenario(story: CrashScenario, one?: FaultInjection): P
     },
     () => one === undefined || simulator.trace.some(({ fault }) => fault !== undefined),
   );
-  const trace = told.trace.slice(before, after);
+  const trace = result.trace.slice(before, after);
   if (one && call === undefined)
     throw new Error(`${story.name} has no call ${one.at}: its last one is ${trace.length - 1}`);
   if (one?.call !== undefined && one.call !== call)
     throw new Error(
       `call ${one.at} of ${story.name} is ${call} by now, and not ${one.call}: --list prints all of them`,
     );
-  return { ...told, trace };
+  return { ...result, trace };
 }
 
 const idOf = (story: CrashScenario, at: number, call: string, fault: Fault): string =>

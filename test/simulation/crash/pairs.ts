@@ -63,7 +63,7 @@ export async function playPair(id: string): Promise<SimulationResult> {
     );
   const simulator = openSimulator();
   const met = { first: true, second: false };
-  const told = await collectResult(
+  const result = await collectResult(
     simulator,
     async () => {
       Object.assign(
@@ -79,7 +79,7 @@ export async function playPair(id: string): Promise<SimulationResult> {
     () => met.second,
   );
   if (!met.first) throw new Error(`there is no ${id}: the worker of ${job.name} makes fewer calls than ${first}`);
-  return told;
+  return result;
 }
 
 /** Whether each worker reached its pause point. */

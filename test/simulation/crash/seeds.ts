@@ -167,14 +167,14 @@ export async function playSeed(seed: number): Promise<Seeded> {
   };
   if (seed % 2 === 1) simulator.skew = () => random.below(2 * maxSkewMs) - maxSkewMs;
   const asked = seed % 3 === 2;
-  const told = await collectResult(simulator, async () => {
+  const result = await collectResult(simulator, async () => {
     await (asked ? push(scene) : commit(scene, 7));
     await interleave(scene, [...(asked ? approvalActions : ofPulls), ...anywhere], asked ? 24 : 5);
     simulator.skew = () => 0;
     await simulator.runUntilIdle();
     return asked ? finishApprovalSeed(scene) : endPulls(scene);
   });
-  return { ...told, seed, moves: scene.moves };
+  return { ...result, seed, moves: scene.moves };
 }
 
 /** Closes pull request 8, releases 7 and runs the final checks. */

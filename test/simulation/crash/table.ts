@@ -17,7 +17,7 @@ function heldOf(verdicts: readonly Verdict[]): string {
 /** One row per scenario and one column per fault, followed by pairs, cases and seeds. */
 export function tableOf(verdicts: readonly Verdict[]): string {
   const widest = Math.max(...scenarios.map(({ name }) => name.length));
-  const told = scenarios.filter(({ name }) => verdicts.some(({ id }) => id.startsWith(`${name}/`)));
+  const played = scenarios.filter(({ name }) => verdicts.some(({ id }) => id.startsWith(`${name}/`)));
   const cell = (story: string, fault: string): string =>
     heldOf(verdicts.filter(({ id }) => id.startsWith(`${story}/`) && id.endsWith(`/${fault}`)));
   const beside = Object.entries(kinds).flatMap(([kind, isOf]) => {
@@ -26,7 +26,7 @@ export function tableOf(verdicts: readonly Verdict[]): string {
   });
   return [
     `${'held / tried'.padEnd(widest)} ${faults.map((fault) => fault.padStart(11)).join(' ')}`,
-    ...told.map(({ name }) => `${name.padEnd(widest)} ${faults.map((fault) => cell(name, fault)).join(' ')}`),
+    ...played.map(({ name }) => `${name.padEnd(widest)} ${faults.map((fault) => cell(name, fault)).join(' ')}`),
     ...beside,
     '',
   ].join('\n');

@@ -22,6 +22,6 @@ for (let seed = from; seed < from + count; seed += 1) {
 }
 const cpu = process.cpuUsage();
 console.log(
-  `${count} interleavings, ${broken} broken, ${((cpu.user + cpu.system) / 1e6).toFixed(1)} s of CPU; ticks: ${JSON.stringify(tally)}`,
+  `${count} interleavings, ${broken} broken, ${((cpu.user + cpu.system) / 1e6).toFixed(1)} s of CPU; selections: ${JSON.stringify(tally)}`,
 );
 process.exitCode = broken > 0 ? 1 : 0;

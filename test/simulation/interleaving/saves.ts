@@ -25,31 +25,31 @@ function withBox(body: string, random: Random, ticked: boolean): string {
     .join(lineEnd);
 }
 
-const tick = (body: string, random: Random): string => withBox(body, random, false);
-const untick = (body: string, random: Random): string => withBox(body, random, true);
+const select = (body: string, random: Random): string => withBox(body, random, false);
+const deselect = (body: string, random: Random): string => withBox(body, random, true);
 
 /** Entries are picked at random, so one that is listed more often is picked more often. */
 export const saves: readonly Save[] = [
-  ...Array.from({ length: 7 }, () => ({ name: 'ticks', change: tick })),
-  { name: 'ticks two', change: (body, random) => tick(tick(body, random), random) },
-  { name: 'ticks and types', change: (body, random) => `${tick(body, random)}${lineEnd}a note` },
-  { name: 'unticks', change: untick },
+  ...Array.from({ length: 7 }, () => ({ name: 'selects', change: select })),
+  { name: 'selects two', change: (body, random) => select(select(body, random), random) },
+  { name: 'selects and types', change: (body, random) => `${select(body, random)}${lineEnd}a note` },
+  { name: 'deselects', change: deselect },
   { name: 'types around it', change: (body) => `first${lineEnd}${body}${lineEnd}last` },
   { name: 'empties it', change: () => '' },
   { name: 'cuts it', change: (body, random) => body.slice(0, random.below(body.length + 1)) },
-  { name: 'ticks what has lost a value', change: (body, random) => tick(body, random).replace(/ env="[^"]*"/, '') },
+  { name: 'selects what has lost a value', change: (body, random) => select(body, random).replace(/ env="[^"]*"/, '') },
   {
-    name: 'ticks another digest',
-    change: (body, random) => tick(body, random).replace(/digest="[0-9a-f]/g, 'digest="0'),
+    name: 'selects another digest',
+    change: (body, random) => select(body, random).replace(/digest="[0-9a-f]/g, 'digest="0'),
   },
   {
-    name: 'ticks another environment',
-    change: (body, random) => tick(body, random).replaceAll(/env="(staging|production)"/g, 'env="elsewhere"'),
+    name: 'selects another environment',
+    change: (body, random) => select(body, random).replaceAll(/env="(staging|production)"/g, 'env="elsewhere"'),
   },
   {
     name: 'copies its boxes',
     change: (body, random) =>
-      `${body}${lineEnd}${linesOf(tick(body, random))
+      `${body}${lineEnd}${linesOf(select(body, random))
         .filter((line) => line.startsWith('- ['))
         .join(lineEnd)}`,
   },

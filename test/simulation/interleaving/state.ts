@@ -36,8 +36,8 @@ export interface InterleavingState {
   readonly house: DashboardFixture;
   readonly random: Random;
   readonly trace: string[];
-  readonly ticks: CheckboxSelection[];
-  readonly unticks: CheckboxDeselection[];
+  readonly selections: CheckboxSelection[];
+  readonly deselections: CheckboxDeselection[];
   /** Pending and lost webhooks, by the editor's login. */
   readonly webhooks: string[];
   readonly lost: string[];
@@ -58,8 +58,8 @@ export const createInterleavingState = (seed: number, house: DashboardFixture, r
   house,
   random,
   trace: [],
-  ticks: [],
-  unticks: [],
+  selections: [],
+  deselections: [],
   webhooks: [],
   lost: [],
   nested: false,
@@ -94,9 +94,9 @@ export function save(stage: InterleavingState): void {
     const text = formatCheckboxMarker(marker);
     if (checked === (before.get(text) ?? false)) continue;
     made.push(`${checked ? '+' : '-'}${marker.box}/${marker.environment}/${marker.no}`);
-    if (!checked) stage.unticks.push({ text, save: stage.saves });
+    if (!checked) stage.deselections.push({ text, save: stage.saves });
     else
-      stage.ticks.push({
+      stage.selections.push({
         login,
         marker,
         text,

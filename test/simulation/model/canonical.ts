@@ -91,7 +91,7 @@ function partOfBody(key: string, body: string): Part {
   return known;
 }
 
-const isUntold = (sk: string): boolean =>
+const isIgnored = (sk: string): boolean =>
   sk.startsWith('LOG#') || sk === 'SEALED' || sk === 'SURFACE' || sk === 'REPOSITORY';
 
 /** Plans and ledger snapshots count by content; receipts only by their number. */
@@ -105,7 +105,7 @@ function objectsOf({ bucket }: Harness): Part[] {
 export function canonical(harness: Harness): string {
   const parts: Part[] = [];
   for (const item of harness.memory.each())
-    if (!isUntold(item.sk) && !item.pk.startsWith('OUTBOX#')) parts.push(partOfObject(item));
+    if (!isIgnored(item.sk) && !item.pk.startsWith('OUTBOX#')) parts.push(partOfObject(item));
   for (const message of harness.queues.waiting()) parts.push(partOfObject(message));
   for (const waiting of harness.states.waiting()) parts.push(partOf(waiting));
   for (const one of harness.provider.things()) parts.push(partOf(one));

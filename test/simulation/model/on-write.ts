@@ -18,7 +18,7 @@ export function checkWrite(stage: ModelState, sent: Sent): string[] {
   ];
 }
 
-const told = ({ method, name, from, to }: Sent): string =>
+const writeText = ({ method, name, from, to }: Sent): string =>
   `${method} ${name}: ${from ?? 'nothing'} → ${to ?? 'nothing'}`;
 
 /** I7: the exact write must be in a plan with enough timely approvals and no rejection, unless it deletes what the run created. */
@@ -27,11 +27,11 @@ function unapproved(stage: ModelState, sent: Sent): string[] {
   if (run.phase === 'rolling-back' && sent.method === 'DELETE' && stage.past.made.get(sent.id ?? '') === run.id)
     return [];
   const approved = digestsApproved(stage, run.id);
-  if (approved.length === 0) return [`I7: ${told(sent)}, and nothing of the run had been approved`];
+  if (approved.length === 0) return [`I7: ${writeText(sent)}, and nothing of the run had been approved`];
   const covered = approved.some(({ digest }) =>
     effectsOf(stage, digest, sent.line).some((effect) => covers(stage, effect, sent)),
   );
-  return covered ? [] : [`I7: ${told(sent)}, and that is no effect of what had been approved`];
+  return covered ? [] : [`I7: ${writeText(sent)}, and that is no effect of what had been approved`];
 }
 
 /** The run's newest request with any approval, if it has enough and no rejection. */

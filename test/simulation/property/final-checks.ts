@@ -105,15 +105,15 @@ async function runToCompletion(stage: PropertyState, start: () => Promise<unknow
 /** An apply must succeed, at the latest after following the advice in its errors. */
 async function applied(stage: PropertyState, start: () => Promise<unknown>): Promise<void> {
   let run = await runToCompletion(stage, start);
-  const told: string[] = [];
+  const attempts: string[] = [];
   for (let times = 0; times < 4 && run.outcome !== 'complete'; times += 1) {
     const codes = codesOf(stage, run);
-    told.push(`${run.id} ${run.outcome}: ${codes.join(', ')}`);
+    attempts.push(`${run.id} ${run.outcome}: ${codes.join(', ')}`);
     run = await runToCompletion(stage, () => resolveRefusal(stage, codes, start));
   }
   if (run.outcome !== 'complete')
     refuse([
-      `final apply: no way on: ${told.join(' | ')} | ${run.outcome}: ${codesOf(stage, run).join(', ')} ${JSON.stringify(reportsOf(stage.harness, run.id).at(-1))}`,
+      `final apply: no way on: ${attempts.join(' | ')} | ${run.outcome}: ${codesOf(stage, run).join(', ')} ${JSON.stringify(reportsOf(stage.harness, run.id).at(-1))}`,
     ]);
   refuse(notAsPlanned(stage));
 }

@@ -25,10 +25,10 @@ export function loadCounterexamples(where: PropertyScenario['where']): Found[] {
 }
 
 /** Returns the file's path. */
-export function saveCounterexample(told: PropertyScenario, broke: string): string {
+export function saveCounterexample(scenario: PropertyScenario, broke: string): string {
   mkdirSync(folder, { recursive: true });
-  const body = `${JSON.stringify({ broke, story: told }, null, 2)}\n`;
-  const file = join(folder, `${createHash('sha256').update(JSON.stringify(told)).digest('hex').slice(0, 12)}.json`);
+  const body = `${JSON.stringify({ broke, story: scenario }, null, 2)}\n`;
+  const file = join(folder, `${createHash('sha256').update(JSON.stringify(scenario)).digest('hex').slice(0, 12)}.json`);
   writeFileSync(file, body);
   return file;
 }

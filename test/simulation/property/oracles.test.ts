@@ -28,11 +28,11 @@ const run = (stage: PropertyState, change: object): Sent['run'] =>
 const plant = (stage: PropertyState, pk: string, sk: string, item: object): Promise<unknown> =>
   stage.harness.memory.table.write({ pk, sk }, { put: { ...item } }, { is: 'always' });
 
-let told: PropertyState;
+let played: PropertyState;
 const begin =
   (where: PropertyScenario['where'], moves: Move[] = []) =>
   async () => {
-    told = await playScenario(storyOf(where, moves), createPropertyState(storyOf(where, moves)));
+    played = await playScenario(storyOf(where, moves), createPropertyState(storyOf(where, moves)));
   };
 
 describe('oracles for a pull request', () => {
@@ -40,71 +40,71 @@ describe('oracles for a pull request', () => {
   beforeEach(begin('preview'));
 
   test('I1: a secret in a log line', () => {
-    told.harness.world().log.warn('it says 864209753186');
-    expect(said(told)).toMatch(/^I1: a secret is in log/m);
+    played.harness.world().log.warn('it says 864209753186');
+    expect(said(played)).toMatch(/^I1: a secret is in log/m);
   });
 
   test('I2: a resource left by a failed run', async () => {
-    const [made] = runsOf(told.harness).filter(({ kind }) => kind === 'apply');
-    const thing = told.harness.provider.edit('left', '1');
-    told.ours.add(thing.id);
-    spoil(told, { run: { ...(made as Sent['run']) }, id: thing.id, method: 'POST', done: true });
-    await plant(told, `RUN#${made?.id}`, 'META', { ...made, item: 'run', outcome: 'failed', report: 'spoilt' });
-    told.harness.bucket.plant('spoilt', JSON.stringify({ lines: [{ status: 'rolled_back' }], notUndone: [] }));
-    expect(said(told)).toMatch(/^I2: .* that it made is still there/m);
+    const [made] = runsOf(played.harness).filter(({ kind }) => kind === 'apply');
+    const thing = played.harness.provider.edit('left', '1');
+    played.ours.add(thing.id);
+    spoil(played, { run: { ...(made as Sent['run']) }, id: thing.id, method: 'POST', done: true });
+    await plant(played, `RUN#${made?.id}`, 'META', { ...made, item: 'run', outcome: 'failed', report: 'spoilt' });
+    played.harness.bucket.plant('spoilt', JSON.stringify({ lines: [{ status: 'rolled_back' }], notUndone: [] }));
+    expect(said(played)).toMatch(/^I2: .* that it made is still there/m);
   });
 
   test('I4: a plan that sends something', () => {
-    spoil(told, { run: run(told, { phase: 'planning' }) });
-    expect(said(told)).toMatch(/^I4: planning run .* sent POST/m);
+    spoil(played, { run: run(played, { phase: 'planning' }) });
+    expect(said(played)).toMatch(/^I4: planning run .* sent POST/m);
   });
 
   test('I5: a deleted foreign resource', () => {
-    spoil(told, { method: 'DELETE', id: told.harness.provider.find('taken-0')?.id });
-    expect(said(told)).toMatch(/^I5: .* sent DELETE/m);
+    spoil(played, { method: 'DELETE', id: played.harness.provider.find('taken-0')?.id });
+    expect(said(played)).toMatch(/^I5: .* sent DELETE/m);
   });
 
   test('an overwritten outside change', () => {
-    spoil(told, { method: 'PATCH', from: 'edited', entry: { createdBy: 'lockkeeper' } as Sent['entry'] });
-    expect(said(told)).toMatch(/^Outside change: .* over edited, which nobody had recorded/m);
+    spoil(played, { method: 'PATCH', from: 'edited', entry: { createdBy: 'lockkeeper' } as Sent['entry'] });
+    expect(said(played)).toMatch(/^Outside change: .* over edited, which nobody had recorded/m);
   });
 
   test('I6: a receipt that does not name the one before it', () => {
-    const key = told.harness.bucket.keys().find((one) => one.endsWith('/latest.json')) as string;
-    told.harness.bucket.plant(key, told.harness.bucket.bodies(key)[0] as string);
-    expect(said(told)).toMatch(/^I6: version \d+ of .* does not name the one before it/m);
+    const key = played.harness.bucket.keys().find((one) => one.endsWith('/latest.json')) as string;
+    played.harness.bucket.plant(key, played.harness.bucket.bodies(key)[0] as string);
+    expect(said(played)).toMatch(/^I6: version \d+ of .* does not name the one before it/m);
   });
 
   test('I9: a write to the provider without the lease, and one to the ledger', async () => {
-    spoil(told, { run: run(told, { id: 'another' }) });
-    await plant(told, scope, 'LEDGER#l1', { entries: [1], lastRun: 'another', line: 'l1', fence: 0 });
-    await told.harness.memory.table.write({ pk: scope, sk: 'LEDGER#l1' }, { delete: true }, { is: 'always' });
-    expect(said(told)).toMatch(/^I9: run another sent POST/m);
-    expect(said(told)).toMatch(/^I9: run another wrote/m);
+    spoil(played, { run: run(played, { id: 'another' }) });
+    await plant(played, scope, 'LEDGER#l1', { entries: [1], lastRun: 'another', line: 'l1', fence: 0 });
+    await played.harness.memory.table.write({ pk: scope, sk: 'LEDGER#l1' }, { delete: true }, { is: 'always' });
+    expect(said(played)).toMatch(/^I9: run another sent POST/m);
+    expect(said(played)).toMatch(/^I9: run another wrote/m);
   });
 
   test('I11: a run that never ends', async () => {
-    await plant(told, 'RUN#stuck', 'META', { ...run(told, { id: 'stuck', phase: 'applying' }), item: 'run' });
-    expect(said(told)).toMatch(/^I11: run stuck is stuck in applying/m);
+    await plant(played, 'RUN#stuck', 'META', { ...run(played, { id: 'stuck', phase: 'applying' }), item: 'run' });
+    expect(said(played)).toMatch(/^I11: run stuck is stuck in applying/m);
   });
 
   test('agreement: an unclaimed entry, and an unrecorded resource', async () => {
     const entry = { adapter: 'example', account: {}, key: 'thing:x', createdBy: 'lockkeeper', id: 'gone' };
-    await plant(told, scope, 'LEDGER#x', { entries: [entry], line: 'x', fence: 99 });
-    told.ours.add(told.harness.provider.edit('lost', '1').id);
-    expect(said(told)).toMatch(/^agreement: .* has thing:x, which is claimed by nobody/m);
-    expect(said(told)).toMatch(/^agreement: we made lost .* no ledger has it/m);
+    await plant(played, scope, 'LEDGER#x', { entries: [entry], line: 'x', fence: 99 });
+    played.ours.add(played.harness.provider.edit('lost', '1').id);
+    expect(said(played)).toMatch(/^agreement: .* has thing:x, which is claimed by nobody/m);
+    expect(said(played)).toMatch(/^agreement: we made lost .* no ledger has it/m);
   });
 
   test('a value that differs from the plan (precondition of I3)', () => {
-    told.harness.provider.edit('n0', 'other');
-    expect(notAsPlanned(told).join('\n')).toMatch(/as planned: n0 of line/);
+    played.harness.provider.edit('n0', 'other');
+    expect(notAsPlanned(played).join('\n')).toMatch(/as planned: n0 of line/);
   });
 
   test('I3, I10: changed state', () => {
-    const before = stateSnapshot(told);
-    told.harness.provider.edit('more', '1');
-    expect(differing(before, stateSnapshot(told))).toEqual(['provider']);
+    const before = stateSnapshot(played);
+    played.harness.provider.edit('more', '1');
+    expect(differing(before, stateSnapshot(played))).toEqual(['provider']);
   });
 });
 
@@ -112,37 +112,37 @@ describe('oracles for a protected environment', () => {
   beforeEach(begin('protected', [{ do: 'answer', verdict: 'approve' }, { do: 'quiet' }]));
 
   test('I7: a write that nobody approved, another value than was approved, and a delete of what the run did not make', () => {
-    spoil(told, { run: run(told, { id: 'another' }) });
-    spoil(told, { value: 'another value' });
-    spoil(told, { method: 'DELETE', id: 'of nobody' });
-    const all = said(told);
+    spoil(played, { run: run(played, { id: 'another' }) });
+    spoil(played, { value: 'another value' });
+    spoil(played, { method: 'DELETE', id: 'of nobody' });
+    const all = said(played);
     expect(all).toMatch(/^I7: .*: nobody approved/m);
     expect(all).toMatch(/^I7: .*=another value in production: another value was approved/m);
     expect(all).toMatch(/^I7: .* sent DELETE .*made that/m);
   });
 
   test('I7: a rejection in time', () => {
-    const [approval] = told.answers;
-    told.answers.push({ ...(approval as PropertyState['answers'][number]), verdict: 'reject', inTime: true, at: 0 });
-    expect(said(told)).toMatch(/^I7: .*: somebody rejected it in time/m);
+    const [approval] = played.answers;
+    played.answers.push({ ...(approval as PropertyState['answers'][number]), verdict: 'reject', inTime: true, at: 0 });
+    expect(said(played)).toMatch(/^I7: .*: somebody rejected it in time/m);
   });
 
   test('I12: an open request of a finished run, and an extra request', async () => {
-    const item = told.harness.memory.items().find((one) => one.sk.startsWith('QUESTION#')) as {
+    const item = played.harness.memory.items().find((one) => one.sk.startsWith('QUESTION#')) as {
       pk: string;
       sk: string;
     };
-    await plant(told, item.pk, `${item.sk}9`, { ...item, q: 9, state: 'open' });
-    const all = said(told);
+    await plant(played, item.pk, `${item.sk}9`, { ...item, q: 9, state: 'open' });
+    const all = said(played);
     expect(all).toMatch(/^I12: .* open requests although it is done/m);
     expect(all).toMatch(/^I12: .* questions for 0 stops/m);
   });
 
   test('I12: a line that another run had written after the plan was made', () => {
-    const [first] = told.sent;
-    const before = told.harness.memory.writes.findIndex(({ key }) => key.sk.startsWith('LEDGER#'));
+    const [first] = played.sent;
+    const before = played.harness.memory.writes.findIndex(({ key }) => key.sk.startsWith('LEDGER#'));
     const moved = { put: { entries: [1], lastRun: 'another', version: 'moved' } };
-    told.harness.memory.writes.splice(before, 0, {
+    played.harness.memory.writes.splice(before, 0, {
       op: 'write',
       key: { pk: 'SCOPE#7101#main#production#main', sk: 'LEDGER#x' },
       change: moved,
@@ -150,6 +150,6 @@ describe('oracles for a protected environment', () => {
       applied: true,
     });
     expect(first?.run.honoured).toBeDefined();
-    expect(said(told)).toMatch(/^I12: .* applied q1, although line x had been written/m);
+    expect(said(played)).toMatch(/^I12: .* applied q1, although line x had been written/m);
   });
 });

@@ -17,17 +17,17 @@ export interface PropertyRunResult {
 
 /** Runs a share of the total, not counting scenarios without writes. Shrinks and saves any counterexample. @throws Error with the seed, file and violations. */
 export async function runScenarios(stories: fc.Arbitrary<PropertyScenario>, share: number): Promise<PropertyRunResult> {
-  const told = tally();
+  const totals = tally();
   const numRuns = Math.ceil(runs * share);
   const seed = given === 'random' ? undefined : Number(given);
   const property = fc.asyncProperty(stories, async (story) => {
     const stage = await playScenario(story, createPropertyState(story));
     fc.pre(stage.sent.length > 0);
-    told.add(stage);
+    totals.add(stage);
   });
   const result = await fc.check(property, { numRuns, ...(seed === undefined ? {} : { seed }) });
-  console.log(`seed ${result.seed}: ${told.toString()}`);
-  if (!result.failed) return { tally: told, stories: numRuns };
+  console.log(`seed ${result.seed}: ${totals.toString()}`);
+  if (!result.failed) return { tally: totals, stories: numRuns };
   const [counterexample] = result.counterexample ?? [];
   const why = result.errorInstance instanceof Error ? result.errorInstance.message : String(result.errorInstance);
   const file = counterexample && saveCounterexample(counterexample, why.split('\n')[0] as string);

@@ -76,7 +76,7 @@ export interface CloudHarness
   /** The line of the current job. */
   lineAtWork(): string | undefined;
   /** Advances the clock, fires the schedule and drains the queues. `late`: the event's delay in minutes. `again`: repeat the last event. */
-  tick(minutes?: number, event?: { readonly late?: number; readonly again?: true }): Promise<void>;
+  fireSchedule(minutes?: number, event?: { readonly late?: number; readonly again?: true }): Promise<void>;
   /** Runs the nightly cleanup and drains the queues. */
   night(): Promise<void>;
   /** Every run, oldest first. */
@@ -234,7 +234,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     },
     deliver: poller.deliver,
     quiet,
-    async tick(minutes = 15, { late = 0, again } = {}) {
+    async fireSchedule(minutes = 15, { late = 0, again } = {}) {
       clock.advance(minutes * 60_000);
       states.expire();
       scheduledAt = again ? scheduledAt : clock.now() - late * 60_000;

@@ -55,34 +55,34 @@ export function sweepFaults(
   parts: SweepOptions = {},
 ): void {
   describe.each(Object.entries(scenarios))(`%s, ${what}`, async (name, scenario) => {
-    const told = await tellOnce(Array.isArray(scenario) ? scenario : [scenario as Part], parts);
+    const baseline = await runOnce(Array.isArray(scenario) ? scenario : [scenario as Part], parts);
 
     test.each(['before', 'after', 'lost', 'unsent'] as const)('%s', { timeout: slowest }, async (fate: PortFault) => {
       const broken: string[] = [];
-      for (const [at, call] of told.calls.entries()) {
+      for (const [at, call] of baseline.calls.entries()) {
         // Skip equivalent faults: a crash after a call equals one before the next, reads change nothing, and an unsent read equals a lost one.
-        const [last, next] = [told.calls[at - 1], told.calls[at + 1]];
+        const [last, next] = [baseline.calls[at - 1], baseline.calls[at + 1]];
         if (fate === 'after' && next?.life === call.life) continue;
         if (fate === 'before' && last?.life === call.life && !changes(last.name)) continue;
         if (fate === 'unsent' && !changes(call.name)) continue;
         if (only && (!name.includes(only[2] ?? '') || only[0] !== fate || Number(only[1]) !== at)) continue;
-        await told.tell(at, fate).catch((error: Error) => broken.push(`${at} ${error.message}`));
+        await baseline.tell(at, fate).catch((error: Error) => broken.push(`${at} ${error.message}`));
       }
       expect(broken).toEqual([]);
     });
   });
 }
 
-interface ToldStory {
+interface PlayedScenario {
   readonly calls: readonly { readonly name: string; readonly life: number }[];
   /** Reruns with one fault. @throws Error naming the call if the scenario fails. */
   tell(at: number, fate: PortFault): Promise<void>;
 }
 
-async function tellOnce(
+async function runOnce(
   scenario: readonly Part[],
   { first, mode = 'installation', ...parts }: SweepOptions,
-): Promise<ToldStory> {
+): Promise<PlayedScenario> {
   const begun = async (): Promise<Harness> => {
     const harness = createHarness(mode, parts);
     await first?.(harness);

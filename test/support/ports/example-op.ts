@@ -116,8 +116,8 @@ async function apply(
   const now = wantedOf(given).flatMap(([name]) => there.get(name) ?? []);
   const created = changes.filter((change) => change.kind === 'create').map((change) => change.key);
   const [first] = made.filter((one) => created.includes(keyOf(one.name)));
-  const told = first ? { once: `told-once-of-${first.id}` } : {};
-  return { done: true, resources: now.map(resourceOf), created, outputs: { ...outputsOf(now), ...told } };
+  const onceOutputs = first ? { once: `told-once-of-${first.id}` } : {};
+  return { done: true, resources: now.map(resourceOf), created, outputs: { ...outputsOf(now), ...onceOutputs } };
 }
 
 async function lookup({ key, id }: { key: string; id?: string }, call: OpCall): Promise<LiveResource | undefined> {

@@ -29,7 +29,7 @@ function targeted(urn: string, end: 'same' | 'failed'): CommandOutcome {
     .split('\n');
   const events = lines.map((text) => JSON.parse(text) as Record<string, { metadata?: { urn?: string } }>);
   const of = events.filter((event) => (event['resourcePreEvent'] ?? event['resOutputsEvent'])?.metadata?.urn === urn);
-  const told = end === 'same' ? of : of.filter((event) => event['resourcePreEvent'] !== undefined);
+  const emitted = end === 'same' ? of : of.filter((event) => event['resourcePreEvent'] !== undefined);
   const summary = {
     sequence: 9,
     timestamp: 1796005127,
@@ -38,7 +38,7 @@ function targeted(urn: string, end: 'same' | 'failed'): CommandOutcome {
       ...(end === 'same' ? {} : { result: 'failed' }),
     },
   };
-  const text = [...told, summary].map((event) => JSON.stringify(event)).join('\n');
+  const text = [...emitted, summary].map((event) => JSON.stringify(event)).join('\n');
   return end === 'same' ? printed(text) : failed('', text);
 }
 

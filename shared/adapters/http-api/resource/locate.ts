@@ -15,7 +15,7 @@ export interface LiveObject {
   readonly id: string | undefined;
   readonly etag?: string | undefined;
   /** The object exists, but the API does not return its value. */
-  readonly sealed?: true;
+  readonly hidden?: true;
 }
 
 /** Finds the line's object. @throws LockkeeperError PARAM_INVALID if several objects match; PROVIDER_NOT_FOUND if the list endpoint does not exist. */
@@ -63,7 +63,7 @@ async function readObject(
       sendGraphql(call, query, jsonWith(query.variables, id), { readOnly: true }, item_path),
       gone,
     );
-    if (isSealed(data, query.query, item_path)) return { item: { value: null }, id: undefined, sealed: true };
+    if (isHidden(data, query.query, item_path)) return { item: { value: null }, id: undefined, hidden: true };
     const item = data === undefined ? undefined : itemInData(data, item_path);
     return item === undefined ? undefined : toLiveObject(recall, item);
   }
@@ -75,7 +75,7 @@ async function readObject(
 }
 
 /** A selected field is null if there is no such object. A key of a JSON map is left out in that case, so there null means that the value is hidden. */
-const isSealed = (data: unknown, query: string, dataPath: string): boolean =>
+const isHidden = (data: unknown, query: string, dataPath: string): boolean =>
   valueAt(data, dataPath) === null && isLeafField(query, dataPath.split('/').at(-2) ?? '');
 
 /** Extracts the object from GraphQL data, or undefined if there is none. A scalar becomes `{ value }`. */

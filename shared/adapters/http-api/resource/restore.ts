@@ -17,9 +17,9 @@ import { type DesiredField, isKept, type ResourceSpec } from './spec.ts';
  */
 export function captureFields(
   { update, match, fields }: ResourceSpec,
-  { item, id, sealed }: LiveObject,
+  { item, id, hidden }: LiveObject,
 ): Previous | undefined {
-  if (update === undefined || sealed) return undefined;
+  if (update === undefined || hidden) return undefined;
   const { method, path, contentType, graphql, sendsFields } = update;
   const unbound = new Set(sendsFields ? [] : fields.filter(({ tree }) => !isKept(tree)));
   const valueFor = (wanted: DesiredField): unknown => {

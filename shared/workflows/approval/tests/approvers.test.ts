@@ -112,7 +112,7 @@ describe('on an installation', () => {
         throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'no' });
     };
     expect(await answer(harness, run, 'approve', throughAws('ada'))).toMatchObject({ phase: 'awaiting' });
-    for (let tick = 0; tick < 3; tick += 1) await harness.sweep();
+    for (let sweeps = 0; sweeps < 3; sweeps += 1) await harness.sweep();
     expect((await harness.run(run.id)).outcome).toBe('complete');
   });
 
@@ -258,7 +258,7 @@ describe('with an approver team', () => {
         throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'no' });
     };
     expect((await answer(harness, run, 'approve', throughAws('bob'))).phase).toBe('awaiting');
-    for (let tick = 0; tick < 4; tick += 1) await harness.sweep();
+    for (let sweeps = 0; sweeps < 4; sweeps += 1) await harness.sweep();
     expect((await harness.run(run.id)).outcome).toBe('complete');
   });
 });

@@ -31,10 +31,10 @@ async function parked(harness: Harness, id: string, q: number): Promise<Run | un
   return run;
 }
 
-/** Records a decision. If `told` is false, the run is not woken and the sweep must find it. */
-async function answered(harness: Harness, run: Run, verdict: 'approve' | 'reject', told = true): Promise<void> {
+/** Records a decision. If `wakes` is false, the run is not woken and the sweep must find it. */
+async function answered(harness: Harness, run: Run, verdict: 'approve' | 'reject', wakes = true): Promise<void> {
   await writeDecision(harness, run, verdict);
-  if (told) await wake(harness, run);
+  if (wakes) await wake(harness, run);
 }
 
 async function atRest(harness: Harness, id: string): Promise<Run> {

@@ -20,16 +20,16 @@ test('bad input at every entry point gets a clear error and leaves consistent st
 
 test('canary secrets are detected in every encoding (I1)', () => {
   const secret = Object.values(stackSecrets)[0] as string;
-  for (const told of [
+  for (const output of [
     secret,
     { said: secret },
     new Set([secret]),
     encodeURIComponent(secret),
     Buffer.from(secret).toString('base64'),
   ]) {
-    expect(canaryIn({ told })).toMatch(/^I1: /);
+    expect(canaryIn({ output })).toMatch(/^I1: /);
   }
-  expect(canaryIn({ told: 'env://DATABASE_URL' })).toBeUndefined();
+  expect(canaryIn({ output: 'env://DATABASE_URL' })).toBeUndefined();
 });
 
 test('an input id always generates the same input', async () => {

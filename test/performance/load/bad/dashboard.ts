@@ -98,7 +98,7 @@ export const dashboards: EntryPoint = {
     const raw = newLogLines.find(
       ({ level, message }) => level === 'thrown' || (level === 'error' && /INTERNAL/.test(JSON.stringify(message))),
     );
-    const isTicked = parseCheckboxes(saved).some(
+    const isSelected = parseCheckboxes(saved).some(
       ({ marker, checked: is }) => is && known.has(formatCheckboxMarker(marker)),
     );
     const wrote = harness.provider.writes.length > written;
@@ -113,7 +113,7 @@ export const dashboards: EntryPoint = {
           : 'left as it is';
     const leaked = canaryIn([newLogLines, [...harness.code.comments], [...harness.code.checks]]);
     if (raw) return { answer, wrong: `${raw.message} ${JSON.stringify(raw.fields ?? {}).slice(0, 300)}` };
-    if (wrote && !isTicked)
+    if (wrote && !isSelected)
       return { answer, wrong: 'I7: the provider was changed although no valid checkbox was selected' };
     if (codes.includes('INTERNAL')) return { answer, wrong: 'a run ended INTERNAL' };
     return { answer, ...(leaked ? { wrong: leaked } : {}) };

@@ -57,8 +57,8 @@ export const receipts: EntryPoint = {
       : (JSON.stringify(damagedValue(JSON.parse(good), random)) ?? '');
     const read = await clear(() => parseReceipt(bad));
     if (read.wrong) return read;
-    const told = await clear(() => findChainFault([bad, ...bodies]));
-    if (told.wrong) return told;
+    const result = await clear(() => findChainFault([bad, ...bodies]));
+    if (result.wrong) return result;
     const objects = { ...harness.bucket.objects, get: async () => ({ body: bad, etag: 'e', version: 'v' }) };
     const found = await clear(() =>
       findReadableReceipt(objects, key.slice('receipts/'.length, -'/latest.json'.length)),

@@ -207,9 +207,9 @@ export const roundCases: readonly Case[] = [
     guards: ['I12'],
     async play(simulator) {
       const run = await stale(simulator);
-      const told = await deliverUntil(simulator, ({ message }) => 'step' in message && message.step === 'replan');
-      await told.until(writes('META', '"replan"'));
-      await told.step('after');
+      const replanner = await deliverUntil(simulator, ({ message }) => 'step' in message && message.step === 'replan');
+      await replanner.until(writes('META', '"replan"'));
+      await replanner.step('after');
       await simulator.runUntilIdle();
       await approveAll(simulator);
       mustEnd(simulator, run, 'complete', 'I12');

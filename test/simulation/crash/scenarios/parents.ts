@@ -18,13 +18,16 @@ const providers = { http: { login: { base_url: 'https://api.login.example' } } }
 
 /** The list for the simulator being created. */
 let made: SharedList | undefined;
-const told = new WeakMap<Simulator, { readonly list: SharedList; readonly unlocked: string[]; writes?: number }>();
-const known = (simulator: Simulator) => told.get(simulator) as NonNullable<ReturnType<typeof told.get>>;
+const bySimulator = new WeakMap<
+  Simulator,
+  { readonly list: SharedList; readonly unlocked: string[]; writes?: number }
+>();
+const known = (simulator: Simulator) => bySimulator.get(simulator) as NonNullable<ReturnType<typeof bySimulator.get>>;
 
 /** Checks that each write is made by the line that holds the lock. */
 function watchLock(simulator: Simulator, list: SharedList): void {
   const unlocked: string[] = [];
-  told.set(simulator, { list, unlocked });
+  bySimulator.set(simulator, { list, unlocked });
   list.wrote = (moved) => {
     const { memory, clock } = simulator.harness;
     const lock = memory.items().find(({ pk }) => pk.startsWith('PARENT#'));

@@ -8,8 +8,8 @@ test('under random faults, tools never overlap, every outcome is reported, and t
 }, async () => {
   const broken: unknown[] = [];
   for (let seed = 1; seed <= stories; seed += 1) {
-    const told = await runStackScenario(seed);
-    if (told.broken.length > 0) broken.push({ seed, broken: told.broken, said: told.said });
+    const result = await runStackScenario(seed);
+    if (result.broken.length > 0) broken.push({ seed, broken: result.broken, said: result.said });
   }
   expect(broken.slice(0, 2)).toEqual([]);
 });
