@@ -1,8 +1,8 @@
 /** Request bodies of the IAM-authenticated routes that `--stack` calls. None has a field for the caller: API Gateway supplies that. */
 
 import { z } from 'zod';
-import { codec, type Renamed } from '../shared/json/codec.ts';
 import { commandRecord } from './command-record.ts';
+import type { Renamed } from './renamed.ts';
 import { retireCommand } from './retire-command.ts';
 
 /** Each is `POST /cli/<route>`, and a separate IAM resource. */
@@ -64,7 +64,6 @@ export const runRequest = commandRecord
     error: 'requires the apply intent',
   });
 export type RunRequest = Renamed<z.infer<typeof runRequest>, { said: 'lineCommand' }>;
-export const runRequestCodec = codec<RunRequest>({ lineCommand: 'said' });
 
 export const retireRequest = z.strictObject({
   requestId,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { codec, type Renamed } from '../shared/json/codec.ts';
 import { lineCommand } from './line-command.ts';
+import type { Renamed } from './renamed.ts';
 
 const name = z.string().min(1).max(512);
 const commitSha = z.string().regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/);
@@ -82,4 +82,3 @@ export const commandRecord = z.strictObject({
   ttl: z.int().positive(),
 });
 export type CommandRecord = Renamed<z.infer<typeof commandRecord>, { said: 'lineCommand' }>;
-export const commandCodec = codec<CommandRecord>({ lineCommand: 'said' });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { codec, type Renamed } from '../shared/json/codec.ts';
 import { lineCommand } from './line-command.ts';
+import type { Renamed } from './renamed.ts';
 
 const checkButton = z.discriminatedUnion('verb', [
   z.strictObject({
@@ -178,8 +178,3 @@ export type InboundEvent = Renamed<
   { said: 'lineCommand'; wished: 'runCommand'; question: 'requestTag' }
 >;
 export type InboundEventOf<Event extends InboundEvent['event']> = Extract<InboundEvent, { event: Event }>;
-
-export const inboundEventCodec = codec<InboundEvent>({
-  comment: codec<InboundEventOf<'issue_comment'>['comment']>({ lineCommand: 'said', runCommand: 'wished' }),
-  check: codec<InboundEventOf<'check_run'>['check']>({ pressed: codec({ requestTag: 'question' }) }),
-});

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { codec, type Renamed } from '../shared/json/codec.ts';
+import type { Renamed } from './renamed.ts';
 
 const slackId = z.string().regex(/^[A-Z0-9]{1,32}$/);
 
@@ -36,4 +36,3 @@ export const slackClick = z.strictObject({
   ttl: z.int().positive(),
 });
 export type SlackClick = Renamed<z.infer<typeof slackClick>, { question: 'approvalRequest' }>;
-export const slackClickCodec = codec<SlackClick>({ approvalRequest: 'question' });

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RetireRequest, RunRequest } from '../../events/cli-request.ts';
-import { runRequestCodec } from '../../events/cli-request.ts';
 import { controlFormat } from '../../events/control-format.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
+import { runRequestCodec } from '../../shared/model/event/codec.ts';
 import { absent } from '../../shared/ports/condition.ts';
 import { runTtl } from '../../shared/store/runs/run-log.ts';
 import { commandIdOf, commandKey } from '../../shared/table/keys.ts';

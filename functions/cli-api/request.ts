@@ -1,10 +1,11 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
-import { decideRequest, retireRequest, runRequest, runRequestCodec } from '../../events/cli-request.ts';
+import { decideRequest, retireRequest, runRequest } from '../../events/cli-request.ts';
 import { LockkeeperError, problemOf } from '../../shared/errors/error.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
 import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
+import { runRequestCodec } from '../../shared/model/event/codec.ts';
 import { recordCommand, recordRetirement } from './command.ts';
 import { handleDecision } from './decision.ts';
 import type { CliApiPorts } from './ports.ts';

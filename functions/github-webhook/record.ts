@@ -1,6 +1,6 @@
 import { controlFormat } from '../../events/control-format.ts';
 import type { InboundEvent } from '../../events/inbound-event.ts';
-import { inboundEventCodec } from '../../events/inbound-event.ts';
+import { inboundEventCodec } from '../../shared/model/event/codec.ts';
 import { runKey } from '../../shared/table/keys.ts';
 import { epochSeconds, isoNow } from '../../shared/time/timestamps.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';

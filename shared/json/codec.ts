@@ -14,18 +14,6 @@ export interface Codec<T> {
   readonly attribute: (field: keyof T & string) => string;
 }
 
-/** The type of a stored schema's records in code. `Names` maps stored names to names in code, at any depth. */
-export type Renamed<S, Names extends Record<string, string>> = S extends
-  | readonly unknown[]
-  | string
-  | number
-  | boolean
-  | undefined
-  ? S
-  : unknown extends S
-    ? S
-    : { [K in keyof S as K extends keyof Names ? Names[K] : K]: Renamed<S[K], Names> };
-
 type Element<V> = NonNullable<V> extends readonly (infer E)[] ? E : NonNullable<V>;
 /** A field's stored name, the codec of its value or of its list's elements, or both. */
 type Field<V> = string | Pick<Codec<Element<V>>, 'decode'> | readonly [string, Pick<Codec<Element<V>>, 'decode'>];

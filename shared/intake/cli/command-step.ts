@@ -1,4 +1,4 @@
-import { type CommandRecord, commandCodec, commandRecord } from '../../../events/command-record.ts';
+import { type CommandRecord, commandRecord } from '../../../events/command-record.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
@@ -7,6 +7,7 @@ import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts'
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { commandCodec } from '../../model/event/codec.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';

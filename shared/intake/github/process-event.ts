@@ -1,7 +1,8 @@
 import { kindOf } from '../../../events/control-codec.ts';
 import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event.ts';
-import { inboundEvent, inboundEventCodec } from '../../../events/inbound-event.ts';
+import { inboundEvent } from '../../../events/inbound-event.ts';
 import { together } from '../../async/together.ts';
+import { inboundEventCodec } from '../../model/event/codec.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { any, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';

@@ -1,6 +1,7 @@
-import { type SlackClick, slackClick, slackClickCodec } from '../../../events/slack-click.ts';
+import { type SlackClick, slackClick } from '../../../events/slack-click.ts';
 import { whyIgnored } from '../../approvals/evaluate-request.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
+import { slackClickCodec } from '../../model/event/codec.ts';
 import type { Run } from '../../model/run/run.ts';
 import { loginForSlackMember } from '../../policy/policy.ts';
 import type { Chat } from '../../ports/chat.ts';

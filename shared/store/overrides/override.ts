@@ -1,6 +1,7 @@
 import { z } from 'zod';
+import type { Renamed } from '../../../events/renamed.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import { codec, type Renamed } from '../../json/codec.ts';
+import { codec } from '../../json/codec.ts';
 import { absent, all, any, below, type Condition, equal, lacks } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
 import { overrideKey } from '../../table/keys.ts';

@@ -5,7 +5,6 @@
 
 import { createHash } from 'node:crypto';
 import type { InboundEvent } from '../../../events/inbound-event.ts';
-import { inboundEventCodec } from '../../../events/inbound-event.ts';
 import { controlStep } from '../../../shared/dispatch/control-step.ts';
 import { handleDeadLine, handleDeadStep } from '../../../shared/dispatch/dead-letter.ts';
 import { sweep } from '../../../shared/dispatch/sweep.ts';
@@ -13,6 +12,7 @@ import { workLine } from '../../../shared/dispatch/work-line.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { RetryLater } from '../../../shared/errors/retry-later.ts';
 import type { ProviderHttp } from '../../../shared/http/request.ts';
+import { inboundEventCodec } from '../../../shared/model/event/codec.ts';
 import type { OpRegistry } from '../../../shared/model/op/op.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { CliRoute, DecideRequest, RetireRequest, RunRequest } from '../../../../events/cli-request.ts';
-import { runRequestCodec } from '../../../../events/cli-request.ts';
 import { codes } from '../../../../shared/errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
+import { runRequestCodec } from '../../../../shared/model/event/codec.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
 
 /** The IAM-authenticated routes through which the CLI makes every change to an installation. Each returns the parsed response. */

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type CommandRecord, commandCodec, commandRecord } from '../../../../events/command-record.ts';
+import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
+import { commandCodec } from '../../../../shared/model/event/codec.ts';
 import { commandKey } from '../../../../shared/table/keys.ts';
 import { stackAs } from '../../../../test/support/harness/cli-api.ts';
 import { createHarness } from '../../../../test/support/harness/harness.ts';

@@ -1,8 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import type { z } from 'zod';
 import type { RunRequest } from '../../../../events/cli-request.ts';
-import { type CommandRecord, commandCodec, commandRecord } from '../../../../events/command-record.ts';
+import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { commandCodec } from '../../../../shared/model/event/codec.ts';
 import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import type { Store } from '../../model/session.ts';
