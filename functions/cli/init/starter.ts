@@ -49,6 +49,7 @@ export function starterPlan(
     }),
   );
   const blocks = sections.map((section) => providerBlock(section, ids));
+  const blockRows = blocks.flatMap(({ rows }) => rows);
   const why = found.map(({ name, evidence }) => `${name} (${evidence[0] ?? ''})`).join(', ');
   const text = [
     '# The resources that each release needs. Check this file with `lockkeeper validate`; try it with `lockkeeper apply --sim`.',
@@ -58,9 +59,7 @@ export function starterPlan(
     'version: 1',
     'rollback: restore # a failed run also restores the values it updated',
     '',
-    'providers:',
-    ...blocks.flatMap(({ rows }) => rows),
-    '',
+    ...(blockRows.length > 0 ? ['providers:', ...blockRows, ''] : []),
     'changes:',
     ...lines.flatMap((rows) => (rows.length > 0 ? ['', ...rows] : [])),
     ...stackRows,
