@@ -1,7 +1,10 @@
 /** The public API for adapter authors, published as `lockkeeper/adapter`. */
 
+import type { Code } from '../errors/codes.ts';
+import { LockkeeperError as CheckedError } from '../errors/error.ts';
+
 export type { Code } from '../errors/codes.ts';
-export { LockkeeperError, type Problem } from '../errors/error.ts';
+export type { Problem } from '../errors/error.ts';
 export { goneOrHidden, orAbsent } from '../http/absent.ts';
 export type { CredentialSpec } from '../http/credential.ts';
 export type { ProviderHttp, ProviderRequest } from '../http/request.ts';
@@ -33,3 +36,7 @@ export { path } from './http/path.ts';
 export { refusedAsExisting } from './http/refused-create.ts';
 export { stateDigest } from './params/digest.ts';
 export { invalid, keyText, known, manyValues, oneValue } from './params/param.ts';
+
+/** An expected failure with an error code. A custom op may give it any details. */
+export const LockkeeperError = CheckedError<Code>;
+export type LockkeeperError = CheckedError;

@@ -1,6 +1,7 @@
 import { controlFormat } from '../../events/control-format.ts';
 import type { ControlMessage } from '../../events/control-message.ts';
-import { isPermanent, problemOf } from '../errors/error.ts';
+import { isPermanent, requestOf } from '../errors/details.ts';
+import { problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { commandStep } from '../intake/cli/command-step.ts';
 import { dashboardStep } from '../intake/dashboard/dashboard-step.ts';
@@ -57,8 +58,8 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
       ports.log.error('a job failed permanently', { run: message.run, code: problem.code, why });
       if (await failStep(ports, message.run, { ...problem, message: why })) return;
     }
-    const at = problem.details?.['at'];
-    if (problem.code !== 'PROVIDER_AGAIN' || typeof at !== 'number') throw error;
+    const { at } = requestOf(problem);
+    if (problem.code !== 'PROVIDER_AGAIN' || at === undefined) throw error;
     ports.log.warn('control step was rate limited and will be retried', {
       ...('run' in message ? { run: message.run } : { look: message.look, repository: message.group }),
       code: problem.code,

@@ -1,4 +1,6 @@
 /** Advice for a line whose project, site or other parent may have been deleted. */
+
+import { requestOf } from '../errors/details.ts';
 import type { Problem } from '../errors/error.ts';
 import { type Entry, isIntent } from '../model/ledger/entry.ts';
 import { isRollingBack } from '../model/phase/phase.ts';
@@ -11,8 +13,10 @@ import type { Ports } from '../runtime/ports.ts';
 import { readLedgerLine } from '../store/ledger/ledger-line.ts';
 
 /** Responses that a deleted parent and a credential without access can both cause. */
-const mayBeGone = ({ details = {} }: Problem): boolean =>
-  [401, 403, 404].includes(Number(details['status'])) || (details['status'] === 400 && details['method'] === 'GET');
+function mayBeGone(problem: Problem): boolean {
+  const { status = 0, method } = requestOf(problem);
+  return [401, 403, 404].includes(status) || (status === 400 && method === 'GET');
+}
 
 const declaredHint =
   'Check the provider block and the credential. If the project or other parent was deleted, point the line at a new one or remove the line. ' +

@@ -4,7 +4,8 @@ import { withoutSecretNames } from '../engine/inspect/effects.ts';
 import { runLineJob } from '../engine/jobs/line-jobs.ts';
 import { decryptLineOutputs, encryptOutputs } from '../engine/values/encrypted-outputs.ts';
 import { decryptRunSecrets, type RunSecrets } from '../engine/values/run-secrets.ts';
-import { isPermanent, type Problem, problemOf } from '../errors/error.ts';
+import { isPermanent, requestOf } from '../errors/details.ts';
+import { problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { busySeconds, deferIfPaused, runsTool } from '../lifecycle/control/busy-provider.ts';
 import type { Scalar } from '../model/config/plan.ts';
@@ -138,8 +139,13 @@ function outcomeOfError(
       why: problem.message,
     });
   else if (problem.code === 'STORE_UNREACHABLE') throw new RetryLater(problem.message, 2, 'unavailable');
-  if (problem.code === 'PROVIDER_AGAIN')
-    return { later: retrySeconds(ports, problem), ...(problem.details?.['busy'] ? { busy: problem.message } : {}) };
+  if (problem.code === 'PROVIDER_AGAIN') {
+    const { at, busy } = requestOf(problem);
+    return {
+      later: at === undefined ? 5 : secondsUntil(at, ports.clock.now()),
+      ...(busy && { busy: problem.message }),
+    };
+  }
   if (problem.code === 'INTERNAL')
     ports.log.error('a job failed unexpectedly', { run: run.id, line: line.spec.id, problem });
   return { result: failedResult(run, line, problem) };
@@ -155,12 +161,6 @@ function parentBusy(ports: Pick<Ports, 'clock'>, run: Run, line: RunLine, { hold
   if (ports.clock.now() - since <= longestWaitForParent) return { later: lockPollSeconds, pollingSince: since };
   const message = `Line ${line.spec.id} waited ${longestWaitForParent / 60_000} minutes for the lock on its parent object, last held by ${holder}.`;
   return { result: { ...nothing, status: failedStatus(run), problem: { code: 'LOCK_HELD', message } } };
-}
-
-/** The provider's requested retry delay. */
-function retrySeconds(ports: Pick<Ports, 'clock'>, problem: Problem): number {
-  const at = problem.details?.['at'];
-  return typeof at === 'number' ? secondsUntil(at, ports.clock.now()) : 5;
 }
 
 const nothing = { changes: [], outputs: {} } as const;

@@ -1,4 +1,5 @@
 import { type Code, codes } from './codes.ts';
+import type { Details } from './detail-fields.ts';
 import { diskFault } from './disk-fault.ts';
 
 /** A position in a file. Line and column are 1-based. */
@@ -15,16 +16,19 @@ export interface Problem {
   readonly message: string;
   readonly hint?: string;
   readonly at?: Position;
-  /** Machine-readable details. Must not contain secrets. */
+  /** Machine-readable details. Must not contain secrets. Read them through details.ts. */
   readonly details?: Readonly<Record<string, unknown>>;
 }
 
-/** An expected failure with an error code. */
-export class LockkeeperError extends Error {
+/** A problem whose details the compiler checks against its code. */
+export type CodedProblem<C extends Code> = Problem & { readonly code: C; readonly details?: NoInfer<Details<C>> };
+
+/** An expected failure with an error code. The compiler checks its details against that code. */
+export class LockkeeperError<C extends Code = Code> extends Error {
   override readonly name = 'LockkeeperError';
   readonly problem: Problem;
 
-  constructor(problem: Problem, options?: ErrorOptions) {
+  constructor(problem: CodedProblem<C>, options?: ErrorOptions) {
     super(problem.message, options);
     this.problem = { hint: codes[problem.code].hint, ...problem };
   }
@@ -38,10 +42,7 @@ export class LockkeeperError extends Error {
 export const isRetryableError = (error: LockkeeperError): boolean =>
   error.code === 'STORE_UNREACHABLE' || error.code === 'PROVIDER_AGAIN';
 
-/** Whether retrying cannot help: AWS denied the request, or a wait has passed its deadline. The line or run fails at once. */
-export const isPermanent = (problem: Problem): boolean => problem.details?.['permanent'] === true;
-
-/** An error for which {@link isPermanent} holds. */
+/** An error for which `isPermanent` holds. */
 export const permanentError = (problem: Omit<Problem, 'details'>, options?: ErrorOptions): LockkeeperError =>
   new LockkeeperError({ ...problem, details: { permanent: true } }, options);
 

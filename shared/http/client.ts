@@ -1,5 +1,6 @@
 import type { Code } from '../errors/codes.ts';
-import { LockkeeperError } from '../errors/error.ts';
+import type { RequestDetails } from '../errors/detail-fields.ts';
+import type { LockkeeperError } from '../errors/error.ts';
 import { formatSize, maxBytes } from '../input/limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import { isoTime } from '../time/timestamps.ts';
@@ -8,6 +9,7 @@ import { type CredentialSpec, credentialHint } from './credential.ts';
 import { errorText } from './error-text.ts';
 import { type Attempt, buildUrl, exchange, type Fetch } from './exchange.ts';
 import { parseResponse } from './parse-response.ts';
+import { ProviderError } from './provider-error.ts';
 import type { ProviderHttp, ProviderRequest, WriteGuard } from './request.ts';
 import { nextStep } from './retry.ts';
 import { encodeBody } from './wire-body.ts';
@@ -71,14 +73,18 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
     request: ProviderRequest<unknown>,
     code: Code,
     description: string,
-    details: Record<string, unknown> = {},
+    details: RequestDetails = {},
+    providerText = '',
   ): LockkeeperError => {
     const path = redact(request.path);
-    return new LockkeeperError({
-      code,
-      message: `${adapter}: ${request.method} ${path || redact(options.baseUrl)} ${description}`,
-      details: { adapter, method: request.method, path, ...details },
-    });
+    return new ProviderError(
+      {
+        code,
+        message: `${adapter}: ${request.method} ${path || redact(options.baseUrl)} ${description}`,
+        details: { adapter, method: request.method, path, ...details },
+      },
+      providerText,
+    );
   };
 
   const statusError = (
@@ -101,6 +107,7 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
         ...(exists ? { exists } : {}),
         ...(embedded ? { embedded } : {}),
       },
+      text,
     );
   };
 

@@ -1,3 +1,4 @@
+import { throwProblems } from '../errors/details.ts';
 import { LockkeeperError, type Problem, problemOf } from '../errors/error.ts';
 import {
   type ActiveLine,
@@ -37,7 +38,7 @@ export function activateLines(
   const active = plan.lines.flatMap((line, index) => (runsIn(line, context.environment) ? [{ line, index }] : []));
   const needs = new Map(active.map(({ line }) => [line.id, needsOf(line)]));
   const filtered = active.flatMap(({ line, index }) => filteredNeeds(line, index, plan, needs, context.environment));
-  throwIfAny(filtered);
+  throwProblems(filtered);
 
   const { ids, circles } = orderLines(needs);
   if (circles[0] !== undefined)
@@ -56,7 +57,7 @@ export function activateLines(
       problems.push({ at: line.at, ...problemOf(error) });
     }
   }
-  throwIfAny(problems);
+  throwProblems(problems);
   return ids.flatMap((id) => ready.get(id) ?? []);
 }
 
@@ -86,12 +87,6 @@ function filteredNeeds(
   };
   const depended = line.dependsOn.flatMap((id, item) => filtered(id, ['depends_on', item]));
   return [...depended, ...referencesIn(line.params).flatMap((reference) => filtered(reference.line, reference.path))];
-}
-
-function throwIfAny(problems: readonly Problem[]): void {
-  const [first] = problems;
-  if (first === undefined) return;
-  throw new LockkeeperError(problems.length === 1 ? first : { ...first, details: { ...first.details, problems } });
 }
 
 interface ActivationInput {
@@ -169,10 +164,10 @@ function interpolateParams(
     }
     return text;
   });
-  throwIfAny(problems);
+  throwProblems(problems);
   if (filled.size === 0) return line.params;
   const toValidate = mapTexts(line.params, (text) => (isText(filled.get(text)) ? text : (filled.get(text) ?? text)));
-  throwIfAny(
+  throwProblems(
     shapeProblems({
       code: 'PARAM_INVALID',
       schema: op.params,

@@ -2,7 +2,7 @@
  * Checks a run's lines against the environment's allow-lists before any secret is read. Anything that cannot be checked in advance, such as a
  * host taken from a variable, is denied.
  */
-import type { Problem } from '../errors/error.ts';
+import type { CodedProblem, Problem } from '../errors/error.ts';
 import { nonPublicHint, nonPublicHostKind } from '../http/public-address.ts';
 import { isPlainMap } from '../json/json-value.ts';
 import type { ActiveLine } from '../model/config/plan.ts';
@@ -42,14 +42,10 @@ export function authorizeLines(
       ...deniedBlock(line, lists),
       ...deniedHosts(line, lists),
       ...(isStack(line) ? deniedTool(lists) : []),
-    ].map((why): Problem => {
-      const hint = why.endsWith(neverAllowed) && { hint: nonPublicHint };
-      return {
-        code: 'POLICY_DENIED',
-        message: `line ${quoted(line.id)}: ${why}`,
-        ...hint,
-        details: { line: line.id, environment },
-      };
+    ].map((denial): CodedProblem<'POLICY_DENIED'> => {
+      const { why, ...hint } = typeof denial === 'string' ? { why: denial } : denial;
+      const message = `line ${quoted(line.id)}: ${why}`;
+      return { code: 'POLICY_DENIED', message, ...hint, details: { line: line.id, environment } };
     }),
   );
 }
@@ -141,20 +137,27 @@ function deniedBlock(
   ];
 }
 
-function deniedHosts(line: ActiveLine, lists: AllowLists): readonly string[] {
+function deniedHosts(line: ActiveLine, lists: AllowLists): readonly Denial[] {
   const callsHttp = line.adapter === 'http' || (line.adapter === 'manual' && apiNameOf(line.params) !== undefined);
   return callsHttp ? [...new Set(hostsOf(line))].flatMap((host) => deniedHost(host, lists)) : [];
 }
 
-const neverAllowed = 'no policy can allow it';
+/** The reason, with a hint of its own if changing the policy cannot help. */
+type Denial = string | { readonly why: string; readonly hint: string };
 
-function deniedHost(host: string | undefined, { environment, called, httpHosts }: AllowLists): readonly string[] {
+function deniedHost(host: string | undefined, { environment, called, httpHosts }: AllowLists): readonly Denial[] {
   if (host === undefined)
     return [
       'the host cannot be checked before the run: set a literal `base_url` in the provider block and remove `base_url_env`',
     ];
   const kind = blockedHostKind(host);
-  if (kind !== undefined) return [`the host ${quoted(host)} is not a public address (${kind}): ${neverAllowed}`];
+  if (kind !== undefined)
+    return [
+      {
+        why: `the host ${quoted(host)} is not a public address (${kind}): no policy can allow it`,
+        hint: nonPublicHint,
+      },
+    ];
   if (httpHosts.includes(host)) return [];
   const allowed = httpHosts.length === 0 ? 'allowed: none' : `allowed: ${listed(httpHosts)}`;
   return [

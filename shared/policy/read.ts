@@ -1,6 +1,7 @@
 /** Parses `lockkeeper.yaml` and reports all errors at once. An invalid policy stops the run and never falls back to the defaults. */
 
-import { LockkeeperError, type Problem } from '../errors/error.ts';
+import { combinedError } from '../errors/details.ts';
+import type { Problem } from '../errors/error.ts';
 import { isPlainMap } from '../json/json-value.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { describeType } from '../text/quoted.ts';
@@ -102,7 +103,6 @@ export function readPolicy(
 export function policyFrom(bytes: Uint8Array | string | undefined, limits: PolicyLimits = {}): Policy {
   if (bytes === undefined) return policyOf();
   const { policy, problems } = readPolicy(bytes, policyPath, limits);
-  if (policy !== undefined) return policy;
-  const [first, ...more] = problems as readonly [Problem, ...Problem[]];
-  throw new LockkeeperError(more.length === 0 ? first : { ...first, details: { problems } });
+  if (policy === undefined) throw combinedError(problems);
+  return policy;
 }

@@ -1,6 +1,7 @@
+import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Position, Problem } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
-import { everyProblem, failedLines, isProblemOf } from '../../../shared/render/text/outcome.ts';
+import { failedLines, isProblemOf } from '../../../shared/render/text/outcome.ts';
 import { readPlanFile } from '../checkout/plan-file.ts';
 import type { CommandResult } from '../model/result.ts';
 

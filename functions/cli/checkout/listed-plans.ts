@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Problem } from '../../../shared/errors/error.ts';
+import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import type { PlanSource } from '../../../shared/model/run/run.ts';
 import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
@@ -8,6 +9,7 @@ import { gitIn } from '../../../shared/platform/git/git.ts';
 import { readFileUpTo } from '../../../shared/platform/read-limited.ts';
 import { policyFile, policyPath } from '../../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../../shared/policy/read.ts';
+import { policySchema } from '../../../shared/policy/schema/file.ts';
 import { readYaml } from '../../../shared/yaml/read.ts';
 import { fileAt } from './git.ts';
 import { defaultPlanName } from './plan-name.ts';
@@ -55,18 +57,31 @@ function policyInWorkingTree(folder: string): Buffer | undefined {
 function plansIn(text: Buffer | undefined): ListedPlans {
   if (text === undefined) return { plans: [] };
   const { policy, problems } = readPolicy(text, policyPath, { leastLeaseMs: 0 });
-  const plans = policy?.plans ?? plansOfInvalidPolicy(text, problems);
+  const plans = policy?.plans ?? plansOfInvalidPolicy(text);
   if (!plans) return { plans: [], problem: problems[0] as Problem };
   const isDefault = plans.every(({ name, path }) => name === defaultPlanName && path === defaultPlanPath);
   return { plans: isDefault ? [] : plans.map(({ name, path }) => ({ name, path })) };
 }
 
-const planList = z.object({ plans: z.array(z.object({ name: z.string(), path: z.string() })) });
-
-/** An error elsewhere in the policy must not stop the removal of a preview. */
-function plansOfInvalidPolicy(text: Buffer, problems: readonly Problem[]): readonly PlanSource[] | undefined {
+/** An error elsewhere in the policy must not stop the removal of a preview. Undefined if it may concern the plans. */
+function plansOfInvalidPolicy(text: Buffer): readonly PlanSource[] | undefined {
   const read = readYaml(text, policyPath, policyFile, () => 'parsed');
-  if ('problems' in read || read.tree.problems.length > 0 || problems.some(({ message }) => /\bplans\b/.test(message)))
-    return undefined;
-  return planList.safeParse(read.tree.value).data?.plans ?? [];
+  if ('problems' in read || read.tree.problems.length > 0) return undefined;
+  if (!isPlainMap(read.tree.value)) return [];
+  const { plans, ...rest } = read.tree.value;
+  const mayBeMisspelled = Object.keys(rest).some((key) => !Object.hasOwn(policySchema.shape, key));
+  const isInvalid = countProblems({ ...rest, plans }) > countProblems(rest);
+  return mayBeMisspelled || hasMisplacedPlans(rest) || isInvalid ? undefined : (planList.safeParse(plans).data ?? []);
 }
+
+const planList = z.array(z.object({ name: z.string(), path: z.string() }));
+
+const countProblems = (policy: object): number =>
+  readPolicy(JSON.stringify(policy), policyPath, { leastLeaseMs: 0 }).problems.length;
+
+/** `plans` as a key anywhere but among the names of environments. */
+const hasMisplacedPlans = (value: unknown, parent = ''): boolean =>
+  value instanceof Object &&
+  Object.entries(value).some(
+    ([key, inside]) => (key === 'plans' && parent !== 'environments') || hasMisplacedPlans(inside, key),
+  );

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
+import { throwProblems } from '../../../shared/errors/details.ts';
 import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
 import { maxBytes } from '../../../shared/input/limits.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../../shared/model/config/plan.ts';
@@ -61,9 +62,7 @@ export function readPlanFile(folder: string, path: string): PlanFile {
   const bytes = readPlanBytes(folder, path);
   limitHeapGrowth(bytes.length, 'plan');
   const { plan, problems, warnings } = readPlan(bytes, path, registry, mergedRecipes(folder));
-  const [first, ...more] = problems;
-  if (first)
-    throw new LockkeeperError(more.length === 0 ? first : { ...first, details: { ...first.details, problems } });
+  throwProblems(problems);
   return { path, bytes, plan: plan as Plan, warnings };
 }
 

@@ -1,4 +1,5 @@
 import { registry } from '../../../shared/adapters/registry.ts';
+import { everyProblem } from '../../../shared/errors/details.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import type { Plan } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
@@ -93,8 +94,7 @@ function validateEnvironments(
     try {
       environments.push({ name, lines: activateLines(plan, placeholderRelease(name, input), registry).length });
     } catch (error) {
-      const all = problemOf(error).details?.['problems'] as readonly Problem[] | undefined;
-      for (const problem of all ?? [problemOf(error)])
+      for (const problem of everyProblem(problemOf(error)))
         problems.set(JSON.stringify([problem.code, problem.message, problem.at]), problem);
     }
   }

@@ -13,6 +13,8 @@ export interface FoundStack {
   readonly after?: readonly string[];
   /** Things that the user must check or add. */
   readonly notes: readonly string[];
+  /** Those of the notes that are about dependencies which could not be matched. */
+  readonly dependencyNotes?: readonly string[];
 }
 
 const isConfiguration = (name: string): boolean => /^[^.].*\.(?:tf|tofu)(?:\.json)?$/.test(name);
@@ -96,6 +98,7 @@ function terraformRoot(files: RepositoryFiles, path: string, text: string, reads
     params: { path, ...(tool === 'terraform' ? {} : { tool }) },
     after: reads.after,
     notes,
+    dependencyNotes: reads.notes,
   };
 }
 

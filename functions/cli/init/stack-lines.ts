@@ -97,7 +97,7 @@ function withDependencyNotes(project: FoundStack, roots: readonly FoundStack[]):
   );
   return {
     ...project,
-    notes: [...project.notes, ...matched, ...(root?.notes ?? []).filter((note) => note.includes('`depends_on`'))],
+    notes: [...project.notes, ...matched, ...(root?.dependencyNotes ?? [])],
   };
 }
 

@@ -1,4 +1,5 @@
 import { codes } from '../../../shared/errors/codes.ts';
+import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
@@ -22,7 +23,5 @@ export function findingsText(
 
 /** Formats a command's error, or each entry of `details.problems` if there are several. */
 export function errorText(problem: Problem, screen: Pick<Screen, 'paint' | 'columns'>): string {
-  const all = problem.details?.['problems'];
-  const problems = Array.isArray(all) ? (all as Problem[]) : [problem];
-  return findingsText(problems, screen, `${screen.paint('bad', 'error')} `);
+  return findingsText(everyProblem(problem), screen, `${screen.paint('bad', 'error')} `);
 }

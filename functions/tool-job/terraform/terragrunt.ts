@@ -43,12 +43,15 @@ export function terragruntDriver(job: DriverContext): ToolDriver {
   };
 }
 
+/** A failure whose message already explains that mock outputs are never applied. */
+class MocksRefused extends ToolFailed {}
+
 /** Terragrunt's error for a removed mock value is that of any missing output. */
 function withMocksNamed(error: unknown, { work, log }: DriverContext): unknown {
   const isMissing = /Unsupported attribute|Invalid index|No value for required variable|mock outputs provided/.test(
     log.text(),
   );
-  if (!(error instanceof ToolFailed) || !isMissing || error.message.includes('mock_outputs')) return error;
+  if (!(error instanceof ToolFailed) || !isMissing || error instanceof MocksRefused) return error;
   const why = `Lockkeeper never applies mock_outputs, so each output that ${work.root.path} reads must be in the state of its dependency.`;
   return new ToolFailed({ ...error.failure, message: `${error.message} ${why} ${applyFirst}` });
 }
@@ -83,7 +86,7 @@ async function rejectUnevaluatedUnit({ run, work, log }: DriverContext, printed:
   log.append(reason);
   if (!reason.includes('detected no outputs'))
     throw callFailed(printed, 'init-failed', `Reading the Terragrunt configuration of ${work.root.path}`);
-  throw new ToolFailed({
+  throw new MocksRefused({
     cause: 'plan-failed',
     message: `A dependency of ${work.root.path} has no outputs yet, and mock_outputs are never applied. ${applyFirst}`,
   });
@@ -106,7 +109,7 @@ function throughTerragrunt({ run, work, log }: DriverContext): RunTool {
     }
     // With its mocks removed, a dependency without outputs would leave inputs at their defaults.
     if (call.args[0] === 'plan' && !work.destroys && end.stderr.includes('mock outputs provided'))
-      throw new ToolFailed({
+      throw new MocksRefused({
         cause: 'plan-failed',
         message: `The plan of ${work.root.path} uses mock_outputs of a dependency. ${applyFirst}`,
       });

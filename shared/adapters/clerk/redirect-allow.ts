@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
 import { goneOrHidden, orAbsent } from '../../http/absent.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -7,7 +6,7 @@ import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
-import { refusedAsExisting } from '../http/refused-create.ts';
+import { refusedWhen } from '../http/refused-create.ts';
 import { keyText, oneValue } from '../params/param.ts';
 import { baseUrl, credential, identity, provider } from './provider.ts';
 import {
@@ -89,17 +88,12 @@ async function apply(
 }
 
 /** Clerk's duplicate error differs between API versions, so after a rejection this checks whether the URL exists. */
-async function create(url: string, call: OpCall): Promise<RedirectUrl> {
-  try {
-    return await refusedAsExisting(createRedirectUrl(call, url));
-  } catch (thrown) {
-    if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_INVALID') throw thrown;
-    if (!(await listRedirectUrls(call)).some((one) => one.url === url)) throw thrown;
-    throw new LockkeeperError(
-      { ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } },
-      { cause: thrown },
-    );
-  }
+function create(url: string, call: OpCall): Promise<RedirectUrl> {
+  const isListed = async () => (await listRedirectUrls(call)).some((one) => one.url === url);
+  return refusedWhen(
+    createRedirectUrl(call, url),
+    ({ code }) => code === 'PROVIDER_CONFLICT' || (code === 'PROVIDER_INVALID' && isListed()),
+  );
 }
 
 /** The key selects the instance. In another instance, a missing URL proves nothing, and one with the same text is not ours. */

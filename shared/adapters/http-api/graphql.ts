@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { parseResponse } from '../../http/parse-response.ts';
 import type { ProviderRequest } from '../../http/request.ts';
@@ -41,11 +42,7 @@ export async function sendGraphql(
       })
     ).data;
   } catch (thrown) {
-    if (
-      !(thrown instanceof LockkeeperError) ||
-      thrown.code !== 'PROVIDER_NOT_FOUND' ||
-      thrown.problem.details?.['embedded']
-    )
+    if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_NOT_FOUND' || failedRequest(thrown).embedded)
       throw thrown;
     // A missing endpoint says nothing about the object.
     throw new LockkeeperError({

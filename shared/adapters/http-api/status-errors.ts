@@ -1,4 +1,6 @@
+import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { refusedWhen } from '../http/refused-create.ts';
 
 /** Resolves to undefined if the request fails with 404, 410 or one of the `gone` statuses. */
 export async function orGone<T>(response: Promise<T>, gone: readonly number[] = []): Promise<T | undefined> {
@@ -15,20 +17,8 @@ const isGone = (thrown: unknown, gone: readonly number[]): boolean =>
   (thrown.code === 'PROVIDER_NOT_FOUND' || [410, ...gone].includes(statusOf(thrown)));
 
 /** Converts a conflict or one of the `exists` statuses to PROVIDER_CONFLICT with `details.exists`, meaning that this request did not create the object. */
-export async function orExists<T>(create: Promise<T>, exists: readonly number[]): Promise<T> {
-  try {
-    return await create;
-  } catch (thrown) {
-    if (!(thrown instanceof LockkeeperError)) throw thrown;
-    const refused = thrown.code === 'PROVIDER_CONFLICT' || exists.includes(statusOf(thrown));
-    if (!refused) throw thrown;
-    throw new LockkeeperError(
-      { ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } },
-      { cause: thrown },
-    );
-  }
-}
+export const orExists = <T>(create: Promise<T>, exists: readonly number[]): Promise<T> =>
+  refusedWhen(create, (error) => error.code === 'PROVIDER_CONFLICT' || exists.includes(statusOf(error)));
 
 /** The HTTP status of a failed request, or NaN. */
-export const statusOf = (thrown: unknown): number =>
-  thrown instanceof LockkeeperError ? Number(thrown.problem.details?.['status']) : Number.NaN;
+export const statusOf = (thrown: unknown): number => failedRequest(thrown).status ?? Number.NaN;

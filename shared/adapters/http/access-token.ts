@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { failedRequest, withoutDetails } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { ProviderHttp, ProviderRequest } from '../../http/request.ts';
 import { sha256 } from '../../json/sha256.ts';
@@ -51,7 +52,7 @@ export function withAccessToken(api: ProviderHttp, source: TokenSource): Provide
   return {
     send: (request) =>
       sendOnce(request).catch((thrown: unknown) => {
-        if (thrown instanceof LockkeeperError && thrown.problem.details?.['status'] === 401) return sendOnce(request);
+        if (failedRequest(thrown).status === 401) return sendOnce(request);
         throw thrown;
       }),
   };
@@ -88,7 +89,7 @@ async function requestToken({
 
 /** Drops the status, so that no op reads the token endpoint's 404 as "deleted" or its 409 as "already done". */
 function tokenError({ code, problem }: LockkeeperError): LockkeeperError {
-  const { status: _status, exists: _exists, ...details } = problem.details ?? {};
+  const { details = {} } = withoutDetails(problem, 'status', 'exists');
   const isRefusal = ['PROVIDER_NOT_FOUND', 'PROVIDER_CONFLICT', 'PROVIDER_INVALID', 'PROVIDER_RESPONSE'].includes(code);
   return new LockkeeperError({
     code: isRefusal ? 'PROVIDER_AUTH' : code,

@@ -1,32 +1,24 @@
+import { withDetails } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 
-/** Sets `details.exists` on any conflict from a create request, which tells the engine that this request did not create the resource. */
-export async function refusedAsExisting<T>(create: Promise<T>): Promise<T> {
+/** Marks the errors that `isDuplicate` accepts with `exists`, which tells the engine that this request created nothing. */
+export async function refusedWhen<T>(
+  create: Promise<T>,
+  isDuplicate: (error: LockkeeperError) => boolean | Promise<boolean>,
+): Promise<T> {
   try {
     return await create;
   } catch (thrown) {
-    if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_CONFLICT') throw thrown;
-    throw new LockkeeperError(
-      { ...thrown.problem, details: { ...thrown.problem.details, exists: true } },
-      { cause: thrown },
-    );
+    if (!(thrown instanceof LockkeeperError) || !(await isDuplicate(thrown))) throw thrown;
+    const problem = withDetails({ ...thrown.problem, code: 'PROVIDER_CONFLICT' }, { exists: true });
+    throw new LockkeeperError(problem, { cause: thrown });
   }
 }
 
-/** Like {@link refusedAsExisting}, for APIs whose duplicate error looks like any other rejection. `exists` checks the live state. */
-export async function refusedIfExists<T>(create: Promise<T>, exists: () => Promise<boolean>): Promise<T> {
-  try {
-    return await create;
-  } catch (thrown) {
-    if (
-      !(thrown instanceof LockkeeperError) ||
-      !['PROVIDER_INVALID', 'PROVIDER_CONFLICT'].includes(thrown.code) ||
-      !(await exists())
-    )
-      throw thrown;
-    throw new LockkeeperError(
-      { ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } },
-      { cause: thrown },
-    );
-  }
-}
+/** Sets `details.exists` on any conflict from a create request, which tells the engine that it created nothing. */
+export const refusedAsExisting = <T>(create: Promise<T>): Promise<T> =>
+  refusedWhen(create, ({ code }) => code === 'PROVIDER_CONFLICT');
+
+/** For APIs whose duplicate error looks like any other rejection. `exists` checks the live state. */
+export const refusedIfExists = <T>(create: Promise<T>, exists: () => Promise<boolean>): Promise<T> =>
+  refusedWhen(create, ({ code }) => (code === 'PROVIDER_INVALID' || code === 'PROVIDER_CONFLICT') && exists());

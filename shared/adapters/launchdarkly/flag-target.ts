@@ -17,7 +17,7 @@ import { fieldHashes, type ResolvedParams, type Side, sideOf, type Value } from 
 import { value } from '../../plan/value-forms.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { keptHash } from '../params/named-variable.ts';
-import { invalid, keyText, known } from '../params/param.ts';
+import { keyText, known, nothingToKeep } from '../params/param.ts';
 import { asScalar, collapseTree, valueTree } from '../params/value-tree.ts';
 import { checkCritical, isProduction, provider } from './environment.ts';
 import { type Flag, labelOf, moveTarget, readFlag, servedTo, type Target, type Variation } from './flag.ts';
@@ -129,7 +129,7 @@ function diff(params: ResolvedParams, { live: { flag } }: Reading<Live>): Resour
   const named = { key: keyOf(target), label: labelOf(target) };
   if (wanted.kind === 'keep') {
     if (!flag) return [];
-    if (!served) throw invalid(`\`variation\` is \`keep\`, but ${named.label} does not exist. Set a variation.`);
+    if (!served) throw nothingToKeep('variation', `${named.label} does not exist`, 'Set a variation.');
     return [{ ...named, kind: 'unchanged', hash: keptHash, fields: [] }];
   }
   const chosen =

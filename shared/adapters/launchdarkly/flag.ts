@@ -1,5 +1,6 @@
 /** A feature flag's variations and its individual targets in one environment. */
 import { z } from 'zod';
+import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
@@ -101,12 +102,13 @@ const conflictPauseMs = 2_000;
 function explain(error: unknown, call: OpCall): unknown {
   if (!(error instanceof LockkeeperError)) return error;
   const { message, details } = error.problem;
-  if (details?.['status'] === 409)
+  const { status } = requestOf(error.problem);
+  if (status === 409)
     return new LockkeeperError(
       { code: 'PROVIDER_AGAIN', message, details: { ...details, busy: true, at: call.now() + conflictPauseMs } },
       { cause: error },
     );
   const hint =
     "This environment requires approvals in LaunchDarkly. Make the change there, or let the token's role bypass required approvals.";
-  return details?.['status'] === 405 ? new LockkeeperError({ ...error.problem, hint }, { cause: error }) : error;
+  return status === 405 ? new LockkeeperError({ ...error.problem, hint }, { cause: error }) : error;
 }

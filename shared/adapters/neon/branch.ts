@@ -11,7 +11,7 @@ import { value } from '../../plan/value-forms.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
 import { stateDigest } from '../params/digest.ts';
 import { ignoredParent } from '../params/ignored-parent.ts';
-import { invalid, keyText, known, oneValue } from '../params/param.ts';
+import { invalidParam, keyText, known, oneValue } from '../params/param.ts';
 import { connectionOf, resolveSelection, selectionOf, whyUnreachable } from './connection.ts';
 import { isRoot, parentOf, reservedAs, usualParent } from './parent.ts';
 import { checkPassword, reservedBranchWarning, secureBranch } from './password.ts';
@@ -266,6 +266,6 @@ const hashOf = (name: string, parentId: string | undefined): string =>
 const labelOf = (name: string): string => `Neon branch ${name}`;
 
 function isParentPending(wanted: Value): boolean {
-  if (wanted.kind === 'keep') throw invalid('`parent` cannot be `keep`: omit it to use the default.');
+  if (wanted.kind === 'keep') throw invalidParam('parent', 'cannot be `keep`: omit it to use the default.');
   return wanted.kind !== 'known';
 }

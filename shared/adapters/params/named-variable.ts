@@ -6,7 +6,7 @@ import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
 import { stateDigest } from './digest.ts';
-import { invalid } from './param.ts';
+import { nothingToKeep } from './param.ts';
 
 export const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, {
   error: 'a variable name must contain only letters, digits and underscores, and cannot start with a digit',
@@ -52,7 +52,7 @@ export function diffVariable(
   stored: StoredValue | undefined,
 ): ResourceChange {
   if (value.kind === 'keep') {
-    if (!stored) throw invalid(`\`${path}\` is \`keep\`, but ${label} does not exist. Create it, or set a value.`);
+    if (!stored) throw nothingToKeep(path, `${label} does not exist`, 'Create it, or set a value.');
     return { key, label, kind: 'unchanged', hash: keptHash, fields: [] };
   }
   const text = value.kind === 'known' ? String(value.value) : undefined;

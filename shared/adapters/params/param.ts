@@ -28,7 +28,7 @@ export function manyValues(params: ResolvedParams, name: string): [string, Value
 export function keyText(params: ResolvedParams, name: string): string {
   const value = oneValue(params, name);
   if (value === undefined) throw invalid(`\`${name}\` is missing.`);
-  if (value.kind === 'keep') throw invalid(`\`${name}\` identifies the resource, so it cannot be \`keep\`.`);
+  if (value.kind === 'keep') throw invalidParam(name, `identifies the resource, so it cannot be \`keep\`.`);
   if (value.kind === 'unresolved' || value.sensitive) {
     throw new LockkeeperError({
       code: 'SECRET_IN_IDENTITY',
@@ -49,3 +49,15 @@ export function known(value: Value, name: string): string {
 }
 
 export const invalid = (message: string): LockkeeperError => new LockkeeperError({ code: 'PARAM_INVALID', message });
+
+/** Refuses one parameter. @param what completes the sentence that starts with its name. */
+export const invalidParam = (param: string, what: string): LockkeeperError =>
+  new LockkeeperError({ code: 'PARAM_INVALID', message: `\`${param}\` ${what}`, details: { param } });
+
+/** Refuses `keep` where there is nothing to keep. @param missing a clause such as "the flag does not exist". */
+export const nothingToKeep = (param: string, missing: string, advice: string): LockkeeperError =>
+  new LockkeeperError({
+    code: 'PARAM_INVALID',
+    message: `\`${param}\` is \`keep\`, but ${missing}. ${advice}`,
+    details: { param, missing },
+  });

@@ -8,7 +8,7 @@ import type { OutputSpec } from '../../model/op/op.ts';
 import { isValue, type Resolved, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { quoted } from '../../text/quoted.ts';
-import { invalid } from './param.ts';
+import { invalid, invalidParam } from './param.ts';
 import { entriesAt } from './value-tree.ts';
 
 const subpathPattern = /^(?:\.|(?!.*(?:^|\/)\.{0,2}(?:\/|$))[^/\\\p{Cc}][^\\\p{Cc}]*(?<!\/))$/u;
@@ -74,7 +74,7 @@ export function stackVariables(
   const all = given[param] ?? {};
   if (Array.isArray(all) || isValue(all)) throw invalid(`\`${param}\` must be a map of names to values.`);
   const kept = leaves({ [param]: all }).find(({ value }) => value.kind === 'keep');
-  if (kept) throw invalid(`\`${kept.path}\` cannot be \`keep\`: ${keepHint}`);
+  if (kept) throw invalidParam(kept.path, `cannot be \`keep\`: ${keepHint}`);
   const known = entriesAt(given, param).filter(([, node]) =>
     leaves({ node }).every(({ value }) => value.kind === 'known'),
   );

@@ -3,7 +3,7 @@ import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { isValue, type Resolved, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
-import { invalid, known } from './param.ts';
+import { invalidParam, known } from './param.ts';
 
 export const valueTree: z.ZodType = z
   .union([
@@ -56,8 +56,7 @@ export function toJsonValue(tree: Resolved, name: string): unknown {
     return Object.fromEntries(
       Object.entries(tree).map(([key, inside]) => [key, toJsonValue(inside as Resolved, name)]),
     );
-  if (tree.kind === 'keep')
-    throw invalid(`\`${name}\` contains a nested \`keep\`. Only a whole field can be \`keep\`.`);
+  if (tree.kind === 'keep') throw invalidParam(name, `contains a nested \`keep\`. Only a whole field can be \`keep\`.`);
   if (tree.kind !== 'known') known(tree, name);
   return tree.kind === 'known' ? tree.value : undefined;
 }

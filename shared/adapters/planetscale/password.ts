@@ -10,7 +10,7 @@ import { stillProvisioning } from '../http/provisioning.ts';
 import { createdMeanwhile } from '../http/write-errors.ts';
 import { createdFields } from '../params/created-fields.ts';
 import { stateDigest } from '../params/digest.ts';
-import { invalid, keyText, known, oneValue } from '../params/param.ts';
+import { invalid, invalidParam, keyText, known, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { planetscale, slug, slugRule } from './provider.ts';
 import {
@@ -82,7 +82,7 @@ async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>
   if (!slug.safeParse(wanted.branch).success) throw invalid(`\`branch\` is \`${wanted.branch}\`: ${slugRule}.`);
   if (!roles.safeParse(wanted.role).success) throw invalid(`\`role\` must be one of ${roles.options.join(', ')}.`);
   if (oneValue(params, 'connection_params')?.kind === 'keep')
-    throw invalid('`connection_params` cannot be `keep`: omit it to use the default.');
+    throw invalidParam('connection_params', 'cannot be `keep`: omit it to use the default.');
   const branch = await findBranch(call, wanted.branch);
   // While planning, an earlier line may not have created the branch yet.
   if (branch === undefined) return { resources: [], outputs: {}, live: {} };

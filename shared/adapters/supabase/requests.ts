@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -35,7 +36,7 @@ export async function listBranches(call: OpCall): Promise<Branch[]> {
       answer: z.array(branch),
     });
   } catch (error) {
-    if (error instanceof LockkeeperError && error.problem.details?.['status'] === 422) return [];
+    if (failedRequest(error).status === 422) return [];
     throw error;
   }
 }

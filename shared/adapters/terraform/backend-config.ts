@@ -4,7 +4,7 @@ import type { BackendConfig } from '../../model/iac/tool-work.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { isValue, outputsOf, type Resolved, type ResolvedParams } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
-import { invalid } from '../params/param.ts';
+import { invalid, invalidParam } from '../params/param.ts';
 import { mapLeaves, relativeFile, secretsIn } from '../params/stack-params.ts';
 import { valueTree } from '../params/value-tree.ts';
 
@@ -25,8 +25,9 @@ export function parseBackendConfig(given: ResolvedParams): Pick<StackLine, 'back
   if (node === undefined) return {};
   for (const { path, value } of leaves({ backend_config: node })) {
     if (value.kind === 'keep' || outputsOf(value).length > 0)
-      throw invalid(
-        `\`${path}\` identifies the stack, so it cannot be \`keep\` or another line’s output. Use a literal, \`\${ctx.…}\` or a secret.`,
+      throw invalidParam(
+        path,
+        `identifies the stack, so it cannot be \`keep\` or another line’s output. Use a literal, \`\${ctx.…}\` or a secret.`,
       );
   }
   const parts: readonly Resolved[] = Array.isArray(node) ? node : [node];

@@ -1,3 +1,4 @@
+import { withDetails, withoutDetails } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { isBusy, mentionsExisting } from '../../http/classify.ts';
 import { sha256 } from '../../json/sha256.ts';
@@ -7,6 +8,7 @@ import type { Applied, LiveResource, Reading, ResourceChange } from '../../model
 import type { Value } from '../../model/op/value.ts';
 import { known } from '../params/param.ts';
 import { branchHint } from './preflight.ts';
+import { reasonsIn, reasonsOf } from './refusal.ts';
 import { isPublicName } from './sensitive.ts';
 import { isAt, keyOf, type LiveVariables, parseVariableKey, resourceAt, type VariableRecord } from './variable.ts';
 import {
@@ -64,7 +66,7 @@ async function create(writes: readonly VariableWrite[], call: OpCall): Promise<W
     return record === undefined ? [] : [{ write, record }];
   });
   const left = writes.filter((write) => !written.some((one) => one.write === write));
-  if (refused.length > 0 && refused.every(({ error }) => needsSensitive(`${error.code} ${error.message}`, left)))
+  if (refused.length > 0 && refused.every((one) => reasonsFor(one).needsSensitive) && canBeSensitive(left))
     return [...written, ...(await create(left.map(asSensitive), call))];
   if (refused.length > 0 && refused.every(({ error }) => isBusy(400, error.code))) {
     const message = 'vercel: another update of the project’s variables is in progress.';
@@ -87,25 +89,24 @@ async function sendCreates(writes: readonly VariableWrite[], call: OpCall): Retu
     return await createVariables(call, writes);
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError)) throw thrown;
-    if (isRejection(thrown) && needsSensitive(thrown.message, writes))
+    if (isRejection(thrown) && reasonsOf(thrown).needsSensitive && canBeSensitive(writes))
       return sendCreates(writes.map(asSensitive), call);
-    if (isRejection(thrown) && refusesBranch(thrown.message))
+    if (isRejection(thrown) && reasonsOf(thrown).refusesBranch)
       throw new LockkeeperError({ ...thrown.problem, hint: branchHint }, { cause: thrown });
     if (thrown.code !== 'PROVIDER_CONFLICT') throw thrown;
-    const { exists: _, ...details } = thrown.problem.details ?? {};
-    throw new LockkeeperError(
-      { ...thrown.problem, details: writes.length === 1 ? { ...details, exists: true } : details },
-      { cause: thrown },
-    );
+    const problem = withoutDetails(thrown.problem, 'exists');
+    throw new LockkeeperError(writes.length === 1 ? withDetails(problem, { exists: true }) : problem, {
+      cause: thrown,
+    });
   }
 }
 
+const reasonsFor = ({ error }: RefusedVariable) => reasonsIn(`${error.code} ${error.message}`);
 const isRejection = ({ code }: LockkeeperError): boolean => code === 'PROVIDER_INVALID' || code === 'PROVIDER_AUTH';
-const refusesBranch = (text: string): boolean => /production branch|branch.*not.found/i.test(text);
 
-/** A team can require sensitive variables (V20). Whether Vercel then converts or rejects other types, the result is the same. */
-const needsSensitive = (text: string, writes: readonly VariableWrite[]): boolean =>
-  /\bsensitive\b/i.test(text) && writes.some((write) => asSensitive(write).sensitive !== write.sensitive);
+/** Whether Vercel converts or rejects other types where it requires sensitive ones, the result is the same. */
+const canBeSensitive = (writes: readonly VariableWrite[]): boolean =>
+  writes.some((write) => asSensitive(write).sensitive !== write.sensitive);
 const asSensitive = (write: VariableWrite): VariableWrite => ({ ...write, sensitive: !isPublicName(write.place.name) });
 
 /** Reports variable names and error codes only, because Vercel's messages can quote values. */
@@ -118,7 +119,7 @@ function rejectionError(refused: readonly RefusedVariable[], written: readonly W
   return new LockkeeperError({
     code: taken ? 'PROVIDER_CONFLICT' : 'PROVIDER_INVALID',
     message: `vercel: POST of ${refused.length + written.length} variables was refused for ${named.join(', ')}.`,
-    ...(refused.some(({ error }) => refusesBranch(`${error.code} ${error.message}`)) ? { hint: branchHint } : {}),
+    ...(refused.some((one) => reasonsFor(one).refusesBranch) ? { hint: branchHint } : {}),
     details: {
       adapter: 'vercel',
       created: written.map(({ write }) => keyOf(write.place)),
@@ -159,7 +160,12 @@ async function patchVariable(record: VariableRecord, write: VariableWrite, call:
     const updated = await updateVariable(call, record, write.value, write.sensitive ? 'sensitive' : 'encrypted');
     return (await withCustomTarget(call, write.place.target, [updated]))[0] ?? updated;
   } catch (thrown) {
-    if (thrown instanceof LockkeeperError && isRejection(thrown) && needsSensitive(thrown.message, [write]))
+    if (
+      thrown instanceof LockkeeperError &&
+      isRejection(thrown) &&
+      reasonsOf(thrown).needsSensitive &&
+      canBeSensitive([write])
+    )
       return patchVariable(record, asSensitive(write), call);
     if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_NOT_FOUND') throw thrown;
     throw new LockkeeperError(

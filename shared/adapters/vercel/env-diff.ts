@@ -1,7 +1,7 @@
 import { sha256 } from '../../json/sha256.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
-import { invalid } from '../params/param.ts';
+import { nothingToKeep } from '../params/param.ts';
 import {
   isShared,
   keptHash,
@@ -35,8 +35,10 @@ export function diffVariables(
 function keep(place: VariableLocation, record: VariableRecord | undefined): ResourceChange {
   if (record !== undefined)
     return { key: keyOf(place), kind: 'unchanged', label: labelOf(place), hash: keptHash, fields: [] };
-  throw invalid(
-    `\`values.${place.name}\` is \`keep\`, but the variable does not exist for ${place.target}. Create it in Vercel, or set a value.`,
+  throw nothingToKeep(
+    `values.${place.name}`,
+    `the variable does not exist for ${place.target}`,
+    'Create it in Vercel, or set a value.',
   );
 }
 

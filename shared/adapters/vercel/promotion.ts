@@ -6,6 +6,7 @@ import { path } from '../http/path.ts';
 import { type Deployment, deploymentsOfBranch, findDeployment, isReady } from './deployment.ts';
 import type { ProjectRecord } from './project.ts';
 import { projectOf, teamQuery } from './provider.ts';
+import { reasonsOf } from './refusal.ts';
 import type { RollingRelease } from './rolling-release.ts';
 
 /** A failed promotion older than this belongs to an earlier run and is requested again, ms. */
@@ -65,9 +66,7 @@ export async function requestPromotion({ id }: Deployment, project: ProjectRecor
     return { state };
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_CONFLICT') throw thrown;
-    return /already the current production/i.test(thrown.message)
-      ? { state: 'live' }
-      : { state: 'running', conflict: thrown.message };
+    return reasonsOf(thrown).isAlreadyLive ? { state: 'live' } : { state: 'running', conflict: thrown.message };
   }
 }
 

@@ -23,6 +23,7 @@ import {
   markState,
   outputsOf,
   type PulumiResource,
+  refreshFailedNote,
   refreshHint,
   resourceAt,
   simpleFinding,
@@ -138,9 +139,6 @@ function classifySteps(
   });
   return {
     findings,
-    notes: [
-      ...(moreChanged ? [hidden] : []),
-      ...(fewerRead || failed.length > 0 ? ['The refresh failed. The remaining resources were not observed.'] : []),
-    ],
+    notes: [...(moreChanged ? [hidden] : []), ...(fewerRead || failed.length > 0 ? [refreshFailedNote] : [])],
   };
 }

@@ -26,6 +26,7 @@ import {
   markState,
   outputsOf,
   type PulumiResource,
+  refreshFailedNote,
   refreshHint,
   resourceAt,
   simpleFinding,
@@ -54,10 +55,7 @@ export function readPulumiStream(bytes: Uint8Array, context: ReaderContext): Dri
     [...stream.ended.values()].filter((finding) => finding.status === status).length;
   if ((counts.get('update') ?? 0) > countOf('drifted') || (counts.get('delete') ?? 0) > countOf('missing'))
     throw new UnreadableError('the summary counts more changes than the events contain', { line });
-  const notes = [
-    ...(failed ? ['The refresh failed. The remaining resources were not observed.'] : []),
-    ...(corrupt ? [corruptNote] : []),
-  ];
+  const notes = [...(failed ? [refreshFailedNote] : []), ...(corrupt ? [corruptNote] : [])];
   const evidence = { tool: 'pulumi', command: 'pulumi refresh --preview-only --json' };
   return buildReading(
     [...stream.ended.values(), ...unfinishedFindings(stream)],

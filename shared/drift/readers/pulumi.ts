@@ -11,6 +11,7 @@ import type { Finding } from './parsing/reading.ts';
 export const refreshHint =
   'Pass the output of `pulumi refresh --preview-only --json`, run with PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true.';
 
+export const refreshFailedNote = 'The refresh failed. The remaining resources were not observed.';
 export const corruptNote = 'Pulumi reports that its state may be corrupt.';
 
 export interface PulumiResource {

@@ -1,3 +1,4 @@
+import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
@@ -385,17 +386,17 @@ async function handleFailure(
   resources: readonly EvaluatedResource[],
   problem: Problem,
 ): Promise<ApplyOutcome> {
+  const { at = job.ports.clock.now(), busy, exists } = requestOf(problem);
   if (problem.code === 'PROVIDER_AGAIN') {
-    const at = typeof problem.details?.['at'] === 'number' ? problem.details['at'] : job.ports.clock.now();
     return {
       outcome: 'later',
-      cause: problem.details?.['busy'] ? 'busy' : 'pause',
+      cause: busy ? 'busy' : 'pause',
       seconds: secondsUntil(at, job.ports.clock.now()),
       why: problem.message,
     };
   }
   const [create, ...others] = resources.filter(({ verdict }) => verdict.do === 'create');
   // mutation-point: apply.drop-refused-intent
-  if (problem.details?.['exists'] === true && create && others.length === 0) await dropIntent(job, create);
+  if (exists && create && others.length === 0) await dropIntent(job, create);
   return { outcome: 'failed', resources, problem };
 }

@@ -1,4 +1,4 @@
-import type { Problem } from '../../errors/error.ts';
+import type { CodedProblem, Problem } from '../../errors/error.ts';
 import { driftHint, type SuggestedCommands } from '../../model/run/suggested-commands.ts';
 import { listed } from '../../text/quoted.ts';
 
@@ -21,8 +21,14 @@ export interface OutsideEdit {
   readonly absorbs: boolean;
 }
 
+/** Its details describe the first changed resource. */
+type DriftProblem = CodedProblem<'DRIFT_CHANGED'> & { readonly details: OutsideEdit };
+
+/** For a verdict's problem, which comes straight from {@link buildDriftProblem} and has not been stored. */
+export const isDriftProblem = (problem: Problem): problem is DriftProblem => problem.code === 'DRIFT_CHANGED';
+
 /** Builds the DRIFT_CHANGED problem for a line, listing the changed resources and the commands that resolve it. */
-export function buildDriftProblem(line: string, ways: SuggestedCommands, edits: readonly OutsideEdit[]): Problem {
+export function buildDriftProblem(line: string, ways: SuggestedCommands, edits: readonly OutsideEdit[]): DriftProblem {
   const [first, ...others] = edits as [OutsideEdit, ...OutsideEdit[]];
   const message =
     others.length === 0
@@ -38,14 +44,6 @@ export function buildDriftProblem(line: string, ways: SuggestedCommands, edits: 
   };
   const caveat = edits.some(({ keyLost }) => keyLost) ? ` ${lostKeyCaveat}` : '';
   return { code: 'DRIFT_CHANGED', message: `${message}${caveat}`, hint: driftHint(ways, absorbs), details };
-}
-
-export function mergeDriftProblems(line: string, ways: SuggestedCommands, problems: readonly Problem[]): Problem {
-  return buildDriftProblem(
-    line,
-    ways,
-    problems.map(({ details }) => details as unknown as OutsideEdit),
-  );
 }
 
 const editText = (

@@ -1,3 +1,4 @@
+import type { Details } from '../../errors/detail-fields.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
@@ -93,7 +94,12 @@ function evaluateUnmanaged(evidence: Evidence): Verdict {
   const status = entry?.kept ? 'has never been written by Lockkeeper' : 'is not managed by Lockkeeper';
   const warning = restorable ? '' : ` ${unrestorableWarning(op.adapter)}`;
   const message = `${change.label} already exists at ${op.adapter} and ${status}, but line ${line} would change it.${warning}`;
-  const details = { key: change.key, line, paths: change.fields.map(({ path }) => path), restorable };
+  const details = {
+    key: change.key,
+    line,
+    paths: change.fields.map(({ path }) => path),
+    restorable,
+  } satisfies Details<'ADOPT_REQUIRED'>;
   return { do: 'refuse', problem: { code: 'ADOPT_REQUIRED', message, hint: adoptionHint(ways), details } };
 }
 

@@ -1,4 +1,5 @@
 import { together } from '../../async/together.ts';
+import { detailsOf } from '../../errors/details.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
@@ -24,7 +25,7 @@ import type { EvaluatedResource, InspectContext, Inspection } from './context.ts
 import { isUnselectedLine, restrictToSelection } from './dashboard-selection.ts';
 import { mayDeclareIdentity } from './declaration.ts';
 import { nothingToAccept } from './drift-acceptance.ts';
-import { mergeDriftProblems } from './drift-problem.ts';
+import { buildDriftProblem, isDriftProblem } from './drift-problem.ts';
 import type { Evidence, Verdict } from './evaluate-resource.ts';
 import { evaluateWithOverrides } from './evaluate-with-overrides.ts';
 import { planHasChanged } from './ignored-drift.ts';
@@ -89,11 +90,11 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
 
 /** Returns the line's first refusal. Drift refusals are merged, because the user resolves drift for the whole line. */
 function refusalOf({ run, line }: InspectContext, resources: readonly EvaluatedResource[]): Problem | undefined {
-  const [first, ...others] = resources.flatMap(({ verdict }) => (verdict.do === 'refuse' ? [verdict.problem] : []));
-  const edits = [first, ...others].filter((one): one is Problem => one?.code === 'DRIFT_CHANGED');
-  return first?.code === 'DRIFT_CHANGED' && edits.length > 1
-    ? mergeDriftProblems(line.spec.id, suggestCommands(line.spec.id, run), edits)
-    : first;
+  const problems = resources.flatMap(({ verdict }) => (verdict.do === 'refuse' ? [verdict.problem] : []));
+  const edits = problems.filter(isDriftProblem).map(({ details }) => details);
+  return problems[0]?.code === 'DRIFT_CHANGED' && edits.length > 1
+    ? buildDriftProblem(line.spec.id, suggestCommands(line.spec.id, run), edits)
+    : problems[0];
 }
 
 /** Reads live state and computes the diff. Refuses the line if the op needs a once-only value that is no longer available. */
@@ -119,7 +120,9 @@ async function readLive(
   } catch (error) {
     const spent = unavailableOnceInputs(params);
     if (spent.length === 0 || !(error instanceof LockkeeperError) || error.code !== 'PARAM_INVALID') throw error;
-    return { refusal: await onceOutputUnavailable(job, spent, error.message) };
+    // An op sees the missing value as `keep`, which the user did not write. Its advice to set a value does not apply.
+    const { param, missing = error.message.replace(/\.$/, '') } = detailsOf(error.problem, 'PARAM_INVALID');
+    return { refusal: await onceOutputUnavailable(job, spent, missing, param) };
   }
 }
 

@@ -181,14 +181,15 @@ function describeMismatch(
     : 'was written with another value';
 }
 
-/** Builds the OUTPUT_UNAVAILABLE problem. @param why explains the input whose path it quotes, or else the first. */
+/** Builds the OUTPUT_UNAVAILABLE problem. @param param the input that `why` explains. Default: the first. */
 export async function onceOutputUnavailable(
   job: InspectContext,
   inputs: readonly OnceInput[],
   why: string,
+  param?: string,
 ): Promise<Problem> {
   const line = job.line.spec.id;
-  const explained = [inputs.find(({ path }) => why.includes(`\`${path}\``)) ?? inputs[0] ?? []].flat();
+  const explained = [inputs.find(({ path }) => path === param) ?? inputs[0] ?? []].flat();
   const ref = explained[0]?.ref ?? '';
   const producersOf = (some: readonly OnceInput[]): string[] => [
     ...new Set(
@@ -198,8 +199,6 @@ export async function onceOutputUnavailable(
     ),
   ];
   const { hint, producers } = await recreateAdvice(job, producersOf(inputs));
-  // An op sees the missing value as `keep`, which the user did not write. Its advice to set a value does not apply either.
-  const reason = why.replace(/^.* is `keep`, but (.*?)\. .*$/, '$1').replace(/\.$/, '');
-  const message = `Line ${line} needs ${ref}, which was only available when ${listed(producersOf(explained), 'and')} was created: ${reason}.`;
+  const message = `Line ${line} needs ${ref}, which was only available when ${listed(producersOf(explained), 'and')} was created: ${why}.`;
   return { code: 'OUTPUT_UNAVAILABLE', message, hint, details: { line, reference: ref, producers } };
 }

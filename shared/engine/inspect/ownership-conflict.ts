@@ -1,3 +1,4 @@
+import type { Details } from '../../errors/detail-fields.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
@@ -5,7 +6,7 @@ import { scopeText } from '../../table/keys.ts';
 
 /** Builds the refusal for a resource that belongs to another line, in this scope or another. `owner.scope` is a scope key. */
 export function ownedByOther(op: Pick<Op, 'adapter'>, change: ResourceChange, owner: Owner, own: Owner): Problem {
-  const details = { key: change.key, owner: { scope: owner.scope, line: owner.line } };
+  const details: Details<'OWNED_BY_OTHER_SCOPE'> = { key: change.key, owner: { scope: owner.scope, line: owner.line } };
   if (owner.scope === own.scope)
     return { ...duplicateResourceProblem(op.adapter, change.label, [owner.line, own.line]), details };
   return {

@@ -1,3 +1,4 @@
+import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
@@ -136,8 +137,7 @@ async function afterError(
   { problem }: LockkeeperError,
 ): Promise<JobOutcome> {
   if (problem.code === 'PROVIDER_AGAIN') {
-    const at = problem.details?.['at'];
-    const until = typeof at === 'number' ? at : ports.clock.now() + retryDelaySeconds * 1000;
+    const until = requestOf(problem).at ?? ports.clock.now() + retryDelaySeconds * 1000;
     await pauseProvider(ports, line.spec, until);
     return { later: secondsUntil(until, ports.clock.now()) };
   }

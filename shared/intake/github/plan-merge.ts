@@ -1,3 +1,4 @@
+import { lineOfProblem } from '../../errors/details.ts';
 import { problemOf } from '../../errors/error.ts';
 import { readPlanLines } from '../../lifecycle/prepare/load-plan.ts';
 import { credentialVariables } from '../../lifecycle/prepare/store-secrets.ts';
@@ -55,9 +56,10 @@ async function showPlannedLater(
   if (lines.length === 0) return;
   const variables = (line: ActiveLine) => credentialVariables(ports, [line]);
   const denied = new Map(
-    authorizeLines(policy, environment, lines, variables, (line) => isStack(ports, line)).map(
-      ({ message, details }) => [details?.['line'], message],
-    ),
+    authorizeLines(policy, environment, lines, variables, (line) => isStack(ports, line)).map((problem) => [
+      lineOfProblem(problem),
+      problem.message,
+    ]),
   );
   const later = lines.map((line): DeferredLine => {
     const refused = denied.get(line.id);

@@ -2,6 +2,7 @@ import { entryCalls } from '../../engine/apply/entry-call.ts';
 import { resolveIntents } from '../../engine/apply/intents.ts';
 import type { Hold } from '../../engine/remove/release.ts';
 import { releaseHold } from '../../engine/remove/release.ts';
+import { requestOf } from '../../errors/details.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
@@ -27,9 +28,9 @@ const retryableCodes: ReadonlySet<string> = new Set(['STORE_UNREACHABLE', 'PROVI
 async function busyTooLong(
   { clock, table }: Pick<Ports, 'table' | 'clock'>,
   run: Run,
-  { details }: Problem,
+  problem: Problem,
 ): Promise<boolean> {
-  if (details?.['busy'] !== true) return false;
+  if (!requestOf(problem).busy) return false;
   const since = (await table.get(runKey(run.id)))?.['since'];
   return typeof since !== 'string' || clock.now() - Date.parse(since) > 60_000;
 }

@@ -1,3 +1,4 @@
+import type { CodedProblem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -68,7 +69,11 @@ async function stopAwaitingRun(ports: Pick<Ports, 'table' | 'queues' | 'ids'>, r
   await queueStep(ports, run);
 }
 
-export const supersededProblem = (by: Pick<Run, 'id' | 'commit'>, of?: Pick<Run, 'commit'>) => ({
-  code: 'SUPERSEDED' as const,
+export const supersededProblem = (
+  by: Pick<Run, 'id' | 'commit'>,
+  of?: Pick<Run, 'commit'>,
+): CodedProblem<'SUPERSEDED'> => ({
+  code: 'SUPERSEDED',
   message: `Superseded by run ${by.id}${of?.commit === by.commit ? ' of the same commit' : ''}.`,
+  details: { by: by.id },
 });

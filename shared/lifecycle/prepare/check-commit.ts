@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { followsBranch } from '../../model/run/run.ts';
@@ -18,6 +18,8 @@ export type CommitVerdict = { readonly is: 'apply' | 'destroy' } | OutdatedVerdi
 export interface OutdatedVerdict {
   readonly is: 'superseded' | 'stale';
   readonly why: string;
+  /** Set if the reason has details. */
+  readonly problem?: Problem;
   /** A newer commit exists. From {@link checkStillCurrent}: and its run may still take over. */
   readonly newer?: true;
 }

@@ -1,3 +1,4 @@
+import { combinedError } from '../../errors/details.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -52,7 +53,7 @@ export async function loadPlan(
     (line) => credentialVariables(ports, [line]),
     (line) => isStack(ports, line),
   );
-  if (denied.length > 0) throw combineProblems(denied);
+  if (denied.length > 0) throw combinedError(denied);
   const policyWarnings = unknownLineWarnings(
     policy,
     run.environment,
@@ -77,7 +78,7 @@ export async function readPlanLines(
 ): Promise<Pick<LoadedPlan, 'hash' | 'recipes' | 'rollback' | 'lines' | 'warnings'> & { bytes: Uint8Array | string }> {
   const bytes = await planBytes(ports, run);
   const { plan, problems, warnings } = await readPlanWithRecipes(ports, run.repository, bytes, run.plan.path);
-  if (!plan) throw combineProblems(problems);
+  if (!plan) throw combinedError(problems);
   const lines = activateLines(plan, contextOf(run), ports.registry, ports.variable);
   refuseLargeLines(lines);
   const recipes = recipesDigest(lines, plan.recipeApis ?? []);
@@ -120,11 +121,6 @@ async function planBytes(ports: Pick<Ports, 'objects' | 'codeHost'>, run: PlanLo
     code: 'PLAN_MISSING',
     message: `Commit ${run.commit.slice(0, 7)} has no ${run.plan.path}.`,
   });
-}
-
-function combineProblems(problems: readonly Problem[]): LockkeeperError {
-  const [first, ...more] = problems as [Problem, ...Problem[]];
-  return new LockkeeperError(more.length === 0 ? first : { ...first, details: { ...first.details, problems } });
 }
 
 /** The protected environments that the run or any of its lines writes to. If there are any, the run requires approval. */

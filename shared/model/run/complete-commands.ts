@@ -39,6 +39,11 @@ const offlineCommands = verbs('completion init recipes schema validate');
 /** Matches a command in backticks, and captures it without them. */
 export const commandSpan = /`(lockkeeper [a-z][^`]*)`/g;
 
+export const suggestsCommand = (text: string): boolean => text.includes('`lockkeeper ');
+
+/** Whether a command in the text still has a placeholder such as `<line>`. */
+export const hasPlaceholder = (text: string): boolean => /`lockkeeper [^`]*</.test(text);
+
 /** Applies {@link completeCommand} to each command in backticks. */
 export const completeCommands = (text: string, context: CommandContext): string =>
   text.replaceAll(commandSpan, (_, command: string) => `\`${completeCommand(command, context)}\``);

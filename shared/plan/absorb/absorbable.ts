@@ -1,3 +1,4 @@
+import { detailsOf } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
@@ -68,11 +69,8 @@ const skipDeleted = (item: DriftItem): SkippedEdit => ({
 
 /** Keys of the resources whose planned state differs from what was last applied. */
 function changedInPlan({ problem }: Pick<LineReport, 'problem'>): ReadonlySet<string> {
-  const edits = [
-    problem?.details,
-    ...((problem?.details?.['edits'] as readonly Readonly<Record<string, unknown>>[] | undefined) ?? []),
-  ];
-  return new Set(edits.flatMap((edit) => (edit?.['wantsOther'] === true ? [String(edit['key'])] : [])));
+  const { edits = [], ...first } = detailsOf(problem, 'DRIFT_CHANGED');
+  return new Set([first, ...edits].flatMap(({ key, wantsOther }) => (wantsOther && key !== undefined ? [key] : [])));
 }
 
 type Change = LineReport['changes'][number];

@@ -2,7 +2,7 @@ import { StartBuildCommand } from '@aws-sdk/client-codebuild';
 import type { STSClient } from '@aws-sdk/client-sts';
 import { expect, test, vi } from 'vitest';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
-import { isPermanent } from '../../errors/error.ts';
+import { isPermanent } from '../../errors/details.ts';
 import { assumedRoles } from './assumed-roles.ts';
 import { codebuild } from './aws-clients.ts';
 import { awsRequestError, isThrottled } from './aws-errors.ts';

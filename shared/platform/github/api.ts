@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { Code } from '../../errors/codes.ts';
+import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { GithubIdentity } from './identity.ts';
@@ -53,7 +54,7 @@ export function repositoryApi(repository: Repository, send: GithubSend, identity
     try {
       return await sendAs(call, renew);
     } catch (thrown) {
-      const status = thrown instanceof LockkeeperError ? thrown.problem.details?.['status'] : undefined;
+      const { status } = failedRequest(thrown);
       if (status === 401 && (await identity.waitIfNew(repository))) return sendCall(call, false, true);
       const mayHelp = status === 401 || (status === 404 && identity.predates(repository));
       if (mayHelp && !renewed) return sendCall(call, true, true);

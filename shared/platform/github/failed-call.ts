@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Code } from '../../errors/codes.ts';
+import type { RequestDetails } from '../../errors/detail-fields.ts';
 import { parseResponse } from '../../http/parse-response.ts';
 import { ResponseTooLarge } from '../../input/read-bytes.ts';
 import { isoTime } from '../../time/timestamps.ts';
@@ -75,6 +76,12 @@ export function describeFailedCall(
     return { code: 'PROVIDER_TRANSIENT', said: 'could not be reached, or closed the connection' };
   if (failed === 'limited') return { code: 'PROVIDER_TRANSIENT', said: 'is rate limiting requests' };
   return { code: codeOf(status), said: `returned ${status}` };
+}
+
+/** Classifies the refusals that share their status with others, so that only GitHub's text tells them apart. */
+export function refusalOf({ status, text = '' }: FailedCall): RequestDetails['refusal'] {
+  if (/no commit found/i.test(text)) return 'unknown-commit';
+  return status === 410 && /disabled/i.test(text) ? 'disabled' : undefined;
 }
 
 function codeOf(status: number): Code {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { problemOf } from '../../errors/error.ts';
+import { failedRequest } from '../../errors/details.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { HostInventory, InstalledRepository, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
@@ -97,7 +97,7 @@ async function untilTokenWorks<T>(request: () => Promise<T>, sleep: InventoryOpt
     try {
       return await request();
     } catch (error) {
-      if (problemOf(error).details?.['status'] !== 401) throw error;
+      if (failedRequest(error).status !== 401) throw error;
       await sleep(ms);
     }
   }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { withLineFeeds } from '../../model/dashboard/marker.ts';
@@ -99,14 +100,13 @@ const issueOf = ({ number, state, title, body, updated_at }: IssueResponse): Iss
   updatedAt: updated_at,
 });
 
-/** Throws ISSUES_OFF if issues are disabled (410) or the App lacks permission (403). A deleted issue also returns 410, so the message is checked. */
+/** Throws ISSUES_OFF if issues are disabled (410) or the App lacks permission (403). A deleted issue also gives 410. */
 async function requireIssuesEnabled<T>({ owner, name }: Repository, response: Promise<T>): Promise<T> {
   try {
     return await response;
   } catch (thrown) {
-    if (!(thrown instanceof LockkeeperError)) throw thrown;
-    const { status } = (thrown.problem.details ?? {}) as { status?: number };
-    const off = status === 410 && /disabled/i.test(thrown.problem.message);
+    const { status, refusal } = failedRequest(thrown);
+    const off = status === 410 && refusal === 'disabled';
     if (!off && status !== 403) throw thrown;
     const why = off ? 'issues are turned off' : 'the GitHub App lacks permission to write issues';
     throw new LockkeeperError(

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { PullRequest } from '../../ports/code-host.ts';
@@ -75,4 +76,4 @@ function pullRequestOf({ number, state, head, base, user, merged_at }: z.infer<t
 const isUnknownCommit = (thrown: unknown): boolean =>
   thrown instanceof LockkeeperError &&
   (thrown.code === 'PROVIDER_NOT_FOUND' ||
-    (thrown.code === 'PROVIDER_INVALID' && /no commit found/i.test(thrown.problem.message)));
+    (thrown.code === 'PROVIDER_INVALID' && failedRequest(thrown).refusal === 'unknown-commit'));

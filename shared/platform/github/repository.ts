@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { ResponseTooLarge } from '../../input/read-bytes.ts';
@@ -45,7 +46,7 @@ export async function fileAt(api: RepositoryApi, path: string, commit: string): 
     if (
       thrown instanceof LockkeeperError &&
       thrown.code === 'PROVIDER_NOT_FOUND' &&
-      !/no commit found/i.test(thrown.problem.message)
+      failedRequest(thrown).refusal !== 'unknown-commit'
     )
       return undefined;
     throw thrown;

@@ -1,5 +1,6 @@
 import { Octokit } from '@octokit/core';
 import type { z } from 'zod';
+import type { Details } from '../../errors/detail-fields.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { errorText } from '../../http/error-text.ts';
 import { parseResponse } from '../../http/parse-response.ts';
@@ -7,8 +8,7 @@ import type { RetryPolicy } from '../../http/retry.ts';
 import { nextStep } from '../../http/retry.ts';
 import { ResponseTooLarge, readBytes } from '../../input/read-bytes.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { FailedCall } from './failed-call.ts';
-import { describeFailedCall, failedCall, graphqlRateLimit } from './failed-call.ts';
+import { describeFailedCall, type FailedCall, failedCall, graphqlRateLimit, refusalOf } from './failed-call.ts';
 
 /** A GitHub request in Octokit's format. Parameters not used in the route go into the query or body. */
 export interface GithubCall {
@@ -119,9 +119,11 @@ export function githubSend(transport: GithubTransport): GithubSend {
     const { code, said } = describeFailedCall(failed, call.timeoutMs ?? timeoutMs, at);
     const text = failed.text === undefined ? '' : `: ${errorText(failed.text, redact)}`;
     const route = call.displayName ?? call.route;
-    const details = {
+    const refusal = refusalOf(failed);
+    const details: Details<'CODE_HOST'> = {
       host: 'github',
       route,
+      ...(refusal && { refusal }),
       ...(failed.status === undefined ? {} : { status: failed.status }),
       ...(at === undefined ? {} : { at }),
     };

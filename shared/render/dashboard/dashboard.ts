@@ -2,6 +2,7 @@
 
 import { codes } from '../../errors/codes.ts';
 import { rootMarker } from '../../model/dashboard/marker.ts';
+import { hasPlaceholder } from '../../model/run/complete-commands.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { type Row, type RowState, rowState } from '../../store/dashboard/row.ts';
@@ -222,7 +223,7 @@ function nextOf({ failed, ...row }: Row, at: CommandTarget): string {
   const place = { ...contextOfRow(row, at), run: failed.run, line: failed.line ?? row.line };
   const hint = qualifyCommands(codes[failed.code].hint, place);
   // Older rows do not name the line that failed.
-  return ` **Next:** ${message(/`lockkeeper [^`]*</.test(hint) ? qualifyCommands('Run `lockkeeper log <run>` for details.', place) : hint)}`;
+  return ` **Next:** ${message(hasPlaceholder(hint) ? qualifyCommands('Run `lockkeeper log <run>` for details.', place) : hint)}`;
 }
 
 /** Describes a run in progress. Plan runs and scans never appear in a row. */

@@ -1,8 +1,8 @@
+import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import { completeCommand } from '../../model/run/complete-commands.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
-import { everyProblem } from '../text/outcome.ts';
 import { shorten } from '../text/shorten.ts';
 import { type Check, MAX_CHECK_TEXT_BYTES } from './check.ts';
 import { problemText } from './sections.ts';

@@ -1,8 +1,8 @@
+import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
-import { everyProblem } from '../text/outcome.ts';
 import { shorten } from '../text/shorten.ts';
 import type { Check } from './check.ts';
 import { problemText } from './sections.ts';

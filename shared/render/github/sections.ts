@@ -1,4 +1,5 @@
 import { codes } from '../../errors/codes.ts';
+import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Side } from '../../model/op/value.ts';
@@ -23,7 +24,7 @@ import {
   statusStyles,
   undoCommand,
 } from '../text/labels.ts';
-import { everyProblem, failedLines, isProblemOf } from '../text/outcome.ts';
+import { failedLines, isProblemOf } from '../text/outcome.ts';
 import { countByChangeType, lineChanges } from '../text/planned-changes.ts';
 import { expiryHints, type Place, placeOf, qualifyCommands } from '../text/qualify-commands.ts';
 import type { Block } from '../text/shorten.ts';

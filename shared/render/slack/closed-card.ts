@@ -1,6 +1,7 @@
 /** Slack cards for closed approval requests. They keep the list of changes but have no buttons. */
 
 import { codes } from '../../errors/codes.ts';
+import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LineReport } from '../../model/run/report.ts';
 import type { ChatBlock, ChatMessage } from '../../ports/chat.ts';
@@ -8,7 +9,7 @@ import type { Repository } from '../../ports/code-host.ts';
 import { decisionTexts } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { deletedResources, lineStyle } from '../text/labels.ts';
-import { everyProblem, failedLines, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
+import { failedLines, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
 import { lineChanges, plannedChanges } from '../text/planned-changes.ts';
 import { expiryHints, qualifyReport } from '../text/qualify-commands.ts';
 import type { ShownReport } from '../text/shown-report.ts';

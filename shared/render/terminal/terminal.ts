@@ -1,3 +1,4 @@
+import { everyProblem } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { isReadOnly, isRemoval } from '../../model/run/run-kind.ts';
@@ -18,7 +19,7 @@ import {
   undoCommand,
 } from '../text/labels.ts';
 import { instructionLines } from '../text/manual-steps.ts';
-import { acceptsConfirmation, everyProblem, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
+import { acceptsConfirmation, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
 import { sideText } from '../text/side.ts';
 import { valuesHint } from '../text/values-hint.ts';
 import { wrap } from '../text/wrap.ts';

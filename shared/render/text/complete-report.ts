@@ -1,7 +1,12 @@
 import { codes } from '../../errors/codes.ts';
+import { detailsOf, lineOfProblem, listedProblems } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
-import { isPlainMap } from '../../json/json-value.ts';
-import { type CommandContext, completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
+import {
+  type CommandContext,
+  completeCommand,
+  completeCommands,
+  suggestsCommand,
+} from '../../model/run/complete-commands.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { scopeOwner } from '../../plan/scope.ts';
 
@@ -22,28 +27,26 @@ export function contextOfReport(report: RunReport & { readonly branch?: string }
 
 /** Completes the commands in a problem and in those that it lists. A default hint is filled in if it suggests a command. */
 export function completeProblem(problem: Problem, context: CommandContext, run?: Pick<RunReport, 'ticked'>): Problem {
-  const { line, problems, ways } = problem.details ?? {};
+  const [line, problems] = [lineOfProblem(problem), listedProblems(problem)];
+  const { ways } = detailsOf(problem, 'DRIFT_CHANGED');
   const complete = (text: string): string =>
-    completeCommands(
-      run?.ticked ? withoutRetry(text) : text,
-      typeof line === 'string' ? { ...context, line } : context,
-    );
+    completeCommands(run?.ticked ? withoutRetry(text) : text, line === undefined ? context : { ...context, line });
   // A newer installation may report a code that this version does not know.
   const hint = problem.hint ?? codes[problem.code]?.hint;
   return {
     ...problem,
     message: complete(problem.message),
-    ...(hint?.includes('`lockkeeper ') && { hint: complete(hint) }),
-    ...(isPlainMap(ways) && {
+    ...(hint !== undefined && suggestsCommand(hint) && { hint: complete(hint) }),
+    ...(ways && {
       details: {
         ...problem.details,
         ways: Object.fromEntries(
-          Object.entries(ways).map(([name, command]) => [name, completeCommand(String(command), context)]),
+          Object.entries(ways).map(([name, command]) => [name, completeCommand(command, context)]),
         ),
       },
     }),
-    ...(Array.isArray(problems) && {
-      details: { ...problem.details, problems: problems.map((one: Problem) => completeProblem(one, context, run)) },
+    ...(problems && {
+      details: { ...problem.details, problems: problems.map((one) => completeProblem(one, context, run)) },
     }),
   };
 }

@@ -286,9 +286,3 @@ function awaited(report: RunReport): string {
 
 const tally = (report: RunReport, status: LineReport['status']): number =>
   report.lines.filter((line) => line.status === status).length;
-
-/** Expands an aggregate problem, such as a plan file's errors, into its individual problems. */
-export function everyProblem(problem: Problem): readonly Problem[] {
-  const all = problem.details?.['problems'];
-  return Array.isArray(all) ? (all as Problem[]) : [problem];
-}

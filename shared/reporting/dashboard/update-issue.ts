@@ -1,4 +1,5 @@
 import { dashboardMessage } from '../../../events/control-codec.ts';
+import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -188,7 +189,7 @@ function handleIssuesDisabled(
   item: IssueItem,
   error: unknown,
 ): UpdateResult {
-  const { code, message, details } = problemOf(error);
+  const { code, message } = problemOf(error);
   if (!(error instanceof LockkeeperError) || code !== 'ISSUES_OFF') throw error;
   ports.log.warn('cannot write the dashboard issue', {
     repository: item.repository.id,
@@ -196,7 +197,7 @@ function handleIssuesDisabled(
     why: ports.redactor.mask(message),
   });
   const problem = { code, since: item.problem?.since ?? isoNow(ports.clock) };
-  return { problem, ...(details?.['status'] === 403 && whileAccessIsLost(ports, item)) };
+  return { problem, ...(failedRequest(error).status === 403 && whileAccessIsLost(ports, item)) };
 }
 
 /**

@@ -3,6 +3,7 @@ import { driftRecord } from '../../drift/format/drift-record.ts';
 import { anyGraph, nodeOf } from '../../drift/format/placement.ts';
 import type { Attribute, DriftRecord, Ownership, Unobserved, UnobservedReason } from '../../drift/format/record.ts';
 import { isSensitivePath } from '../../drift/format/sensitive-key.ts';
+import { detailsOf } from '../../errors/details.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { KnownResource, LineScanStatus, ScannedResource } from '../../model/scan/scanned-line.ts';
@@ -119,15 +120,15 @@ function unobservedAs(looked: Exclude<LineScanStatus, 'yes'>, { failed, waits }:
 }
 
 /** Describes an existing resource that blocks the line because the line does not own it. */
-function unclaimed({ code, details }: Problem): { key: string; fields: RecordFields } | undefined {
-  const key = details?.['key'];
-  if (typeof key !== 'string' || key === '') return undefined;
-  const ownerships: Readonly<Record<string, Ownership>> = {
-    ADOPT_REQUIRED: { verdict: 'adoptable', by: 'record', adopt: true },
-    OWNED_BY_OTHER_SCOPE: { verdict: 'foreign', by: 'record' },
-  };
-  const ownership = Object.hasOwn(ownerships, code) ? ownerships[code] : undefined;
-  return ownership && { key, fields: { status: 'unclaimed', ownership, evidence: { engineCode: code } } };
+function unclaimed(problem: Problem): { key: string; fields: RecordFields } | undefined {
+  const { code } = problem;
+  if (code !== 'ADOPT_REQUIRED' && code !== 'OWNED_BY_OTHER_SCOPE') return undefined;
+  const { key } = detailsOf(problem, code);
+  const ownership: Ownership =
+    code === 'ADOPT_REQUIRED'
+      ? { verdict: 'adoptable', by: 'record', adopt: true }
+      : { verdict: 'foreign', by: 'record' };
+  return key ? { key, fields: { status: 'unclaimed', ownership, evidence: { engineCode: code } } } : undefined;
 }
 
 function resourceFields(resource: KnownResource, line: LineFinding): RecordFields {

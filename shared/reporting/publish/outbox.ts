@@ -3,6 +3,7 @@
  * so a repeated write never brings back an older result.
  */
 import { controlHeader } from '../../../events/control-codec.ts';
+import { requestOf } from '../../errors/details.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { absent, always, equal, present } from '../../ports/condition.ts';
@@ -137,14 +138,11 @@ export async function sendClaimed<T extends OutboxItem>(
   return undefined;
 }
 
-async function releaseRefused(
-  ports: OutboxPorts,
-  item: OutboxItem,
-  { code, message, details }: Problem,
-): Promise<void> {
+async function releaseRefused(ports: OutboxPorts, item: OutboxItem, problem: Problem): Promise<void> {
   const now = ports.clock.now();
   const tries = (item.tries ?? 0) + 1;
-  const limit = code === 'PROVIDER_AGAIN' && typeof details?.['at'] === 'number' ? details['at'] : undefined;
+  const { code, message } = problem;
+  const limit = code === 'PROVIDER_AGAIN' ? requestOf(problem).at : undefined;
   const fields = { repository: item.repository.id, type: item.type, code, why: ports.redactor.mask(message) };
   const isAbandoned = now - item.changedAt > republishForMs;
   if (isAbandoned) ports.log.error('gave up publishing to GitHub or Slack', fields);

@@ -1,4 +1,5 @@
 import type { Code } from '../../errors/codes.ts';
+import { failedRequest } from '../../errors/details.ts';
 import { problemOf } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Decision } from '../../model/approval/decision.ts';
@@ -254,8 +255,7 @@ async function tryCard(
   let why: string | undefined;
   await tryPublish(ports, run, () =>
     unlessSlackIsOff(ports, run, show).catch((error: unknown) => {
-      const { message, details } = problemOf(error);
-      if (details?.['error'] !== 'message_not_found') why = ports.redactor.mask(message);
+      if (failedRequest(error).error !== 'message_not_found') why = ports.redactor.mask(problemOf(error).message);
       throw error;
     }),
   );

@@ -1,6 +1,7 @@
 /** Serves the reads of one control step from one or two requests to the code host. Nothing is kept from one step to the next. */
 
 import { posix } from 'node:path';
+import { failedRequest } from '../../errors/details.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { defaultPlanPath } from '../../model/config/plan.ts';
 import { planSpellings } from '../../plan/plan-path.ts';
@@ -91,7 +92,7 @@ async function tryPrefetch(
     if (!(error instanceof LockkeeperError) || error.code === 'PROVIDER_AGAIN') throw error;
     log.warn('could not prefetch from GitHub; using single requests', {
       repository: repository.id,
-      status: error.problem.details?.['status'],
+      status: failedRequest(error).status,
     });
     return undefined;
   }

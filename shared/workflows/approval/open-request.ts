@@ -34,7 +34,7 @@ export async function publishApprovalRequest(ports: Ports, run: Run): Promise<bo
   const outdated = await checkOutdatedOrOutage(ports, run);
   if (outdated === 'away') return retryAfterOutage(ports, run);
   if (outdated) {
-    await closeEarly(ports, run, outdated.is, outdated.why);
+    await closeEarly(ports, run, outdated.is, outdated.why, outdated.problem);
     return false;
   }
   await publish(ports, run, await readCurrentReport(ports, run));
@@ -93,7 +93,8 @@ async function checkOutdated(ports: Ports, run: Run): Promise<OutdatedVerdict | 
   const outdated = await checkStillCurrent(ports, run, await readHead(ports.table, runScope(run)));
   if (outdated) return outdated;
   const newer = await registerOpenRun(ports, run);
-  return newer && { is: 'superseded', why: supersededProblem(newer).message };
+  const problem = newer && supersededProblem(newer);
+  return problem && { is: 'superseded', why: problem.message, problem };
 }
 
 /** Moves the state machine to RequestApproval, starting an execution if needed. Idempotent. */

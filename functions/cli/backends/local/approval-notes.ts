@@ -1,4 +1,5 @@
 import { relative, resolve } from 'node:path';
+import { detailsOf } from '../../../../shared/errors/details.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
 import type { PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
@@ -41,7 +42,7 @@ export async function supersededNotes(
   return runs.flatMap((run, at) => {
     const why = run?.problem ?? run?.stopping?.problem;
     const isSuperseded = run?.outcome === 'superseded' || run?.stopping?.cause === 'superseded';
-    if (!run || !isSuperseded || !why?.message.includes(by)) return [];
+    if (!run || !isSuperseded || detailsOf(why, 'SUPERSEDED').by !== by) return [];
     return [
       `This run supersedes run ${run.id.slice(0, 12)}, which was waiting for approval of plan ${open[at]?.digest.slice(0, 12)}.`,
     ];

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import type { DriftReading } from '../../../../shared/drift/readers/parsing/reading.ts';
+import { refreshFailedNote } from '../../../../shared/drift/readers/pulumi.ts';
 import { readPulumiStream } from '../../../../shared/drift/readers/pulumi-stream.ts';
 import {
   noSuchStackExitCode,
@@ -53,7 +54,7 @@ export async function readPulumi(request: ToolRead): Promise<ToolReadResult> {
   if (resource !== undefined && selected.length === 0)
     return notObserved(request, of, 'not-reached', 'The refresh did not report this resource.');
   const notes = allObserved([...records.values()])
-    ? first.notes.filter((note) => !note.startsWith('The refresh failed'))
+    ? first.notes.filter((note) => note !== refreshFailedNote)
     : first.notes;
   return { ...of, records: selected, notes };
 }

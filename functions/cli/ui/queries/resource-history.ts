@@ -45,15 +45,17 @@ const snapshotOf = ({ ledger }: Receipt): Snapshot =>
     ),
   );
 
+/** Receipts store each entry of `notUndone` as a label, which a note in parentheses may follow. */
+const isListedIn = (notUndone: Receipt['notUndone'], label: string): boolean =>
+  notUndone.some((entry) => entry === label || entry.startsWith(`${label} (`));
+
 function reportedChanges({ id: line, status, changes }: LineReport, { notUndone }: Receipt): Change[] {
   if (!['applied', 'rolled_back', 'rollback_failed', 'destroyed'].includes(status)) return [];
   return changes
     .filter(({ kind }) => kind !== 'unchanged')
     .map((change) => {
       const type = changeTypeOf(change);
-      const isUndone =
-        status === 'rolled_back' &&
-        (type === 'create' || !notUndone.some((text) => text === change.label || text.startsWith(`${change.label} (`)));
+      const isUndone = status === 'rolled_back' && (type === 'create' || !isListedIn(notUndone, change.label));
       const badge: Badge = isUndone
         ? { text: `${type}, rolled back`, tone: 'neutral' }
         : { text: type, tone: changeTone(type) };

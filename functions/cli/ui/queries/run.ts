@@ -1,4 +1,5 @@
 import { isPlanLine } from '../../../../shared/engine/redeploy/line-results.ts';
+import { everyProblem } from '../../../../shared/errors/details.ts';
 import { hasEnded, isRollingBack } from '../../../../shared/model/phase/phase.ts';
 import type { LineReport, RunReport } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
@@ -6,7 +7,7 @@ import { isRemoval, type RunKind } from '../../../../shared/model/run/run-kind.t
 import type { RunLine } from '../../../../shared/model/run/run-line.ts';
 import { resourceLabelsOf, shortDigest, stopText } from '../../../../shared/render/text/approval-text.ts';
 import { lineStyle, type StatusStyle, statusStyles } from '../../../../shared/render/text/labels.ts';
-import { everyProblem, isProblemOf, outcomeOf } from '../../../../shared/render/text/outcome.ts';
+import { isProblemOf, outcomeOf } from '../../../../shared/render/text/outcome.ts';
 import { lineChanges } from '../../../../shared/render/text/planned-changes.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { findRun } from '../../../../shared/store/runs/find-run.ts';

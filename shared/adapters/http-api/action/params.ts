@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { isKeep, type Params, type PlanValue } from '../../../model/config/plan.ts';
 import { secretsIn } from '../../../plan/references.ts';
 import { scalar, value } from '../../../plan/value-forms.ts';
-import { invalid } from '../../params/param.ts';
+import { invalid, invalidParam } from '../../params/param.ts';
 import { valueTree } from '../../params/value-tree.ts';
 import { headerName } from '../block-values.ts';
 import {
@@ -148,7 +148,7 @@ export function validateActionParams(given: Params): Params {
   if (undoRequest !== undefined && secretsIn({ undo: undoRequest }).length > 0)
     throw invalid('`undo` cannot contain a secret, because the request is stored until it is sent.');
   const kept = Object.entries(given).find(([, value]) => hasKeep(value));
-  if (kept) throw invalid(`\`${kept[0]}\` cannot use \`keep\`, because an action has no live value to keep.`);
+  if (kept) throw invalidParam(kept[0], `cannot use \`keep\`, because an action has no live value to keep.`);
   return given;
 }
 

@@ -1,0 +1,72 @@
+/**
+ * The details that code may act on, by error code. Each field is a type guard: it gives the compiler the type that a
+ * writer must supply, and it validates what a reader gets back from storage, the wire or a custom op. Other keys are
+ * for display only. The keys are printed as JSON, so add new ones and never rename one.
+ */
+import type { Code } from './codes.ts';
+
+type Guard<T> = (value: unknown) => value is T;
+export type Fields = Readonly<Record<string, Guard<unknown>>>;
+export type ValuesOf<F> = { readonly [K in keyof F]?: (F[K] extends Guard<infer T> ? T : never) | undefined };
+
+const text = (value: unknown): value is string => typeof value === 'string';
+const number = (value: unknown): value is number => typeof value === 'number';
+const flag = (value: unknown): value is boolean => typeof value === 'boolean';
+const oneOf =
+  <const T>(...known: T[]) =>
+  (value: unknown): value is T =>
+    known.includes(value as T);
+const textMap = (value: unknown): value is Readonly<Record<string, string>> =>
+  value instanceof Object && Object.values(value).every(text);
+const edits = (value: unknown): value is readonly { readonly key: string; readonly wantsOther?: true }[] =>
+  Array.isArray(value) && value.every((edit) => text(edit?.key));
+
+export const commonFields = {
+  /** The id of the line that the problem is about. */
+  line: text,
+  /** Retrying cannot help. */
+  permanent: flag,
+};
+
+/** A failed request to a provider, GitHub or Slack. */
+export const requestFields = {
+  /** `github` or `slack`. */
+  host: text,
+  method: text,
+  status: number,
+  /** The status was found in the body of a 2xx response. */
+  embedded: flag,
+  /** A create was refused because the resource exists, so this request did not make it. */
+  exists: flag,
+  /** When to retry, in epoch ms. */
+  at: number,
+  /** The provider did nothing because of other work, and named no time. */
+  busy: flag,
+  /** Slack's error code. */
+  error: text,
+  /** What GitHub says only in prose. */
+  refusal: oneOf('unknown-commit', 'disabled'),
+};
+
+export const fieldsByCode = {
+  /** `by`: the id of the newer run. */
+  SUPERSEDED: { by: text },
+  /** `missing`: the parameter is `keep`, and this clause says which resource is not there to keep. */
+  PARAM_INVALID: { param: text, missing: text },
+  /** The first changed resource, and `edits` if there are several. `ways` are the commands that resolve the drift. */
+  DRIFT_CHANGED: { key: text, wantsOther: flag, edits, ways: textMap },
+  ADOPT_REQUIRED: { key: text },
+  OWNED_BY_OTHER_SCOPE: { key: text },
+} satisfies { readonly [C in Code]?: Fields };
+
+export type RequestDetails = ValuesOf<typeof requestFields>;
+
+type FieldsOf<C extends Code> = C extends keyof typeof fieldsByCode
+  ? (typeof fieldsByCode)[C]
+  : C extends `PROVIDER_${string}` | 'CODE_HOST' | 'ISSUES_OFF'
+    ? typeof requestFields
+    : unknown;
+
+/** What a problem with this code may carry. Unchecked if the code is not known at compile time. */
+export type Details<C extends Code> = Readonly<Record<string, unknown>> &
+  (Code extends C ? unknown : ValuesOf<typeof commonFields & FieldsOf<C>>);
