@@ -1,12 +1,20 @@
-/** Import rules, checked by `npm run deps`. Biome (noImportCycles) finds cycles between files. See docs/architecture.md. */
+/** Import rules, checked by `npm run deps`. Biome finds cycles between files. See docs/architecture.md. */
 const { existsSync, readdirSync } = require('node:fs');
+const swc = require('@swc/core');
+
+// dependency-cruiser has no option that turns on swc's JSX syntax.
+const { parseFileSync } = swc;
+swc.parseFileSync = (file, options) => parseFileSync(file, { ...options, tsx: file.endsWith('.tsx') });
 
 const tests = '\\.(test|fixture)\\.ts$';
 const sdks = '(^|/)node_modules/(@aws-sdk|@smithy|@octokit)/|^@(aws-sdk|smithy|octokit)/';
 
+/** The source folders, lowest layer first. Each may import only those before it. */
+const roots = ['events', 'shared', 'infra', 'functions'];
+
 /**
- * The subfolders of each folder, lowest layer first. A layer may import only the layers before it, so folders cannot form a cycle.
- * `.` is the folder's own files. `*` is every subfolder that is not listed; those may not import each other. Both come last by default.
+ * The subfolders of each folder, in the same order, so that folders cannot form a cycle. `.` is the folder's own files.
+ * `*` is every subfolder that is not listed; those may not import each other. Both come last by default.
  */
 const layers = {
   shared:
@@ -26,6 +34,20 @@ const layers = {
   'shared/reporting': 'report publish dashboard drift',
   'shared/store': 'ledger runs tool-jobs lease receipts repositories approvals overrides freezes dashboard scans',
   'shared/workflows': 'release approval',
+  infra: 'constructs simulator local * . cdk',
+  'infra/adapter-testing': 'contract memory',
+  'infra/local': 'process template wire iam data-plane lambda events * aws resources',
+  'infra/simulator': 'kit rest * registry wire published',
+  functions: 'runtime recording * cli demo',
+  'functions/cli': 'model runs output checkout backends secrets doctor drift queries * commands command-specs . action',
+  'functions/cli/backends': '.',
+  'functions/cli/backends/local': 'lock migration state workers',
+  'functions/cli/drift': '.',
+  'functions/cli/setup': 'session account * . trial',
+  'functions/cli/ui': 'model',
+  'functions/cli/ui/web': 'lib components',
+  'functions/demo': 'harness output context actions chapters',
+  'functions/tool-job': 'diagnostics process cache checkout install driver',
 };
 
 /** One rule for each layer of `folder`, and of every folder below it. */
@@ -49,6 +71,13 @@ function layerRules(folder) {
   return [...rules, ...subfolders.flatMap((name) => layerRules(`${folder}/${name}`))];
 }
 
+const rootRules = roots.slice(0, -1).map((root, index) => ({
+  name: 'layers',
+  comment: `${root} may import only the layers below it.`,
+  from: { path: `^${root}/`, pathNot: tests },
+  to: { path: `^(${roots.slice(index + 1).join('|')})/` },
+}));
+
 const boundaryRules = [
   {
     name: 'not-resolved',
@@ -62,12 +91,6 @@ const boundaryRules = [
     comment: 'Only shared/platform calls AWS and GitHub. Other code uses ports.',
     from: { path: '^(shared|events)/', pathNot: ['^shared/platform/', tests] },
     to: { path: sdks },
-  },
-  {
-    name: 'no-entry-points-in-domain',
-    comment: 'Functions and infrastructure import the domain, never the reverse.',
-    from: { path: '^(shared|events)/', pathNot: tests },
-    to: { path: '^(functions|infra)/' },
   },
   {
     name: 'no-rendering-in-engine',
@@ -111,12 +134,6 @@ const boundaryRules = [
     to: { path: '^infra/' },
   },
   {
-    name: 'no-demo-in-product',
-    comment: 'The demo is never bundled or published.',
-    from: { path: '^(functions|infra|shared|events)/', pathNot: ['^functions/demo/', tests] },
-    to: { path: '^functions/demo/' },
-  },
-  {
     name: 'no-tests-in-product',
     comment: 'Product code imports no test code.',
     from: { path: '^(functions|infra|shared|events)/', pathNot: tests },
@@ -126,13 +143,15 @@ const boundaryRules = [
 
 /** @type {import('dependency-cruiser').IConfiguration} */
 module.exports = {
-  forbidden: [...layerRules('shared'), ...boundaryRules].map((rule) => ({ severity: 'error', ...rule })),
+  forbidden: [...rootRules, ...roots.flatMap(layerRules), ...boundaryRules].map((rule) => ({
+    severity: 'error',
+    ...rule,
+  })),
   options: {
     parser: 'swc',
     tsPreCompilationDeps: true,
     doNotFollow: { path: 'node_modules' },
-    // The swc parser is not set up for JSX.
-    exclude: { path: '^(dist|cdk\\.out|coverage)/|\\.tsx$' },
+    exclude: { path: '^(dist|cdk\\.out|coverage)/' },
     enhancedResolveOptions: {
       extensions: ['.ts', '.js', '.mjs', '.json'],
       exportsFields: ['exports'],

@@ -42,6 +42,9 @@ afterEach(() => {
   for (const tree of trees.splice(0)) rmSync(tree, { recursive: true, force: true });
 });
 
+const isSource = (target: string): boolean => /\.tsx?$/.test(target);
+const pathFrom = (file: string, target: string): string => `${'../'.repeat(file.split('/').length - 1)}${target}`;
+
 /** Creates a tree with the given imports and stub SDK packages. */
 function plant(imports: Readonly<Record<string, string>>): string {
   const tree = mkdtempSync(join(tmpdir(), 'lockkeeper-rules-'));
@@ -56,9 +59,9 @@ function plant(imports: Readonly<Record<string, string>>): string {
     write(`node_modules/${name}/index.js`, 'export const x = 1;');
   }
   for (const target of Object.values(imports))
-    if (target.endsWith('.ts') && !target.includes('nowhere')) write(target, 'export const x = 1;');
+    if (isSource(target) && !target.includes('nowhere')) write(target, 'export const x = 1;');
   for (const [file, target] of Object.entries(imports)) {
-    const specifier = target.endsWith('.ts') ? `${'../'.repeat(file.split('/').length - 1)}${target}` : target;
+    const specifier = isSource(target) ? pathFrom(file, target) : target;
     write(file, `import { x } from '${specifier}';\nexport const y = x;`);
   }
   return tree;
@@ -86,15 +89,15 @@ describe('the dependency rules', () => {
         'node_modules/@aws-sdk/client-sqs/index.js',
       ],
       ['no-sdk-in-domain', 'shared/render/host.ts', '@octokit/core', 'node_modules/@octokit/core/index.js'],
-      ['no-entry-points-in-domain', 'events/message.ts', 'functions/schedule/handler.ts'],
-      ['no-entry-points-in-domain', 'shared/platform/table.ts', 'infra/local/ports.ts'],
-      ['no-entry-points-in-domain', 'shared/render/github/comment.ts', 'infra/simulator/github/server.ts'],
+      ['layers', 'events/message.ts', 'functions/schedule/handler.ts'],
+      ['layers', 'shared/platform/table.ts', 'infra/local/ports.ts'],
+      ['layers', 'shared/render/github/comment.ts', 'infra/simulator/github/server.ts'],
       ['no-rendering-in-engine', 'shared/engine/result.ts', 'shared/render/slack/card.ts'],
       ['no-engine-in-adapters', 'shared/adapters/clerk/write.ts', 'shared/model/ledger/entry.ts'],
       ['no-adapters-in-simulator', 'infra/simulator/neon/routes.ts', 'shared/adapters/neon/paths.ts'],
       ['emulators-only-in-cli', 'infra/app.ts', 'infra/local/ports.ts'],
       ['no-infra-in-handlers', 'functions/line-worker/handler.ts', 'infra/constructs/timing.ts'],
-      ['no-demo-in-product', 'functions/cli/demo.ts', 'functions/demo/start.ts'],
+      ['layers', 'functions/cli/demo.ts', 'functions/demo/start.ts'],
       ['no-tests-in-product', 'infra/stack.ts', 'test/support/ports/clock.ts'],
       [
         'small-webhooks',
@@ -116,6 +119,24 @@ describe('the dependency rules', () => {
     expect(verdict.violations).toEqual(
       offenders.map(([rule, from, to, reported]) => `${rule}: ${from} → ${reported ?? to}`).sort(),
     );
+  });
+
+  it('catch a new folder cycle at any depth, however it is imported', async () => {
+    const typeOnly = (path: string) => `import type { y } from '${path}';\nexport const x: typeof y = 1;`;
+    const dynamic = (path: string) => `export const x = async () => (await import('${path}')).y;`;
+    const jsx = (path: string) => `import { y } from '${path}';\nexport const x = (n: number) => <p>{y + n}</p>;`;
+    const cycles = [
+      ['functions/cli/main.ts', 'infra/reference/page.ts', typeOnly],
+      ['shared/model/run.ts', 'events/message.ts', typeOnly],
+      ['functions/cli/commands/ui.ts', 'functions/cli/ui/routes.ts', dynamic],
+      ['infra/local/resources/kind.ts', 'infra/local/template/model.ts', typeOnly],
+      ['functions/cli/ui/web/pages/run.ts', 'functions/cli/ui/web/components/diff.tsx', jsx],
+      ['events/formats.ts', 'events/new/codec.ts', dynamic],
+    ] as const;
+    const tree = plant(Object.fromEntries(cycles.map(([upper, lower]) => [upper, lower])));
+    for (const [upper, lower, source] of cycles) writeFileSync(join(tree, lower), source(pathFrom(lower, upper)));
+    const verdict = await cruise(tree, ['functions', 'infra', 'shared', 'events']);
+    expect(verdict.violations).toEqual(cycles.map(([upper, lower]) => `layers: ${lower} → ${upper}`).sort());
   });
 
   it('accept allowed imports', async () => {
