@@ -9,7 +9,7 @@ const processState = new RegExp(
     String.raw`process\.env\[[^\]]+\] (\?\?)?= |(delete |assign\()process\.env|process\.(chdir|on|emit)\(`,
     String.raw`globalThis\.\w+ = `,
     // Harnesses that do one of the above, and modules that need Vite to resolve `lockkeeper/adapter`.
-    String.raw`from '(lockkeeper/|[^']*/(e2e/|demo/harness/harness|local/(emulator|clock)\.ts|contract/(endpoints|buckets|dynalite)|adapter-testing/(kit|memory/)))`,
+    String.raw`from '(lockkeeper/|[^']*/(e2e/|demo/harness/harness|local/(emulator|process/clock)\.ts|contract/(endpoints|buckets|dynalite)|adapter-testing/(kit|memory/)))`,
   ].join('|'),
 );
 

@@ -192,7 +192,7 @@ describe('the table', () => {
 
   test('survives a client disconnecting mid-request', async () => {
     const running = await start({ template: templateOf(table), handlers: {} });
-    await breakOff(running.ports.dynamodb);
+    await breakOff(Number(new URL(running.environment['AWS_ENDPOINT_URL_DYNAMODB'] ?? '').port));
     await dynamodbOf(running).send(
       new UpdateItemCommand({ TableName: running.physical('State'), Key: { pk: { S: 'a' }, sk: { S: 'b' } } }),
     );

@@ -1,4 +1,3 @@
-import { mkdir } from 'node:fs/promises';
 import { type Listening, listenOnLoopback } from '../../shared/platform/loopback.ts';
 import { buildProgram } from './builds/build-process.ts';
 import { type Builds, createBuilds } from './builds/builds.ts';
@@ -17,7 +16,7 @@ import { shareProcessEnvironment } from './lambda/environment.ts';
 import { createFunctionHost, type FunctionHost, type RunnerFor } from './lambda/function-host.ts';
 import { isolated } from './lambda/isolated.ts';
 import { inProcess } from './lambda/runner.ts';
-import type { EmulatorOptions, LocalPorts } from './options.ts';
+import type { EmulatorOptions } from './options.ts';
 import { kinds, kindsByType } from './resources/kinds.ts';
 import { type Services, startServices } from './services.ts';
 import { createMappings, type Mappings } from './sqs/mappings.ts';
@@ -28,7 +27,7 @@ import { modelOf, type TemplateModel } from './template/template-model.ts';
 import { unsupported } from './template/unsupported.ts';
 import { type RequestCounts, sumOf } from './wire/request-counts.ts';
 
-export type { EmulatorOptions, LocalPorts } from './options.ts';
+export type { EmulatorOptions } from './options.ts';
 
 /** A running local emulator. Point ordinary SDK clients at it with `environment`. */
 export interface Emulator {
@@ -36,8 +35,6 @@ export interface Emulator {
   readonly environment: Readonly<Record<string, string>>;
   readonly httpUrl: string;
   readonly outputs: Readonly<Record<string, string>>;
-  /** The ports that were taken, to start again on the same ones. */
-  readonly ports: Required<LocalPorts>;
   /** What Ref gives for a logical id: a queue's URL, a table's, bucket's or function's name. */
   physical(logicalId: string): string;
   /** Every variable the function of that entry sees. */
@@ -103,7 +100,6 @@ interface Running {
 export async function startEmulator(options: EmulatorOptions): Promise<Emulator> {
   const template = templateSchema.parse(options.template);
   const log = options.log ?? (() => undefined);
-  if (options.folder !== undefined) await mkdir(options.folder, { recursive: true, mode: 0o700 });
   const releaseEnvironment = shareProcessEnvironment();
 
   let place: Endpoints | undefined;
@@ -136,7 +132,7 @@ export async function startEmulator(options: EmulatorOptions): Promise<Emulator>
     log,
   );
   const services = await startServices(options, bus, machines, builds);
-  const front = await listenOnLoopback(createGateway(routes, functions, log), options.ports?.http);
+  const front = await listenOnLoopback(createGateway(routes, functions, log));
   const stop = async () => {
     schedules.stop();
     mappings.close();
@@ -203,7 +199,6 @@ function emulatorOf(running: Running): Emulator {
     environment: endpointVariables(place),
     httpUrl: front.url,
     outputs: model.outputs,
-    ports: { ...services.ports, dynamodb: portOf(place.dynamodb), sqs: portOf(place.sqs), http: front.port },
     physical: (logicalId) => model.identity(logicalId).ref,
     functionEnvironment: (entry) => functions.variables(entry),
     initialize: (entry) => functions.initialize(entry),
@@ -235,8 +230,6 @@ function emulatorOf(running: Running): Emulator {
     stop: once(running.stop),
   };
 }
-
-const portOf = (url: string): number => Number(new URL(url).port);
 
 function once(work: () => Promise<void>): () => Promise<void> {
   let done: Promise<void> | undefined;

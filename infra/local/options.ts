@@ -3,15 +3,6 @@ import type { HandlerLoader } from './lambda/runner.ts';
 import type { LocalLog } from './process/log.ts';
 import type { SynthesizedTemplate } from './template/template.ts';
 
-/** Ports to listen on. Defaults to free ones. Reuse the ports when restarting in a process that has cached SDK clients. */
-export interface LocalPorts {
-  readonly dynamodb?: number;
-  readonly sqs?: number;
-  readonly s3?: number;
-  readonly aws?: number;
-  readonly http?: number;
-}
-
 export interface EmulatorOptions {
   /** CloudFormation template as CDK v2 synthesizes it; it is checked at the start. */
   readonly template: SynthesizedTemplate;
@@ -19,8 +10,6 @@ export interface EmulatorOptions {
   readonly handlers: Readonly<Record<string, HandlerLoader>>;
   /** Values of template parameters; a parameter not named has its default. */
   readonly parameters?: Readonly<Record<string, string>>;
-  /** Keeps table, queues, bucket and secrets below this folder; in memory when absent. One process at a time. */
-  readonly folder?: string;
   /** Variables that every function sees; they win over the template's. */
   readonly environment?: Readonly<Record<string, string>>;
   /** Values of secrets by name; they replace what is stored. */
@@ -31,7 +20,6 @@ export interface EmulatorOptions {
   readonly programs?: Readonly<Record<string, { readonly file: string; readonly execArgv?: readonly string[] }>>;
   /** `PATH` for builds. Defaults to this process's. */
   readonly buildPath?: string;
-  readonly ports?: LocalPorts;
   /** If false, schedules run only when `fire` is called. */
   readonly schedules?: boolean;
   /** True: `idle` advances the clock (clock.ts) over delays and visibility time-outs instead of waiting for them. */

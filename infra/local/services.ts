@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { listenOnLoopback } from '../../shared/platform/loopback.ts';
 import { buildOperations } from './aws/build-operations.ts';
 import { jsonService } from './aws/json-service.ts';
@@ -11,7 +10,6 @@ import type { Bus } from './events/bus.ts';
 import { createEnforcer, type Enforcer, type JudgedCall } from './iam/enforcer.ts';
 import { enforceRoles } from './iam/guard.ts';
 import type { EmulatorOptions } from './options.ts';
-import { folderJournal } from './s3/journal.ts';
 import { type ObjectStore, openObjectStore } from './s3/object-store.ts';
 import { readsMissingObject, s3Server } from './s3/s3-server.ts';
 import { openVault, type Vault } from './secrets/vault.ts';
@@ -30,13 +28,12 @@ export interface Services {
   /** What the enforcers of both threads have reported. */
   readonly judged: readonly JudgedCall[];
   readonly urls: { readonly s3: string; readonly aws: string };
-  readonly ports: { readonly s3: number; readonly aws: number };
   stop(): Promise<void>;
 }
 
-/** Starts the emulators, with state in memory or in `folder`. */
+/** Starts the emulated services, with their state in memory. */
 export async function startServices(
-  { folder, ports = {}, secrets = {} }: EmulatorOptions,
+  { secrets = {} }: EmulatorOptions,
   bus: Bus,
   machines: Machines,
   builds: Builds,
@@ -45,9 +42,9 @@ export async function startServices(
   const judged: JudgedCall[] = [];
   const report = (call: JudgedCall): void => void judged.push(call);
   const enforcer = createEnforcer(report);
-  const vault = openVault(folder === undefined ? undefined : join(folder, 'secrets.json'));
+  const vault = openVault();
   for (const [name, value] of Object.entries(secrets)) vault.write('secret', name, value);
-  const objects = openObjectStore(folder === undefined ? undefined : folderJournal(join(folder, 'bucket')));
+  const objects = openObjectStore();
   const operations = {
     ...secretOperations(vault),
     ...parameterOperations(vault),
@@ -58,18 +55,11 @@ export async function startServices(
   const aws = jsonService(operations, roleService).on('request', (request) => counter.count('aws', request));
 
   const [dataPlane, s3Listening, awsListening] = await Promise.all([
-    startDataPlane(
-      {
-        ...(folder === undefined ? {} : { tableFolder: join(folder, 'table'), queueFolder: join(folder, 'queues') }),
-        ports,
-      },
-      report,
-    ),
+    startDataPlane(report),
     listenOnLoopback(
       enforceRoles(s3Server(objects, counter), enforcer, (request) => readsMissingObject(objects, request)),
-      ports.s3,
     ),
-    listenOnLoopback(enforceRoles(aws, enforcer), ports.aws),
+    listenOnLoopback(enforceRoles(aws, enforcer)),
   ]);
   return {
     dataPlane,
@@ -79,7 +69,6 @@ export async function startServices(
     enforcer,
     judged,
     urls: { s3: s3Listening.url, aws: awsListening.url },
-    ports: { s3: s3Listening.port, aws: awsListening.port },
     async stop() {
       await Promise.all([s3Listening.close(), awsListening.close(), dataPlane.stop()]);
     },

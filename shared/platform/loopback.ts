@@ -9,15 +9,15 @@ export interface Listening {
   close(): Promise<void>;
 }
 
-/** Listens on the loopback interface alone; port 0 takes a free one. */
-export async function listenOnLoopback(server: Server, port = 0): Promise<Listening> {
+/** Listens on the loopback interface alone, on a free port. */
+export async function listenOnLoopback(server: Server): Promise<Listening> {
   server.keepAliveTimeout = 60_000; // longer than any client here keeps an idle connection, so that none is closed under a request
-  server.listen(port, '127.0.0.1');
+  server.listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const { port: taken } = server.address() as AddressInfo;
+  const { port } = server.address() as AddressInfo;
   return {
-    port: taken,
-    url: `http://127.0.0.1:${taken}`,
+    port,
+    url: `http://127.0.0.1:${port}`,
     async close() {
       const closed = once(server, 'close');
       server.close();

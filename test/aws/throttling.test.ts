@@ -25,7 +25,7 @@ test('a write that the DynamoDB emulator throttles is retried through the SDK an
   const clock = manualClock();
   const server = dynalite({ createTableMs: 0 });
   throttleWrites(server, partitionLimit(clock.now));
-  const { url, close } = await listenOnLoopback(server, undefined);
+  const { url, close } = await listenOnLoopback(server);
   onTestFinished(close);
   const environment = { ...emulated, AWS_ENDPOINT_URL_DYNAMODB: url };
   const client = dynamoReads(environment);

@@ -1,6 +1,6 @@
 /** Supabase and PlanetScale behavior beyond the op contract. Every request and response is also checked against the provider's OpenAPI spec. */
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { context, resolve } from '../../infra/adapter-testing/op-contract.ts';
+import { context, resolve } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { apiUrls } from '../../infra/simulator/api-urls.ts';
 import { demoDatabase } from '../../infra/simulator/planetscale/state.ts';
 import { description } from '../../infra/simulator/published/conform.ts';

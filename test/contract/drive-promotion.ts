@@ -1,4 +1,4 @@
-import { context } from '../../infra/adapter-testing/op-contract.ts';
+import { context } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';

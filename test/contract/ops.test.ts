@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { adapters } from '../../adapters.ts';
-import { describeOpContract, type TrialWorld } from '../../infra/adapter-testing/op-contract.ts';
+import { describeOpContract, type TrialWorld } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { registry } from '../../shared/adapters/registry.ts';
 import { allOps, type Op } from '../../shared/model/op/op.ts';
 import { contractOf, providerContracts, type SimTrial } from './provider-contracts.ts';

@@ -1,5 +1,5 @@
 /** Loads each provider's `shared/adapters/<name>/contract.fixture.ts`. A missing file fails the suite. */
-import type { OpTrial } from '../../infra/adapter-testing/op-contract.ts';
+import type { OpTrial } from '../../infra/adapter-testing/contract/op-contract.ts';
 import type { SettingsInput } from '../../infra/simulator/registry/settings.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
 import type { Adapter } from '../../shared/adapters/definition/adapter.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { context, resolve } from '../../infra/adapter-testing/op-contract.ts';
+import { context, resolve } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import { branch } from '../../shared/adapters/neon/branch.ts';
 import { env } from '../../shared/adapters/vercel/env.ts';

@@ -1,4 +1,4 @@
-import { context, type TrialWorld } from '../../infra/adapter-testing/op-contract.ts';
+import { context, type TrialWorld } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { apiUrls } from '../../infra/simulator/api-urls.ts';
 import { type Sim, startSim } from '../../infra/simulator/sim.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';

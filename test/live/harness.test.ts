@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { ListQueuesCommand } from '@aws-sdk/client-sqs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { context, type OpTrial, resolve } from '../../infra/adapter-testing/op-contract.ts';
+import { context, type OpTrial, resolve } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { startSim } from '../../infra/simulator/sim.ts';
 import { providerAdapters } from '../../shared/adapters/registry.ts';
 import { sqs } from '../../shared/platform/aws/aws-clients.ts';

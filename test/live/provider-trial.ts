@@ -1,6 +1,6 @@
 /** The op contract against a provider's account. Faults are injected on our side of the connection, so the provider needs no test hooks. */
 
-import { context, type OpTrial, resolve, type TrialWorld } from '../../infra/adapter-testing/op-contract.ts';
+import { context, type OpTrial, resolve, type TrialWorld } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';
 import { registry } from '../../shared/adapters/registry.ts';
 import { isBusy } from '../../shared/http/classify.ts';

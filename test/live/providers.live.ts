@@ -1,5 +1,5 @@
 import { inject, test } from 'vitest';
-import { describeOpContract } from '../../infra/adapter-testing/op-contract.ts';
+import { describeOpContract } from '../../infra/adapter-testing/contract/op-contract.ts';
 import { liveTrials } from './provider-trial.ts';
 
 const { providers } = inject('accounts');

@@ -75,9 +75,6 @@ function emulatorOf({ endpoint, clients, deployed, functions }: DeployedParts): 
     initialize: never,
     events: never,
     physical: never,
-    get ports(): never {
-      return never();
-    },
     stop: async () => undefined,
   };
 }

@@ -1,5 +1,5 @@
 import type { ProviderBlock, ReleaseContext } from 'lockkeeper/adapter';
-import { context, type TrialWorld } from '../op-contract.ts';
+import { context, type TrialWorld } from '../contract/op-contract.ts';
 import type { MemoryApi } from './api.ts';
 
 /** Adapts an in-memory provider for the contract suite. */

@@ -6,13 +6,6 @@ import type { RequestCounts } from '../wire/request-counts.ts';
 import type { QueueDepth } from './queues.ts';
 import type { TableSpec } from './tables.ts';
 
-export interface DataPlaneSettings {
-  /** Folders that keep the data; in memory when absent. */
-  readonly tableFolder?: string;
-  readonly queueFolder?: string;
-  readonly ports: { readonly dynamodb?: number; readonly sqs?: number };
-}
-
 export interface Request {
   readonly id: number;
   readonly call:
@@ -53,14 +46,11 @@ export interface DataPlane {
 }
 
 /** Starts the thread; resolves when both endpoints listen. A thread that dies rejects this and every later call. */
-export async function startDataPlane(
-  settings: DataPlaneSettings,
-  report: (call: JudgedCall) => void = () => undefined,
-): Promise<DataPlane> {
+export async function startDataPlane(report: (call: JudgedCall) => void = () => undefined): Promise<DataPlane> {
   const worker = new Worker(siblingScript(import.meta.url, 'thread.ts', 'data-plane-thread.mjs'), {
-    workerData: { ...settings, clockOffset },
+    workerData: clockOffset,
     env: {},
-    execArgv: ['--disable-warning=ExperimentalWarning'], // the queues' persistence is node:sqlite
+    execArgv: ['--disable-warning=ExperimentalWarning'], // fauxqs imports node:sqlite
   });
   const waiting = new Map<number, PromiseWithResolvers<unknown>>();
   let last = 0;

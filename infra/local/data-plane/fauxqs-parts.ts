@@ -3,7 +3,6 @@ import { type SqsRequest, storeTraceHeader } from '../wire/trace-header.ts';
 
 /** The part of a fauxqs queue that is used here. */
 export interface EmulatedQueue {
-  setAttributes(attributes: Record<string, string>): void;
   enqueue(message: unknown): void;
   processTimers(): void;
   cancelWaiters(): void;
@@ -15,15 +14,9 @@ export interface EmulatedQueue {
 }
 
 export interface QueueStore {
-  persistence?: Persistence;
   createQueue(name: string, url: string, arn: string, attributes: Record<string, string>): EmulatedQueue;
-  getQueueByName(name: string): (EmulatedQueue & { persistence?: Persistence }) | undefined;
-  allQueues(): Iterable<EmulatedQueue & { readonly name: string; persistence?: Persistence }>;
-}
-
-export interface Persistence {
-  loadSqsAndSns(queues: QueueStore, topics: unknown): void;
-  close(): void;
+  getQueueByName(name: string): EmulatedQueue | undefined;
+  allQueues(): Iterable<EmulatedQueue & { readonly name: string }>;
 }
 
 interface EmulatorApp {
@@ -36,9 +29,7 @@ interface EmulatorApp {
 /** fauxqs internals. They are assembled here because `startFauxqs` listens on all network interfaces. */
 export interface EmulatorParts {
   readonly store: QueueStore;
-  readonly topics: unknown;
   readonly app: EmulatorApp;
-  openPersistence(folder: string): Persistence;
   message(body: string): unknown;
 }
 
@@ -46,27 +37,21 @@ export interface EmulatorParts {
 export async function loadEmulator(): Promise<EmulatorParts> {
   const main = import.meta.resolve('fauxqs');
   const part = (file: string): Promise<Record<string, unknown>> => import(new URL(file, main).href);
-  const [{ buildApp }, { SqsStore }, { SnsStore }, { S3Store }, { PersistenceManager }] = await Promise.all([
+  const [{ buildApp }, { SqsStore }, { SnsStore }, { S3Store }] = await Promise.all([
     part('app.js'),
     part('sqs/sqsStore.js'),
     part('sns/snsStore.js'),
     part('s3/s3Store.js'),
-    part('persistence.js'),
   ]);
   const queueStore = SqsStore as { new (): QueueStore; createMessage(body: string): unknown };
   const store = new queueStore();
-  const topics = construct(SnsStore);
   const build = buildApp as (options: unknown) => EmulatorApp;
-  const app = build({ logger: false, stores: { sqsStore: store, snsStore: topics, s3Store: construct(S3Store) } });
+  const app = build({
+    logger: false,
+    stores: { sqsStore: store, snsStore: construct(SnsStore), s3Store: construct(S3Store) },
+  });
   app.addHook('preHandler', storeTraceHeader);
-  return {
-    store,
-    topics,
-    app,
-    openPersistence: (folder) => construct(PersistenceManager, folder) as Persistence,
-    message: (body) => queueStore.createMessage(body),
-  };
+  return { store, app, message: (body) => queueStore.createMessage(body) };
 }
 
-const construct = (made: unknown, ...args: unknown[]): unknown =>
-  new (made as new (...args: unknown[]) => unknown)(...args);
+const construct = (made: unknown): unknown => new (made as new () => unknown)();

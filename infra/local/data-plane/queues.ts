@@ -1,10 +1,9 @@
-import { mkdirSync } from 'node:fs';
 import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 import type { Enforcer } from '../iam/enforcer.ts';
 import { enforceRoles } from '../iam/guard.ts';
 import { account, arn } from '../template/endpoints.ts';
 import type { RequestCounter } from '../wire/request-counts.ts';
-import { type EmulatorParts, loadEmulator } from './fauxqs-parts.ts';
+import { loadEmulator } from './fauxqs-parts.ts';
 
 /** Message counts of one queue. */
 export interface QueueDepth {
@@ -16,7 +15,6 @@ export interface QueueDepth {
 export interface Queues {
   readonly url: string;
   readonly port: number;
-  /** Creates the queue, or updates an existing one and keeps its messages. */
   create(name: string, attributes: Record<string, string>): void;
   send(name: string, body: string): void;
   depths(): Record<string, QueueDepth>;
@@ -27,26 +25,18 @@ export interface Queues {
   stop(): Promise<void>;
 }
 
-/** SQS on fauxqs, in memory or in a folder. */
-export async function startQueues(
-  folder: string | undefined,
-  port: number | undefined,
-  counter: RequestCounter,
-  enforcer: Enforcer,
-): Promise<Queues> {
+/** SQS on fauxqs, in memory. */
+export async function startQueues(counter: RequestCounter, enforcer: Enforcer): Promise<Queues> {
   const emulator = await loadEmulator();
-  const persistence = folder === undefined ? undefined : restore(emulator, folder);
   const { app, store } = emulator;
   await app.ready();
   app.server.on('request', (request) => counter.count('sqs', request));
-  const listening = await listenOnLoopback(enforceRoles(app.server, enforcer), port);
+  const listening = await listenOnLoopback(enforceRoles(app.server, enforcer));
   return {
     url: listening.url,
     port: listening.port,
     create(name, attributes) {
-      const known = store.getQueueByName(name);
-      if (known) known.setAttributes({ RedrivePolicy: '', ...attributes });
-      else store.createQueue(name, `${listening.url}/${account}/${name}`, arn('sqs', name), attributes);
+      store.createQueue(name, `${listening.url}/${account}/${name}`, arn('sqs', name), attributes);
     },
     send: (name, body) => store.getQueueByName(name)?.enqueue(emulator.message(body)),
     depths: () => Object.fromEntries([...store.allQueues()].map((queue) => [queue.name, depthOf(queue)])),
@@ -71,7 +61,6 @@ export async function startQueues(
     async stop() {
       await listening.close();
       await app.close();
-      persistence?.close();
     },
   };
 }
@@ -83,14 +72,4 @@ function depthOf(queue: {
   queue.processTimers(); // fauxqs otherwise updates visibility only on receive
   const { ready, inflight, delayed } = queue.inspectMessages();
   return { visible: ready.length, inFlight: inflight.length, delayed: delayed.length };
-}
-
-/** Loads saved state before enabling write-through, which would otherwise drop the loaded messages. */
-function restore({ store, topics, openPersistence }: EmulatorParts, folder: string): { close(): void } {
-  mkdirSync(folder, { recursive: true });
-  const persistence = openPersistence(folder);
-  persistence.loadSqsAndSns(store, topics);
-  store.persistence = persistence;
-  for (const queue of store.allQueues()) queue.persistence = persistence;
-  return persistence;
 }

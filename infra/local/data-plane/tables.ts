@@ -15,30 +15,20 @@ export interface TableSpec {
 export interface Tables {
   readonly url: string;
   readonly port: number;
-  /** Creates the table unless it is there from an earlier start; resolves when it can be used. */
+  /** Resolves when the table can be used. */
   create(spec: TableSpec): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** DynamoDB on dynalite, in memory or in a folder (which no second process may open). */
-export async function startTables(
-  folder: string | undefined,
-  port: number | undefined,
-  counter: RequestCounter,
-  enforcer: Enforcer,
-): Promise<Tables> {
-  const server = dynalite({
-    ...(folder === undefined ? {} : { path: folder }),
-    createTableMs: 0,
-    updateTableMs: 0,
-    deleteTableMs: 0,
-  });
+/** DynamoDB on dynalite, in memory. */
+export async function startTables(counter: RequestCounter, enforcer: Enforcer): Promise<Tables> {
+  const server = dynalite({ createTableMs: 0, updateTableMs: 0, deleteTableMs: 0 });
   throttleWrites(
     server,
     partitionLimit(() => Date.now()),
   );
   server.on('request', (request) => counter.count('dynamodb', request));
-  const listening = await listenOnLoopback(enforceRoles(server, enforcer), port);
+  const listening = await listenOnLoopback(enforceRoles(server, enforcer));
   return {
     url: listening.url,
     port: listening.port,
@@ -49,8 +39,7 @@ export async function startTables(
 
 async function createTable({ url }: Listening, spec: TableSpec): Promise<void> {
   const created = await call(url, 'CreateTable', spec);
-  if (created.status !== 200 && !created.text.includes('ResourceInUseException'))
-    throw new Error(`table ${spec.TableName}: ${created.text}`);
+  if (created.status !== 200) throw new Error(`table ${spec.TableName}: ${created.text}`);
   // A new table is briefly CREATING even with `createTableMs: 0`.
   while (!(await call(url, 'DescribeTable', { TableName: spec.TableName })).text.includes('"TableStatus":"ACTIVE"'))
     await setImmediate();

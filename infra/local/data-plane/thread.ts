@@ -2,7 +2,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { createEnforcer } from '../iam/enforcer.ts';
 import { type ClockOffset, followClock } from '../process/clock.ts';
 import { createRequestCounter } from '../wire/request-counts.ts';
-import type { DataPlaneSettings, Reply, Request } from './data-plane.ts';
+import type { Reply, Request } from './data-plane.ts';
 import { startQueues } from './queues.ts';
 import { startTables } from './tables.ts';
 
@@ -15,14 +15,10 @@ process.on('uncaughtException', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'ECONNRESET') throw error;
 });
 
-const settings = workerData as DataPlaneSettings & { readonly clockOffset: ClockOffset };
-followClock(settings.clockOffset);
+followClock(workerData as ClockOffset);
 const counter = createRequestCounter();
 const enforcer = createEnforcer((call) => port.postMessage(call));
-const [tables, queues] = await Promise.all([
-  startTables(settings.tableFolder, settings.ports.dynamodb, counter, enforcer),
-  startQueues(settings.queueFolder, settings.ports.sqs, counter, enforcer),
-]);
+const [tables, queues] = await Promise.all([startTables(counter, enforcer), startQueues(counter, enforcer)]);
 
 const calls: Readonly<Record<Request['call'], (...args: never[]) => unknown>> = {
   addSession: enforcer.add,

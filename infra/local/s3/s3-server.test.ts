@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import {
   DeleteObjectCommand,
@@ -16,21 +13,18 @@ import {
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type Listening, listenOnLoopback } from '../../../shared/platform/loopback.ts';
 import { createRequestCounter } from '../wire/request-counts.ts';
-import { folderJournal } from './journal.ts';
 import { openObjectStore } from './object-store.ts';
 import { s3Server } from './s3-server.ts';
 
 const Bucket = 'objects';
-const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-s3-'));
 let listening: Listening;
 let client: S3Client;
 /** How each request's body was encoded. */
 let encodings: (string | undefined)[];
 
-/** Opens the folder as a start of the emulator does. */
-async function open(): Promise<void> {
+beforeEach(async () => {
   encodings = [];
-  const store = openObjectStore(folderJournal(folder));
+  const store = openObjectStore();
   store.createBucket(Bucket, true);
   const server = s3Server(store, createRequestCounter()).on('request', ({ headers }) =>
     encodings.push(headers['content-encoding']),
@@ -38,17 +32,11 @@ async function open(): Promise<void> {
   listening = await listenOnLoopback(server);
   const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
   client = new S3Client({ endpoint: listening.url, region: 'us-east-1', credentials, maxAttempts: 1 });
-}
+});
 
-async function close(): Promise<void> {
+afterEach(async () => {
   client.destroy();
   await listening.close();
-}
-
-beforeEach(open);
-afterEach(async () => {
-  await close();
-  rmSync(folder, { recursive: true });
 });
 
 const put = (Key: string, Body: string | Readable, extra: Partial<PutObjectCommandInput> = {}) =>
@@ -188,19 +176,6 @@ test('a list is sorted, paginated and grouped by delimiter', async () => {
   );
   expect(next.CommonPrefixes).toEqual([{ Prefix: 'r/deep/' }]);
   expect(next.IsTruncated).toBe(false);
-});
-
-test('acknowledged writes survive a restart, including versions and delete markers', async () => {
-  const first = await put('a', 'one');
-  await put('a', 'two');
-  await put('b', 'gone');
-  await client.send(new DeleteObjectCommand({ Bucket, Key: 'b' }));
-  await close();
-  await open();
-  expect(await textOf('a')).toBe('two');
-  expect(await textOf('a', first.VersionId)).toBe('one');
-  await expect(textOf('b')).rejects.toMatchObject({ name: 'NoSuchKey' });
-  await expect(put('a', 'three', { IfMatch: first.ETag })).rejects.toMatchObject({ name: 'PreconditionFailed' });
 });
 
 test('an unsupported operation returns an error', async () => {

@@ -129,7 +129,7 @@ function getObject(store: ObjectStore, request: ObjectRequest, withBody: boolean
       'last-modified': new Date(version.at).toUTCString(),
       ...versionHeader(store, request.bucket, version),
     },
-    ...(withBody ? { body: store.body(version) } : {}),
+    ...(withBody ? { body: version.body } : {}),
   };
 }
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts';
+import { context, resolve } from '../../../infra/adapter-testing/contract/op-contract.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { simWorld } from '../../../test/contract/sim-world.ts';
 import type { Params } from '../../model/config/plan.ts';

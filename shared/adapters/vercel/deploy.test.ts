@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { context } from '../../../infra/adapter-testing/op-contract.ts';
+import { context } from '../../../infra/adapter-testing/contract/op-contract.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { simWorld } from '../../../test/contract/sim-world.ts';
 import type { OpCall } from '../../model/op/call.ts';

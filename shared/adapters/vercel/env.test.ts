@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts';
+import { context, resolve } from '../../../infra/adapter-testing/contract/op-contract.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { VercelTarget } from '../../../infra/simulator/vercel/state.ts';
 import { simWorld } from '../../../test/contract/sim-world.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { context } from '../../../infra/adapter-testing/op-contract.ts';
+import { context } from '../../../infra/adapter-testing/contract/op-contract.ts';
 import { opBinder } from '../../../shared/adapters/bind.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { ActiveLine, ProviderBlock } from '../../../shared/model/config/plan.ts';

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { expect, it, onTestFinished } from 'vitest';
-import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts';
+import { context, resolve } from '../../../infra/adapter-testing/contract/op-contract.ts';
 import { apiUrls } from '../../../infra/simulator/api-urls.ts';
 import { route } from '../../../infra/simulator/kit/router.ts';
 import { netlifyRoutes } from '../../../infra/simulator/netlify/routes.ts';

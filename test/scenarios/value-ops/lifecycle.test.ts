@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts';
+import { context, resolve } from '../../../infra/adapter-testing/contract/op-contract.ts';
 import { registry } from '../../../shared/adapters/registry.ts';
 import type { Params } from '../../../shared/model/config/plan.ts';
 import {

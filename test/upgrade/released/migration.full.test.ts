@@ -2,21 +2,15 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ScanCommand } from '@aws-sdk/lib-dynamodb';
 import { expect, onTestFinished, test } from 'vitest';
 import { acquireFolder, type Held } from '../../../functions/cli/backends/local/lock/lock-file.ts';
 import { databaseFile, isMigrated, migrate } from '../../../functions/cli/backends/local/migration/migrate.ts';
 import { lockFolder, unlockFolder } from '../../../functions/cli/backends/local/state/folder-lock.ts';
-import { startDataPlane } from '../../../infra/local/data-plane/data-plane.ts';
-import { folderJournal } from '../../../infra/local/s3/journal.ts';
-import { openObjectStore } from '../../../infra/local/s3/object-store.ts';
-import { credentials } from '../../../infra/local/template/endpoints.ts';
-import { dynamoReads } from '../../../shared/platform/aws/aws-clients.ts';
 import { type Database, openDatabase } from '../../../shared/platform/sqlite/database.ts';
 import { sqliteObjects } from '../../../shared/platform/sqlite/objects.ts';
 import { sqliteQueues } from '../../../shared/platform/sqlite/queues.ts';
 import { sqliteTable } from '../../../shared/platform/sqlite/table.ts';
-import type { Item } from '../../../shared/ports/table.ts';
+import { openAsRelease, releasedItems, sendAsRelease } from './release-stores.ts';
 
 const quiet = (): void => undefined;
 
@@ -45,32 +39,20 @@ const dump = ({ sql }: Database): unknown =>
     sql(`SELECT ${part}`),
   );
 
-/** The release does this before it opens its table. */
-const openAsRelease = (folder: string) => openObjectStore(folderJournal(join(folder, 'bucket')));
-
 test('migrates every item, object version and queued message, as the emulators read them', async () => {
   const folder = releasedFolder();
-  const plane = await startDataPlane({
-    tableFolder: join(folder, 'table'),
-    queueFolder: join(folder, 'queues'),
-    ports: {},
-  });
   const queueNames = { control: 'ControlE02988EC', lines: 'LinesD85E37EB', dead: 'LinesDead74426189' } as const;
-  for (const [queue, name] of Object.entries(queueNames)) await plane.send(`lockkeeper-Queues${name}`, queue);
-  const client = dynamoReads({ ...credentials, AWS_ENDPOINT_URL_DYNAMODB: plane.dynamodb });
-  const { Items = [] } = await client
-    .send(new ScanCommand({ TableName: 'lockkeeper-StateTable962DE04C' }))
-    .finally(plane.stop);
-  const bucket = openAsRelease(folder);
-  const objects = bucket
-    .list('lockkeeper-objectsbucket5a707942', '')
-    .flatMap(([, versions]) => versions.map((one) => ({ ...one, body: String(bucket.body(one)) })));
+  for (const [queue, name] of Object.entries(queueNames))
+    await sendAsRelease(folder, `lockkeeper-Queues${name}`, queue);
+  const items = await releasedItems(folder);
+  const objects = openAsRelease(folder).map((one) => ({ ...one, body: one.body() }));
+  expect(objects).not.toEqual([]);
   appendFileSync(join(folder, 'bucket/log.jsonl'), '{"change":"vers');
 
   const database = await migrated(folder);
 
-  expect(database.sql('SELECT pk FROM items')).toHaveLength(Items.length);
-  for (const item of Items) expect(await sqliteTable(database).get(item as Item)).toEqual(item);
+  expect(database.sql('SELECT pk FROM items')).toHaveLength(items.length);
+  for (const item of items) expect(await sqliteTable(database).get(item)).toEqual(item);
   expect(await sqliteTable(database).list({ index: 'due', partition: 'awaiting' })).toHaveLength(1);
   expect(database.sql('SELECT id FROM objects')).toHaveLength(objects.length);
   for (const { key, id, etag, body } of objects)

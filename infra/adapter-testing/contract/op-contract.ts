@@ -1,11 +1,17 @@
 /** Provider-independent tests that every op must pass. Describe an op with an {@link OpTrial} to run them. */
 
 import { describe, expect, it } from 'vitest';
-import { LockkeeperError, problemOf } from '../../shared/errors/error.ts';
-import { isKeep, isSecret, type Params, type PlanValue, type ReleaseContext } from '../../shared/model/config/plan.ts';
-import type { OpCall } from '../../shared/model/op/call.ts';
-import { declaredOutputs } from '../../shared/model/op/declared-outputs.ts';
-import type { Op } from '../../shared/model/op/op.ts';
+import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import {
+  isKeep,
+  isSecret,
+  type Params,
+  type PlanValue,
+  type ReleaseContext,
+} from '../../../shared/model/config/plan.ts';
+import type { OpCall } from '../../../shared/model/op/call.ts';
+import { declaredOutputs } from '../../../shared/model/op/declared-outputs.ts';
+import type { Op } from '../../../shared/model/op/op.ts';
 import type {
   Applied,
   LiveResource,
@@ -13,8 +19,8 @@ import type {
   Recall,
   Remembered,
   ResourceChange,
-} from '../../shared/model/op/resource.ts';
-import type { Resolved, ResolvedParams } from '../../shared/model/op/value.ts';
+} from '../../../shared/model/op/resource.ts';
+import type { Resolved, ResolvedParams } from '../../../shared/model/op/value.ts';
 
 /** The provider under test, created for each test. */
 export interface TrialWorld {
