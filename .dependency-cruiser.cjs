@@ -112,7 +112,7 @@ const boundaryRules = [
     name: 'no-adapters-in-simulator',
     comment: 'A fake that shares code with its adapter would share its mistakes.',
     from: { path: '^infra/simulator/' },
-    to: { path: '^shared/(adapters|render)/' },
+    to: { path: '^shared/(adapters|http|render)/' },
   },
   {
     name: 'emulators-only-in-cli',

@@ -5,6 +5,7 @@ import { LockkeeperError, problemOf } from '../../shared/errors/error.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
 import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
+import { tryParseJson } from '../../shared/json/try-parse.ts';
 import { runRequestCodec } from '../../shared/model/event/codec.ts';
 import { recordCommand, recordRetirement } from './command.ts';
 import { handleDecision } from './decision.ts';
@@ -62,7 +63,9 @@ function parseBody<T>(schema: z.ZodType<T>, { body = '', isBase64Encoded }: CliA
   if (bytes.length > maxBytes.cliRequest) throw invalid(`the body is larger than ${formatSize(maxBytes.cliRequest)}`);
   const text = decodeUtf8(bytes);
   if (text === undefined) throw invalid('the body is not UTF-8');
-  const parsed = schema.safeParse(parseJson(text));
+  const json = tryParseJson(text);
+  if (json === undefined) throw invalid('the body is not JSON');
+  const parsed = schema.safeParse(json);
   if (parsed.success) return parsed.data;
   const faults = parsed.error.issues
     .slice(0, 5)
@@ -71,14 +74,6 @@ function parseBody<T>(schema: z.ZodType<T>, { body = '', isBase64Encoded }: CliA
         `${path.join('.') || 'body'}: ${code === 'unrecognized_keys' ? 'unknown field' : message}`,
     );
   throw invalid(faults.join('; '));
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw invalid('the body is not JSON');
-  }
 }
 
 const invalid = (reason: string): LockkeeperError =>

@@ -1,4 +1,5 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
+import { tryParseObject } from '../../shared/json/try-parse.ts';
 import type { Table } from '../../shared/ports/table.ts';
 import { hadListedName } from '../../shared/store/repositories/served-repository.ts';
 import type { AllowList } from '../runtime/allow-list.ts';
@@ -33,7 +34,7 @@ export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules
   if (!isSignedBy(await rules.secret(), bytes, event.headers['x-hub-signature-256']))
     return refused(401, 'the signature does not match: check that GitHub and Lockkeeper use the same webhook secret');
 
-  const payload = parseJsonObject(bytes);
+  const payload = tryParseObject(bytes.toString('utf8'));
   if (payload === undefined)
     return refused(400, 'the body is not a JSON object: set the webhook’s content type to application/json');
 
@@ -56,15 +57,4 @@ export async function admit(event: APIGatewayProxyEventV2, rules: AdmissionRules
 /** Size of the raw body, found without decoding it. */
 function bodyBytes({ body = '', isBase64Encoded }: APIGatewayProxyEventV2): number {
   return isBase64Encoded ? Buffer.byteLength(body, 'base64') : Buffer.byteLength(body, 'utf8');
-}
-
-function parseJsonObject(bytes: Buffer): Record<string, unknown> | undefined {
-  try {
-    const value: unknown = JSON.parse(bytes.toString('utf8'));
-    return typeof value === 'object' && value !== null && !Array.isArray(value)
-      ? (value as Record<string, unknown>)
-      : undefined;
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,5 @@
 import { LockkeeperError } from '../../shared/errors/error.ts';
+import { tryParseObject } from '../../shared/json/try-parse.ts';
 import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { checkUrl, repositoryUrl } from '../../shared/platform/github/checks.ts';
@@ -106,13 +107,9 @@ async function connect(
 }
 
 function parseAppSecret(secretId: string, text: string): { appId: string; privateKey: string } {
-  try {
-    const { appId, privateKey } = JSON.parse(text) as Record<string, unknown>;
-    if ((typeof appId === 'string' || typeof appId === 'number') && typeof privateKey === 'string')
-      return { appId: String(appId), privateKey };
-  } catch {
-    // Falls through to the error below.
-  }
+  const { appId, privateKey } = tryParseObject(text) ?? {};
+  if ((typeof appId === 'string' || typeof appId === 'number') && typeof privateKey === 'string')
+    return { appId: String(appId), privateKey };
   throw new LockkeeperError({
     code: 'CODE_HOST',
     message: `The secret ${secretId} must be JSON: {"appId": "…", "privateKey": "-----BEGIN…"}.`,

@@ -1,6 +1,6 @@
 import type { SQSRecord } from 'aws-lambda';
 import { failedRequest, isPermanent } from '../../shared/errors/details.ts';
-import { problemOf } from '../../shared/errors/error.ts';
+import { isOutage, problemOf } from '../../shared/errors/error.ts';
 import { RetryLater } from '../../shared/errors/retry-later.ts';
 import { hashedJitter } from '../../shared/json/sha256.ts';
 import { ResponseLost } from '../../shared/ports/table.ts';
@@ -41,8 +41,8 @@ export function codeHostSeconds(
   if (error instanceof RetryLater)
     return error.because === 'limited' ? error.seconds + Math.ceil(Math.min(60, error.seconds) * jitter) : undefined;
   const { host, status } = failedRequest(error);
-  const isTemporary = ['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT'].includes(problemOf(error).code) || status === 401;
-  return host === 'github' && isTemporary ? Math.ceil(Math.min(longest, 5 ** receives) * (1 - jitter)) : undefined;
+  const mayPass = isOutage(problemOf(error).code) || status === 401;
+  return host === 'github' && mayPass ? Math.ceil(Math.min(longest, 5 ** receives) * (1 - jitter)) : undefined;
 }
 
 /** Half of the control queue's receives, so that waiting for GitHub never dead-letters a message that the sweep would send again. */

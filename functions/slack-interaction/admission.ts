@@ -3,6 +3,7 @@ import { blockActions, buttonValue } from '../../events/slack.ts';
 import type { SlackClick } from '../../events/slack-click.ts';
 import { decodeUtf8 } from '../../shared/input/decode.ts';
 import { formatSize, maxBytes } from '../../shared/input/limits.ts';
+import { tryParseJson } from '../../shared/json/try-parse.ts';
 import { isSignedBySlack } from './signature.ts';
 
 export const MAX_BODY_BYTES = maxBytes.slackRequest;
@@ -57,7 +58,7 @@ function parsePayload(body: Buffer): unknown {
   const field = /(?:^|&)payload=([^&]*)/.exec(decodeUtf8(body) ?? '')?.[1] ?? '';
   try {
     // Unlike URLSearchParams, this refuses escapes that are not UTF-8.
-    return parseJson(decodeURIComponent(field.replaceAll('+', ' ')));
+    return tryParseJson(decodeURIComponent(field.replaceAll('+', ' ')));
   } catch {
     return undefined;
   }
@@ -74,7 +75,7 @@ function parseClick(payload: unknown): Click | undefined {
   const { user, team, container, actions } = read.data;
   const [pressed] = actions;
   const verdict = verdicts.get(pressed?.action_id ?? '');
-  const value = buttonValue.safeParse(parseJson(pressed?.value ?? ''));
+  const value = buttonValue.safeParse(tryParseJson(pressed?.value ?? ''));
   const from = user.team_id ?? team?.id;
   if (verdict === undefined || !value.success || from === undefined) return undefined;
   const { repository, ...approvalRequest } = value.data;
@@ -87,12 +88,4 @@ function parseClick(payload: unknown): Click | undefined {
     repository: { id: repository },
     approvalRequest,
   };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

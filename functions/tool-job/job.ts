@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { retry } from '../../shared/async/retry.ts';
 import type { SourceTree } from '../../shared/iac/checkout/tree.ts';
 import { decryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses } from '../../shared/iac/values/compare-changes.ts';
@@ -268,20 +269,8 @@ async function loadVerifiedObject(
   return bytes;
 }
 
-const maxAttempts = 3;
-
 /** An unavailable bucket is reported as `init-failed`, not as an altered object, so that the line can be retried. */
-async function readObject(name: string, { object, sleep }: JobRuntime, what: string): Promise<string | undefined> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await object(name);
-    } catch {
-      if (attempt === maxAttempts)
-        throw new ToolFailed({
-          cause: 'init-failed',
-          message: `Cannot read ${what} from the bucket. Nothing was run.`,
-        });
-      await sleep(1000 * attempt);
-    }
-  }
-}
+const readObject = (name: string, { object, sleep }: JobRuntime, what: string): Promise<string | undefined> =>
+  retry(() => object(name), { attempts: 3, pause: (attempt) => sleep(1000 * attempt) }).catch(() => {
+    throw new ToolFailed({ cause: 'init-failed', message: `Cannot read ${what} from the bucket. Nothing was run.` });
+  });

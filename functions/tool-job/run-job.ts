@@ -1,3 +1,4 @@
+import { retry } from '../../shared/async/retry.ts';
 import type { JobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
 import { type JobMailbox, openJobMailbox } from '../../shared/iac/jobs/job-mailbox.ts';
 import type { ToolWork } from '../../shared/model/iac/tool-work.ts';
@@ -107,17 +108,5 @@ function assertPurpose(work: ToolWork, { purpose }: JobEnvironment): void {
 }
 
 /** Retries, because the outcome is the only record of what an apply changed. */
-async function sendOutcome(
-  mailbox: JobMailbox,
-  outcome: Parameters<JobMailbox['sendOutcome']>[0],
-  clock: Clock,
-): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await mailbox.sendOutcome(outcome);
-    } catch (error) {
-      if (attempt === 10) throw error;
-      await clock.sleep(1000 * attempt);
-    }
-  }
-}
+const sendOutcome = (mailbox: JobMailbox, outcome: Parameters<JobMailbox['sendOutcome']>[0], clock: Clock) =>
+  retry(() => mailbox.sendOutcome(outcome), { attempts: 10, pause: (attempt) => clock.sleep(1000 * attempt) });

@@ -1,4 +1,4 @@
-import { parseBody } from './kit/message.ts';
+import { tryParseJson } from '../../shared/json/try-parse.ts';
 
 export interface TestResponse {
   readonly status: number;
@@ -22,7 +22,7 @@ export async function sendRequest(
     headers: { authorization: 'Bearer some-token', 'content-type': 'application/json', ...headers },
   });
   const text = await answer.text();
-  return { status: answer.status, headers: answer.headers, text, json: parseBody(text) };
+  return { status: answer.status, headers: answer.headers, text, json: tryParseJson(text) };
 }
 
 /** Reads a value out of JSON by its path: `at(body, 'branch', 'id')`. */

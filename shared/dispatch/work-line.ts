@@ -3,6 +3,7 @@ import { together } from '../async/together.ts';
 import { withoutSecretNames } from '../engine/inspect/effects.ts';
 import { runLineJob } from '../engine/jobs/line-jobs.ts';
 import { decryptLineOutputs, encryptOutputs } from '../engine/values/encrypted-outputs.ts';
+import { emptyResult } from '../engine/values/job-outcomes.ts';
 import { decryptRunSecrets, type RunSecrets } from '../engine/values/run-secrets.ts';
 import { isPermanent, requestOf } from '../errors/details.ts';
 import { problemOf } from '../errors/error.ts';
@@ -160,10 +161,8 @@ function parentBusy(ports: Pick<Ports, 'clock'>, run: Run, line: RunLine, { hold
   const since = line.pollingSince ?? ports.clock.now();
   if (ports.clock.now() - since <= longestWaitForParent) return { later: lockPollSeconds, pollingSince: since };
   const message = `Line ${line.spec.id} waited ${longestWaitForParent / 60_000} minutes for the lock on its parent object, last held by ${holder}.`;
-  return { result: { ...nothing, status: failedStatus(run), problem: { code: 'LOCK_HELD', message } } };
+  return { result: { ...emptyResult, status: failedStatus(run), problem: { code: 'LOCK_HELD', message } } };
 }
-
-const nothing = { changes: [], outputs: {} } as const;
 
 /**
  * Requeues the job with a delay and releases its claim. A pause longer than a third of the lease ends an apply's round (P3). Plans, rollbacks
@@ -214,10 +213,10 @@ const isResumable = (run: Run): boolean => run.phase === 'applying' && appliesPl
 /** An apply pauses and resumes later. Other work fails. */
 function longPauseResult(ports: Pick<Ports, 'clock'>, run: Run, seconds: number): LineResult {
   if (isResumable(run))
-    return { ...nothing, status: 'waiting', waitingFor: 'provider', resumeAt: ports.clock.now() + seconds * 1000 };
+    return { ...emptyResult, status: 'waiting', waitingFor: 'provider', resumeAt: ports.clock.now() + seconds * 1000 };
   const message = `The provider asks for a pause of ${seconds} s, which ends after the line's deadline.`;
   return {
-    ...nothing,
+    ...emptyResult,
     status: failedStatus(run),
     problem: { code: 'PROVIDER_AGAIN', message, hint: 'Run `lockkeeper retry` after the pause.' },
   };

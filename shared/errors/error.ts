@@ -38,6 +38,16 @@ export class LockkeeperError<C extends Code = Code> extends Error {
   }
 }
 
+/** Whether a thrown value is an expected failure with one of these codes. */
+export const hasCode = (thrown: unknown, ...wanted: Code[]): boolean =>
+  thrown instanceof LockkeeperError && wanted.includes(thrown.code);
+
+/** Whether the provider or the network failed in a way that may pass. The request may have taken effect. */
+export const isOutage = (code: Code): boolean => code === 'PROVIDER_TRANSIENT' || code === 'PROVIDER_TIMEOUT';
+
+/** An outage, or a provider that asks for a later retry. */
+export const isTemporary = (code: Code): boolean => code === 'PROVIDER_AGAIN' || isOutage(code);
+
 /** Whether the job should retry later instead of failing. */
 export const isRetryableError = (error: LockkeeperError): boolean =>
   error.code === 'STORE_UNREACHABLE' || error.code === 'PROVIDER_AGAIN';

@@ -1,3 +1,4 @@
+import { tryParseJson } from '../json/try-parse.ts';
 import { foreignText } from '../text/foreign-text.ts';
 import { replaceInvisible } from '../text/invisible.ts';
 
@@ -18,13 +19,9 @@ export function errorText(body: string, redact: (text: string) => string): strin
 }
 
 function extractMessages(body: string): string[] {
-  try {
-    const found = [...new Set(messagesIn(JSON.parse(body), maxDepth))];
-    return found.length > 0 ? found : [body];
-  } catch {
-    // Not JSON: a proxy's page, or plain text.
-    return [body];
-  }
+  const found = [...new Set(messagesIn(tryParseJson(body), maxDepth))];
+  // Without any, it is a proxy's page or plain text.
+  return found.length > 0 ? found : [body];
 }
 
 function messagesIn(node: unknown, depth: number): string[] {

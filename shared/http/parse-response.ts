@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { tryParseJson } from '../json/try-parse.ts';
 
 /** On failure, `wrong` describes the problem using field names and types, never values. */
 export type ParsedResponse<T> =
@@ -10,22 +11,14 @@ const maxIssues = 3;
 /** Validates a response body against a schema. An empty body parses as `undefined`. */
 export function parseResponse<T>(text: string, shape: z.ZodType<T>): ParsedResponse<T> {
   const empty = text.trim() === '';
-  const json = empty ? { value: undefined } : jsonOf(text);
-  if (json === undefined) return { ok: false, wrong: 'the response is not JSON' };
-  const parsed = shape.safeParse(json.value);
+  const json = tryParseJson(text);
+  if (json === undefined && !empty) return { ok: false, wrong: 'the response is not JSON' };
+  const parsed = shape.safeParse(json);
   if (parsed.success) return { ok: true, value: parsed.data };
   return {
     ok: false,
     wrong: empty ? 'the response is empty' : parsed.error.issues.slice(0, maxIssues).map(describeIssue).join('; '),
   };
-}
-
-function jsonOf(text: string): { value: unknown } | undefined {
-  try {
-    return { value: JSON.parse(text) };
-  } catch {
-    return undefined;
-  }
 }
 
 function describeIssue(issue: z.core.$ZodIssue): string {

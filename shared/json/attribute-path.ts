@@ -1,4 +1,5 @@
 import { isList, isMap, type Json, jsonEquals, memberOf } from './json-value.ts';
+import { tryParseJson } from './try-parse.ts';
 
 /** A path into a JSON value, as object keys and list indexes. */
 export type AttributePath = readonly (string | number)[];
@@ -24,20 +25,12 @@ export function parseAttributePath(path: string): AttributePath | undefined {
     const [, plain, position, quoted] = found;
     if (quoted === undefined) segments.push(position === undefined ? (plain ?? '') : Number(position));
     else {
-      const key = keyIn(quoted);
+      const key = tryParseJson(quoted) as string | undefined;
       if (key === undefined) return undefined;
       segments.push(key);
     }
   }
   return segments.length === 0 ? undefined : segments;
-}
-
-function keyIn(quoted: string): string | undefined {
-  try {
-    return JSON.parse(quoted) as string;
-  } catch {
-    return undefined;
-  }
 }
 
 export function valueAt(value: Json | undefined, segments: AttributePath): Json | undefined {

@@ -1,3 +1,5 @@
+import { compareTexts } from '../text/compare.ts';
+
 /**
  * Serializes to canonical JSON (RFC 8785), so equal data gives equal bytes. Digests depend on the output: changing it requires a new document
  * format.
@@ -10,7 +12,7 @@ export function canonicalJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
   if (typeof value !== 'object') throw new RangeError(`canonical JSON cannot represent type ${typeof value}`);
   const members = Object.entries(value).filter(([, member]) => member !== undefined);
-  members.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+  members.sort(([a], [b]) => compareTexts(a, b));
   return `{${members.map(([key, member]) => `${canonicalString(key)}:${canonicalJson(member)}`).join(',')}}`;
 }
 

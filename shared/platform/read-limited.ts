@@ -19,15 +19,3 @@ export function readFileUpTo(path: string, limit: number): Buffer {
     closeSync(descriptor);
   }
 }
-
-export async function readStreamUpTo(stream: AsyncIterable<Uint8Array | string>, limit: number): Promise<Buffer> {
-  const chunks: Uint8Array[] = [];
-  let length = 0;
-  for await (const chunk of stream) {
-    const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
-    chunks.push(bytes);
-    length += bytes.length;
-    if (length > limit) break;
-  }
-  return Buffer.concat(chunks, Math.min(length, limit + 1));
-}

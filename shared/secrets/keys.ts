@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { LockkeeperError } from '../errors/error.ts';
 import { sha256Bytes } from '../json/sha256.ts';
+import { tryParseObject } from '../json/try-parse.ts';
 
 /** HMAC-SHA256 key for fingerprints. `id` distinguishes rotated keys without revealing them. */
 export interface FingerprintKey {
@@ -87,12 +88,8 @@ export interface KeySecret {
 
 /** Accepts the installation's `{ "id", "key" }` JSON or plain text. The stored id is ignored and derived instead, so a replaced key always gets a new id. */
 export function parseKeySecret(secret: string): KeySecret {
-  try {
-    const { key, previous, retired } = JSON.parse(secret) as Record<string, unknown>;
-    if (typeof key === 'string') return { key, previous: stringsOf(previous), retired: stringsOf(retired) };
-  } catch {
-    // Not JSON: the text itself is the key.
-  }
+  const { key, previous, retired } = tryParseObject(secret) ?? {};
+  if (typeof key === 'string') return { key, previous: stringsOf(previous), retired: stringsOf(retired) };
   return { key: secret.trim(), previous: [], retired: [] };
 }
 

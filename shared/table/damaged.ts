@@ -1,6 +1,13 @@
 import { LockkeeperError } from '../errors/error.ts';
 import type { Item } from '../ports/table.ts';
 
+/** Refuses a record that a newer version wrote. @param newest the newest format that this version reads. */
+export function rejectNewerFormat(what: string, format: unknown, newest: number): void {
+  if (!(Number(format) > newest)) return;
+  const message = `${what} has format ${String(format)}; this version reads format ${newest}.`;
+  throw new LockkeeperError({ code: 'RECEIPT_VERSION', message });
+}
+
 /**
  * Throws for an unreadable item, so that it is never mistaken for a missing one.
  * @param what names the item in the error.
@@ -9,12 +16,7 @@ import type { Item } from '../ports/table.ts';
  */
 export function assertReadableItem(item: Item, what: string, newest: number, isValid: (item: Item) => boolean): void {
   const format = item['format'] ?? 1;
-  if (typeof format === 'number' && format > newest) {
-    throw new LockkeeperError({
-      code: 'RECEIPT_VERSION',
-      message: `${what} has format ${format}; this version reads format ${newest}.`,
-    });
-  }
+  if (typeof format === 'number') rejectNewerFormat(what, format, newest);
   if (typeof format !== 'number' || format < 1 || !isValid(item)) {
     throw new LockkeeperError({
       code: 'RECEIPT_CORRUPT',
@@ -25,5 +27,3 @@ export function assertReadableItem(item: Item, what: string, newest: number, isV
 
 export const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
 export const isNumber = (value: unknown): value is number => typeof value === 'number' && Number.isFinite(value);
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -24,3 +24,5 @@ export function describeType(value: unknown): string {
   if (typeof value === 'boolean') return 'true or false';
   return 'a map';
 }
+
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

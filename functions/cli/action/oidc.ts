@@ -1,6 +1,8 @@
 import { AssumeRoleWithWebIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { z } from 'zod';
+import { repeatUntil } from '../../../shared/async/retry.ts';
 import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import { isTransient } from '../backends/remote/api.ts';
 import { awsClientSettings } from '../backends/remote/outputs.ts';
@@ -22,21 +24,19 @@ export async function fetchIdToken(
   const url = new URL(address);
   url.searchParams.set('audience', 'sts.amazonaws.com');
   const headers = { authorization: `Bearer ${bearer}`, accept: 'application/json' };
-  for (let attempt = 1; ; attempt += 1) {
-    const response = await fetch(url, { headers, signal: AbortSignal.timeout(15_000) }).catch(() => undefined);
-    const { data } = tokenResponse.safeParse(await response?.json().catch(() => undefined));
-    if (response?.ok && data) {
-      redactor.register(data.value);
-      return data.value;
-    }
-    const refused = response && !response.ok && !isTransient(response.status);
-    if (refused || attempt === attempts)
-      throw accessError(
-        `GitHub issued no OIDC token: ${response ? `HTTP ${response.status}` : 'no response'}.`,
-        'Run the job again.',
-      );
-    await clock.sleep(250 * 2 ** attempt);
-  }
+  const { response, token } = await repeatUntil(
+    async () => {
+      const response = await fetch(url, { headers, signal: AbortSignal.timeout(15_000) }).catch(() => undefined);
+      const { data } = tokenResponse.safeParse(await response?.json().catch(() => undefined));
+      return { response, token: response?.ok ? data?.value : undefined };
+    },
+    ({ response, token }) => token !== undefined || (response?.ok === false && !isTransient(response.status)),
+    { attempts, pause: (attempt) => clock.sleep(250 * 2 ** attempt) },
+  );
+  const answer = response ? `HTTP ${response.status}` : 'no response';
+  if (token === undefined) throw accessError(`GitHub issued no OIDC token: ${answer}.`, 'Run the job again.');
+  redactor.register(token);
+  return token;
 }
 
 export interface RoleRequest {
@@ -74,11 +74,8 @@ export async function assumeRole(
 
 /** AWS does not say which subject it refused, and the format differs between repositories. */
 function subjectOf(token: string): string {
-  try {
-    return String(JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()).sub);
-  } catch {
-    return 'unknown';
-  }
+  const claims = tryParseObject(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString());
+  return claims ? String(claims['sub']) : 'unknown';
 }
 
 const accessError = (message: string, hint: string): LockkeeperError =>

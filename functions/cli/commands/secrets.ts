@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
-import { readStreamUpTo } from '../../../shared/platform/read-limited.ts';
+import { readStreamUpTo } from '../../../shared/input/read-bytes.ts';
 import { didYouMean } from '../../../shared/text/nearest.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { awsClientSettings, outputsOf, prefixOf } from '../backends/remote/outputs.ts';

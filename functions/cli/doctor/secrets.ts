@@ -1,4 +1,5 @@
 import { createPrivateKey } from 'node:crypto';
+import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import type { AppKey } from '../../../shared/platform/github/as-app.ts';
 import { fingerprintKey } from '../../../shared/secrets/keys.ts';
 import type { Resolution } from '../../../shared/secrets/source.ts';
@@ -102,7 +103,7 @@ function isKey(value: string): boolean {
 
 /** Returns the key or an error message. Parser errors are dropped because they may quote the secret. */
 export function parseAppKey(value: string): AppKey | string {
-  const { appId, privateKey } = fieldsOf(value);
+  const { appId, privateKey } = tryParseObject(value) ?? {};
   if (typeof appId !== 'string' && typeof appId !== 'number') return 'it must be JSON with an "appId"';
   if (typeof privateKey !== 'string') return 'it must be JSON with a "privateKey"';
   try {
@@ -110,14 +111,5 @@ export function parseAppKey(value: string): AppKey | string {
     return { appId, privateKey };
   } catch {
     return 'the private key is not valid PEM; check its line breaks';
-  }
-}
-
-function fieldsOf(text: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
-  } catch {
-    return {};
   }
 }

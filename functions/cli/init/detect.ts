@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import type { ProjectFiles, Starter } from '../../../shared/adapters/definition/starter.ts';
 import { providerAdapters } from '../../../shared/adapters/registry.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
+import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import { scanProject } from './project-files.ts';
 
 /** The providers that `init` can detect. `id` is the adapter's name. */
@@ -37,7 +38,7 @@ export function detect(folder: string): Detected {
   const invalid: string[] = [];
   function json(path: string): Readonly<Record<string, unknown>> {
     const text = read(path);
-    const value = text ? jsonOf(text) : {};
+    const value = text ? tryParseObject(text) : {};
     if (!value)
       invalid.push(
         `${path} is not a valid JSON object, so it was not read. Check that the plan lacks nothing from it.`,
@@ -75,15 +76,6 @@ function namesOf(folder: string): string[] {
     return readdirSync(folder).sort();
   } catch {
     return [];
-  }
-}
-
-function jsonOf(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isPlainMap(value) ? value : undefined;
-  } catch {
-    return undefined;
   }
 }
 

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.ts';
 import type { PlanValue } from '../../../shared/model/config/plan.ts';
 import type { RepositoryFiles } from './repository-files.ts';
 import { type Dependencies, remoteStates, stackReferenceNotes, unitDependencies } from './stack-dependencies.ts';
@@ -17,7 +18,6 @@ export interface FoundStack {
   readonly dependencyNotes?: readonly string[];
 }
 
-const isConfiguration = (name: string): boolean => /^[^.].*\.(?:tf|tofu)(?:\.json)?$/.test(name);
 const samples = /(?:^|\/)(?:examples?|fixtures?|testdata|tests)(?:\/|$)/;
 const backend = /\bbackend\s+"?\w+"?\s*\{|\bcloud\s*\{|"(?:backend|cloud)"\s*:\s*[[{]/;
 
@@ -32,7 +32,7 @@ export function findRoots(files: RepositoryFiles): FoundStack[] {
     if (names.some((name) => /^Pulumi\.(?:ya?ml|json)$/.test(name))) return pulumiStacks(files, path);
     if (units.includes(path)) {
       const isParent =
-        !names.some(isConfiguration) &&
+        !names.some(isConfigurationFile) &&
         !/\binclude\s/.test(text) &&
         units.some((unit) => unit !== path && isBelow(unit, path));
       return isParent
@@ -42,7 +42,7 @@ export function findRoots(files: RepositoryFiles): FoundStack[] {
     // Modules for Terragrunt have an empty backend block.
     const hasState = backend.test(text) && !(units.length > 0 && partialBackend.test(text));
     const isModule = called.has(path) || /(?:^|\/)_?modules?(?:\/|$)/.test(path);
-    return names.some(isConfiguration) && (hasState || !isModule)
+    return names.some(isConfigurationFile) && (hasState || !isModule)
       ? [terraformRoot(files, path, text, remoteStates(path, texts))]
       : [];
   });
@@ -52,7 +52,7 @@ const partialBackend = /\bbackend\s+"?\w+"?\s*\{\s*\}|\bbackend\s+"s3"\s*\{(?![^
 const isBelow = (path: string, folder: string): boolean => folder === '.' || `${path}/`.startsWith(`${folder}/`);
 
 function configurationOf({ folders, read }: RepositoryFiles, folder: string): string {
-  const names = (folders.get(folder) ?? []).filter((name) => isConfiguration(name) || name === 'terragrunt.hcl');
+  const names = (folders.get(folder) ?? []).filter((name) => isConfigurationFile(name) || name === 'terragrunt.hcl');
   return names.map((name) => read(folder, name)?.replace(/^[ \t]*(?:\/\*[\s\S]*?\*\/|(?:#|\/\/).*)/gm, '')).join('\n');
 }
 
@@ -65,7 +65,7 @@ const pathsIn = (folder: string, text: string, attribute: string): string[] =>
 export function toolOf({ folders, read }: RepositoryFiles, path: string): 'terraform' | 'tofu' | 'terragrunt' {
   const names = folders.get(path) ?? [];
   if (names.includes('terragrunt.hcl')) return 'terragrunt';
-  if (!names.some(isConfiguration)) return 'terraform';
+  if (!names.some(isConfigurationFile)) return 'terraform';
   if (
     names.some((name) => /\.tofu(?:\.json)?$/.test(name)) ||
     read(path, '.terraform.lock.hcl')?.includes('registry.opentofu.org')
@@ -80,7 +80,7 @@ export function toolOf({ folders, read }: RepositoryFiles, path: string): 'terra
 function terraformRoot(files: RepositoryFiles, path: string, text: string, reads: Dependencies): FoundStack {
   const tool = toolOf(files, path);
   const varFiles = [...files.folders]
-    .filter(([folder, names]) => folder === path || (isBelow(folder, path) && !names.some(isConfiguration)))
+    .filter(([folder, names]) => folder === path || (isBelow(folder, path) && !names.some(isConfigurationFile)))
     .flatMap(([folder, names]) => names.map((name) => posix.join(posix.relative(path, folder), name)))
     .filter((name) => /\.tfvars(?:\.json)?$/.test(name) && !/^(?:terraform|[^/]*\.auto)\.tfvars/.test(name));
   const notes = [

@@ -3,6 +3,7 @@ import { Transform, Writable } from 'node:stream';
 import { ProtocolErrorCode, type Transport } from '@modelcontextprotocol/server';
 import { StdioServerTransport } from '@modelcontextprotocol/server/stdio';
 import { formatSize, maxBytes } from '../../../shared/input/limits.ts';
+import { isJsonText, tryParseJson } from '../../../shared/json/try-parse.ts';
 import type { OutputStream } from '../output/console.ts';
 
 /**
@@ -22,7 +23,7 @@ export function stdioTransport(input: NodeJS.ReadableStream, output: OutputStrea
     if (!isUtf8(line)) return refuse(idIn(line), ProtocolErrorCode.ParseError, 'The message is not UTF-8.');
     const text = new TextDecoder().decode(line).trim();
     if (text === '') return;
-    if (isJson(text)) messages.push(`${text}\n`);
+    if (isJsonText(text)) messages.push(`${text}\n`);
     else
       refuse(undefined, ProtocolErrorCode.ParseError, 'The message is not JSON in UTF-8. Send one message per line.');
   });
@@ -71,14 +72,5 @@ function idIn(line: Buffer): unknown {
   const id =
     /^\s*\{[^{]*?"id"\s*:\s*(\d+|"[\w.:-]*")/.exec(head)?.[1] ??
     /"id"\s*:\s*(\d+|"[\w.:-]*")[^{}]*\}\s*$/.exec(tail)?.[1];
-  return id !== undefined && isJson(id) ? JSON.parse(id) : undefined;
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return id === undefined ? undefined : tryParseJson(id);
 }

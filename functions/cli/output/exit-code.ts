@@ -12,6 +12,7 @@ import {
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { frozenProblem } from '../../../shared/store/freezes/active-freeze.ts';
+import { capitalize } from '../../../shared/text/quoted.ts';
 import { afterFreezeText, decisionCommands, type HintFlags } from './next-command.ts';
 
 /** A run that failed before processing any line exits with its error's exit code. A failed line always gives 1. */
@@ -78,5 +79,3 @@ function expiryMessage(plan: string, problem: Problem | undefined, decisions: Ru
   if (problem?.code === 'EXPIRED') return problem.message;
   return `${capitalize(plan)} expired without ${decisions.length > 0 ? 'enough approvals' : 'approval'}.`;
 }
-
-const capitalize = (text: string): string => `${text[0]?.toUpperCase()}${text.slice(1)}`;

@@ -1,4 +1,5 @@
-import { createServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import { createServer, type IncomingHttpHeaders } from 'node:http';
+import { buffer } from 'node:stream/consumers';
 import { listenOnLoopback } from '../../../shared/platform/loopback.ts';
 
 export interface ProxyResponse {
@@ -28,21 +29,23 @@ export async function openTableProxy(): Promise<TableProxy> {
   let held: ProxiedRequest | undefined;
 
   const server = createServer((request, response) => {
-    void read(request).then(async (body) => {
-      const proxied = { headers: request.headers, body };
-      if (barrier?.matches(body)) {
-        held = proxied;
-        barrier.arrived();
-        barrier = undefined;
-        return;
-      }
-      try {
-        const { status, headers, text } = await pass(endpoint, proxied);
-        response.writeHead(status, headers).end(text);
-      } catch {
-        response.destroy(); // DynamoDB has stopped, so the sender sees a broken connection
-      }
-    });
+    void buffer(request)
+      .then(String)
+      .then(async (body) => {
+        const proxied = { headers: request.headers, body };
+        if (barrier?.matches(body)) {
+          held = proxied;
+          barrier.arrived();
+          barrier = undefined;
+          return;
+        }
+        try {
+          const { status, headers, text } = await pass(endpoint, proxied);
+          response.writeHead(status, headers).end(text);
+        } catch {
+          response.destroy(); // DynamoDB has stopped, so the sender sees a broken connection
+        }
+      });
   });
   const { url, close } = await listenOnLoopback(server);
 
@@ -77,10 +80,4 @@ async function pass(
   const answer = await fetch(endpoint, { method: 'POST', headers: Object.fromEntries(forwarded), body });
   const kept = [...answer.headers].filter(([name]) => !hopByHop.has(name) && name !== 'content-encoding');
   return { status: answer.status, headers: Object.fromEntries(kept), text: await answer.text() };
-}
-
-async function read(request: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of request) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString('utf8');
 }

@@ -1,9 +1,12 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { extractSync } from 'tar';
+import { repeatUntil } from '../../../shared/async/retry.ts';
 import { defaultVersions } from '../../../shared/iac/values/version.ts';
+import { readStreamUpTo } from '../../../shared/input/read-bytes.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
 import type { Tool } from '../../../shared/model/iac/tool-work.ts';
+import { systemClock } from '../../../shared/platform/clock.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { type Release, type ReleaseSites, releaseOf, releaseSites } from './releases.ts';
 import { fileInZip } from './zip.ts';
@@ -73,15 +76,15 @@ function unpack(archive: Buffer, { packed }: Release, tool: Tool, folder: string
 }
 
 async function download(address: string, what: string, ending: AbortSignal, pauseMs: number): Promise<Buffer> {
-  for (let attempt = 1; ; attempt += 1) {
-    const response = await downloadOnce(address, ending);
-    if (Buffer.isBuffer(response)) return response;
-    if (ending.aborted)
-      throw new ToolFailed({ cause: ending.reason, message: `The job was stopped while downloading ${what}.` });
-    if (!response.again || attempt === attempts)
-      throw installError(`Cannot download ${what} from ${new URL(address).host}: ${response.why}.`);
-    await new Promise((resolve) => setTimeout(resolve, pauseMs * attempt));
-  }
+  const response = await repeatUntil(
+    () => downloadOnce(address, ending),
+    (result) => Buffer.isBuffer(result) || ending.aborted || !result.again,
+    { attempts, pause: (attempt) => systemClock.sleep(pauseMs * attempt) },
+  );
+  if (Buffer.isBuffer(response)) return response;
+  if (ending.aborted)
+    throw new ToolFailed({ cause: ending.reason, message: `The job was stopped while downloading ${what}.` });
+  throw installError(`Cannot download ${what} from ${new URL(address).host}: ${response.why}.`);
 }
 
 /** Follows redirects, but rejects one that ends at a plain HTTP URL. */
@@ -98,21 +101,11 @@ async function downloadOnce(
         why: `the server returned HTTP ${response.status}`,
         again: response.status >= 500 || response.status === 429,
       };
-    return await readLimitedBody(response);
+    const bytes = await readStreamUpTo(response.body ?? [], maxBytes);
+    return bytes.length > maxBytes ? { why: 'the download is larger than 512 MB', again: false } : bytes;
   } catch {
     return { why: 'the connection failed or was interrupted', again: true };
   }
-}
-
-async function readLimitedBody({ body }: Response): Promise<Buffer | { readonly why: string; readonly again: false }> {
-  const parts: Uint8Array[] = [];
-  let size = 0;
-  for await (const part of body ?? []) {
-    size += part.byteLength;
-    if (size > maxBytes) return { why: 'the download is larger than 512 MB', again: false };
-    parts.push(part);
-  }
-  return Buffer.concat(parts);
 }
 
 const installError = (message: string): ToolFailed => new ToolFailed({ cause: 'tool-missing', message });

@@ -1,4 +1,4 @@
-import type { DriftRecord } from '../../../shared/drift/format/record.ts';
+import { type DriftRecord, hasDrifted } from '../../../shared/drift/format/record.ts';
 import { knownOutputs, outputNamesOfPreview } from '../../../shared/iac/pulumi/outputs.ts';
 import { compareChanges } from '../../../shared/iac/values/compare-changes.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
@@ -32,8 +32,6 @@ function markDriftRepairs(
     return only && !pending.has(change.address) && drifted.has(change.address) ? { ...change, putsBack: true } : change;
   };
 }
-
-const hasDrifted = ({ status }: DriftRecord): boolean => status === 'drifted' || status === 'missing';
 
 export function pulumiDriver(job: DriverContext): ToolDriver {
   const { work } = job;

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { valueAt } from '../../../shared/json/attribute-path.ts';
 import { isMap, type Json, memberOf } from '../../../shared/json/json-value.ts';
+import { tryParseJson } from '../../../shared/json/try-parse.ts';
 import type { StackAction } from '../../../shared/model/iac/tool-work.ts';
 
 /** A raw diagnostic from the tool. Its text may contain secrets. */
@@ -22,7 +23,7 @@ export type ToolEvent =
 
 /** Returns undefined for lines that are not JSON events, such as plain text from a provider. */
 export function parseEvent(line: string): ToolEvent | undefined {
-  const value = tryParseJson(line);
+  const value = line.startsWith('{') ? (tryParseJson(line) as Json | undefined) : undefined;
   if (!isMap(value)) return undefined;
   const type = textOf(value, 'type');
   if (type === 'diagnostic') return parseDiagnostic(value);
@@ -96,15 +97,6 @@ export function diagnosticsInText(text: string): ToolDiagnostic[] {
       ...(file === undefined ? {} : { file, line: Number(line) }),
     };
   });
-}
-
-function tryParseJson(line: string): Json | undefined {
-  if (!line.startsWith('{')) return undefined;
-  try {
-    return JSON.parse(line) as Json;
-  } catch {
-    return undefined;
-  }
 }
 
 function textOf(value: Json | undefined, key: string): string | undefined {

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
+import { tryParseJson } from '../../../shared/json/try-parse.ts';
 import type { Machines } from '../states/machines.ts';
 import { isTaskToken, type TaskResult } from '../states/task-tokens.ts';
 import { type Operation, ServiceError } from './json-service.ts';
@@ -83,9 +84,7 @@ const noExecution = (arn: string): ServiceError =>
 const seconds = (epochMs: number): number => epochMs / 1000;
 
 function parsed(text: string, code: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new ServiceError(code, 'Invalid JSON');
-  }
+  const value = tryParseJson(text);
+  if (value === undefined) throw new ServiceError(code, 'Invalid JSON');
+  return value;
 }

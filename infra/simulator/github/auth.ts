@@ -1,3 +1,4 @@
+import { tryParseObject } from '../../../shared/json/try-parse.ts';
 import type { SimRequest, SimResponse } from '../kit/message.ts';
 import { route } from '../kit/router.ts';
 import { lifetime } from './app.ts';
@@ -42,13 +43,9 @@ interface Claims {
 function claimsOf(token: string): Claims | undefined {
   const parts = token.split('.');
   if (parts.length !== 3) return undefined;
-  try {
-    const claims = JSON.parse(Buffer.from(parts[1] ?? '', 'base64url').toString()) as Partial<Claims>;
-    if (claims.iss === undefined || typeof claims.iat !== 'number' || typeof claims.exp !== 'number') return undefined;
-    return { iss: claims.iss, iat: claims.iat, exp: claims.exp };
-  } catch {
-    return undefined;
-  }
+  const claims: Partial<Claims> = tryParseObject(Buffer.from(parts[1] ?? '', 'base64url').toString()) ?? {};
+  if (claims.iss === undefined || typeof claims.iat !== 'number' || typeof claims.exp !== 'number') return undefined;
+  return { iss: claims.iss, iat: claims.iat, exp: claims.exp };
 }
 
 function outOfDate(claims: Claims, now: number): SimResponse | undefined {

@@ -1,3 +1,5 @@
+import { isPlainMap } from '../../../shared/json/json-value.ts';
+
 /** One request as a route sees it: the path without its prefix, the query, the body as text and, where it parses, as JSON. */
 export interface SimRequest {
   readonly method: string;
@@ -31,7 +33,7 @@ export type Json = Record<string, unknown>;
 
 /** A JSON object, or undefined for anything else. */
 export function objectOf(value: unknown): Json | undefined {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Json) : undefined;
+  return isPlainMap(value) ? (value as Json) : undefined;
 }
 
 export function stringOf(value: unknown, key: string): string | undefined {
@@ -44,13 +46,4 @@ export function numberOf(query: URLSearchParams, key: string, otherwise: number,
   const text = query.get(key) ?? '';
   const given = Number(text);
   return text !== '' && Number.isInteger(given) ? Math.min(max, Math.max(min, given)) : otherwise;
-}
-
-/** A body as JSON, or undefined if it is empty or not JSON. */
-export function parseBody(text: string): unknown {
-  try {
-    return text === '' ? undefined : (JSON.parse(text) as unknown);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { isPlainMap } from '../../../shared/json/json-value.ts';
 import type { Provider } from '../registry/providers.ts';
 
 /** A schema of OpenAPI 3.0, as far as the published descriptions use it. */
@@ -132,7 +133,7 @@ const typeOf = (schema: Schema): string | undefined =>
 function matches(type: string | undefined, value: unknown): boolean {
   if (type === 'array') return Array.isArray(value);
   if (type === 'integer') return Number.isInteger(value);
-  if (type === 'object') return typeof value === 'object' && value !== null && !Array.isArray(value);
+  if (type === 'object') return isPlainMap(value);
   return typeof value === type;
 }
 

@@ -1,3 +1,4 @@
+import { isPlainMap } from '../../../shared/json/json-value.ts';
 import { alphanumeric } from '../kit/ids.ts';
 import type { Json } from '../kit/message.ts';
 import type { Context, RestObject } from './state.ts';
@@ -35,8 +36,8 @@ export function add(ctx: Context, path: string, body: Json): RestObject {
 
 /** RFC 7396: maps are merged, null removes, anything else replaces. */
 export function mergePatch(target: unknown, patch: unknown): unknown {
-  if (typeof patch !== 'object' || patch === null || Array.isArray(patch)) return patch;
-  const base = typeof target === 'object' && target !== null && !Array.isArray(target) ? { ...(target as Json) } : {};
+  if (!isPlainMap(patch)) return patch;
+  const base = isPlainMap(target) ? { ...(target as Json) } : {};
   for (const [name, value] of Object.entries(patch)) {
     if (value === null) delete base[name];
     else base[name] = mergePatch(base[name], value);

@@ -2,7 +2,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { parseBody, type SimRequest, type SimResponse } from '../kit/message.ts';
+import { tryParseJson } from '../../../shared/json/try-parse.ts';
+import type { SimRequest, SimResponse } from '../kit/message.ts';
 import type { Provider } from '../registry/providers.ts';
 import { corruptResponse } from './corrupt-response.ts';
 import type { Exchange } from './exchange.ts';
@@ -124,7 +125,7 @@ async function read(backend: Backend, message: IncomingMessage): Promise<SimRequ
     query: url.searchParams,
     headers,
     text,
-    body: parseBody(text),
+    body: tryParseJson(text),
     params: {},
   };
 }

@@ -39,8 +39,7 @@ function setAt(node: unknown, [step, ...rest]: readonly string[], value: unknown
     copy[Number(step)] = setAt(node[Number(step)], rest, value);
     return copy;
   }
-  const map =
-    typeof node === 'object' && node !== null && !Array.isArray(node) ? (node as Record<string, unknown>) : {};
+  const map = isPlainMap(node) ? node : {};
   const member = Object.hasOwn(map, step) ? map[step] : undefined;
   return Object.fromEntries([
     ...Object.entries(map).filter(([name]) => name !== step),

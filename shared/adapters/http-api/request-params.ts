@@ -21,20 +21,15 @@ export const contentType = z
   .string()
   .regex(/^[a-z]+\/[a-z0-9.+-]+$/i, 'expected a media type, such as `application/merge-patch+json`');
 export const apiName = z.string().min(1).meta({ description: 'Name of an API under `providers.http`.' });
-export const variables = z
-  .record(
-    z
-      .string()
-      .regex(
-        /^[a-z][a-z0-9_]*$/,
-        'a variable name must start with a letter and contain only lowercase letters, digits and `_`',
-      ),
-    value(scalar),
-  )
-  .meta({
-    description:
-      'Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.',
-  });
+export const variableName = z
+  .string()
+  .regex(
+    /^[a-z][a-z0-9_]*$/,
+    'a variable name must start with a letter and contain only lowercase letters, digits and `_`',
+  );
+export const variables = z.record(variableName, value(scalar)).meta({
+  description: 'Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.',
+});
 export const statuses = z.array(z.int().min(400).max(599));
 export const body = z.record(z.string(), valueTree);
 export const outputName = z

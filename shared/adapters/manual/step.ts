@@ -13,6 +13,7 @@ import { quoted } from '../../text/quoted.ts';
 import { credentialsFor, provider } from '../http-api/api-block.ts';
 import { keepsType } from '../http-api/keeps-type.ts';
 import { placeholder, placeholdersIn } from '../http-api/placeholders.ts';
+import { variableName } from '../http-api/request-params.ts';
 import { stateDigest } from '../params/digest.ts';
 import { noResource } from '../params/no-resource.ts';
 import { invalid, oneValue } from '../params/param.ts';
@@ -50,15 +51,7 @@ const params = z.strictObject({
     .optional()
     .describe('Undo instructions in Markdown. If set, a destroy waits until the undo is confirmed.'),
   vars: z
-    .record(
-      z
-        .string()
-        .regex(
-          /^[a-z][a-z0-9_]*$/,
-          'a variable name must start with a letter and contain only lowercase letters, digits and `_`',
-        ),
-      nonSecret(scalar),
-    )
+    .record(variableName, nonSecret(scalar))
     .optional()
     .describe('Values for `{name}` placeholders in `title`, `instructions`, `undo` and `verify.path`.'),
   verify: verify.optional(),

@@ -1,6 +1,6 @@
 /** A Neon branch inherits its parent's passwords. An ancestor's password is only compared, never stored or returned. */
 
-import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { hasCode, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Applied, Outputs } from '../../model/op/resource.ts';
 import { connectionOf, type Login, type Selection } from './connection.ts';
 import type { NeonCall } from './provider.ts';
@@ -64,8 +64,7 @@ export async function checkPassword(
   try {
     ancestor = login.sharedWith();
   } catch (error) {
-    const refused =
-      error instanceof LockkeeperError && (error.code === 'PROVIDER_AUTH' || error.code === 'PROVIDER_INVALID');
+    const refused = hasCode(error, 'PROVIDER_AUTH', 'PROVIDER_INVALID');
     if (!refused || (await isMarkedForReset(call, branch))) throw error;
     return {
       code: 'PASSWORD_SHARED',

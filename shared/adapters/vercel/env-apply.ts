@@ -1,5 +1,5 @@
 import { withDetails, withoutDetails } from '../../errors/details.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import { isBusy, mentionsExisting } from '../../http/classify.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -167,7 +167,7 @@ async function patchVariable(record: VariableRecord, write: VariableWrite, call:
       canBeSensitive([write])
     )
       return patchVariable(record, asSensitive(write), call);
-    if (!(thrown instanceof LockkeeperError) || thrown.code !== 'PROVIDER_NOT_FOUND') throw thrown;
+    if (!hasCode(thrown, 'PROVIDER_NOT_FOUND')) throw thrown;
     throw new LockkeeperError(
       {
         code: 'PROVIDER_CONFLICT',

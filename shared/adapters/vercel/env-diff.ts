@@ -1,10 +1,10 @@
 import { sha256 } from '../../json/sha256.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
+import { keptHash } from '../params/named-variable.ts';
 import { nothingToKeep } from '../params/param.ts';
 import {
   isShared,
-  keptHash,
   keyOf,
   type LiveVariables,
   labelOf,

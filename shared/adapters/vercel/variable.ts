@@ -6,6 +6,7 @@ import type { Params } from '../../model/config/plan.ts';
 import type { AdoptedLine } from '../../model/op/op.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { stateDigest } from '../params/digest.ts';
+import { keptHash } from '../params/named-variable.ts';
 import { everyBranch, isTarget } from './target.ts';
 
 const listedVariable = z.object({
@@ -106,8 +107,6 @@ export function keptAt(record: VariableRecord, place: VariableLocation): LiveRes
   const { changedAt: _changedAt, ...resource } = resourceAt(record, place);
   return { ...resource, hash: keptHash, kept: true };
 }
-
-export const keptHash = stateDigest({ kept: 'true' });
 
 /** Builds one line per target and branch, with every value set to `keep`. The branch is explicit so that the line means the same variables on any branch. */
 export function adoptVariables(keys: readonly string[]): readonly AdoptedLine[] {

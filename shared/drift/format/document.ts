@@ -1,10 +1,12 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import { sha256 } from '../../json/sha256.ts';
+import { compareTexts } from '../../text/compare.ts';
 import { DriftRecordError, driftRecord } from './drift-record.ts';
 import { DriftInputError } from './input-error.ts';
 import { normalizedFields, parseJsonText } from './other-writers.ts';
 import { type DriftFields, type DriftRecord, type Status, statuses } from './record.ts';
-import { isJson, isMap } from './validate-record.ts';
+import { isJson } from './validate-record.ts';
 
 /** Names the JSON Schema of the document; the package ships it as `docs/drift.v1.schema.json`. */
 export const driftSchemaId = 'urn:lockkeeper:schema:drift:v1';
@@ -44,11 +46,9 @@ export function sortUniqueRecords(records: Iterable<DriftRecord>): DriftRecord[]
   const last = new Map<string, DriftRecord>();
   for (const record of records) last.set(recordKey(record), record);
   return [...last.values()].sort(
-    (a, b) => order(a.member, b.member) || order(a.address, b.address) || order(a.read, b.read),
+    (a, b) => compareTexts(a.member, b.member) || compareTexts(a.address, b.address) || compareTexts(a.read, b.read),
   );
 }
-
-const order = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Hex SHA-256 of the records without `observedAt` and `evidence`. It is for auditing only; approvals do not depend on it. */
 export function driftDocumentDigest({ records }: Pick<DriftDocument, 'records'>): string {
@@ -63,7 +63,7 @@ export function driftDocumentDigest({ records }: Pick<DriftDocument, 'records'>)
  */
 export function parseDriftDocument(text: string, onMiscount?: () => void): DriftDocument {
   const input = jsonOf(text);
-  if (typeof input !== 'object' || input === null || Array.isArray(input)) throw invalid('', 'expected a JSON object');
+  if (!isPlainMap(input)) throw invalid('', 'expected a JSON object');
   const fields = input as Readonly<Record<string, unknown>>;
   if (fields['drift'] !== 'v1') throw invalid('/drift', 'only version `v1` is supported');
   if (!Array.isArray(fields['records'])) throw invalid('/records', 'expected a list');
@@ -72,7 +72,7 @@ export function parseDriftDocument(text: string, onMiscount?: () => void): Drift
   const records = fields['records'].map(readRecord);
   const document = driftDocument(records);
   if (!isCountOf(fields['counts'], document.counts)) {
-    if (!onMiscount || !isMap(fields['counts'])) throw invalid('/counts', 'the counts do not match the records');
+    if (!onMiscount || !isPlainMap(fields['counts'])) throw invalid('/counts', 'the counts do not match the records');
     onMiscount();
   }
   return { ...fields, ...document };

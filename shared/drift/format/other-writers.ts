@@ -1,5 +1,7 @@
 /** What the published `v1` schema allows other writers, and `driftRecord` does not. */
-import { isJson, isMap } from './validate-record.ts';
+
+import { isPlainMap } from '../../json/json-value.ts';
+import { isJson } from './validate-record.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -10,7 +12,7 @@ export function parseJsonText(text: string): unknown {
     if (typeof value === 'string') return value.toWellFormed();
     if (typeof value === 'number')
       return Number.isFinite(value) && (Number.isSafeInteger(value) || !/^-?\d+$/.test(source)) ? value : source;
-    return isMap(value)
+    return isPlainMap(value)
       ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key.toWellFormed(), child]))
       : value;
   });
@@ -28,7 +30,7 @@ export const withoutEmpty = (fields: Fields, ...names: readonly string[]): Field
 
 /** Brings another writer's record into our form. Anything invalid is left for `driftRecord` to refuse. */
 export function normalizedFields(input: unknown): unknown {
-  if (!isMap(input)) return input;
+  if (!isPlainMap(input)) return input;
   const { node, instanceOf, observedAt, attributes } = input;
   return {
     ...input,
@@ -37,7 +39,7 @@ export function normalizedFields(input: unknown): unknown {
       node: null,
       instanceOf: typeof instanceOf === 'string' ? undefined : instanceOf,
     }),
-    ...(Array.isArray(attributes) && attributes.every(isMap) && { attributes: uniqueAttributes(attributes) }),
+    ...(Array.isArray(attributes) && attributes.every(isPlainMap) && { attributes: uniqueAttributes(attributes) }),
   };
 }
 
@@ -48,7 +50,7 @@ function uniqueAttributes(attributes: readonly Fields[]): Fields[] {
     if (byPath.get(rest['path'])?.['sensitive'] === true) continue;
     const values = Object.entries({ before, after }).filter(([, value]) => value !== undefined && isJson(value));
     // `fingerprints` is our addition to the format, so another writer's may mean something else.
-    const isOurs = isMap(fingerprints) && typeof fingerprints['key'] === 'string';
+    const isOurs = isPlainMap(fingerprints) && typeof fingerprints['key'] === 'string';
     byPath.set(rest['path'], { ...rest, ...Object.fromEntries(values), ...(isOurs && { fingerprints }) });
   }
   return [...byPath.values()];

@@ -139,3 +139,6 @@ declare const built: unique symbol;
 
 /** A validated record. Only `driftRecord` creates one. */
 export type DriftRecord = DriftFields & { readonly [built]: true };
+
+export const hasDrifted = ({ status }: Pick<DriftFields, 'status'>): boolean =>
+  status === 'drifted' || status === 'missing';

@@ -1,3 +1,4 @@
+import { tryParseJson } from '../../json/try-parse.ts';
 import { credentialParts, isCredentialName } from '../../redact/credentials.ts';
 
 /** Matched against the key after conversion to lower snake case. */
@@ -44,14 +45,7 @@ const isEmpty = (value: unknown): boolean =>
   value === null || value === undefined || value === '' || typeof value === 'boolean';
 
 /** Parses a string that holds a JSON list, object or string. Returns undefined for other text. */
-export function parseEmbeddedJson(text: string): unknown {
-  if (!/^\s*[[{"]/.test(text)) return undefined;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
+export const parseEmbeddedJson = (text: string): unknown => (/^\s*[[{"]/.test(text) ? tryParseJson(text) : undefined);
 
 export const sensitivePlaceholder = '(sensitive)';
 

@@ -1,5 +1,7 @@
 /** Encodes and decodes the NDJSON drift stream. Each read consists of a `drift-start` line, `drift-record` lines and a `drift-settle` line. */
 
+import { isPlainMap } from '../../json/json-value.ts';
+import { isJsonText } from '../../json/try-parse.ts';
 import { type Counts, countsOf } from './document.ts';
 import { DriftRecordError, driftRecord } from './drift-record.ts';
 import { DriftInputError } from './input-error.ts';
@@ -14,7 +16,7 @@ import {
   reads,
   statuses,
 } from './record.ts';
-import { hasValidSharedFields, isJson, isMap, isTime } from './validate-record.ts';
+import { hasValidSharedFields, isJson, isTime } from './validate-record.ts';
 
 /** An address that a read is going to report. */
 export interface ExpectedAddress {
@@ -103,8 +105,7 @@ export function encodeDriftLine(line: DriftLine): string {
 /** @param number the 1-based line number. Errors give it instead of the content, which may include secrets. @throws LockkeeperError DRIFT_INPUT_INVALID */
 export function decodeDriftLine(text: string, number: number): NumberedLine {
   const input = jsonOf(text, number);
-  if (typeof input !== 'object' || input === null || Array.isArray(input))
-    throw invalidLine(number, 'expected a JSON object');
+  if (!isPlainMap(input)) throw invalidLine(number, 'expected a JSON object');
   const { type, ...fields } = input as Readonly<Record<string, unknown>>;
   if (typeof type !== 'string') throw invalidLine(number, '`type` is missing');
   if (type === 'drift-record') return { number, type, record: readRecord(fields, number) };
@@ -125,17 +126,8 @@ export function* decodeDriftLines(text: string): Generator<NumberedLine, void> {
     const line = text.slice(from, end < 0 ? text.length : end).trim();
     from = end < 0 ? text.length : end + 1;
     if (line === '') continue;
-    if (end < 0 && !isValidJson(line)) yield { number, type: 'cut' };
+    if (end < 0 && !isJsonText(line)) yield { number, type: 'cut' };
     else yield decodeDriftLine(line, number);
-  }
-}
-
-function isValidJson(line: string): boolean {
-  try {
-    JSON.parse(line);
-    return true;
-  } catch {
-    return false;
   }
 }
 
@@ -163,7 +155,7 @@ type Fields = Readonly<Record<string, unknown>>;
 function readStart(fields: Fields, number: number): DriftStart {
   const listed = fields['expected'];
   const expected = Array.isArray(listed)
-    ? listed.map((one) => (isMap(one) ? withoutEmpty(one, 'instanceOf', 'resourceType') : one))
+    ? listed.map((one) => (isPlainMap(one) ? withoutEmpty(one, 'instanceOf', 'resourceType') : one))
     : undefined;
   if (!expected?.every(isExpected)) throw invalidLine(number, '`expected` must be a list of addresses');
   if (!hasValidSharedFields(fields)) throw invalidLine(number, '`fellBackFrom` or `evidence` is invalid');

@@ -1,3 +1,4 @@
+import { isPlainMap } from '../../json/json-value.ts';
 import { engines, reads, statuses, unobservedReasons, verdictSources, verdicts } from './record.ts';
 
 /** A failed validation rule: its name and a description (`says`). */
@@ -10,8 +11,6 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Returns the unmet requirement, or undefined if the value is valid. */
 type Check = (value: unknown) => string | undefined;
 
-export const isMap = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const isText = (value: unknown): value is string => typeof value === 'string' && value.isWellFormed();
 
 const text: Check = (value) => (isText(value) && value !== '' ? undefined : 'must be a non-empty string');
@@ -37,7 +36,7 @@ const time: Check = (value) => (isTime(value) ? undefined : 'must be an RFC 3339
 const map =
   (required: Readonly<Record<string, Check>>, optional: Readonly<Record<string, Check>>): Check =>
   (value) =>
-    isMap(value) ? checkFields(value, required, optional) : 'must be a map';
+    isPlainMap(value) ? checkFields(value, required, optional) : 'must be a map';
 
 function checkFields(
   value: Fields,
@@ -69,7 +68,7 @@ export function isJson(value: unknown, depth = 0): boolean {
   if (typeof value === 'number') return Number.isFinite(value);
   if (Array.isArray(value)) return value.every((item) => isJson(item, depth + 1));
   return (
-    isMap(value) &&
+    isPlainMap(value) &&
     Object.entries(value).every(
       ([key, child]) => key.isWellFormed() && (child === undefined || isJson(child, depth + 1)),
     )

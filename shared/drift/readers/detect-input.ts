@@ -1,6 +1,7 @@
 import { inputLines } from '../../json/input-bytes.ts';
 import { isMap, type Json, type JsonMap } from '../../json/json-value.ts';
 import { parseJson } from '../../json/parse-json.ts';
+import { tryParseObject } from '../../json/try-parse.ts';
 import { UnreadableError } from '../../json/unreadable.ts';
 import { refreshHint } from './pulumi.ts';
 
@@ -38,19 +39,13 @@ export function detectInput(bytes: Uint8Array): Input {
 /** The drift format allows any further field, and JSON that `parseJson` refuses, so it is recognized first. */
 function driftKind(bytes: Uint8Array): UnparsedKind | undefined {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  const fieldsOf = (part: Uint8Array | undefined): Readonly<Record<string, unknown>> => {
-    try {
-      return JSON.parse(new TextDecoder().decode(part)) ?? {};
-    } catch {
-      return {};
-    }
-  };
+  const fieldsOf = (part: Uint8Array | undefined) => tryParseObject(new TextDecoder().decode(part)) ?? {};
   const line = inputLines(bytes).next().value?.bytes;
   const first = buffer.includes('"drift-') ? fieldsOf(line) : {};
   if (/^drift-(start|record|settle)$/.test(String(first['type'])))
     return first['engine'] === 'plunge' ? 'a plunge stream' : 'a drift stream';
   const whole = buffer.includes('"drift"') && buffer.includes('"records"') ? fieldsOf(bytes) : {};
-  return 'drift' in Object(whole) && 'records' in Object(whole) ? 'a drift document' : undefined;
+  return 'drift' in whole && 'records' in whole ? 'a drift document' : undefined;
 }
 
 /** Returns the first line of multi-line input if it is a complete JSON object. This distinguishes NDJSON from pretty-printed JSON. */

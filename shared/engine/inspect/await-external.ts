@@ -1,5 +1,5 @@
 import { type Code, codes } from '../../errors/codes.ts';
-import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { isTemporary, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
 import type { InspectContext } from './context.ts';
@@ -37,7 +37,7 @@ export async function pollExternalOutputs(
     if (!(error instanceof LockkeeperError)) throw error;
     const failed = waitFailure(error);
     if (failed) return { outputs, failed };
-    return transientCodes.has(error.code) ? { outputs, unasked: true } : { outputs };
+    return isTemporary(error.code) ? { outputs, unasked: true } : { outputs };
   }
 }
 
@@ -59,4 +59,3 @@ const refusalCodes: ReadonlySet<Code> = new Set([
   'PROVIDER_INVALID',
   'PARAM_INVALID',
 ]);
-const transientCodes: ReadonlySet<Code> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT']);

@@ -1,5 +1,5 @@
 import { requestOf } from '../../errors/details.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { isOutage, LockkeeperError } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { HeldLease } from '../../model/ledger/held-lease.ts';
 import type { OpCall } from '../../model/op/call.ts';
@@ -142,7 +142,7 @@ async function afterError(
     return { later: secondsUntil(until, ports.clock.now()) };
   }
   const since = line.pollingSince ?? ports.clock.now();
-  const isTransient = problem.code === 'PROVIDER_TRANSIENT' || problem.code === 'PROVIDER_TIMEOUT';
-  if (isTransient && ports.clock.now() - since < maxRetryMs) return { later: retryDelaySeconds, pollingSince: since };
+  if (isOutage(problem.code) && ports.clock.now() - since < maxRetryMs)
+    return { later: retryDelaySeconds, pollingSince: since };
   return { result: redeployFailed(line.spec, problem.message) };
 }

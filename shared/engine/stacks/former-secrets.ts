@@ -1,6 +1,6 @@
 /** A state keeps a secret's old value until an apply replaces it, and for ever under `ignore_changes`. The entry remembers it for masking. */
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
@@ -29,7 +29,7 @@ function recordedSecrets(ports: Keys, entry: Entry): string[] {
     return z.array(z.string()).parse(JSON.parse(decrypt(ports.keys.sealing, sealed, encryptionContext(entry))));
   } catch (error) {
     // After the loss of a key, an apply must still be able to record new inputs.
-    if (error instanceof LockkeeperError && error.code === 'SEAL_UNREADABLE') return [];
+    if (hasCode(error, 'SEAL_UNREADABLE')) return [];
     throw error;
   }
 }

@@ -7,6 +7,7 @@ import type { ToolFailure, ToolFailureCause } from '../../model/iac/tool-work.ts
 import type { RunLine } from '../../model/run/run-line.ts';
 import { unsavedStateAdvice } from '../../store/tool-jobs/unsaved-state.ts';
 import { foreignText } from '../../text/foreign-text.ts';
+import { capitalize } from '../../text/quoted.ts';
 import { diagnosticSentences, toolOutputAdvice } from './diagnostics.ts';
 import { lockText } from './lock-wait.ts';
 
@@ -151,5 +152,3 @@ export function listAddresses(addresses: readonly string[]): string {
     .join(', ');
   return addresses.length > mostAddresses ? `${named} and ${addresses.length - mostAddresses} more` : named;
 }
-
-const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -1,4 +1,4 @@
-import type { Attribute, DriftFields } from '../../drift/format/record.ts';
+import { type Attribute, type DriftFields, hasDrifted } from '../../drift/format/record.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { type Effect, isWrite, withoutSavedPlan } from '../../model/approval/effect.ts';
@@ -77,8 +77,6 @@ const isPlain = (status: DriftFields['status']): boolean => status === 'in-sync'
 
 const withoutUndefined = <T extends object>(fields: { readonly [K in keyof T]: T[K] | undefined }): T =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;
-
-const hasDrifted = ({ status }: DriftFields): boolean => status === 'drifted' || status === 'missing';
 
 /** One resource's drift record and planned change. */
 interface ScanInput {

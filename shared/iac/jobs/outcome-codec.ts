@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { statuses } from '../../drift/format/record.ts';
 import { codec } from '../../json/codec.ts';
+import { tryParseJson } from '../../json/try-parse.ts';
 import { maxSampled } from '../../model/iac/state-facts.ts';
 import { type ToolOutcome, toolWarnings } from '../../model/iac/tool-work.ts';
 
@@ -131,10 +132,6 @@ export const outcomeCodec = codec<ToolOutcome>({ toolOutput: 'words', observed: 
 
 /** Returns undefined for an invalid outcome. */
 export function parseToolOutcome(body: string): ToolOutcome | undefined {
-  try {
-    const { data } = outcome.safeParse(JSON.parse(body));
-    return data && outcomeCodec.decode(data);
-  } catch {
-    return undefined;
-  }
+  const { data } = outcome.safeParse(tryParseJson(body));
+  return data && outcomeCodec.decode(data);
 }

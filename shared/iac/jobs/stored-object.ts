@@ -21,14 +21,13 @@ export const toolOutputPrefix = 'words/';
  * @throws LockkeeperError STORE_UNREACHABLE.
  */
 export async function storeEncryptedObject(
-  { objects, keys: { sealing } }: ObjectStorePorts,
+  ports: ObjectStorePorts,
   prefix: string,
   id: string,
   bytes: Uint8Array,
 ): Promise<EncryptedArtifact> {
-  const { body, opens } = encryptObject(`${prefix}${id}`, bytes, randomBytes(sealing));
-  await objects.put(opens.object, body, { ifAbsent: true });
-  return { object: opens.object, sealed: encrypt(sealing, opens.key, keyContext(opens.object)), sha256: opens.sha256 };
+  const { object, key, sha256 } = await storeUserReadableObject(ports, prefix, id, bytes);
+  return { object, sealed: encrypt(ports.keys.sealing, key, keyContext(object)), sha256 };
 }
 
 /**

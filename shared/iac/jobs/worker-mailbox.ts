@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { tryParseJson } from '../../json/try-parse.ts';
 import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
@@ -24,13 +25,8 @@ export interface MailboxPorts {
 }
 
 /** Returns undefined for an invalid message, which untrusted code in the job may have written. */
-function tryParse<T extends z.ZodType>(schema: T, body: string): z.infer<T> | undefined {
-  try {
-    return schema.safeParse(JSON.parse(body)).data;
-  } catch {
-    return undefined;
-  }
-}
+const tryParse = <T extends z.ZodType>(schema: T, body: string): z.infer<T> | undefined =>
+  schema.safeParse(tryParseJson(body)).data;
 
 /**
  * Returns the id and public key of the process that claimed the token (both empty if `hello` is invalid), `closed` if none may claim it, or

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { sha256 } from '../../json/sha256.ts';
+import { tryParseJson } from '../../json/try-parse.ts';
 import type { BackendConfig } from '../../model/iac/tool-work.ts';
 
 /** Settings that select a state, across the built-in backends. Stack identities depend on this list: changing it re-identifies stacks. */
@@ -67,13 +68,8 @@ const backend = z.object({ type: z.string(), config: z.record(z.string(), z.unkn
 export type Backend = z.infer<typeof backend>;
 
 /** @param text `terraform.tfstate` in the tool's data folder, where `init` records the merged backend configuration. */
-export function recordedBackend(text: string): Backend | undefined {
-  try {
-    return z.object({ backend }).safeParse(JSON.parse(text)).data?.backend;
-  } catch {
-    return undefined;
-  }
-}
+export const recordedBackend = (text: string): Backend | undefined =>
+  z.object({ backend }).safeParse(tryParseJson(text)).data?.backend;
 
 export const isHcp = ({ type }: Backend): boolean => type === 'cloud' || type === 'remote';
 

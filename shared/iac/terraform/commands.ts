@@ -1,4 +1,6 @@
 /** Arguments and environment variables for Terraform and OpenTofu, shared by tool jobs and local drift reads. */
+
+import { tryParseObject } from '../../json/try-parse.ts';
 import type { StackRoot } from '../../model/iac/tool-work.ts';
 
 export const versionArgs: readonly string[] = ['version', '-json'];
@@ -64,10 +66,6 @@ export const workspacesIn = (printed: string): string[] =>
 
 /** Parses `version -json`, where OpenTofu also uses the key `terraform_version`. Returns undefined for invalid output. */
 export function versionIn(printed: string): string | undefined {
-  try {
-    const { terraform_version: version } = JSON.parse(printed) as { readonly terraform_version?: unknown };
-    return typeof version === 'string' ? version : undefined;
-  } catch {
-    return undefined;
-  }
+  const version = tryParseObject(printed)?.['terraform_version'];
+  return typeof version === 'string' ? version : undefined;
 }

@@ -1,5 +1,6 @@
 import { valueAt } from '../../json/attribute-path.ts';
 import type { Json } from '../../json/json-value.ts';
+import { tryParseJson } from '../../json/try-parse.ts';
 
 /** The publishable facts about a Terraform or OpenTofu failure. Excludes the error text, which may contain secrets. */
 export interface FailureSummary {
@@ -22,18 +23,14 @@ export function summarizeFailure(printed: string): FailureSummary {
 
 function errorOn(line: string): Omit<FailureSummary, 'needsInit'>[] {
   if (!line.startsWith('{')) return [];
-  try {
-    const event = JSON.parse(line) as Json;
-    const field = (...segments: string[]): Json | undefined => valueAt(event, ['diagnostic', ...segments]);
-    if (field('severity') !== 'error') return [];
-    const [address, file, row] = [field('address'), field('range', 'filename'), field('range', 'start', 'line')];
-    return [
-      {
-        ...(typeof address === 'string' ? { address } : {}),
-        ...(typeof file === 'string' && typeof row === 'number' ? { position: `${file}:${row}` } : {}),
-      },
-    ];
-  } catch {
-    return [];
-  }
+  const event = (tryParseJson(line) ?? null) as Json;
+  const field = (...segments: string[]): Json | undefined => valueAt(event, ['diagnostic', ...segments]);
+  if (field('severity') !== 'error') return [];
+  const [address, file, row] = [field('address'), field('range', 'filename'), field('range', 'start', 'line')];
+  return [
+    {
+      ...(typeof address === 'string' ? { address } : {}),
+      ...(typeof file === 'string' && typeof row === 'number' ? { position: `${file}:${row}` } : {}),
+    },
+  ];
 }

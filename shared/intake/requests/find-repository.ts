@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { everyRepository } from '../../store/repositories/known-repository.ts';
@@ -22,6 +22,6 @@ export async function findOnCodeHost(
 
 function undefinedIfNotInstalled(error: unknown): undefined {
   const cause = error instanceof LockkeeperError && error.code === 'CODE_HOST' ? error.cause : undefined;
-  if (cause instanceof LockkeeperError && cause.code === 'PROVIDER_NOT_FOUND') return undefined;
+  if (hasCode(cause, 'PROVIDER_NOT_FOUND')) return undefined;
   throw error;
 }

@@ -1,4 +1,5 @@
 import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';
+import { compareTexts } from '../../text/compare.ts';
 
 /**
  * What a plan does to a resource. `read`: the resource is unmanaged or marked `keep`. `adopt`: overwrites a resource that Lockkeeper did not
@@ -68,8 +69,6 @@ export interface PathEffect {
 /** Sorts effects so that digests do not depend on the order in the plan file. */
 export const sortEffects = (effects: readonly Effect[]): Effect[] =>
   [...effects].sort((a, b) => compareTexts(a.address, b.address) || compareTexts(JSON.stringify(a), JSON.stringify(b)));
-
-const compareTexts = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Whether the effect changes something and so is subject to approval. */
 export const isWrite = ({ action }: Pick<Effect, 'action'>): boolean => action !== 'no-op' && action !== 'read';

@@ -1,6 +1,7 @@
 import { codec } from '../../json/codec.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
+import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
 import { scopeText } from '../../table/keys.ts';
 import type { Entry, LedgerLine } from './entry.ts';
 
@@ -28,7 +29,7 @@ export function ledgerLineOf(item: Item): LedgerLine {
 
 /** Checks the required fields of a line from the table or a receipt. */
 export const isValidLedgerLine = (line: unknown): boolean =>
-  isRecord(line) &&
+  isPlainMap(line) &&
   isText(line['line']) &&
   isText(line['version']) &&
   isNumber(line['fence']) &&
@@ -37,6 +38,6 @@ export const isValidLedgerLine = (line: unknown): boolean =>
   line['entries'].every(isEntry);
 
 export const isEntry = (entry: unknown): boolean =>
-  isRecord(entry) &&
+  isPlainMap(entry) &&
   ['adapter', 'op', 'key', 'createdBy'].every((name) => isText(entry[name])) &&
-  isRecord(entry['account']);
+  isPlainMap(entry['account']);

@@ -1,6 +1,7 @@
 import { codec } from '../../json/codec.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
+import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
 import type { LineResult, LineSpec, RunLine } from './run-line.ts';
 
 const specCodec = codec<LineSpec>({ stack: codec({ observed: 'seen' }) });
@@ -22,7 +23,7 @@ export function parseRunLine(item: Item): RunLine {
     item,
     `Item ${item.pk} ${item.sk}`,
     1,
-    ({ run, phase, spec, attempt }) => isText(run) && isText(phase) && isRecord(spec) && isNumber(attempt),
+    ({ run, phase, spec, attempt }) => isText(run) && isText(phase) && isPlainMap(spec) && isNumber(attempt),
   );
   return runLineCodec.decode(item);
 }

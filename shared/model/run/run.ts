@@ -1,7 +1,8 @@
 import type { Problem } from '../../errors/error.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';
+import { assertReadableItem, isText } from '../../table/damaged.ts';
 import type { Decision } from '../approval/decision.ts';
 import type { Freeze } from '../approval/freeze.ts';
 import type { Unreleased } from '../approval/unreleased.ts';
@@ -245,7 +246,7 @@ export function parseRun(item: Item): Run {
     item,
     `Item ${item.pk} ${item.sk}`,
     latestRunFormat,
-    ({ id, phase, version, repository }) => isText(id) && isText(phase) && isText(version) && isRecord(repository),
+    ({ id, phase, version, repository }) => isText(id) && isText(phase) && isText(version) && isPlainMap(repository),
   );
   return item as unknown as Run;
 }

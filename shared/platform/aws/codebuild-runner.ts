@@ -6,6 +6,7 @@ import {
   StartBuildCommand,
   StopBuildCommand,
 } from '@aws-sdk/client-codebuild';
+import { retry } from '../../async/retry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { tokenVariable } from '../../iac/jobs/job-environment.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -22,7 +23,7 @@ export interface CodebuildRunnerOptions {
 /** CodeBuild's limits on a build timeout. */
 const [minMinutes, maxMinutes] = [5, 480];
 const attempts = 3;
-const pause = 500;
+const firstPauseMs = 500;
 const permanentRefusals: ReadonlySet<string> = new Set([
   'AccessDeniedException',
   'ResourceNotFoundException',
@@ -35,6 +36,8 @@ const permanentRefusals: ReadonlySet<string> = new Set([
  * @throws LockkeeperError STORE_UNREACHABLE; from `start` also PROVIDER_AGAIN (quota exhausted) and TOOL_FAILED (permanent rejection).
  */
 export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOptions): ToolRunner {
+  const pause = (attempt: number) => clock.sleep(firstPauseMs * 2 ** (attempt - 1));
+
   async function start(token: string, project: string, minutes: number): Promise<string> {
     const command = () =>
       new StartBuildCommand({
@@ -43,19 +46,15 @@ export function codebuildRunner({ client, projects, clock }: CodebuildRunnerOpti
         environmentVariablesOverride: [{ name: tokenVariable, value: token, type: 'PLAINTEXT' }],
         timeoutInMinutesOverride: minutes,
       });
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        const { build } = await client.send(command());
-        if (build?.id) return build.id;
-        throw new Error('the response has no build id');
-      } catch (error) {
-        const refusal = refusalOf(project, error);
-        if (refusal) throw refusal;
-        if (classifyAwsFailure(error) === 'refused' || attempt === attempts)
-          throw awsRequestError(`starting a build of ${project}`, error);
-        await clock.sleep(pause * 2 ** (attempt - 1));
-      }
-    }
+    const send = async (): Promise<string> => {
+      const { build } = await client.send(command());
+      if (build?.id) return build.id;
+      throw new Error('the response has no build id');
+    };
+    const isTransient = (error: unknown) => !refusalOf(project, error) && classifyAwsFailure(error) !== 'refused';
+    return retry(send, { attempts, pause }, isTransient).catch((error: unknown) => {
+      throw refusalOf(project, error) ?? awsRequestError(`starting a build of ${project}`, error);
+    });
   }
 
   async function find(job: string): Promise<Build | undefined> {

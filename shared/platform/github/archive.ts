@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { LockkeeperError } from '../../errors/error.ts';
+import { isOutage, LockkeeperError } from '../../errors/error.ts';
 import {
   type Checkout,
   mergeCheckouts,
@@ -111,8 +111,7 @@ async function submoduleOf(
     // The rate limit also applies to the parent repository, so the whole step must wait.
     if (!(error instanceof LockkeeperError) || error.code === 'PROVIDER_AGAIN') throw error;
     if (error.code === 'SOURCE_TOO_LARGE') return gap(`that exceeds the size limit. ${instead}`);
-    if (error.code === 'PROVIDER_TRANSIENT' || error.code === 'PROVIDER_TIMEOUT')
-      return gap('that GitHub failed to deliver. Start a new run.');
+    if (isOutage(error.code)) return gap('that GitHub failed to deliver. Start a new run.');
     return gap(
       `that the GitHub App cannot read. Give the App access to ${repository.owner}/${repository.name}, and check that commit ${sha.slice(0, 7)} is pushed.`,
     );

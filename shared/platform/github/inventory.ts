@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { retry } from '../../async/retry.ts';
 import { failedRequest } from '../../errors/details.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { HostInventory, InstalledRepository, Repository } from '../../ports/code-host.ts';
@@ -92,14 +93,7 @@ async function allPages(read: (page: Page) => Promise<GithubResponse>): Promise<
   return pages;
 }
 
-async function untilTokenWorks<T>(request: () => Promise<T>, sleep: InventoryOptions['sleep']): Promise<T> {
-  for (const ms of tokenLagMs) {
-    try {
-      return await request();
-    } catch (error) {
-      if (failedRequest(error).status !== 401) throw error;
-      await sleep(ms);
-    }
-  }
-  return request();
+function untilTokenWorks<T>(request: () => Promise<T>, sleep: InventoryOptions['sleep']): Promise<T> {
+  const pause = (attempt: number) => sleep(tokenLagMs[attempt - 1] ?? 0);
+  return retry(request, { attempts: tokenLagMs.length + 1, pause }, (error) => failedRequest(error).status === 401);
 }

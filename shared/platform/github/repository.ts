@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { failedRequest } from '../../errors/details.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import { ResponseTooLarge } from '../../input/read-bytes.ts';
 import type { Ancestry, FileContent, Repository } from '../../ports/code-host.ts';
@@ -43,12 +43,7 @@ export async function fileAt(api: RepositoryApi, path: string, commit: string): 
   } catch (thrown) {
     // Its reader refuses it for its size. An error of the code host would be retried instead.
     if (thrown instanceof LockkeeperError && thrown.cause instanceof ResponseTooLarge) return thrown.cause.head();
-    if (
-      thrown instanceof LockkeeperError &&
-      thrown.code === 'PROVIDER_NOT_FOUND' &&
-      failedRequest(thrown).refusal !== 'unknown-commit'
-    )
-      return undefined;
+    if (hasCode(thrown, 'PROVIDER_NOT_FOUND') && failedRequest(thrown).refusal !== 'unknown-commit') return undefined;
     throw thrown;
   }
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { failedRequest } from '../../errors/details.ts';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { Permission } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
@@ -111,8 +111,7 @@ export async function inTeam(api: RepositoryApi, team: string, login: string): P
     );
     return response?.state === 'active';
   } catch (thrown) {
-    if (thrown instanceof LockkeeperError && thrown.code === 'PROVIDER_AUTH' && failedRequest(thrown).status === 403)
-      return 'hidden';
+    if (hasCode(thrown, 'PROVIDER_AUTH') && failedRequest(thrown).status === 403) return 'hidden';
     throw thrown;
   }
 }

@@ -1,4 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { tryParseObject } from '../../json/try-parse.ts';
 
 /** The Slack app's credentials, stored as one JSON secret. */
 export interface SlackSecret {
@@ -10,18 +11,14 @@ export interface SlackSecret {
 
 /** Parses the secret. @throws LockkeeperError SECRET_UNRESOLVED, without revealing its content. */
 export function slackSecretOf(id: string, text: string): SlackSecret {
-  try {
-    const { botToken, signingSecret } = JSON.parse(text) as Record<string, unknown>;
-    if (
-      typeof botToken === 'string' &&
-      botToken.length >= 20 &&
-      typeof signingSecret === 'string' &&
-      signingSecret.length >= 20
-    )
-      return { botToken, signingSecret };
-  } catch {
-    // Invalid JSON gets the same error as missing fields.
-  }
+  const { botToken, signingSecret } = tryParseObject(text) ?? {};
+  if (
+    typeof botToken === 'string' &&
+    botToken.length >= 20 &&
+    typeof signingSecret === 'string' &&
+    signingSecret.length >= 20
+  )
+    return { botToken, signingSecret };
   throw new LockkeeperError({
     code: 'SECRET_UNRESOLVED',
     message: `The secret ${id} must be JSON: {"botToken": "xoxb-…", "signingSecret": "…"}.`,

@@ -6,6 +6,7 @@ import { hasPlaceholder } from '../../model/run/complete-commands.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { type Row, type RowState, rowState } from '../../store/dashboard/row.ts';
+import { compareTexts } from '../../text/compare.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count, formatUtc, sentence } from '../text/labels.ts';
 import { qualifyCommands } from '../text/qualify-commands.ts';
@@ -97,17 +98,15 @@ function withEmpty(body: string, title: string, rows: readonly Row[], left: read
 /** `rows` are counted as omitted if the part does not fit. */
 type RowPart = Part & { readonly rows?: readonly Row[] };
 
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-
 /** Sorts `web-2` before `web-10`. */
 function naturalCompare(a: string, b: string): number {
   const [ours, theirs] = [a, b].map((name) => name.split(/(\d+)/)) as [string[], string[]];
   for (const [at, part] of ours.entries()) {
     const other = theirs[at] ?? '';
-    const order = at % 2 === 1 && other !== '' ? Number(part) - Number(other) : compare(part, other);
+    const order = at % 2 === 1 && other !== '' ? Number(part) - Number(other) : compareTexts(part, other);
     if (order !== 0) return order;
   }
-  return compare(a, b);
+  return compareTexts(a, b);
 }
 
 type Named = Pick<Row, 'plan' | 'environment' | 'line'>;
@@ -297,7 +296,7 @@ const maxRecent = 10;
 /** The latest deployments, newest first. */
 function recent(rows: readonly Row[]): Part[] {
   const applied = rows.flatMap((row) => (row.applied ? [{ row, ...row.applied }] : []));
-  const newest = applied.toSorted((a, b) => compare(b.at, a.at)).slice(0, maxRecent);
+  const newest = applied.toSorted((a, b) => compareTexts(b.at, a.at)).slice(0, maxRecent);
   if (newest.length === 0) return [];
   const lines = newest.map(
     ({ row, run, commit, at, by }) =>

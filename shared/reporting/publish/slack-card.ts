@@ -1,6 +1,5 @@
-import type { Code } from '../../errors/codes.ts';
 import { failedRequest } from '../../errors/details.ts';
-import { problemOf } from '../../errors/error.ts';
+import { isTemporary, problemOf } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
@@ -219,15 +218,13 @@ async function editOrScheduleRetry(
   try {
     await edit();
   } catch (error) {
-    if (transientCodes.has(problemOf(error).code) && tries < maxEditRetries) {
+    if (isTemporary(problemOf(error).code) && tries < maxEditRetries) {
       await write(ports, chatKey(run.id, cardPurpose), { set: { tries: tries + 1 } }, present);
       await queueStep(ports, run, 60 * 2 ** tries);
     }
     throw error;
   }
 }
-
-const transientCodes: ReadonlySet<Code> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT']);
 
 /** Searches the channel if the response to the original post was lost. */
 const locateCard = async (ports: Pick<Ports, 'timing'>, chat: Chat, run: Run, known: PostedMessage) =>

@@ -1,8 +1,8 @@
-import { LockkeeperError } from '../../errors/error.ts';
 import type { Decision, Person } from '../../model/approval/decision.ts';
 import { decision, decisionCodec, verdicts } from '../../model/approval/decision.ts';
 import { absent, all, any, below, equal, has, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
+import { rejectNewerFormat } from '../../table/damaged.ts';
 import { decisionKey, decisionPrefix, planPartition } from '../../table/keys.ts';
 import type { Writer } from '../../table/write.ts';
 import { write } from '../../table/write.ts';
@@ -94,12 +94,7 @@ const isStaleDelivery = ({ told, at }: Decision, found: Decision): boolean =>
  */
 export async function readDecisions(table: Table, request: RequestKey): Promise<Decision[]> {
   const items = await itemsOf(table, request);
-  const newer = items.find((item) => Number(item['format']) > format);
-  if (newer)
-    throw new LockkeeperError({
-      code: 'RECEIPT_VERSION',
-      message: `A decision has format ${String(newer['format'])}; this version reads format ${format}.`,
-    });
+  for (const item of items) rejectNewerFormat('A decision', item['format'], format);
   const decisions = items.flatMap((item) => decision.safeParse(item).data ?? []).map(decisionCodec.decode);
   return decisions.filter(({ withdrawn }) => withdrawn === undefined);
 }

@@ -1,4 +1,4 @@
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -86,7 +86,7 @@ export async function findWithdrawableRequest(
   try {
     return await findPendingApproval(store, repository, wanted);
   } catch (error) {
-    if (!(error instanceof LockkeeperError) || error.code !== 'QUESTION_UNKNOWN') throw error;
+    if (!hasCode(error, 'QUESTION_UNKNOWN')) throw error;
     const runs = await latestRuns(store, repository);
     const matchingRun = runs.find(
       ({ phase, question }) => phase !== 'done' && question?.digest.startsWith(wanted.toLowerCase()),

@@ -1,10 +1,11 @@
 import { codec } from '../../json/codec.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import { entryCodec, isEntry } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { absent, all, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';
+import { assertReadableItem, isText } from '../../table/damaged.ts';
 import { claimKey } from '../../table/keys.ts';
 import type { Writer } from '../../table/write.ts';
 import { write } from '../../table/write.ts';
@@ -160,7 +161,7 @@ function claimOf(item: Item | undefined): Claim | undefined {
   return claimCodec.decode(claim);
 }
 
-const isHolder = (value: unknown): boolean => isRecord(value) && isText(value['scope']) && isText(value['line']);
+const isHolder = (value: unknown): boolean => isPlainMap(value) && isText(value['scope']) && isText(value['line']);
 
 function isClaim(item: Item): boolean {
   const { writeId, users = [], handed } = item;

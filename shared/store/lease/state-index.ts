@@ -4,13 +4,14 @@
  */
 
 import { together } from '../../async/together.ts';
+import { isPlainMap } from '../../json/json-value.ts';
 import { isDistinctive, shortDigest } from '../../model/iac/state-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { type KnownState, knownState } from '../../model/ledger/stack-entry.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import type { Key } from '../../ports/table.ts';
-import { assertReadableItem, isRecord } from '../../table/damaged.ts';
+import { assertReadableItem } from '../../table/damaged.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
@@ -53,7 +54,7 @@ async function readListing({ table }: Writer, key: Key): Promise<Listing> {
     item,
     `The state index ${item.pk}`,
     1,
-    ({ stacks }) => Array.isArray(stacks) && stacks.every(isRecord),
+    ({ stacks }) => Array.isArray(stacks) && stacks.every(isPlainMap),
   );
   return item as unknown as Listing;
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
 import { always } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
+import { rejectNewerFormat } from '../../table/damaged.ts';
 import { shownStateKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 
@@ -46,10 +46,6 @@ export async function readObserved(
 ): Promise<ObservedResources | undefined> {
   const item = await table.get(shownStateKey(scope, kind, line));
   if (!item) return undefined;
-  if (Number(item['format']) > format)
-    throw new LockkeeperError({
-      code: 'RECEIPT_VERSION',
-      message: `Item ${item.sk} has format ${String(item['format'])}; this version reads format ${format}.`,
-    });
+  rejectNewerFormat(`Item ${item.sk}`, item['format'], format);
   return found.safeParse(item['found']).data;
 }

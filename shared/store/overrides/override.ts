@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { Renamed } from '../../../events/renamed.ts';
-import { LockkeeperError } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
 import { absent, all, any, below, type Condition, equal, lacks } from '../../ports/condition.ts';
 import type { Item, Table } from '../../ports/table.ts';
+import { rejectNewerFormat } from '../../table/damaged.ts';
 import { overrideKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
 import { isoTime } from '../../time/timestamps.ts';
@@ -124,11 +124,7 @@ export const isOverrideActive = (
 
 function parseOverride(item: Item | undefined): Override | undefined {
   if (!item) return undefined;
-  if (Number(item['format']) > format)
-    throw new LockkeeperError({
-      code: 'RECEIPT_VERSION',
-      message: `Item ${item.sk} has format ${String(item['format'])}; this version reads format ${format}.`,
-    });
+  rejectNewerFormat(`Item ${item.sk}`, item['format'], format);
   const { data } = stored.safeParse(item);
   return data && overrideCodec.decode(data);
 }

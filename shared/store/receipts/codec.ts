@@ -1,7 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { codec } from '../../json/codec.ts';
 import { isValidLedgerLine, ledgerLineCodec } from '../../model/ledger/codec.ts';
-import { isText } from '../../table/damaged.ts';
+import { isText, rejectNewerFormat } from '../../table/damaged.ts';
 import type { LatestReceipt } from './receipt.ts';
 
 export const receiptCodec = codec<LatestReceipt>({ ledger: ledgerLineCodec });
@@ -25,11 +25,7 @@ export function parseReceipt(body: string): LatestReceipt {
     throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is not JSON.' }, { cause });
   }
   const receipt = parsed as Partial<LatestReceipt> | null;
-  if (typeof receipt?.format === 'number' && receipt.format > 1)
-    throw new LockkeeperError({
-      code: 'RECEIPT_VERSION',
-      message: `A stored receipt has format ${String(receipt.format)}; this version reads format 1.`,
-    });
+  if (typeof receipt?.format === 'number') rejectNewerFormat('A stored receipt', receipt.format, 1);
   if (receipt?.format !== 1 || !hasRequiredFields(receipt)) {
     throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: 'A stored receipt is missing required fields.' });
   }

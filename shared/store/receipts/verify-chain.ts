@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { problemOf } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
+import { tryParseJson } from '../../json/try-parse.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { latestKey, receiptKey } from './chain.ts';
@@ -77,13 +78,8 @@ export async function findEndFault(
     : `the newest receipt has no matching copy at ${key}`;
 }
 
-function isCopy({ previous: _previous, ...receipt }: LatestReceipt, body: string): boolean {
-  try {
-    return isDeepStrictEqual(receiptCodec.encode(receipt), JSON.parse(body));
-  } catch {
-    return false;
-  }
-}
+const isCopy = ({ previous: _previous, ...receipt }: LatestReceipt, body: string): boolean =>
+  isDeepStrictEqual(receiptCodec.encode(receipt), tryParseJson(body));
 
 function thrownBy(body: string): unknown {
   try {

@@ -1,4 +1,4 @@
-import { problemOf } from '../../errors/error.ts';
+import { isOutage, problemOf } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import type { CodeHost } from '../../ports/code-host.ts';
@@ -33,7 +33,7 @@ export function watchCodeHost(ports: Ports): WatchedHost {
       answered = true;
       return found;
     } catch (error) {
-      if (['PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT'].includes(problemOf(error).code)) outageErrors.add(error);
+      if (isOutage(problemOf(error).code)) outageErrors.add(error);
       else answered = true;
       throw error;
     }

@@ -1,6 +1,7 @@
+import { isPlainMap } from '../../json/json-value.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
+import { assertReadableItem, isNumber, isText } from '../../table/damaged.ts';
 import { isoTime } from '../../time/timestamps.ts';
 
 /**
@@ -37,7 +38,7 @@ export function parseScanSchedule(item: Item): ScanSchedule {
     `Item ${item.pk} ${item.sk}`,
     1,
     ({ repository, environment, scheduleMs, next, version }) =>
-      isRecord(repository) && isText(environment) && isNumber(scheduleMs) && isText(next) && isText(version),
+      isPlainMap(repository) && isText(environment) && isNumber(scheduleMs) && isText(next) && isText(version),
   );
   const ended = Object.entries(item).filter(([name]) => name.startsWith(endedPrefix));
   const { repository, environment, scheduleMs, next, began, plans, version } = item as unknown as ScanSchedule;

@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import type { CliRoute, DecideRequest, RetireRequest, RunRequest } from '../../../../events/cli-request.ts';
+import { repeatUntil } from '../../../../shared/async/retry.ts';
 import { codes } from '../../../../shared/errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
+import { tryParseJson } from '../../../../shared/json/try-parse.ts';
 import { runRequestCodec } from '../../../../shared/model/event/codec.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
 
@@ -20,15 +22,16 @@ const refusal = z.object({ problem: z.object({ code: z.string(), message: z.stri
 
 /** Every request is idempotent, so throttling, server errors and lost responses are retried with the same body. */
 export function createInstallationApi(post: Post, clock: Pick<Clock, 'sleep'>): InstallationApi {
+  const pause = (attempt: number) => clock.sleep(125 * 2 ** attempt * (1 + Math.random()));
   async function send(route: CliRoute, request: object): Promise<unknown> {
-    for (let attempt = 1; ; attempt += 1) {
-      const response = await post(route, JSON.stringify(request));
-      const result = parseJson(response.body);
-      if (response.statusCode === 200 && result !== undefined) return result;
-      if (!isTransient(response.statusCode) || attempt === attempts)
-        throw failure(route, response, refusal.safeParse(result).data?.problem);
-      await clock.sleep(125 * 2 ** attempt * (1 + Math.random()));
-    }
+    const response = await repeatUntil(
+      () => post(route, JSON.stringify(request)),
+      ({ statusCode }) => !isTransient(statusCode),
+      { attempts, pause },
+    );
+    const result = tryParseJson(response.body);
+    if (response.statusCode === 200 && result !== undefined) return result;
+    throw failure(route, response, refusal.safeParse(result).data?.problem);
   }
   return {
     run: (request) => send('run', runRequestCodec.encode(request)),
@@ -76,11 +79,3 @@ export const installationError = (problem: z.infer<typeof refusal>['problem']): 
       ? (problem as Problem)
       : { code: 'INTERNAL', message: `${problem.code}: ${problem.message}` },
   );
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}

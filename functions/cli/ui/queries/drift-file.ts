@@ -4,6 +4,7 @@ import type { ReadDocument } from '../../../../shared/drift/format/read-document
 import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import { decodeDriftLines } from '../../../../shared/drift/format/stream.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { tryParseObject } from '../../../../shared/json/try-parse.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { isoNow } from '../../../../shared/time/timestamps.ts';
 import { capturedOutput } from '../../drift/captured-output.ts';
@@ -39,12 +40,8 @@ export function parseUnfinishedDrift(title: string, bytes: Buffer): DriftView {
 }
 
 function isStream(text: string): boolean {
-  try {
-    const first = JSON.parse(text.trimStart().split('\n', 1).join());
-    return /^drift-/.test(first.type) || ('type' in first && !('records' in first));
-  } catch {
-    return false;
-  }
+  const first = tryParseObject(text.trimStart().split('\n', 1).join()) ?? {};
+  return /^drift-/.test(String(first['type'])) || ('type' in first && !('records' in first));
 }
 
 function parseDocument(text: string): Contents {

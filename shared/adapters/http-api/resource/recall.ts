@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../../errors/error.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
 import { sha256 } from '../../../json/sha256.ts';
 import type { Recall } from '../../../model/op/resource.ts';
 import { scalar } from '../../../plan/value-forms.ts';
 import { sameJson } from '../../params/value-tree.ts';
+import { recallReader } from '../parse-recall.ts';
 import { valueAt } from '../pointer.ts';
 import { paging } from './paging.ts';
 
@@ -54,16 +54,7 @@ const recallSchema = z.strictObject({
 
 export type ResourceRecall = z.infer<typeof recallSchema>;
 
-/** Parses the stored lookup data. @throws LockkeeperError INTENT_UNRESOLVED if it is missing or in an unknown format, rather than guessing what to delete. */
-export function recallOf(stored: Recall | undefined, key: string): ResourceRecall {
-  const parsed = recallSchema.safeParse(stored);
-  if (parsed.success) return parsed.data;
-  throw new LockkeeperError({
-    code: 'INTENT_UNRESOLVED',
-    message: `The ledger has no usable lookup data for ${key}.`,
-    details: { key },
-  });
-}
+export const recallOf = recallReader(recallSchema);
 
 /** Drops undefined properties for storage. */
 export const asRecall = (recall: object): Recall => JSON.parse(JSON.stringify(recall)) as Recall;

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { z } from 'zod';
 import { nextStep, type RetryPolicy } from '../../../http/retry.ts';
 import { decodeUtf8 } from '../../../input/decode.ts';
@@ -43,7 +42,7 @@ async function sendWithRetries(url: string, request: RequestInit): Promise<Store
       systemClock.now(),
     );
     if (next.step !== 'wait' || request.signal?.aborted) return response;
-    await delay(next.ms);
+    await systemClock.sleep(next.ms);
   }
 }
 

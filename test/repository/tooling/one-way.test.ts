@@ -1,0 +1,54 @@
+/** Keeps repeated helpers, and decisions on untyped details or on the wording of messages, out of the source. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { filesMatching } from '../../suites.ts';
+
+const root = join(import.meta.dirname, '../../..');
+const source = filesMatching(['{shared,functions,infra,events}/**/!(*.test|*.fixture).ts'])
+  .filter((file) => !/^functions\/demo\/|\/tests\//.test(file))
+  .map((file) => ({ file, lines: readFileSync(join(root, file), 'utf8').split('\n') }));
+
+const rules = [
+  {
+    rule: 'SHA-256 is computed in shared/json/sha256.ts',
+    pattern: /\b(createHash|hash)\('sha256'/,
+    refuses: ["createHash('sha256').update(body)", "hash('sha256', body)"],
+    except: ['shared/json/sha256.ts'],
+  },
+  {
+    rule: 'times are converted in shared/time/timestamps.ts',
+    pattern: /new Date\(.+\)\.toISOString\(|Math\.floor\([\w.()]+ \/ 1000\)/,
+    refuses: ['new Date(clock.now()).toISOString()', 'Math.floor(clock.now() / 1000)'],
+    except: ['shared/time/timestamps.ts'],
+  },
+  {
+    rule: 'the details of a problem are read in shared/errors/details.ts',
+    pattern: /\bdetails(\?\.)?\[|\bdetails as |= [\w.?()]+\.details \?\? \{\}|\.details \?\? \{\}\) as /,
+    refuses: ["problem.details?.['at']", 'details as Edit', 'const { line } = problem.details ?? {};'],
+    except: ['shared/errors/details.ts'],
+  },
+  {
+    rule: 'no decision depends on the wording of a message',
+    pattern:
+      /\b(message|hint|why|note)\??\.(includes|startsWith|endsWith|match|search)\(|\/\w*\.(test|exec)\([\w.?]*\b(message|hint|why|note)\)/,
+    refuses: ['why?.message.includes(by)', '/disabled/i.test(thrown.problem.message)', "note.startsWith('The')"],
+    except: [
+      // These classify the text of a library, tool or service that offers no code.
+      'functions/cli/backends/remote/aws-problem.ts',
+      'functions/cli/command-line.ts',
+      'shared/iac/pulumi/diagnostics.ts',
+      'shared/platform/aws/codebuild-runner.ts',
+      'shared/platform/github/failed-call.ts',
+      'shared/yaml/shape-problems.ts',
+      // Layout only: avoids a second period, and naming a resource twice.
+      'shared/render/text/labels.ts',
+    ],
+  },
+];
+
+test.each(rules)('$rule', ({ pattern, refuses, except }) => {
+  for (const example of refuses) expect(example).toMatch(pattern);
+  const found = source.filter(({ lines }) => lines.some((line) => pattern.test(line))).map(({ file }) => file);
+  expect(found.sort()).toEqual(except.toSorted());
+});
