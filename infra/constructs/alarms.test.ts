@@ -48,7 +48,7 @@ const filters = new Map(
 );
 
 describe('the alarms', () => {
-  it('are prefixed with the stack name and notify one topic', () => {
+  it('are prefixed with the installation’s name and notify one topic', () => {
     const names = [
       'broken-glass',
       'dead-control-steps',

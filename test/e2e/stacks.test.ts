@@ -58,7 +58,7 @@ const rolesOf = (calls: ReturnType<typeof tool.calls>): string[] =>
       `${call} as ${environment['AWS_SECRET_ACCESS_KEY']?.replace('secret-of-', '').split('/').at(-1)}`,
   );
 
-/** `show <digest> --full --stack` from a clone. The emulator has no CloudFormation, so the stack's outputs are supplied here. */
+/** `show <digest> --full --stack` from a clone. The emulator has no CloudFormation, so its outputs are supplied here. */
 async function showFull(digest: string): Promise<unknown> {
   const clone = cloned({ 'README.md': '' });
   onTestFinished(clone.remove);

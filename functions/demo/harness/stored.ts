@@ -13,7 +13,7 @@ export async function everyItem(harness: InstallationHarness): Promise<Item[]> {
   return items;
 }
 
-/** Bodies by version id. A version never changes, and tests read the whole bucket many times. */
+/** Bodies by key and version id. A version never changes, and tests read the whole bucket many times. */
 const bodies = new Map<string, string>();
 
 /** Every version of every object below a prefix, oldest first within a key. */
@@ -34,11 +34,11 @@ export async function everyVersion(
     markers = { KeyMarker: String(page.NextKeyMarker), VersionIdMarker: String(page.NextVersionIdMarker) };
   }
   const read = async ({ key, version }: { key: string; version: string }) => {
-    const known = bodies.get(version);
+    const known = bodies.get(`${key} ${version}`);
     if (known !== undefined) return { key, body: known };
     const object = await client.send(new GetObjectCommand({ Bucket: bucket, Key: key, VersionId: version }));
     const body = (await object.Body?.transformToString()) ?? '';
-    bodies.set(version, body);
+    bodies.set(`${key} ${version}`, body);
     return { key, body };
   };
   return Promise.all(found.toReversed().map(read));

@@ -61,7 +61,7 @@ export async function openRecorder(
     const body = await bytesOf(message);
     const service = serviceOf(message.headers);
     const target = targets[variableOf(service)];
-    if (target === undefined) throw new Error(`${caller} calls ${service}, and the stack has no endpoint for it`);
+    if (target === undefined) throw new Error(`${caller} calls ${service}, and the emulator has no endpoint for it`);
     const answer = await forward(new URL(message.url ?? '/', target), message, body);
     const { method = 'GET', url = '/', headers } = message;
     const request = {

@@ -1,4 +1,4 @@
-/** What the action needs besides the local emulator: GitHub's OIDC endpoint, web identities in STS, and the stack's outputs. */
+/** What the action needs besides the local emulator: GitHub's OIDC endpoint, web identities in STS, and CloudFormation outputs. */
 import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { account } from '../../../infra/local/template/endpoints.ts';

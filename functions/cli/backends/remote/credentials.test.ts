@@ -39,7 +39,7 @@ function toCfnStack(url: string): string {
   return `<DescribeStacksResponse><DescribeStacksResult><Stacks><member><Outputs>${members.join('')}</Outputs></member></Stacks></DescribeStacksResult></DescribeStacksResponse>`;
 }
 
-/** Reads the stack and the table, and calls the API. Returns each request's service and access key. */
+/** Reads the CloudFormation outputs and the table, and calls the API. Returns each request's service and access key. */
 async function signers(variables: Record<string, string>, typed?: string[]): Promise<string[]> {
   const seen: string[] = [];
   const server = createServer(async (request, response) => {

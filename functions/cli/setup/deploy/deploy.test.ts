@@ -104,7 +104,7 @@ it('reports a rolled-back update as a failure', async () => {
 
 it.each<[string, Partial<SetupInput>, CfnStack[], string]>([
   ['an interrupted deployment finishes', create, [cfnStack('CREATE_IN_PROGRESS'), complete], 'none'],
-  ['the CDK manages the stack', create, [cfnStack('CREATE_COMPLETE', { TemplateHash: '' })], 'none'],
+  ['the CDK manages the installation', create, [cfnStack('CREATE_COMPLETE', { TemplateHash: '' })], 'none'],
   ['it is a dry run', { ...create, dryRun: true }, [cfnStack('ROLLBACK_COMPLETE')], 'create'],
   ['the user declines', { repositories: 'acme/*' }, [], 'create'],
 ])('writes nothing when %s', async (_name, input, states, action) => {
@@ -137,7 +137,7 @@ it.each<[string, Partial<SetupInput>, CfnStack?]>([
 it.each([
   [{}, ['a.zip']],
   [{ dryRun: true }, []],
-])('uploads missing code although the stack is up to date (%o)', async (input, uploaded) => {
+])('uploads missing code although the installation is up to date (%o)', async (input, uploaded) => {
   const account = fakeAccount(complete);
   account.bucket.has = async () => false;
   const session = testSession(input);
